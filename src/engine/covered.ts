@@ -31,8 +31,8 @@ export class Phases {
   of(node: string, ids: ArrayLike<number>): string {
     const component = this.componentOf.get(node);
     if (component === undefined) return node;
-    const known = this.known[component] as string[];
-    const id = ids[component] as number;
+    const known = this.known[component]!;
+    const id = ids[component]!;
     known[id] ??= phaseOf(roleOf(node), this.domains[component]?.values[id]);
     return known[id];
   }

@@ -28,7 +28,7 @@ export class Ends<State> {
     if (failing.length === 0) return false;
     const { space } = this;
     const ids = space.layout.unpack(rows, base);
-    const values = space.domains.map((domain, component) => domain.values[ids[component] as number]);
+    const values = space.domains.map((domain, component) => domain.values[ids[component]!]);
     const bounds = new Set(cutOffsIn(space.system, values).map(({ bound }) => bound));
     const isCertain = bounds.size === 0;
     for (const each of failing) {
@@ -80,7 +80,7 @@ class JudgedEnding<State> {
   }
 
   private get judged(): JudgedProperty<State> {
-    return this.judge.properties[0] as JudgedProperty<State>;
+    return this.judge.properties[0]!;
   }
 
   get evaluations(): number {

@@ -52,12 +52,12 @@ export class GroupTable {
 
   /** The offset of the block for the given ids; 0 if it is not known. */
   find(ids: Int32Array): number {
-    const one = ids[this.one] as number;
-    const two = ids[this.two] as number;
-    const three = ids[this.three] as number;
+    const one = ids[this.one]!;
+    const two = ids[this.two]!;
+    const three = ids[this.three]!;
     if (one < this.onesPlaces && two < this.twosPlaces && three < this.threesPlaces)
-      return this.direct[one + Math.imul(two, this.twosDistance) + Math.imul(three, this.threesDistance)] as number;
-    return this.slots[this.slotOf(ids) + OFFSET] as number;
+      return this.direct[one + Math.imul(two, this.twosDistance) + Math.imul(three, this.threesDistance)]!;
+    return this.slots[this.slotOf(ids) + OFFSET]!;
   }
 
   /** The dimensions of the direct table; empty if there is none. */
@@ -73,7 +73,7 @@ export class GroupTable {
 
   /** The number of the block for the given ids; -1 if there is none. */
   blockOf(ids: Int32Array): number {
-    return (this.slots[this.slotOf(ids)] as number) - 1;
+    return this.slots[this.slotOf(ids)]! - 1;
   }
 
   /** Remembers the block of a new combination of ids. */
@@ -81,7 +81,7 @@ export class GroupTable {
     this.slots[this.enter(ids)] = block + 1;
     this.count++;
     this.reads.forEach((component, position) => {
-      this.sizes[position] = Math.max(this.sizes[position] as number, (ids[component] as number) + 1);
+      this.sizes[position] = Math.max(this.sizes[position]!, ids[component]! + 1);
     });
     if (2 * this.count * this.stride > this.slots.length) this.grow(2 * this.slots.length);
   }
@@ -99,9 +99,8 @@ export class GroupTable {
     const ids = new Int32Array(1 + Math.max(0, ...reads));
     for (let slot = 0; slot < slots.length; slot += stride) {
       if (slots[slot] === 0 || slots[slot + OFFSET] !== 0) continue;
-      for (let position = 0; position < reads.length; position++)
-        ids[reads[position] as number] = slots[slot + IDS + position] as number;
-      this.put(ids, offsetOf((slots[slot] as number) - 1, ids));
+      for (let position = 0; position < reads.length; position++) ids[reads[position]!] = slots[slot + IDS + position]!;
+      this.put(ids, offsetOf(slots[slot]! - 1, ids));
     }
   }
 
@@ -121,27 +120,26 @@ export class GroupTable {
   }
 
   private placeOf(ids: Int32Array): number {
-    const one = ids[this.one] as number;
-    const two = ids[this.two] as number;
-    const three = ids[this.three] as number;
+    const one = ids[this.one]!;
+    const two = ids[this.two]!;
+    const three = ids[this.three]!;
     if (one >= this.onesPlaces || two >= this.twosPlaces || three >= this.threesPlaces) return -1;
     return one + two * this.twosDistance + three * this.threesDistance;
   }
 
   /** Enlarges the direct table if an id has no place in it. */
   fit(): void {
-    if (this.axes.every(({ component, places }) => places >= (this.sizes[this.reads.indexOf(component)] as number)))
-      return;
+    if (this.axes.every(({ component, places }) => places >= this.sizes[this.reads.indexOf(component)]!)) return;
     this.grow(this.slots.length);
   }
 
   /** Makes an empty direct table, with places for all ids so far and for some more. */
   private layOut(): void {
-    const order = [...this.sizes.keys()].sort((a, b) => (this.sizes[b] as number) - (this.sizes[a] as number));
-    const places = order.map((position) => 2 + Math.ceil(1.25 * (this.sizes[position] as number)));
+    const order = [...this.sizes.keys()].sort((a, b) => this.sizes[b]! - this.sizes[a]!);
+    const places = order.map((position) => 2 + Math.ceil(1.25 * this.sizes[position]!));
     const all = places.reduce((product, each) => product * each, 1);
     const isDirect = order.length <= 3 && all <= Math.min(MOST_PLACES, PLACES_EACH * (this.count + 16));
-    const [one = 0, two = one, three = one] = order.map((position) => this.reads[position] as number);
+    const [one = 0, two = one, three = one] = order.map((position) => this.reads[position]!);
     const [ones = 1, twos, threes] = places;
     this.one = one;
     this.two = two;
@@ -160,13 +158,13 @@ export class GroupTable {
     let hash = 0;
     // With `+` optimised code would treat the hash as a floating-point number once it has overflowed.
     for (let position = 0; position < reads.length; position++)
-      hash = Math.imul(hash ^ (ids[reads[position] as number] as number), 0x9e3779b1) ^ (hash >>> 15);
+      hash = Math.imul(hash ^ ids[reads[position]!]!, 0x9e3779b1) ^ (hash >>> 15);
     const mask = slots.length / stride - 1;
     for (let number = (hash ^ (hash >>> 16)) & mask; ; number = (number + 1) & mask) {
       const slot = number * stride;
       if (slots[slot] === 0) return slot;
       let position = 0;
-      while (position < reads.length && slots[slot + IDS + position] === ids[reads[position] as number]) position++;
+      while (position < reads.length && slots[slot + IDS + position] === ids[reads[position]!]) position++;
       if (position === reads.length) return slot;
     }
   }
@@ -174,7 +172,7 @@ export class GroupTable {
   private enter(ids: Int32Array): number {
     const slot = this.slotOf(ids);
     for (let position = 0; position < this.reads.length; position++)
-      this.slots[slot + IDS + position] = ids[this.reads[position] as number] as number;
+      this.slots[slot + IDS + position] = ids[this.reads[position]!]!;
     return slot;
   }
 
@@ -185,10 +183,9 @@ export class GroupTable {
     this.layOut();
     for (let slot = 0; slot < old.length; slot += stride) {
       if (old[slot] === 0) continue;
-      for (let position = 0; position < reads.length; position++)
-        ids[reads[position] as number] = old[slot + IDS + position] as number;
-      this.slots[this.enter(ids)] = old[slot] as number;
-      this.put(ids, old[slot + OFFSET] as number);
+      for (let position = 0; position < reads.length; position++) ids[reads[position]!] = old[slot + IDS + position]!;
+      this.slots[this.enter(ids)] = old[slot]!;
+      this.put(ids, old[slot + OFFSET]!);
     }
   }
 }

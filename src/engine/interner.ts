@@ -78,7 +78,7 @@ export class Interner {
   /** Keeps the order of the fields in the definition, in which reports show them. */
   private canonicalRecord(fields: Readonly<Record<string, Value>>, keys: readonly string[], parts: readonly number[]) {
     const defined = Object.keys(fields).filter((name) => fields[name] !== undefined);
-    return Object.fromEntries(defined.map((name) => [name, this.values[parts[keys.indexOf(name)] as number]]));
+    return Object.fromEntries(defined.map((name) => [name, this.values[parts[keys.indexOf(name)]!]]));
   }
 
   private map(entries: ReadonlyMap<Value, Value>, path: Path): number {
@@ -207,7 +207,7 @@ export class Tuples {
 
   /** The start of a list in `items`. */
   startOf(number: number): number {
-    return this.starts[number] as number;
+    return this.starts[number]!;
   }
 
   listOf(number: number): Int32Array {
@@ -217,25 +217,25 @@ export class Tuples {
   numberOf(list: ArrayLike<number>): number {
     const mask = this.table.length - 1;
     for (let slot = hashOfList(list) & mask; ; slot = (slot + 1) & mask) {
-      const number = (this.table[slot] as number) - 1;
+      const number = this.table[slot]! - 1;
       if (number < 0) return this.add(list, slot);
       if (this.is(number, list)) return number;
     }
   }
 
   private is(number: number, list: ArrayLike<number>): boolean {
-    const start = this.starts[number] as number;
-    if ((this.starts[number + 1] as number) - start !== list.length) return false;
+    const start = this.starts[number]!;
+    if (this.starts[number + 1]! - start !== list.length) return false;
     for (let at = 0; at < list.length; at++) if (this.items[start + at] !== list[at]) return false;
     return true;
   }
 
   private add(list: ArrayLike<number>, slot: number): number {
     const number = this.count++;
-    const start = this.starts[number] as number;
+    const start = this.starts[number]!;
     const end = start + list.length;
     if (end > this.items.length) this.items = grown(this.items, 2 * end);
-    for (let at = 0; at < list.length; at++) this.items[start + at] = list[at] as number;
+    for (let at = 0; at < list.length; at++) this.items[start + at] = list[at]!;
     if (this.count >= this.starts.length) this.starts = grown(this.starts, 2 * this.starts.length);
     this.starts[this.count] = end;
     this.table[slot] = this.count;
@@ -258,6 +258,6 @@ export class Tuples {
 /** A hash that only selects a slot: equality is decided by the lists. */
 function hashOfList(list: ArrayLike<number>): number {
   let hash = list.length;
-  for (let at = 0; at < list.length; at++) hash = Math.imul(hash ^ (list[at] as number), 0x9e3779b1) ^ (hash >>> 15);
+  for (let at = 0; at < list.length; at++) hash = Math.imul(hash ^ list[at]!, 0x9e3779b1) ^ (hash >>> 15);
   return hash ^ (hash >>> 16);
 }

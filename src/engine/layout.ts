@@ -33,10 +33,10 @@ export class Layout {
       this.place(word, members, sizes);
     });
     this.mask = this.width.map((width) => 2 ** width - 1);
-    this.field = this.mask.map((mask, component) => mask << (this.shift[component] as number));
+    this.field = this.mask.map((mask, component) => mask << this.shift[component]!);
     this.owner = new Int32Array(WORD * this.words);
     this.width.forEach((width, component) => {
-      const first = WORD * (this.word[component] as number) + (this.shift[component] as number);
+      const first = WORD * this.word[component]! + this.shift[component]!;
       this.owner.fill(component, first, first + width);
     });
   }
@@ -46,23 +46,23 @@ export class Layout {
    * its field: a component with many ids tends to get more.
    */
   private place(word: number, members: readonly number[], sizes: readonly number[]): void {
-    const pressure = (member: number) => (sizes[member] as number) ** 2 / 2 ** (this.width[member] as number);
+    const pressure = (member: number) => sizes[member]! ** 2 / 2 ** this.width[member]!;
     for (let spare = WORD - this.bitsOf(members); spare > 0; spare--) {
-      const receivers = members.filter((member) => (this.width[member] as number) < MAX_WIDTH);
+      const receivers = members.filter((member) => this.width[member]! < MAX_WIDTH);
       if (receivers.length === 0) break;
       const next = receivers.reduce((best, member) => (pressure(member) > pressure(best) ? member : best));
-      this.width[next] = (this.width[next] as number) + 1;
+      this.width[next] = this.width[next]! + 1;
     }
     let shift = 0;
     for (const member of members) {
       this.word[member] = word;
       this.shift[member] = shift;
-      shift += this.width[member] as number;
+      shift += this.width[member]!;
     }
   }
 
   private bitsOf(members: readonly number[]): number {
-    return members.reduce((sum, member) => sum + (this.width[member] as number), 0);
+    return members.reduce((sum, member) => sum + this.width[member]!, 0);
   }
 
   /** Packs ids into a row, which must have room for them. */
@@ -70,8 +70,8 @@ export class Layout {
     const { words, word, shift } = this;
     rows.fill(0, base, base + words);
     for (let component = 0; component < ids.length; component++) {
-      const at = base + (word[component] as number);
-      rows[at] = (rows[at] as number) | ((ids[component] as number) << (shift[component] as number));
+      const at = base + word[component]!;
+      rows[at] = rows[at]! | (ids[component]! << shift[component]!);
     }
   }
 
@@ -79,9 +79,7 @@ export class Layout {
   unpack(rows: Int32Array, base: number, ids: Int32Array = new Int32Array(this.word.length)): Int32Array {
     const { word, shift, mask } = this;
     for (let component = 0; component < ids.length; component++) {
-      ids[component] =
-        ((rows[base + (word[component] as number)] as number) >>> (shift[component] as number)) &
-        (mask[component] as number);
+      ids[component] = (rows[base + word[component]!]! >>> shift[component]!) & mask[component]!;
     }
     return ids;
   }
@@ -91,18 +89,18 @@ export class Layout {
     const { words, owner, field } = this;
     let difference = 0;
     for (let word = 0; word < words; word++) {
-      let bits = (rows[base + word] as number) ^ (otherRows[otherBase + word] as number);
+      let bits = rows[base + word]! ^ otherRows[otherBase + word]!;
       while (bits !== 0) {
-        const component = owner[WORD * word + 31 - Math.clz32(bits)] as number;
+        const component = owner[WORD * word + 31 - Math.clz32(bits)]!;
         difference |= bitOf(component);
-        bits &= ~(field[component] as number);
+        bits &= ~field[component]!;
       }
     }
     return difference;
   }
 
   fits(component: number, id: number): boolean {
-    return id <= (this.mask[component] as number);
+    return id <= this.mask[component]!;
   }
 }
 
@@ -111,7 +109,7 @@ export class Layout {
  * room to grow.
  */
 function distribute(bits: Int32Array): number[][] {
-  const widestFirst = [...bits.keys()].sort((a, b) => (bits[b] as number) - (bits[a] as number) || a - b);
+  const widestFirst = [...bits.keys()].sort((a, b) => bits[b]! - bits[a]! || a - b);
   const tight = fill(bits, widestFirst, [], (words, need) => words.find(({ free }) => free >= need));
   const empty = tight.map(() => ({ members: [], free: WORD }));
   const even = fill(bits, widestFirst, empty, (words, need) => {
@@ -133,7 +131,7 @@ function fill(
   choose: (words: Word[], need: number) => Word | undefined,
 ): Word[] {
   for (const component of order) {
-    const need = bits[component] as number;
+    const need = bits[component]!;
     const word = choose(words, need) ?? { members: [], free: WORD };
     if (word.members.length === 0 && !words.includes(word)) words.push(word);
     word.members.push(component);
@@ -159,11 +157,11 @@ export class Translation {
   constructor(from: Layout, to: Layout) {
     const moves = new Map<string, { from: number; mask: number; left: number; to: number }>();
     from.width.forEach((_, component) => {
-      const left = (to.shift[component] as number) - (from.shift[component] as number);
-      const move = { from: from.word[component] as number, mask: 0, left, to: to.word[component] as number };
+      const left = to.shift[component]! - from.shift[component]!;
+      const move = { from: from.word[component]!, mask: 0, left, to: to.word[component]! };
       const key = `${move.from} ${move.to} ${left}`;
       const known = moves.get(key) ?? move;
-      known.mask |= (from.mask[component] as number) << (from.shift[component] as number);
+      known.mask |= from.mask[component]! << from.shift[component]!;
       moves.set(key, known);
     });
     this.moves = Int32Array.from(
@@ -177,12 +175,12 @@ export class Translation {
     const { moves, row } = this;
     for (let word = 0; word < row.length; word++) row[word] = 0;
     for (let at = 0; at < moves.length; at += 4) {
-      const left = moves[at + 2] as number;
-      const field = (rows[source + (moves[at] as number)] as number) & (moves[at + 1] as number);
-      const word = moves[at + 3] as number;
-      row[word] = (row[word] as number) | (left >= 0 ? field << left : field >>> -left);
+      const left = moves[at + 2]!;
+      const field = rows[source + moves[at]!]! & moves[at + 1]!;
+      const word = moves[at + 3]!;
+      row[word] = row[word]! | (left >= 0 ? field << left : field >>> -left);
     }
-    for (let word = 0; word < row.length; word++) rows[target + word] = row[word] as number;
+    for (let word = 0; word < row.length; word++) rows[target + word] = row[word]!;
   }
 }
 

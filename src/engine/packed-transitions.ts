@@ -61,9 +61,9 @@ export class PackedTransitions {
     propertyReads: PropertyReads,
   ): number {
     const { items, starts } = this.transitions;
-    const start = starts[block] as number;
+    const start = starts[block]!;
     if (items[start] === 0) return EMPTY_BLOCK;
-    for (const component of reads) this.before[component] = ids[component] as number;
+    for (const component of reads) this.before[component] = ids[component]!;
     const packed = this.packedBlock(start, layout, propertyReads);
     for (const component of reads) this.before[component] = -1;
     return this.tuples.startOf(this.tuples.numberOf(packed));
@@ -72,16 +72,16 @@ export class PackedTransitions {
   private packedBlock(start: number, layout: Layout, propertyReads: PropertyReads): number[] {
     const { items } = this.transitions;
     const { words } = layout;
-    const packed = [items[start] as number, items[start + 1] as number, 0, 0, 0];
+    const packed = [items[start]!, items[start + 1]!, 0, 0, 0];
     let from = start + 2;
-    for (let steps = packed[KEPT] as number; steps > 0; steps--) {
+    for (let steps = packed[KEPT]!; steps > 0; steps--) {
       const step = packed.length;
       for (let word = 0; word <= words; word++) packed.push(0);
       from = this.putWrites(packed, step, from, layout, propertyReads);
       from = this.putOperations(packed, from, propertyReads);
-      const affected = propertyReads.undecidedIn(packed[step + words] as number, this.before, this.after);
+      const affected = propertyReads.undecidedIn(packed[step + words]!, this.before, this.after);
       packed[step + words] = affected;
-      packed[STEP_PARTS] = (packed[STEP_PARTS] as number) | propertyReads.stepPartsOf(affected);
+      packed[STEP_PARTS] = packed[STEP_PARTS]! | propertyReads.stepPartsOf(affected);
     }
     return packed;
   }
@@ -92,14 +92,14 @@ export class PackedTransitions {
     let from = at;
     this.after.set(this.before);
     let affected = 0;
-    for (let left = items[from++] as number; left > 0; left--) {
-      const component = items[from++] as number;
-      const change = items[from++] as number;
-      const before = this.before[component] as number;
-      const place = step + (word[component] as number);
+    for (let left = items[from++]!; left > 0; left--) {
+      const component = items[from++]!;
+      const change = items[from++]!;
+      const before = this.before[component]!;
+      const place = step + word[component]!;
       this.after[component] = before + change;
-      packed[CHANGES] = (packed[CHANGES] as number) | bitOf(component);
-      packed[place] = ((packed[place] as number) + (change << (shift[component] as number))) | 0;
+      packed[CHANGES] = packed[CHANGES]! | bitOf(component);
+      packed[place] = (packed[place]! + (change << shift[component]!)) | 0;
       affected = propertyReads.together(affected, propertyReads.affectedBy(component, before, before + change));
     }
     packed[step + words] = affected;
@@ -110,14 +110,14 @@ export class PackedTransitions {
   private putOperations(packed: number[], at: number, propertyReads: PropertyReads): number {
     const { items } = this.transitions;
     let from = at;
-    const count = items[from++] as number;
+    const count = items[from++]!;
     packed.push(count);
     for (let left = count; left > 0; left--) {
-      const operation = items[from++] as number;
-      const component = this.operations.component[operation] as number;
+      const operation = items[from++]!;
+      const component = this.operations.component[operation]!;
       const mask = this.operations.commutes[operation] ? COMMUTING : CHANGES;
-      packed[mask] = (packed[mask] as number) | bitOf(component);
-      packed[STEP_PARTS] = (packed[STEP_PARTS] as number) | propertyReads.stepPartsIn(component);
+      packed[mask] = packed[mask]! | bitOf(component);
+      packed[STEP_PARTS] = packed[STEP_PARTS]! | propertyReads.stepPartsIn(component);
       this.after[component] = -1;
       packed.push(operation);
     }

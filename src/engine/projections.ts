@@ -30,12 +30,12 @@ export class Projections {
   }
 
   numberOf(component: number, projection: Projection | undefined): number {
-    const numbers = this.numbers[component] as Map<Projection | undefined, number>;
+    const numbers = this.numbers[component]!;
     const known = numbers.get(projection);
     if (known !== undefined) return known;
     const domain =
       projection === undefined
-        ? (this.domains[component] as Domain)
+        ? this.domains[component]!
         : new Domain(this.interner, `${projection.name} of ${this.names[component]}`);
     const number = this.places.push({ component, projection, domain, table: new Int32Array(16) }) - 1;
     numbers.set(projection, number);
@@ -45,12 +45,12 @@ export class Projections {
   /** The id that a place has when its component has the given id. */
   idAt(place: Place, id: number): number {
     if (place.projection === undefined) return id;
-    const known = id < place.table.length ? (place.table[id] as number) : 0;
+    const known = id < place.table.length ? place.table[id]! : 0;
     return known !== 0 ? known - 1 : this.learn(place, place.projection, id);
   }
 
   private learn(place: Place, projection: Projection, id: number): number {
-    const projected = place.domain.idOf(projection.of((this.domains[place.component] as Domain).values[id]));
+    const projected = place.domain.idOf(projection.of(this.domains[place.component]!.values[id]));
     if (id >= place.table.length) place.table = grown(place.table, 2 ** Math.ceil(Math.log2(id + 1)));
     place.table[id] = projected + 1;
     return projected;

@@ -53,10 +53,10 @@ export class RowIndex {
     visit(table, mask, hashes, slots, count);
     let left = 0;
     for (let next = 0; next < count; next++) {
-      const each = list[next] as number;
-      const hash = hashes[next] as number;
+      const each = list[next]!;
+      const hash = hashes[next]!;
       const slot = seek(table, mask, rows, words, found, each * words, hash, hash & mask);
-      const entry = table[slot] as number;
+      const entry = table[slot]!;
       if (entry !== 0 && (entry & mask) <= old) continue;
       list[left] = each;
       slots[left] = slot;
@@ -67,7 +67,7 @@ export class RowIndex {
 
   /** The number of the row that a slot has, or -1. */
   at(slot: number): number {
-    return ((this.arena.table[slot] as number) & (this.slots - 1)) - 1;
+    return (this.arena.table[slot]! & (this.slots - 1)) - 1;
   }
 
   put(slot: number, hash: number, row: number): void {
@@ -88,7 +88,7 @@ export class RowIndex {
     for (let bucket = 0; bucket < before; bucket += BUCKET) {
       const isFull = table[bucket + BUCKET - 1] !== 0;
       for (let at = bucket; at < bucket + BUCKET && table[at] !== 0; at++) {
-        const entry = table[at] as number;
+        const entry = table[at]!;
         const row = (entry & (before - 1)) - 1;
         table[at] = 0;
         if (isBehindFull && (addressOf(rows, row * words, words) & (before - 1)) !== bucket) strays.push(row);
@@ -123,7 +123,7 @@ export class RowIndex {
     for (let row = from; row < to; row++) hashes[row - from] = addressOf(rows, row * words, words);
     visit(table, slots - 1, hashes, this.entries, to - from);
     for (let row = from; row < to; row++) {
-      const hash = hashes[row - from] as number;
+      const hash = hashes[row - from]!;
       let slot = hash & (slots - 1);
       while (table[slot] !== 0) slot = (slot + 1) & (slots - 1);
       this.put(slot, hash, row);
@@ -132,7 +132,7 @@ export class RowIndex {
 }
 
 function visit(table: Int32Array, mask: number, hashes: Int32Array, entries: Int32Array, count: number): void {
-  for (let each = 0; each < count; each++) entries[each] = table[(hashes[each] as number) & mask] as number;
+  for (let each = 0; each < count; each++) entries[each] = table[hashes[each]! & mask]!;
 }
 
 function seek(
@@ -146,7 +146,7 @@ function seek(
   from: number,
 ): number {
   for (let slot = from; ; slot = (slot + 1) & mask) {
-    const entry = table[slot] as number;
+    const entry = table[slot]!;
     if (entry === 0) return slot;
     if (((entry ^ hash) & ~mask) !== 0) continue;
     const base = ((entry & mask) - 1) * words;
@@ -168,7 +168,7 @@ export function addressOf(rows: Int32Array, base: number, words: number): number
 export function hashRow(rows: Int32Array, base: number, words: number): number {
   let hash = 0;
   for (let word = 0; word < words; word++) {
-    hash = Math.imul(hash ^ (rows[base + word] as number), 0x9e3779b1);
+    hash = Math.imul(hash ^ rows[base + word]!, 0x9e3779b1);
     hash ^= hash >>> 15;
   }
   hash = Math.imul(hash, 0x85ebca6b);

@@ -248,9 +248,9 @@ export class Search<State> {
   private successors(state: number): number {
     const { visited, space, batch, judge } = this;
     const { rows } = visited;
-    const parent = (visited.parents[state] as number) * batch.words;
-    const via = this.options.buildAll ? 0 : (visited.via[state] as number);
-    const productive = via === 0 ? 0 : visited.productive.of(visited.parents[state] as number);
+    const parent = visited.parents[state]! * batch.words;
+    const via = this.options.buildAll ? 0 : visited.via[state]!;
+    const productive = via === 0 ? 0 : visited.productive.of(visited.parents[state]!);
     if (via > 0) judge.enter(rows, state * batch.words, parent);
     const before = batch.size;
     const count = space.expand(rows, state, batch, parent, via, productive, judge.propertyReads);
@@ -292,7 +292,7 @@ export class Search<State> {
       if (this.judged >= options.limits.maxStates) {
         this.stoppedBy = "states";
         this.judged++;
-      } else this.judgeNext(affected[each] as number);
+      } else this.judgeNext(affected[each]!);
       if (!this.isViolated && this.guard.stride === 1) this.stoppedBy ??= this.guard.urgent;
     }
     if (this.isViolated || this.stoppedBy !== undefined) visited.size = this.judged;
@@ -304,8 +304,7 @@ export class Search<State> {
     const { words } = this.space.layout;
     const state = this.judged++;
     const base = state * words;
-    const parts =
-      affected === UNSURE ? judge.affectedBy(rows, base, rows, (parents[state] as number) * words) : affected;
+    const parts = affected === UNSURE ? judge.affectedBy(rows, base, rows, parents[state]! * words) : affected;
     const isNew = judge.judgeState(state, rows, base, parts);
     if (reduction?.nodes?.judgeState(state, rows, base) === true || isNew) this.noteViolation();
   }
@@ -317,9 +316,9 @@ export class Search<State> {
     const { words } = space.layout;
     const { rows: known } = this.visited;
     for (let each = 0; each < size && !this.isViolated; each++) {
-      const from = parents[each] as number;
+      const from = parents[each]!;
       const base = each * words;
-      let parts = affected[each] as number;
+      let parts = affected[each]!;
       if (parts === UNSURE) parts = judge.affectedBy(rows, base, known, from * words);
       const isNew = judge.judgeStep(from, known, from * words, rows, base, parts);
       if (isNew) judge.noteStep(from, space.layout.unpack(rows, base));

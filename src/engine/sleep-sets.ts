@@ -30,7 +30,7 @@ export class SleepSets {
   }
 
   learn(group: number, effects: readonly Effect[]): void {
-    let mask = this.updates[group] as number;
+    let mask = this.updates[group]!;
     for (const { updates } of effects)
       for (const [component, { commutes }] of updates) if (commutes !== true) mask |= bitOf(component);
     this.updates[group] = mask;
@@ -42,11 +42,11 @@ export class SleepSets {
    * an update that changed nothing might change something after the other step.
    */
   againstWrites(group: number, changed: number): number {
-    return (this.reads[group] as number) | (this.updates[group] as number) | changed;
+    return this.reads[group]! | this.updates[group]! | changed;
   }
 
   /** The components that another step must not change even by a commuting update. */
   againstUpdates(group: number): number {
-    return (this.reads[group] as number) | (this.updates[group] as number);
+    return this.reads[group]! | this.updates[group]!;
   }
 }

@@ -108,11 +108,11 @@ export class Space<State> {
   }
 
   valuesOf(ids: ArrayLike<number>): Value[] {
-    return this.domains.map((domain, component) => domain.values[ids[component] as number]);
+    return this.domains.map((domain, component) => domain.values[ids[component]!]);
   }
 
   private valuesAt(components: readonly number[], ids: ArrayLike<number>): Value[] {
-    return components.map((component) => (this.domains[component] as Domain).values[ids[component] as number]);
+    return components.map((component) => this.domains[component]!.values[ids[component]!]);
   }
 
   /**
@@ -157,18 +157,18 @@ export class Space<State> {
     choice.end = 0;
     this.layout.unpack(rows, base, ids);
     for (let number = 0; number < groups.length; number++) {
-      const group = groups[number] as GroupTable;
+      const group = groups[number]!;
       const at = group.find(ids) || this.packedFor(group, number);
       if (this.overflowing) return 0;
       if (at === EMPTY_BLOCK) continue;
       const packed = this.packed.items;
-      count += packed[at] as number;
+      count += packed[at]!;
       if (
         (number + 1 < via || (productive & bitOf(number)) === 0) &&
-        ((sleepSets.reads[number] as number) & changed) === 0 &&
-        ((packed[at + CHANGES] as number) & againstWrites) === 0 &&
-        ((packed[at + COMMUTING] as number) & againstUpdates) === 0 &&
-        ((packed[at + STEP_PARTS] as number) & touched) === 0
+        (sleepSets.reads[number]! & changed) === 0 &&
+        (packed[at + CHANGES]! & againstWrites) === 0 &&
+        (packed[at + COMMUTING]! & againstUpdates) === 0 &&
+        (packed[at + STEP_PARTS]! & touched) === 0
       )
         continue;
       choice.items[choice.end++] = at;
@@ -199,7 +199,7 @@ export class Space<State> {
   private recall(): void {
     const { packed, propertyReads, layout } = this;
     this.cache.groups.forEach((table, number) => {
-      const { reads } = this.system.groups[number] as Group;
+      const { reads } = this.system.groups[number]!;
       const { direct } = table;
       const { items } = packed;
       table.fit();
@@ -227,7 +227,7 @@ export class Space<State> {
 
   /** Packs the transitions of a group in the present state, and learns them if they are new. */
   private packedFor(table: GroupTable, number: number): number {
-    const group = this.system.groups[number] as Group;
+    const group = this.system.groups[number]!;
     const { direct } = table;
     const { items } = this.packed;
     let block = table.blockOf(this.ids);

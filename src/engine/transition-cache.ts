@@ -115,10 +115,7 @@ export class TransitionCache {
   build(rows: Int32Array, state: number, batch: Batch, affectedParts: AffectedParts): boolean {
     const { choice } = this;
     for (let at = 0; at < choice.end; at += 2)
-      if (
-        !this.buildGroup(choice.items[at] as number, choice.items[at + 1] as number, rows, state, batch, affectedParts)
-      )
-        return false;
+      if (!this.buildGroup(choice.items[at]!, choice.items[at + 1]!, rows, state, batch, affectedParts)) return false;
     return true;
   }
 
@@ -137,27 +134,26 @@ export class TransitionCache {
     const base = state * words;
     let at = code + HEADER;
     let { size } = batch;
-    const end = size + (items[code + KEPT] as number);
+    const end = size + items[code + KEPT]!;
     batch.reserve(end - size);
     const { rows: out, parents, via, affected } = batch;
     const way = group < MAX_VIA ? group + 1 : 0;
     for (; size < end; size++) {
       const target = size * words;
-      for (let each = 0; each < words; each++)
-        out[target + each] = (rows[base + each] as number) + (items[at++] as number);
-      let affectedBy = items[at++] as number;
-      for (let left = items[at++] as number; left > 0; left--) {
-        const operation = items[at++] as number;
-        const component = operated[operation] as number;
-        const id = ids[component] as number;
-        const result = table[operation] as Int32Array;
-        let next = id < result.length ? (result[id] as number) : 0;
+      for (let each = 0; each < words; each++) out[target + each] = rows[base + each]! + items[at++]!;
+      let affectedBy = items[at++]!;
+      for (let left = items[at++]!; left > 0; left--) {
+        const operation = items[at++]!;
+        const component = operated[operation]!;
+        const id = ids[component]!;
+        const result = table[operation]!;
+        let next = id < result.length ? result[id]! : 0;
         if (next === 0) {
           next = results.learn(operation, id);
           if (next === 0 || !layout.fits(component, next - 1)) return false;
         }
-        const place = target + (word[component] as number);
-        out[place] = (out[place] as number) + ((next - 1 - id) << (shift[component] as number));
+        const place = target + word[component]!;
+        out[place] = out[place]! + ((next - 1 - id) << shift[component]!);
         if ((affectedParts.read & bitOf(component)) !== 0)
           affectedBy = affectedParts.together(affectedBy, affectedParts.affectedBy(component, id, next - 1));
       }
@@ -207,7 +203,7 @@ export class RemoteTransitionCache {
   renew({ edition, groups, sleepSets, code, results }: TransitionSnapshot): boolean {
     if (edition !== this.edition) return false;
     this.groups.forEach((group, number) => {
-      group.renew(groups[number] as GroupTable);
+      group.renew(groups[number]!);
     });
     Object.assign(this.sleepSets, sleepSets);
     this.code.set(code);
@@ -253,7 +249,7 @@ function generateChoice(parts: Parts): GeneratedChoice | undefined {
       if (${outsideBounds(groups)}) return ${UNKNOWN};
       ${Array.from({ length: Math.ceil(groups.length / WORD) }, (_, word) => productiveGroups(word)).join("\n")}
       let known = 1, count = 0, end = 0, at = 0, why = 0;
-      ${groups.map((group, number) => choosing(group, number, reads[number] as number)).join("\n")}
+      ${groups.map((group, number) => choosing(group, number, reads[number]!)).join("\n")}
       choice.end = end;
       return known < 0 ? ${UNKNOWN} : count;
     };`;

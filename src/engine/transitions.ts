@@ -45,7 +45,7 @@ export class Transitions {
     for (const effect of effects) {
       const start = this.end;
       if (this.putStep(this.encodedEffects.of(effect, reads), ids) && !this.isRepeated(start, known))
-        this.items[steps] = (this.items[steps] as number) + 1;
+        this.items[steps] = this.items[steps]! + 1;
       else this.end = start;
     }
     return block;
@@ -58,7 +58,7 @@ export class Transitions {
   private isRepeated(start: number, known: Map<number, number> | undefined): boolean {
     if (known === undefined) return false;
     let hash = 0;
-    for (let at = start; at < this.end; at++) hash = (Math.imul(hash, 31) + (this.items[at] as number)) | 0;
+    for (let at = start; at < this.end; at++) hash = (Math.imul(hash, 31) + this.items[at]!) | 0;
     const earlier = known.get(hash);
     if (earlier === undefined) known.set(hash, start);
     return earlier !== undefined && this.isSame(earlier, start);
@@ -75,10 +75,10 @@ export class Transitions {
     const start = this.end;
     this.put(0);
     for (let at = 0; at < writes.length; at += 2)
-      this.putChange(start, writes[at] as number, (writes[at + 1] as number) - (ids[writes[at] as number] as number));
+      this.putChange(start, writes[at]!, writes[at + 1]! - ids[writes[at]!]!);
     for (const operation of own) {
-      const component = this.operations.component[operation] as number;
-      const id = ids[component] as number;
+      const component = this.operations.component[operation]!;
+      const id = ids[component]!;
       this.putChange(start, component, this.operations.after(operation, id) - id);
     }
     this.put(operations.length);
@@ -88,7 +88,7 @@ export class Transitions {
 
   private putChange(start: number, component: number, change: number): void {
     if (change === 0) return;
-    this.items[start] = (this.items[start] as number) + 1;
+    this.items[start] = this.items[start]! + 1;
     this.put(component);
     this.put(change);
   }
@@ -145,9 +145,9 @@ export class EncodedEffects {
   }
 
   private encode({ writes, updates }: Effect, reads: readonly number[]): EncodedEffect {
-    const idOf = (component: number, value: Value) => (this.domains[component] as Domain).idOf(value);
+    const idOf = (component: number, value: Value) => this.domains[component]!.idOf(value);
     const operations = updates.map(([component, update]) => this.operations.numberOf(component, update));
-    const isOwn = (operation: number) => reads.includes(this.operations.component[operation] as number);
+    const isOwn = (operation: number) => reads.includes(this.operations.component[operation]!);
     return {
       writes: writes.flatMap(([component, value]) => [component, idOf(component, value)]),
       own: operations.filter(isOwn),
@@ -208,7 +208,7 @@ export class Operations {
 
   /** The number of an update; updates of one component with equal keys are one operation. */
   numberOf(component: number, update: Update): number {
-    const seen = this.seen[component] as WeakMap<Update, number>;
+    const seen = this.seen[component]!;
     const same = seen.get(update);
     if (same !== undefined) return same;
     const number = this.numberByKey(component, update);
@@ -217,7 +217,7 @@ export class Operations {
   }
 
   private numberByKey(component: number, update: Update): number {
-    const numbers = this.numbers[component] as Map<string, number>;
+    const numbers = this.numbers[component]!;
     const key = canonicalText(update.key);
     const known = numbers.get(key);
     if (known !== undefined) {
@@ -240,7 +240,7 @@ export class Operations {
   after(operation: number, id: number): number {
     const number = this.pairs.numberOf([operation, id]);
     this.results[number] ??= this.apply(operation, id);
-    return this.results[number] as number;
+    return this.results[number]!;
   }
 
   /**
@@ -258,7 +258,7 @@ export class Operations {
   learn(operation: number, id: number): number {
     const after = this.apply(operation, id);
     if (this.commutes[operation]) this.requireCommuting(operation, id);
-    let table = this.table[operation] as Int32Array;
+    let table = this.table[operation]!;
     if (id >= table.length) this.table[operation] = table = grown(table, 2 ** Math.ceil(Math.log2(id + 1)));
     table[id] = after + 1;
     this.onLearned?.(operation, id, after);
@@ -267,19 +267,19 @@ export class Operations {
 
   private requireCommuting(operation: number, id: number): void {
     const { name, values } = this.domainOf(operation);
-    const commuting = this.commuting[this.component[operation] as number] as Map<number, number[]>;
+    const commuting = this.commuting[this.component[operation]!]!;
     const others = commuting.get(id);
     if (others === undefined) commuting.set(id, [operation]);
     else {
-      const update = this.updates[operation] as Update;
-      for (const other of others) this.claims.requireCommuting(name, update, this.updates[other] as Update, values[id]);
+      const update = this.updates[operation]!;
+      for (const other of others) this.claims.requireCommuting(name, update, this.updates[other]!, values[id]);
       others.push(operation);
     }
   }
 
   private apply(operation: number, id: number): number {
     const domain = this.domainOf(operation);
-    const after = domain.idOf((this.updates[operation] as Update).apply(domain.values[id]));
+    const after = domain.idOf(this.updates[operation]!.apply(domain.values[id]));
     if (this.examples[operation] === undefined) {
       this.examples[operation] = { before: id, after };
       for (const update of this.uncompared[operation] ?? []) this.requireSame(operation, update);
@@ -289,7 +289,7 @@ export class Operations {
   }
 
   private domainOf(operation: number): Domain {
-    return this.domains[this.component[operation] as number] as Domain;
+    return this.domains[this.component[operation]!]!;
   }
 }
 

@@ -166,16 +166,16 @@ export class Visited {
     const left = index.dropKnown(this.sizeBefore, batch.rows, pending, hashes, slots, batch.size);
     let found = 0;
     for (let next = 0; next < left; next++) {
-      const each = pending[next] as number;
-      const parent = batch.parents[each] as number;
-      const via = batch.via[each] as number;
+      const each = pending[next]!;
+      const parent = batch.parents[each]!;
+      const via = batch.via[each]!;
       if (parent !== this.lastParent) {
         this.lastParent = parent;
         this.sizeBefore = this.size;
       }
       const { size } = this;
-      const state = this.insert(batch.rows, each * words, hashes[next] as number, slots[next] as number, parent, via);
-      if (state === size) newcomers[found++] = batch.affected[each] as number;
+      const state = this.insert(batch.rows, each * words, hashes[next]!, slots[next]!, parent, via);
+      if (state === size) newcomers[found++] = batch.affected[each]!;
       if (state >= this.sizeBefore && parent !== NO_PARENT) productive.note(parent, via);
     }
   }
@@ -188,7 +188,7 @@ export class Visited {
     if (known >= 0) return known;
     const state = this.size++;
     const base = state * words;
-    for (let word = 0; word < words; word++) rows[base + word] = found[target + word] as number;
+    for (let word = 0; word < words; word++) rows[base + word] = found[target + word]!;
     this.parents[state] = parent;
     this.via[state] = via;
     index.put(slot, hash, state);
@@ -256,11 +256,11 @@ export class ProductiveGroups {
    */
   note(state: number, via: number): void {
     const { from, masks } = this.present;
-    masks[state - from] = (masks[state - from] as number) | (via === 0 ? -1 : bitOf(via - 1));
+    masks[state - from] = masks[state - from]! | (via === 0 ? -1 : bitOf(via - 1));
   }
 
   /** The groups of a parent that led to new states, as a mask. */
   of(parent: number): number {
-    return this.parents.masks[parent - this.parents.from] as number;
+    return this.parents.masks[parent - this.parents.from]!;
   }
 }

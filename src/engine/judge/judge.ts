@@ -13,7 +13,6 @@ import type { Value } from "../../define/value.ts";
 import { frozen, requireNoViewInTheMaking } from "../../define/views.ts";
 import { SynodError } from "../../errors.ts";
 import { stateOf, viewsOf } from "../../trace/interpret.ts";
-import type { Place } from "../projections.ts";
 import type { Space } from "../space.ts";
 import { type JudgedProperty, type Part, PropertyParts } from "./property-parts.ts";
 import { NO_PARTS, type ReadSets } from "./read-sets.ts";
@@ -162,7 +161,7 @@ export class Judge<State> {
     let violated = false;
     ids.fit(this.space.layout);
     for (let at = from; at < to; at++) {
-      const part = propertyParts.parts[list[at] as number] as Part<State>;
+      const part = propertyParts.parts[list[at]!]!;
       let verdict = part.tree.find(ids, rows, base, nextRows, nextBase);
       if (verdict === HOLDS || propertyParts.isDecided(part.number)) continue;
       if (verdict === UNKNOWN) verdict = this.evaluate(part, rows, base, nextRows, nextBase);
@@ -180,7 +179,7 @@ export class Judge<State> {
    */
   private foresees(number: number, before: Int32Array, after: Int32Array): boolean {
     const { propertyParts, ids } = this;
-    const part = propertyParts.parts[number] as Part<State>;
+    const part = propertyParts.parts[number]!;
     if (part.tree.foresee(ids, after, after) !== HOLDS) return false;
     return !propertyParts.isOfSteps(part) || part.tree.foresee(ids, before, after) === HOLDS;
   }
@@ -254,7 +253,7 @@ export class Judge<State> {
     return (component: number, projection?: Projection): Value => {
       requireNoViewInTheMaking();
       const number = this.space.project(component, projection);
-      const place = this.space.projections.places[number] as Place;
+      const place = this.space.projections.places[number]!;
       this.ids.fit(this.space.layout);
       const id = this.ids.idAt(number, row.rows, row.base);
       if (this.isStep && !this.hasChanged) this.hasChanged = id !== this.ids.idAt(number, other.rows, other.base);
@@ -310,7 +309,7 @@ export class Judge<State> {
   private lookAtBothEnds(): boolean {
     const { hasChanged } = this;
     for (const number of new Set(this.reads.map(([place]) => place % AFTER))) {
-      const { component, projection } = this.space.projections.places[number] as Place;
+      const { component, projection } = this.space.projections.places[number]!;
       for (const read of this.readers) read(component, projection);
     }
     return hasChanged;

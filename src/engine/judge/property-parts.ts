@@ -84,7 +84,7 @@ export class PropertyParts<State> {
   }
 
   isDecided(part: number): boolean {
-    return this.decided[part] as boolean;
+    return this.decided[part]!;
   }
 
   /** A decided property is not judged again. */

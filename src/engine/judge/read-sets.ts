@@ -7,7 +7,7 @@ import type { AffectedParts, PropertyReads } from "../affected-parts.ts";
 import { grown } from "../batch.ts";
 import { Tuples } from "../interner.ts";
 import { bitOf, type Layout, WORD } from "../layout.ts";
-import type { Place, Projections } from "../projections.ts";
+import type { Projections } from "../projections.ts";
 
 /** Changes cached for each component, as a power of two. */
 const CACHED = 12;
@@ -45,7 +45,7 @@ abstract class ChangeCache implements AffectedParts {
   compare(layout: Layout, rows: Int32Array, base: number, others: Int32Array, otherBase: number): number {
     let affected = NO_PARTS;
     for (let left = this.find(layout, rows, base, others, otherBase); left > 0; left--)
-      affected = this.together(affected, this.found[2 * left - 2] as number);
+      affected = this.together(affected, this.found[2 * left - 2]!);
     return affected;
   }
 
@@ -56,13 +56,13 @@ abstract class ChangeCache implements AffectedParts {
   enter(layout: Layout, rows: Int32Array, base: number, others: Int32Array, otherBase: number): void {
     this.touched = 0;
     for (let left = this.find(layout, rows, base, others, otherBase); left > 0; left--)
-      this.touched |= this.found[2 * left - 1] as number;
+      this.touched |= this.found[2 * left - 1]!;
   }
 
   affectedBy(component: number, before: number, after: number): number {
     const cache = this.caches[component];
     if (cache === undefined || before === after) return NO_PARTS;
-    return cache[this.entry(cache, component, before, after) + AFFECTED] as number;
+    return cache[this.entry(cache, component, before, after) + AFFECTED]!;
   }
 
   /** Fills `found` for each component in which two rows differ and that any part has read. Returns their number. */
@@ -76,18 +76,18 @@ abstract class ChangeCache implements AffectedParts {
     const { found } = this;
     let count = 0;
     for (let word = 0; word < words; word++) {
-      const one = rows[base + word] as number;
-      const other = others[otherBase + word] as number;
+      const one = rows[base + word]!;
+      const other = others[otherBase + word]!;
       for (let bits = one ^ other; bits !== 0; ) {
-        const component = owner[WORD * word + 31 - Math.clz32(bits)] as number;
-        bits &= ~(field[component] as number);
+        const component = owner[WORD * word + 31 - Math.clz32(bits)]!;
+        bits &= ~field[component]!;
         const cache = this.caches[component];
         if (cache === undefined) continue;
-        const right = shift[component] as number;
-        const ids = mask[component] as number;
+        const right = shift[component]!;
+        const ids = mask[component]!;
         const entry = this.entry(cache, component, (other >>> right) & ids, (one >>> right) & ids);
-        found[2 * count] = cache[entry + AFFECTED] as number;
-        found[2 * count + 1] = cache[entry + READERS] as number;
+        found[2 * count] = cache[entry + AFFECTED]!;
+        found[2 * count + 1] = cache[entry + READERS]!;
         count++;
       }
     }
@@ -110,7 +110,7 @@ abstract class ChangeCache implements AffectedParts {
     affected: number,
     stepReaders: number,
   ): void {
-    const cache = this.caches[component] as Int32Array;
+    const cache = this.caches[component]!;
     cache[entry] = before + 1;
     cache[entry + 1] = after;
     cache[entry + AFFECTED] = affected;
@@ -179,8 +179,8 @@ export class ReadSets extends ChangeCache implements PropertyReads {
     const isNew = this.join(this.readers, place, part);
     const isNewlyConcerned = when === "always" && this.join(this.dependents, place, part);
     if (!isNew && !isNewlyConcerned) return;
-    const { component } = this.projections.places[place] as Place;
-    const places = this.places[component] as number[];
+    const { component } = this.projections.places[place]!;
+    const places = this.places[component]!;
     if (!places.includes(place)) places.push(place);
     this.recompute(component);
   }
@@ -203,8 +203,7 @@ export class ReadSets extends ChangeCache implements PropertyReads {
   /** The mask of parts that judge steps, over the sets of all places of a component. */
   private stepPartsOfAll(component: number, ofPlace: Int32Array): number {
     let mask = 0;
-    for (const place of this.places[component] as number[])
-      mask |= this.sets.maskOfSteps(this.undecided(ofPlace[place] as number));
+    for (const place of this.places[component]!) mask |= this.sets.maskOfSteps(this.undecided(ofPlace[place]!));
     return mask;
   }
 
@@ -214,7 +213,7 @@ export class ReadSets extends ChangeCache implements PropertyReads {
   }
 
   private join(ofPlace: Int32Array, place: number, part: number): boolean {
-    const known = ofPlace[place] as number;
+    const known = ofPlace[place]!;
     ofPlace[place] = this.sets.with(known, part);
     return known !== ofPlace[place];
   }
@@ -223,11 +222,11 @@ export class ReadSets extends ChangeCache implements PropertyReads {
     const { projections, dependents, readers, sets } = this;
     let affected = NO_PARTS;
     let stepReaders = 0;
-    for (const number of this.places[component] as number[]) {
-      const place = projections.places[number] as Place;
+    for (const number of this.places[component]!) {
+      const place = projections.places[number]!;
       if (projections.idAt(place, before) === projections.idAt(place, after)) continue;
-      affected = sets.union(affected, dependents[number] as number);
-      stepReaders |= sets.maskOfSteps(readers[number] as number);
+      affected = sets.union(affected, dependents[number]!);
+      stepReaders |= sets.maskOfSteps(readers[number]!);
     }
     this.remember(component, before, after, entry, this.undecided(affected), stepReaders);
   }
@@ -245,7 +244,7 @@ export class ReadSets extends ChangeCache implements PropertyReads {
   }
 
   stepPartsIn(component: number): number {
-    return this.stepParts[component] as number;
+    return this.stepParts[component]!;
   }
 }
 
@@ -285,7 +284,7 @@ export class RemoteReadSets extends ChangeCache {
     if (one === NO_PARTS) return other;
     if (one === UNSURE || other === UNSURE) return UNSURE;
     const at = placeOfUnion(one, other);
-    return this.unions[at] === one && this.unions[at + 1] === other ? (this.unions[at + 2] as number) : UNSURE;
+    return this.unions[at] === one && this.unions[at + 1] === other ? this.unions[at + 2]! : UNSURE;
   }
 
   /** Whether a set may contain parts that judge steps. */
@@ -345,25 +344,25 @@ export class PartSets {
   }
 
   in(set: number): readonly number[] {
-    return this.parts[set] as readonly number[];
+    return this.parts[set]!;
   }
 
   ofStates(set: number): number {
-    return this.judgesOfStates[set] as number;
+    return this.judgesOfStates[set]!;
   }
 
   /** 0 only if no part of the set judges steps. */
   maskOfSteps(set: number): number {
-    return this.masks[set] as number;
+    return this.masks[set]!;
   }
 
   without(set: number, isOut: (part: number) => boolean): number {
     const parts = this.in(set);
     let at = 0;
-    while (at < parts.length && !isOut(parts[at] as number)) at++;
+    while (at < parts.length && !isOut(parts[at]!)) at++;
     if (at === parts.length) return set;
     const left = parts.slice(0, at);
-    for (at++; at < parts.length; at++) if (!isOut(parts[at] as number)) left.push(parts[at] as number);
+    for (at++; at < parts.length; at++) if (!isOut(parts[at]!)) left.push(parts[at]!);
     return this.numberOf(left);
   }
 
@@ -382,7 +381,7 @@ export class PartSets {
       unions[at + 1] = other;
       unions[at + 2] = this.findUnion(one, other);
     }
-    return unions[at + 2] as number;
+    return unions[at + 2]!;
   }
 
   private findUnion(one: number, other: number): number {

@@ -6,7 +6,7 @@
  */
 import { grown } from "../batch.ts";
 import type { Layout } from "../layout.ts";
-import type { Place, Projections } from "../projections.ts";
+import type { Projections } from "../projections.ts";
 
 /**
  * Codes in the tree: unknown, a leaf, or (from FIRST_NODE on) a node. A witness holds until it is reached, and fails in
@@ -31,12 +31,12 @@ export class VerdictTree {
   /** The verdict for a state, if both rows are the same, or for the step between two; or UNKNOWN. */
   find(ids: PlaceIds, rows: Int32Array, base: number, nextRows: Int32Array, nextBase: number): number {
     const { pool } = this;
-    let code = pool[ROOT] as number;
+    let code = pool[ROOT]!;
     while (code >= FIRST_NODE) {
       const node = code - FIRST_NODE;
-      const place = pool[node] as number;
+      const place = pool[node]!;
       const id = place < AFTER ? ids.idAt(place, rows, base) : ids.idAt(place - AFTER, nextRows, nextBase);
-      code = id < (pool[node + 1] as number) ? (pool[node + HEADER + id] as number) : UNKNOWN;
+      code = id < pool[node + 1]! ? pool[node + HEADER + id]! : UNKNOWN;
     }
     return code;
   }
@@ -44,12 +44,12 @@ export class VerdictTree {
   /** The same if only some ids of components are known; -1 stands for an unknown one. */
   foresee(ids: PlaceIds, before: Int32Array, after: Int32Array): number {
     const { pool } = this;
-    let code = pool[ROOT] as number;
+    let code = pool[ROOT]!;
     while (code >= FIRST_NODE) {
       const node = code - FIRST_NODE;
-      const place = pool[node] as number;
+      const place = pool[node]!;
       const id = place < AFTER ? ids.idAmong(place, before) : ids.idAmong(place - AFTER, after);
-      code = id >= 0 && id < (pool[node + 1] as number) ? (pool[node + HEADER + id] as number) : UNKNOWN;
+      code = id >= 0 && id < pool[node + 1]! ? pool[node + HEADER + id]! : UNKNOWN;
     }
     return code;
   }
@@ -61,7 +61,7 @@ export class VerdictTree {
   add(reads: readonly (readonly [place: number, id: number])[], verdict: Leaf): boolean {
     let slot = ROOT;
     for (const [place, id] of reads) {
-      const code = this.pool[slot] as number;
+      const code = this.pool[slot]!;
       if (code !== UNKNOWN && (code < FIRST_NODE || this.pool[code - FIRST_NODE] !== place)) return false;
       slot = this.nodeAt(slot, place, id) + HEADER + id;
     }
@@ -72,9 +72,9 @@ export class VerdictTree {
 
   /** The node that a slot leads to, created or moved so that it has room for the id. */
   private nodeAt(slot: number, place: number, id: number): number {
-    const code = this.pool[slot] as number;
+    const code = this.pool[slot]!;
     const node = code - FIRST_NODE;
-    const room = code === UNKNOWN ? 0 : (this.pool[node + 1] as number);
+    const room = code === UNKNOWN ? 0 : this.pool[node + 1]!;
     if (id < room) return node;
     const larger = this.newNode(place, Math.max(2, 2 ** Math.ceil(Math.log2(id + 1))));
     if (room > 0) this.pool.copyWithin(larger + HEADER, node + HEADER, node + HEADER + room);
@@ -125,7 +125,7 @@ export class PlaceIds {
     const { places } = this.projections;
     this.layout = layout;
     this.count = places.length;
-    const fieldOf = (of: Int32Array) => Int32Array.from(places, ({ component }) => of[component] as number);
+    const fieldOf = (of: Int32Array) => Int32Array.from(places, ({ component }) => of[component]!);
     this.word = fieldOf(layout.word);
     this.shift = fieldOf(layout.shift);
     this.mask = fieldOf(layout.mask);
@@ -133,23 +133,23 @@ export class PlaceIds {
   }
 
   idAt(number: number, rows: Int32Array, base: number): number {
-    const field = rows[base + (this.word[number] as number)] as number;
-    const id = (field >>> (this.shift[number] as number)) & (this.mask[number] as number);
+    const field = rows[base + this.word[number]!]!;
+    const id = (field >>> this.shift[number]!) & this.mask[number]!;
     const table = this.tables[number];
     if (table === undefined) return id;
-    const known = id < table.length ? (table[id] as number) : 0;
+    const known = id < table.length ? table[id]! : 0;
     return known !== 0 ? known - 1 : this.learn(number, id);
   }
 
   /** The same, given the ids of components; -1 if the component's is unknown. */
   idAmong(number: number, ids: Int32Array): number {
-    const place = this.projections.places[number] as Place;
-    const id = ids[place.component] as number;
+    const place = this.projections.places[number]!;
+    const id = ids[place.component]!;
     return id < 0 ? id : this.projections.idAt(place, id);
   }
 
   private learn(number: number, id: number): number {
-    const place = this.projections.places[number] as Place;
+    const place = this.projections.places[number]!;
     const projected = this.projections.idAt(place, id);
     this.tables[number] = place.table;
     return projected;

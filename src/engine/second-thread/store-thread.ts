@@ -148,9 +148,9 @@ class StoreThread {
   private sendSteps({ rows, parents, affected, words }: Batch, steps: readonly number[]): void {
     const chunk = this.freeChunk();
     steps.forEach((step, at) => {
-      for (let word = 0; word < words; word++) chunk.rows[at * words + word] = rows[step * words + word] as number;
-      chunk.parents[at] = parents[step] as number;
-      chunk.affected[at] = affected[step] as number;
+      for (let word = 0; word < words; word++) chunk.rows[at * words + word] = rows[step * words + word]!;
+      chunk.parents[at] = parents[step]!;
+      chunk.affected[at] = affected[step]!;
     });
     this.link.send(chunk, { kind: STEPS, count: steps.length });
   }
@@ -187,8 +187,8 @@ class Expander {
     const { rows } = visited;
     const { size, words } = batch;
     const base = state * words;
-    const parent = visited.parents[state] as number;
-    const via = visited.via[state] as number;
+    const parent = visited.parents[state]!;
+    const via = visited.via[state]!;
     const productive = via === 0 ? 0 : visited.productive.of(parent);
     if (via > 0 && snapshot.judgesSteps) affectedParts.enter(cache.layout, rows, base, rows, parent * words);
     const count = cache.choose(rows, base, parent * words, via, productive, affectedParts);
@@ -202,8 +202,7 @@ class Expander {
   stepsIn({ affected, size }: Batch): number[] {
     const steps: number[] = [];
     if (this.snapshot.judgesSteps)
-      for (let each = 0; each < size; each++)
-        if (this.affectedParts.mayJudgeSteps(affected[each] as number)) steps.push(each);
+      for (let each = 0; each < size; each++) if (this.affectedParts.mayJudgeSteps(affected[each]!)) steps.push(each);
     return steps;
   }
 }
