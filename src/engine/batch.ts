@@ -1,16 +1,5 @@
 /** Successors in packed form, between the expansion of states and the visited set. */
-
-/**
- * The expansion of a range of states, without `to`: the number of their successors, the number of these that were
- * built, and the number of states that have none.
- */
-export interface Expansion {
-  readonly from: number;
-  readonly to: number;
-  readonly generated: number;
-  readonly built: number;
-  readonly terminal: number;
-}
+import { shared } from "./arena.ts";
 
 /** The figures of a search at any moment. */
 export interface Coverage {
@@ -25,11 +14,15 @@ export interface Coverage {
   readonly terminal: number;
 }
 
+/** The parts of a batch that the visited set reads. */
+export type Successors = Pick<Batch, "rows" | "parents" | "via" | "affected" | "size">;
+
 /**
  * Successors of a run of states on their way to the visited set, packed. They are collected by the hundred, because the
- * set looks them up together: dependent cache misses take ten times as long as independent ones.
+ * set looks them up together: dependent cache misses take ten times as long as independent ones. Their memory is
+ * shared, so that a second thread can do that.
  */
-export class Batch implements Expansion {
+export class Batch {
   /**
    * The number of successors at which the batch should be taken in; a state is expanded whole, so there may be more.
    */
@@ -42,18 +35,18 @@ export class Batch implements Expansion {
   affected: Int32Array;
   size = 0;
   words: number;
-  from = 0;
-  to = 0;
+  /** The states that were expanded, all their successors, built or not, and the states without any. */
+  expanded = 0;
   generated = 0;
   terminal = 0;
 
   constructor(target: number, words: number) {
     this.target = target;
     this.words = words;
-    this.parents = new Int32Array(2 * target);
-    this.via = new Uint8Array(2 * target);
-    this.affected = new Int32Array(2 * target);
-    this.rows = new Int32Array(2 * target * words);
+    this.parents = shared(2 * target);
+    this.via = new Uint8Array(new SharedArrayBuffer(2 * target));
+    this.affected = shared(2 * target);
+    this.rows = shared(2 * target * words);
   }
 
   get isFull(): boolean {
@@ -61,49 +54,26 @@ export class Batch implements Expansion {
   }
 
   /** Empties the batch for the successors of other states. */
-  begin(state: number): void {
-    this.size = 0;
-    this.from = this.to = state;
-    this.generated = this.terminal = 0;
+  clear(): void {
+    this.size = this.expanded = this.generated = this.terminal = 0;
   }
 
   /** Counts the successors of the next state; those that had to be built are in the batch. */
   count(successors: number): void {
-    this.to++;
+    this.expanded++;
     this.generated += successors;
     if (successors === 0) this.terminal++;
-  }
-
-  /** Adds successors from elsewhere, with rows of the same width. */
-  append(rows: Int32Array, parents: Int32Array, via: Uint8Array, affected: Int32Array, count: number): void {
-    this.reserve(count);
-    this.rows.set(rows.subarray(0, count * this.words), this.size * this.words);
-    this.parents.set(parents.subarray(0, count), this.size);
-    this.via.set(via.subarray(0, count), this.size);
-    this.affected.set(affected.subarray(0, count), this.size);
-    this.size += count;
-  }
-
-  get built(): number {
-    return this.size;
   }
 
   /** Makes room for `count` more. */
   reserve(count: number): void {
     if (this.size + count <= this.parents.length) return;
-    const capacity = 2 * (this.size + count);
-    this.parents = grown(this.parents, capacity);
-    this.affected = grown(this.affected, capacity);
-    const via = new Uint8Array(capacity);
+    const { rows, parents, via, affected } = new Batch(this.size + count, this.words);
+    rows.set(this.rows);
+    parents.set(this.parents);
     via.set(this.via);
-    this.via = via;
-    this.rows = grown(this.rows, capacity * this.words);
-  }
-
-  /** Changes the width of rows of an empty batch. */
-  reset(words: number): void {
-    this.words = words;
-    this.rows = new Int32Array(this.parents.length * words);
+    affected.set(this.affected);
+    Object.assign(this, { rows, parents, via, affected });
   }
 }
 

@@ -93,26 +93,6 @@ export class GroupTable {
     if (place >= 0) this.direct[place] = offset;
   }
 
-  /** Enters the missing offsets of all blocks. Only the ids of the components that the group reads are known. */
-  recall(offsetOf: (block: number, ids: Int32Array) => number): void {
-    const { slots, stride, reads } = this;
-    const ids = new Int32Array(1 + Math.max(0, ...reads));
-    for (let slot = 0; slot < slots.length; slot += stride) {
-      if (slots[slot] === 0 || slots[slot + OFFSET] !== 0) continue;
-      for (let position = 0; position < reads.length; position++) ids[reads[position]!] = slots[slot + IDS + position]!;
-      this.put(ids, offsetOf(slots[slot]! - 1, ids));
-    }
-  }
-
-  /**
-   * Takes over another table of the same group whose direct table has the same layout; its own direct table stays in
-   * place.
-   */
-  renew({ direct, ...rest }: GroupTable): void {
-    this.direct.set(direct);
-    Object.assign(this, rest);
-  }
-
   /** Clears all offsets. */
   forget(): void {
     for (let slot = 0; slot < this.slots.length; slot += this.stride) this.slots[slot + OFFSET] = 0;

@@ -12,8 +12,8 @@ const BUCKET_BITS = 4;
 const BUCKET = 1 << BUCKET_BITS;
 const FIRST_SLOTS = 1 << 12;
 
-/** Rows entered together. */
-const TOGETHER = 512;
+/** Rows that are looked up or entered together. */
+export const TOGETHER = 512;
 
 export class RowIndex {
   /** A power of two. */

@@ -7,15 +7,14 @@ import type { Eventual, Possible } from "../define/progress.ts";
 import { isEnding, isJudged, isPromise, type Property } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { takeArena } from "./arena.ts";
-import { Batch, type Coverage, type Expansion } from "./batch.ts";
+import { Batch, type Coverage } from "./batch.ts";
 import { Ends } from "./ends.ts";
 import { Judge } from "./judge/judge.ts";
-import { snapshotOfReadSets, UNSURE } from "./judge/read-sets.ts";
+import { UNSURE } from "./judge/read-sets.ts";
 import { Guard, type LimitKind, type Limits } from "./limits.ts";
 import type { Reduction } from "./reduce/reduction.ts";
-import type { SearchSnapshot, SharedStore } from "./second-thread/shared-store.ts";
+import type { SharedStore } from "./second-thread/shared-store.ts";
 import { Space, TOO_NARROW } from "./space.ts";
-import { LocalStore, type StateRange, type Steps, type Store } from "./store.ts";
 import { NO_PARENT, Visited } from "./visited.ts";
 
 /** Successors in a batch. */
@@ -45,11 +44,11 @@ export class Search<State> {
   isViolated = false;
   /** The number of states that have been judged: the first ones of the visited set. */
   private judged = 0;
-  private readonly batch: Batch;
-  private store: Store;
-  /** The state being expanded, and the end of the range that was claimed with it. */
+  private batch: Batch;
+  /** The second thread, from the moment that it helps. */
+  private store: SharedStore | undefined;
+  /** The state being expanded, and the first of the next level. */
   cursor = 0;
-  private end = 0;
   private levelEnd = 0;
   /** The number of states whose successors have been taken in. */
   private expanded = 0;
@@ -77,10 +76,8 @@ export class Search<State> {
     this.batch = new Batch(options.batch ?? BATCH, this.space.layout.words);
     for (const values of system.initial) this.addInitial(this.space.idsOf(values));
     reduction?.replace(this.batch, 0);
-    const store = new LocalStore(this.visited, this, (batch) => reduction?.keptOf(batch) ?? batch);
-    this.store = store;
     try {
-      if (this.visited.hasRoomFor(this.batch.size)) store.insert(this.batch);
+      if (this.visited.hasRoomFor(this.batch.size)) this.insert(this.batch);
       else this.stoppedBy = "memory";
     } catch (thrown) {
       // A property has thrown at an initial state.
@@ -121,7 +118,7 @@ export class Search<State> {
   }
 
   private get isExhausted(): boolean {
-    return this.expanded === this.visited.size && this.batch.size === 0 && !this.store.isBusy;
+    return this.expanded === this.visited.size && this.batch.size === 0;
   }
 
   /** Ends the use of the search. Its memory is left to the next search, unless another thread has had it. */
@@ -136,32 +133,15 @@ export class Search<State> {
 
   /** The number of threads that search. */
   get threads(): number {
-    return this.store.threads;
+    return this.store === undefined ? 1 : 2;
   }
 
   /**
    * Goes on with a second thread. If a property is violated from now on, another search must find the shortest
    * violation (check.ts).
    */
-  hand(sharedStore: SharedStore): void {
-    if (this.store === sharedStore) return;
-    this.store = sharedStore;
-    sharedStore.begin(this.visited, this);
-    sharedStore.open(this.expanded, this.levelEnd);
-    this.begin({ from: this.expanded, to: this.expanded });
-  }
-
-  snapshot(): SearchSnapshot {
-    const { space, visited, judge } = this;
-    const transitions = space.snapshotFor(judge.propertyReads);
-    const { propertyReads, judgesSteps } = judge;
-    const affectedParts = snapshotOfReadSets(propertyReads);
-    const judgesEnds = this.ends.all.length > 0;
-    return {
-      extent: visited.extent,
-      productive: visited.productive,
-      expander: transitions && { transitions, affectedParts, judgesSteps, judgesEnds },
-    };
+  hand(store: SharedStore): void {
+    this.store = store;
   }
 
   interrupt(): void {
@@ -181,45 +161,24 @@ export class Search<State> {
 
   private stride(): void {
     for (let left = this.guard.stride; left > 0 && !this.isDone; left--) {
-      while (this.cursor === this.end) if (!this.nextRange()) return;
+      if (this.cursor === this.levelEnd && !this.nextLevel()) return;
       this.expand();
       if (this.batch.isFull && !this.takeBatch()) return;
     }
   }
 
-  /** Claims the next states. False if the search is over. */
-  private nextRange(): boolean {
-    if (!this.takeBatch()) return false;
-    const range = this.store.claim();
-    if (range === undefined) return this.nextLevel();
-    this.begin(range);
-    return !this.isDone;
-  }
-
-  private begin({ from, to }: StateRange): void {
-    this.cursor = from;
-    this.end = to;
-    this.batch.begin(from);
-  }
-
-  /** Goes on to the next level: the states that the present one has found. */
+  /** Goes on to the next level: the states that the present one has found. False if the search is over. */
   private nextLevel(): boolean {
-    if (this.isDone || !this.settle() || this.visited.size === this.levelEnd) return false;
+    if (!this.takeAll() || this.visited.size === this.levelEnd) return false;
     this.levels++;
     return this.beginLevel();
   }
 
-  private beginLevel(): boolean {
-    const { visited, levelEnd: from } = this;
-    visited.nextLevel(from);
-    this.levelEnd = visited.size;
-    this.store.open(from, this.levelEnd);
-    this.begin({ from, to: from });
-    return this.stopBelow();
-  }
-
   /** States at the limit of depth are judged and not expanded. False if the search is over. */
-  private stopBelow(): boolean {
+  private beginLevel(): boolean {
+    this.visited.nextLevel(this.levelEnd);
+    this.levelEnd = this.visited.size;
+    this.batch.clear();
     if (this.levels > this.options.limits.maxDepth && !this.isDone) this.stoppedBy = "depth";
     return !this.isDone;
   }
@@ -232,11 +191,11 @@ export class Search<State> {
     } catch (thrown) {
       this.batch.size = size;
       // A violation in a state found earlier takes precedence.
-      if (this.takeBatch() || !this.isViolated) throw thrown;
+      if (this.takeAll() || !this.isViolated) throw thrown;
       return;
     }
     if (count === TOO_NARROW) {
-      if (this.takeBatch() && this.settle()) this.repack();
+      if (this.takeAll()) this.repack();
       return;
     }
     this.batch.count(count);
@@ -260,42 +219,68 @@ export class Search<State> {
 
   /** Changes to a layout with room for all ids, if memory allows. */
   private repack(): void {
-    if (!this.relayouts.repack(this.space, this.visited, this.batch)) this.stoppedBy ??= "memory";
+    if (!this.relayouts.repack(this.space, this.visited)) this.stoppedBy ??= "memory";
+    this.batch = new Batch(this.batch.target, this.space.layout.words);
   }
 
   /**
-   * Takes in the successors found. False if the search is over; without room for them, the states that they came from
-   * count as not expanded.
+   * Takes in the successors found, or sends them to the second thread. False if the search is over; without room for
+   * them, the states that they came from count as not expanded.
    */
   private takeBatch(): boolean {
     const { visited, batch, store } = this;
-    if (!visited.hasRoomFor(batch.size + store.pending)) this.stoppedBy ??= "memory";
-    if (this.isDone) return false;
-    if ((batch.to > batch.from || batch.size > 0) && store.take(batch)) batch.begin(this.cursor);
+    if (!visited.hasRoomFor(batch.size + (store?.pending ?? 0))) this.stoppedBy ??= "memory";
+    if (this.isDone || batch.expanded === 0) return !this.isDone;
+    this.judgeSteps(batch);
+    // A level of less than a batch is not worth a message.
+    if (!this.isViolated && store !== undefined && (batch.isFull || store.isBusy)) {
+      this.batch = store.send(batch, visited);
+      this.receive(false);
+    } else {
+      this.count(batch);
+      if (this.isViolated) return false;
+      this.insert(batch);
+    }
+    this.batch.clear();
     return !this.isDone;
   }
 
-  /** Releases the claimed states, so that the visited set may be changed. False if the search is over. */
-  private settle(): boolean {
-    const next = this.store.settle();
-    this.begin({ from: next, to: next });
-    return !this.isViolated && this.stoppedBy === undefined;
+  /** Takes in all successors found, so that the visited set may be changed. False if the search is over. */
+  private takeAll(): boolean {
+    if (this.takeBatch()) this.receive(true);
+    return !this.isDone;
+  }
+
+  /** Judges the new states of the batches that the second thread has inserted. */
+  private receive(mustWait: boolean): void {
+    while (!this.isDone) {
+      const batch = this.store?.receive(this.visited, mustWait);
+      if (batch === undefined) return;
+      this.count(batch);
+      this.judgeNew(batch.affected);
+    }
+  }
+
+  private insert(batch: Batch): void {
+    const kept = this.reduction?.keptOf(batch) ?? batch;
+    this.visited.take(kept);
+    this.judgeNew(kept.affected);
   }
 
   /**
-   * Judges new states in the order of their numbers, given the property parts that each affects. When the search ends,
-   * the states after the last judged one are dropped.
+   * Judges the new states in the order of their numbers, given the property parts that each affects. When the search
+   * ends, the states after the last judged one are dropped.
    */
-  onFound(affected: Int32Array, count: number): void {
+  private judgeNew(affected: Int32Array): void {
     const { visited, options } = this;
-    for (let each = 0; each < count && !this.isViolated && this.stoppedBy === undefined; each++) {
+    for (let each = 0; this.judged < visited.size && !this.isViolated && this.stoppedBy === undefined; each++) {
       if (this.judged >= options.limits.maxStates) {
         this.stoppedBy = "states";
         this.judged++;
       } else this.judgeNext(affected[each]!);
       if (!this.isViolated && this.guard.stride === 1) this.stoppedBy ??= this.guard.urgent;
     }
-    if (this.isViolated || this.stoppedBy !== undefined) visited.size = this.judged;
+    visited.size = this.judged;
   }
 
   private judgeNext(affected: number): void {
@@ -310,7 +295,7 @@ export class Search<State> {
   }
 
   /** Judges steps, including those that lead to old states. */
-  onSteps({ rows, parents, affected, size }: Steps): void {
+  private judgeSteps({ rows, parents, affected, size }: Batch): void {
     const { judge, space, reduction } = this;
     if (!judge.judgesSteps) return;
     const { words } = space.layout;
@@ -318,9 +303,7 @@ export class Search<State> {
     for (let each = 0; each < size && !this.isViolated; each++) {
       const from = parents[each]!;
       const base = each * words;
-      let parts = affected[each]!;
-      if (parts === UNSURE) parts = judge.affectedBy(rows, base, known, from * words);
-      const isNew = judge.judgeStep(from, known, from * words, rows, base, parts);
+      const isNew = judge.judgeStep(from, known, from * words, rows, base, affected[each]!);
       if (isNew) judge.noteStep(from, space.layout.unpack(rows, base));
       if (reduction?.nodes?.judgeStep(from, known, rows, base) === true || isNew) this.noteViolation();
     }
@@ -333,10 +316,10 @@ export class Search<State> {
     this.isViolated = until === undefined || until.every(isViolated);
   }
 
-  onTaken({ to, generated, built, terminal }: Expansion): void {
-    this.expanded = to;
+  private count({ expanded, generated, size, terminal }: Batch): void {
+    this.expanded += expanded;
     this.generated += generated;
-    this.built += built;
+    this.built += size;
     this.terminal += terminal;
   }
 }
@@ -365,15 +348,14 @@ class Relayouts {
   count = 0;
   seconds = 0;
 
-  /** Moves all states to a layout with room for all ids, given an empty batch. False if they do not fit. */
-  repack<State>(space: Space<State>, visited: Visited, batch: Batch): boolean {
+  /** Moves all states to a layout with room for all ids. False if they do not fit. */
+  repack<State>(space: Space<State>, visited: Visited): boolean {
     const from = space.layout;
     const to = space.fittingLayout(visited.size < MANY_ROWS ? 0 : 1);
     if (!visited.hasRoomFor(0, to.words)) return false;
     const startedAt = performance.now();
     space.relayout(to);
     visited.repack(from, to);
-    batch.reset(to.words);
     this.count++;
     this.seconds += (performance.now() - startedAt) / 1000;
     return true;

@@ -20,7 +20,7 @@ import { bitOf, Layout, MAX_WIDTH } from "./layout.ts";
 import { CHANGES, COMMUTING, EMPTY_BLOCK, PackedTransitions, STEP_PARTS, UNKNOWN } from "./packed-transitions.ts";
 import { Projections } from "./projections.ts";
 import { SleepSets } from "./sleep-sets.ts";
-import { TransitionCache, type TransitionSnapshot } from "./transition-cache.ts";
+import { TransitionCache } from "./transition-cache.ts";
 import { Operations, Transitions } from "./transitions.ts";
 
 /**
@@ -175,37 +175,6 @@ export class Space<State> {
       choice.items[choice.end++] = number;
     }
     return count;
-  }
-
-  /** A snapshot with which another thread expands states; undefined if this process may not generate code. */
-  snapshotFor(propertyReads: PropertyReads): TransitionSnapshot | undefined {
-    const { cache, sleepSets, packed, operations } = this;
-    if (propertyReads !== this.propertyReads || propertyReads.generation !== this.generation)
-      this.attend(propertyReads);
-    this.recall();
-    if (!cache.isGenerated) cache.generate();
-    if (!cache.isGenerated) return undefined;
-    return {
-      edition: cache.edition,
-      sizes: cache.layout.sizes,
-      groups: cache.groups,
-      sleepSets,
-      code: packed.items,
-      results: { component: operations.component, table: operations.table },
-    };
-  }
-
-  /** Packs all known transitions again. */
-  private recall(): void {
-    const { packed, propertyReads, layout } = this;
-    this.cache.groups.forEach((table, number) => {
-      const { reads } = this.system.groups[number]!;
-      const { direct } = table;
-      const { items } = packed;
-      table.fit();
-      table.recall((block, ids) => packed.encode(block, reads, ids, layout, propertyReads));
-      if (table.direct !== direct || packed.items !== items) this.unsettle();
-    });
   }
 
   /** Generates the loop of `chooseAndLearn` as code once the space has been stable for long enough. */

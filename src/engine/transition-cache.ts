@@ -5,8 +5,8 @@
 
 import type { AffectedParts } from "./affected-parts.ts";
 import type { Batch } from "./batch.ts";
-import { GroupTable, outside } from "./group-table.ts";
-import { bitOf, Layout, WORD } from "./layout.ts";
+import { type GroupTable, outside } from "./group-table.ts";
+import { bitOf, type Layout, WORD } from "./layout.ts";
 import {
   CHANGES,
   type Choice,
@@ -17,7 +17,7 @@ import {
   STEP_PARTS,
   UNKNOWN,
 } from "./packed-transitions.ts";
-import { MAX_VIA, SleepSets } from "./sleep-sets.ts";
+import { MAX_VIA, type SleepSets } from "./sleep-sets.ts";
 
 /** The code of all groups (packed-transitions.ts). */
 export interface Code {
@@ -48,8 +48,6 @@ export class TransitionCache {
   readonly choice: Choice;
   /** The choice of groups as generated code, for the present space. */
   private generated: GeneratedChoice | undefined;
-  /** The number of times that code was generated. */
-  edition = 0;
   private readonly sleepSets: SleepSets;
   private readonly code: Code;
   private readonly results: Results;
@@ -67,16 +65,11 @@ export class TransitionCache {
   /** Generates code for the choice of groups in the present space. */
   generate(): void {
     const { layout, groups, sleepSets, code, ids, choice } = this;
-    this.edition++;
     this.generated = generateChoice({ layout, groups, reads: sleepSets.reads, codes: code.items, ids, choice });
   }
 
   discardGenerated(): void {
     this.generated = undefined;
-  }
-
-  get isGenerated(): boolean {
-    return this.generated !== undefined;
   }
 
   /**
@@ -162,52 +155,6 @@ export class TransitionCache {
       parents[size] = state;
     }
     batch.size = end;
-    return true;
-  }
-}
-
-/** A transition cache as it is sent to another thread, integers only. */
-export interface TransitionSnapshot {
-  /** Snapshots of one edition differ only in their tables: the later one has more entries. */
-  readonly edition: number;
-  readonly sizes: readonly number[];
-  readonly groups: readonly GroupTable[];
-  readonly sleepSets: SleepSets;
-  readonly code: Int32Array;
-  readonly results: Pick<Results, "component" | "table">;
-}
-
-/**
- * A transition cache made of snapshots. It keeps its generated code, which takes time to make, as long as these are of
- * one edition.
- */
-export class RemoteTransitionCache {
-  readonly cache: TransitionCache;
-  private readonly edition: number;
-  private readonly groups: readonly GroupTable[];
-  private readonly sleepSets: SleepSets;
-  private readonly code: Int32Array;
-  private readonly results: { component: readonly number[]; table: readonly Int32Array[]; learn(): number };
-
-  constructor({ edition, sizes, groups, sleepSets, code, results }: TransitionSnapshot) {
-    this.edition = edition;
-    this.groups = groups.map((group) => Object.assign(new GroupTable([]), group));
-    this.sleepSets = Object.assign(new SleepSets([]), sleepSets);
-    this.code = code;
-    this.results = { ...results, learn: () => 0 };
-    this.cache = new TransitionCache(new Layout(sizes), this.groups, this.sleepSets, { items: code }, this.results);
-    this.cache.generate();
-  }
-
-  /** Takes over a later snapshot. False if it is of another edition, which needs a new cache. */
-  renew({ edition, groups, sleepSets, code, results }: TransitionSnapshot): boolean {
-    if (edition !== this.edition) return false;
-    this.groups.forEach((group, number) => {
-      group.renew(groups[number]!);
-    });
-    Object.assign(this.sleepSets, sleepSets);
-    this.code.set(code);
-    Object.assign(this.results, results);
     return true;
   }
 }

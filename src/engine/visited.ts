@@ -6,9 +6,9 @@
  */
 
 import { type Arena, leaveArena, shared } from "./arena.ts";
-import type { Batch } from "./batch.ts";
+import type { Successors } from "./batch.ts";
 import { bitOf, type Layout, Translation } from "./layout.ts";
-import { addressOf, RowIndex } from "./row-index.ts";
+import { addressOf, RowIndex, TOGETHER } from "./row-index.ts";
 
 /** The table grows when more than this share of its slots is taken. */
 const MAX_LOAD = 0.7;
@@ -27,23 +27,19 @@ const LITTLE = 1 << 26;
 /** The parent of an initial state. */
 export const NO_PARENT = -1;
 
-/** The parts of a batch that the set reads. */
-export type Successors = Pick<Batch, "rows" | "parents" | "via" | "affected" | "size">;
-
 /** The part of a set's state that is outside its arena. */
-export interface TableExtent {
+export interface Extent {
   readonly size: number;
   readonly slots: number;
   readonly words: number;
   readonly isSoaring: boolean;
+  readonly productive: ProductiveGroups;
 }
 
 export class Visited {
   readonly arena: Arena;
   /** The groups of steps that led to new states. */
   readonly productive = new ProductiveGroups();
-  /** By new state of the last batch: the property parts that it affects. */
-  newcomers = new Int32Array(0);
   size = 0;
   /** Whether the arena was left to the next search. */
   private hasLeft = false;
@@ -54,9 +50,9 @@ export class Visited {
    * The successors of the batch that are not known to be old, their hashes, and the slot at which the search for each
    * goes on.
    */
-  private pending = new Int32Array(0);
-  private hashes = new Int32Array(0);
-  private slots = new Int32Array(0);
+  private readonly pending = new Int32Array(TOGETHER);
+  private readonly hashes = new Int32Array(TOGETHER);
+  private readonly slots = new Int32Array(TOGETHER);
   /** The state whose successors were taken in last, and the size of the set before them. */
   private lastParent = NO_PARENT;
   private sizeBefore = 0;
@@ -83,9 +79,9 @@ export class Visited {
     return this.arena.via;
   }
 
-  get extent(): TableExtent {
-    const { size, words, isSoaring, index } = this;
-    return { size, slots: index.slots, words, isSoaring };
+  get extent(): Extent {
+    const { size, words, isSoaring, index, productive } = this;
+    return { size, slots: index.slots, words, isSoaring, productive };
   }
 
   /** Follows another set over the same arena, which goes on growing. */
@@ -95,11 +91,12 @@ export class Visited {
   }
 
   /** Takes over from another set over the same arena, which is at rest. */
-  resume({ size, slots, words, isSoaring }: TableExtent): void {
+  resume({ size, slots, words, isSoaring, productive }: Extent): void {
     this.size = size;
     this.index.slots = slots;
     this.index.words = words;
     this.isSoaring = isSoaring;
+    Object.assign(this.productive, productive);
   }
 
   /** Ends the use of the set: the next search with the same memory limit may have its arena. */
@@ -148,23 +145,26 @@ export class Visited {
     );
   }
 
-  /**
-   * Takes in successors in order, and lists the property parts that each new state affects.
-   *
-   * It works in passes, so that the cache misses of one pass overlap: hash all rows; read all slots; compare the rows
-   * they point to; insert what is left.
-   */
+  /** Takes in successors in order. The first entries of `affected` are afterwards those of the new states. */
   take(batch: Successors): void {
+    const before = this.size;
     this.makeRoomFor(batch.size);
-    this.makeScratch(batch.parents.length);
-    const { index, hashes, pending, slots, words, productive, newcomers } = this;
-    for (let each = 0, base = 0; each < batch.size; each++, base += words) {
+    for (let from = 0; from < batch.size; from += TOGETHER)
+      this.takeTogether(batch, from, Math.min(TOGETHER, batch.size - from), before);
+  }
+
+  /**
+   * Works in passes, so that the cache misses of one pass overlap: hash all rows; read all slots; compare the rows they
+   * point to; insert what is left.
+   */
+  private takeTogether(batch: Successors, from: number, count: number, before: number): void {
+    const { index, hashes, pending, slots, words, productive } = this;
+    for (let each = 0, base = from * words; each < count; each++, base += words) {
       hashes[each] = addressOf(batch.rows, base, words);
-      pending[each] = each;
+      pending[each] = from + each;
     }
     // Rows that the same parent has found in an earlier batch count as new to it.
-    const left = index.dropKnown(this.sizeBefore, batch.rows, pending, hashes, slots, batch.size);
-    let found = 0;
+    const left = index.dropKnown(this.sizeBefore, batch.rows, pending, hashes, slots, count);
     for (let next = 0; next < left; next++) {
       const each = pending[next]!;
       const parent = batch.parents[each]!;
@@ -175,7 +175,7 @@ export class Visited {
       }
       const { size } = this;
       const state = this.insert(batch.rows, each * words, hashes[next]!, slots[next]!, parent, via);
-      if (state === size) newcomers[found++] = batch.affected[each]!;
+      if (state === size) batch.affected[size - before] = batch.affected[each]!;
       if (state >= this.sizeBefore && parent !== NO_PARENT) productive.note(parent, via);
     }
   }
@@ -199,14 +199,6 @@ export class Visited {
   find(found: Int32Array, target: number): number {
     const { index, words } = this;
     return index.at(index.seek(found, target, addressOf(found, target, words)));
-  }
-
-  private makeScratch(length: number): void {
-    if (this.hashes.length >= length) return;
-    this.hashes = new Int32Array(length);
-    this.slots = new Int32Array(length);
-    this.pending = new Int32Array(length);
-    this.newcomers = new Int32Array(length);
   }
 
   /**

@@ -1,5 +1,5 @@
-// With a second thread that keeps the states, and expands some of them, a search finds the same ones, in the same
-// order, with the same parents and verdicts.
+// With a second thread that keeps the states, a search finds the same ones, in the same order,
+// with the same parents and verdicts.
 import fc from "fast-check";
 import { actorSystem, always, canonicalText, endsOnlyWhen, type Property, type System, step, violation } from "synod";
 import { expect, test, vi } from "vitest";
@@ -47,9 +47,6 @@ function searchOf<State>({ system, properties }: Checked<State>, { batch = 512, 
   return new Search(system, properties, { limits: limitsFrom({ maxMemory: 2 ** 31, ...limits }), batch });
 }
 
-/** States that keepers have expanded so far. */
-let share = 0;
-
 async function kept<State>(checked: Checked<State>, setting: Setting): Promise<Search<State>> {
   const search = searchOf(checked, setting);
   if (setting.after !== undefined) search.run(setting.after);
@@ -58,7 +55,6 @@ async function kept<State>(checked: Checked<State>, setting: Setting): Promise<S
   expect(keeper.state).toBe("ready");
   search.hand(keeper);
   while (!search.isDone) search.run(1000);
-  share += keeper.share;
   await keeper.dismiss();
   return search;
 }
@@ -143,7 +139,6 @@ test.each(moments)("models, from %i ms on", async (after) => {
   await compare(() => twoPhaseCommit({ rms: 5 }), { after });
   await compare(() => lamportPaxos({ ballots: 2 }), { after, batch: 7 });
   if (isFull) await compare(() => multiPaxos.configured("one-request"), { after });
-  expect(share).toBeGreaterThan(1_000);
 });
 
 test.each(isFull ? moments : [30])(

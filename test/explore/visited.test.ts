@@ -35,7 +35,7 @@ function taken(visited: Visited, rows: readonly Int32Array[], words: number, siz
     });
     const before = visited.size;
     visited.take(batch);
-    const newcomers = Array.from(visited.newcomers.subarray(0, visited.size - before));
+    const newcomers = Array.from(batch.affected.subarray(0, visited.size - before));
     expect(newcomers).toEqual(Array.from(visited.parents.subarray(before, visited.size), (parent) => parent + 1));
     for (let state = before; state < visited.size; state++) found.push(state);
     batch.size = 0;

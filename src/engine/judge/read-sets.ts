@@ -249,55 +249,6 @@ export class ReadSets extends ChangeCache implements PropertyReads {
 }
 
 /**
- * Read sets in a thread that does not judge: a snapshot. If the snapshot has no answer, the result is UNSURE, and the
- * judging thread computes it.
- */
-
-/** Valid for all states judged before it was taken. */
-export interface ReadSetsSnapshot {
-  readonly read: number;
-  readonly readBySteps: number;
-  readonly caches: readonly (Int32Array | undefined)[];
-  readonly unions: Int32Array;
-  /** By set: its parts that judge steps, as a mask. */
-  readonly masks: readonly number[];
-}
-
-export function snapshotOfReadSets({ read, readBySteps, caches, sets: { unions, masks } }: ReadSets): ReadSetsSnapshot {
-  return { read, readBySteps, caches, unions, masks };
-}
-
-export class RemoteReadSets extends ChangeCache {
-  private readonly unions: Int32Array;
-  private readonly masks: readonly number[];
-
-  constructor({ read, readBySteps, caches, unions, masks }: ReadSetsSnapshot) {
-    super(caches);
-    this.read = read;
-    this.readBySteps = readBySteps;
-    this.unions = unions;
-    this.masks = masks;
-  }
-
-  together(one: number, other: number): number {
-    if (one === other || other === NO_PARTS) return one;
-    if (one === NO_PARTS) return other;
-    if (one === UNSURE || other === UNSURE) return UNSURE;
-    const at = placeOfUnion(one, other);
-    return this.unions[at] === one && this.unions[at + 1] === other ? this.unions[at + 2]! : UNSURE;
-  }
-
-  /** Whether a set may contain parts that judge steps. */
-  mayJudgeSteps(set: number): boolean {
-    return set === UNSURE || this.masks[set] !== 0;
-  }
-
-  protected workOut(component: number, before: number, after: number, entry: number): void {
-    this.remember(component, before, after, entry, UNSURE, -1);
-  }
-}
-
-/**
  * Sets of property parts, numbered: the same few come again and again, so a step can carry the number of the set that
  * it affects. Parts that judge states come before parts that judge steps, in numbers and in every set.
  */

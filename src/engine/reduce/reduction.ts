@@ -4,10 +4,10 @@
  * are discarded, and the next round uses what was learned (check.ts).
  */
 import type { Checkable } from "../../define/model.ts";
-import { type Batch, grown } from "../batch.ts";
+import { type Batch, grown, type Successors } from "../batch.ts";
 import { UNSURE } from "../judge/read-sets.ts";
 import { Space } from "../space.ts";
-import type { Successors, Visited } from "../visited.ts";
+import type { Visited } from "../visited.ts";
 import { InertMessages } from "./inert-messages.ts";
 import { hasMessageFaults, mailboxesOf } from "./mailboxes.ts";
 import { NodeSymmetry } from "./node-symmetry.ts";
