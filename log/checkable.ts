@@ -11,8 +11,7 @@ import {
   violation,
 } from "synod";
 import { client } from "../models/replicated-log/client.ts";
-import { soundRules } from "../models/replicated-log/rules.ts";
-import { server } from "../models/replicated-log/server.ts";
+import { server, soundRules } from "../models/replicated-log/server.ts";
 import { type Commands, commandText, programOf, type ReplicatedLog } from "./log.ts";
 
 /** The name of a command, with its arguments. */

@@ -2,8 +2,7 @@
 import type { NodeExtension } from "synod";
 import { type Membered, memberRules } from "../models/replicated-log/members.ts";
 import type { Message, Slot } from "../models/replicated-log/messages.ts";
-import type { Voted } from "../models/replicated-log/server.ts";
-import type { Server } from "../models/replicated-log/state.ts";
+import type { Server, Voted } from "../models/replicated-log/server.ts";
 
 export const leaving: NodeExtension<Server, { left: Slot | null }, Message, Voted> = {
   initial: () => ({ left: null }),

@@ -6,14 +6,13 @@ import { type Address, extendNode, SynodError, sameValue } from "synod";
 import { asKept, detached, freeze, fromJson, type NetworkOptions, toJson } from "synod/host";
 import type { Bug } from "../models/replicated-log/bugs.ts";
 import { catchingUp } from "../models/replicated-log/catching-up.ts";
-import { changingMembers, memberRules, withMembers } from "../models/replicated-log/members.ts";
+import { changingMembers, memberRules, serverWithMembers } from "../models/replicated-log/members.ts";
 import { NOOP } from "../models/replicated-log/messages.ts";
 import { recovery, recoveryRules, votesApart } from "../models/replicated-log/recovery.ts";
-import { soundRules } from "../models/replicated-log/rules.ts";
-import { type Program, server } from "../models/replicated-log/server.ts";
+import { type Program, type Server, soundRules } from "../models/replicated-log/server.ts";
 import { CLOSE, nextForSessions, OPEN, sessionRules, sessions } from "../models/replicated-log/sessions.ts";
 import { snapshotRules, snapshots } from "../models/replicated-log/snapshots.ts";
-import type { Server } from "../models/replicated-log/state.ts";
+import { acknowledgementRules, withAcknowledgements } from "./acknowledgements.ts";
 import { leaving } from "./leaving.ts";
 import { refusals } from "./refusals.ts";
 
@@ -84,7 +83,7 @@ export function serverOf<State, All extends Commands<State>>(
   const commands = { ...log.commands, [MEMBERS]: (_: State, ...named: readonly number[]) => membersFrom(named, all) };
   const isKnown = (command: string) => unknownIn(command, log.commands) === undefined;
   const rules = {
-    ...{ ...soundRules, ...recoveryRules, ...snapshotRules, ...sessionRules, ...memberRules },
+    ...{ ...soundRules, ...recoveryRules, ...snapshotRules, ...sessionRules, ...memberRules, ...acknowledgementRules },
     /** If a server is older than the leader, it waits at an unknown command until it gets a snapshot or is upgraded. */
     canExecute(self: Server): boolean {
       const next = self.chosen.get(self.executed);
@@ -94,13 +93,13 @@ export function serverOf<State, All extends Commands<State>>(
     ...broken,
   };
   const alpha = 2 * sizes.window + every;
-  const program = withMembers(programOf({ ...log, commands }), first, membersIn, (slot) => rules.begin(slot, alpha));
-  const plain = { ...server({ servers, ...sizes, program, rules }), ...votesApart };
+  const options = { servers, ...sizes, program: programOf({ ...log, commands }), rules, alpha };
+  const plain = { ...withAcknowledgements(serverWithMembers(options, first, membersIn), options), ...votesApart };
   // Innermost, so that refused requests may still be proposed again (catching-up.ts).
   const refusing = extendNode(extendNode(plain, sessions(sizes, rules)), refusals(sizes.window, isKnown));
   const replaceable = extendNode(extendNode(refusing, catchingUp), recovery(all, rules));
   const lasting = extendNode(replaceable, snapshots(every, rules));
-  return extendNode(extendNode(lasting, changingMembers(servers, alpha, rules)), leaving);
+  return extendNode(extendNode(lasting, changingMembers(options)), leaving);
 }
 
 /** The command that changes the members. */

@@ -4,8 +4,7 @@
  */
 import type { NodeExtension } from "synod";
 import type { Message } from "../models/replicated-log/messages.ts";
-import type { Voted } from "../models/replicated-log/server.ts";
-import type { Server } from "../models/replicated-log/state.ts";
+import type { Server, Voted } from "../models/replicated-log/server.ts";
 
 export interface Refused {
   readonly type: "refused";

@@ -4,7 +4,7 @@ import type { Bug } from "../models/replicated-log/bugs.ts";
 import { type Membered, memberRules } from "../models/replicated-log/members.ts";
 import { NOOP } from "../models/replicated-log/messages.ts";
 import type { Recovering } from "../models/replicated-log/recovery.ts";
-import type { Server } from "../models/replicated-log/state.ts";
+import type { Server } from "../models/replicated-log/server.ts";
 import { type Commands, endpointsOf, type ReplicatedLog, type SystemOptions, serverOf, unknownIn } from "./log.ts";
 
 export interface ServeOptions extends SystemOptions {

@@ -100,7 +100,7 @@ function objectOf<State, All extends Commands<State>>(
   return {
     initial,
     apply(before, [name, ...args]) {
-      const { state, reply } = apply(before, commandText(String(name), args), 0);
+      const { state, reply } = apply(before, commandText(String(name), args));
       const { value, error } = replyIn(reply);
       return { state, result: error === undefined ? value : { error } };
     },

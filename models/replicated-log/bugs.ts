@@ -1,8 +1,8 @@
-/** Seeded bugs: each puts another rule in the place of one in rules.ts, and must be caught. */
+/** Seeded bugs: each puts another rule in the place of one in server.ts or an extension, and must be caught. */
 import type { memberRules } from "./members.ts";
 import { NOOP } from "./messages.ts";
 import type { recoveryRules } from "./recovery.ts";
-import type { Rules } from "./rules.ts";
+import type { Rules } from "./server.ts";
 import type { sessionRules } from "./sessions.ts";
 import type { snapshotRules } from "./snapshots.ts";
 

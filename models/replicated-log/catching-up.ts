@@ -4,8 +4,7 @@
  */
 import type { NodeExtension } from "synod";
 import type { Message, Slot, Value } from "./messages.ts";
-import { slotOf, type Voted } from "./server.ts";
-import type { Server } from "./state.ts";
+import { type Server, slotOf, type Voted } from "./server.ts";
 
 /** What is chosen from this slot on? */
 export type Missing = { readonly type: "missing"; readonly slot: Slot };
@@ -21,8 +20,10 @@ export const catchingUp: NodeExtension<Server, object, Message | Missing, Voted>
   on: {
     /** A request that comes again while it has a slot: what the leader has proposed may be lost. */
     request(self, { number }, { from, broadcast }, plain) {
-      const slot = slotOf(self, from, number);
-      const proposal = self.leadership?.phase === "leading" ? self.leadership.open.get(slot ?? -1) : undefined;
+      const { leadership } = self;
+      if (leadership?.phase !== "leading") return plain();
+      const slot = slotOf(self, leadership, from, number);
+      const proposal = leadership.open.get(slot ?? -1);
       if (slot === undefined || proposal === undefined) plain();
       // Otherwise the slot would stay open as long as other messages keep servers from taking over.
       else broadcast("server", { type: "accept", epoch: self.promised, slot, value: proposal.value });

@@ -24,33 +24,7 @@ export interface ClientOptions {
 export type Answered = { readonly type: "answered"; readonly number: number; readonly reply: string };
 
 export function client({ outstanding, commandOf }: ClientOptions) {
-  return defineNode<Client, Message, Answered>({
-    name: "client",
-    initial: () => ({ sent: 0, waiting: new Map() }),
-    // Otherwise a client would reuse numbers after a crash, and get old replies to new requests.
-    durable: ["sent", "waiting"],
-    start: requestMore,
-    timers: {
-      resend: {
-        // Otherwise it would also fire when there is nothing to send.
-        enabled: ({ waiting }) => waiting.size > 0,
-        run({ waiting }, { broadcast }) {
-          // Sorted, since nothing may depend on the order of a map.
-          for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))
-            broadcast("server", { type: "request", number, command });
-        },
-      },
-    },
-    on: {
-      /** S14: a reply is for the request with its number, in whatever order replies come. */
-      reply(self, { number, reply }, context) {
-        if (!self.waiting.delete(number)) return;
-        context.record({ type: "answered", number, reply });
-        requestMore(self, context);
-      },
-    },
-  });
-
+  /** Sends new requests as far as `outstanding` allows. */
   function requestMore(self: Client, { index, broadcast }: Context<Message, Answered>): void {
     for (;;) {
       const number = self.sent + 1;
@@ -62,4 +36,31 @@ export function client({ outstanding, commandOf }: ClientOptions) {
       broadcast("server", { type: "request", number, command });
     }
   }
+
+  return defineNode<Client, Message, Answered>({
+    name: "client",
+    initial: () => ({ sent: 0, waiting: new Map() }),
+    // Otherwise a client would reuse numbers after a crash, and get old replies to new requests.
+    durable: ["sent", "waiting"],
+    start: requestMore,
+    on: {
+      /** S14: a reply is for the request with its number, in whatever order replies come. */
+      reply(self, { number, reply }, context) {
+        if (!self.waiting.delete(number)) return;
+        context.record({ type: "answered", number, reply });
+        requestMore(self, context);
+      },
+    },
+    timers: {
+      resend: {
+        // Otherwise it would also fire when there is nothing to send.
+        enabled: ({ waiting }) => waiting.size > 0,
+        run({ waiting }, { broadcast }) {
+          // Sorted, since nothing may depend on the order of a map.
+          for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))
+            broadcast("server", { type: "request", number, command });
+        },
+      },
+    },
+  });
 }

@@ -1,22 +1,20 @@
 /**
- * A replicated log: Multi-Paxos (S4 to S20) with nothing but what it takes. Read messages.ts, state.ts, server.ts,
- * rules.ts and client.ts, in this order, with the slides beside them; then what extends them, catching-up.ts,
- * snapshots.ts, recovery.ts, sessions.ts and members.ts. This file makes a model of it.
+ * A replicated log: Multi-Paxos (S4 to S20) with nothing but what it takes. Read messages.ts, server.ts and client.ts,
+ * in this order, with the slides beside them; then what extends them, catching-up.ts, snapshots.ts, recovery.ts,
+ * sessions.ts and members.ts. This file makes a model of it.
  */
 import { type Address, actorSystem, bag, defineModel, extendNode, type NodeExtension, over } from "synod";
 import { bugs } from "./bugs.ts";
 import { catchingUp } from "./catching-up.ts";
 import { client } from "./client.ts";
 import { configurations, losesVotes, type Options, parameters } from "./configurations.ts";
-import { changingMembers, memberRules, withMembers } from "./members.ts";
+import { changingMembers, memberRules, serverWithMembers } from "./members.ts";
 import type { Message } from "./messages.ts";
 import { landmarksIn, propertiesIn } from "./properties.ts";
 import { recovery, recoveryRules, votesApart } from "./recovery.ts";
-import { soundRules } from "./rules.ts";
-import { server, type Voted } from "./server.ts";
+import { type Server, server, soundRules, type Voted } from "./server.ts";
 import { CLOSE, inSession, nextForSessions, sessionRules, sessions } from "./sessions.ts";
 import { snapshotRules, snapshots } from "./snapshots.ts";
-import type { Server } from "./state.ts";
 import { commandOf, type LogState, type LogView, list, replies, shown, viewOf, votes } from "./view.ts";
 
 export const replicatedLog = defineModel({
@@ -79,17 +77,11 @@ function serverIn(options: Options, all: readonly Address[]) {
     }),
     ...(options.bug !== "none" && bugs[options.bug].breaks),
   };
-  const alpha = 2 * options.window;
-  const program =
+  const ofServer = { ...options, program: list, rules, alpha: 2 * options.window };
+  const one =
     options.extension === "members"
-      ? withMembers(
-          list,
-          all,
-          (command) => (command === "a1" ? all.slice(1, 2) : undefined),
-          (slot) => rules.begin(slot, alpha),
-        )
-      : list;
-  const one = server({ ...options, program, rules });
+      ? serverWithMembers(ofServer, all, (command) => (command === "a1" ? all.slice(1, 2) : undefined))
+      : server(ofServer);
   const plain = extendNode(options.ownVotes === "apart" ? { ...one, ...votesApart } : one, bounded(options));
   const asking = extendNode(plain, catchingUp);
   switch (options.extension) {
@@ -104,7 +96,7 @@ function serverIn(options: Options, all: readonly Address[]) {
     case "sessions":
       return extendNode(plain, sessions({ sessions: 1, outstanding: options.outstanding }, rules));
     case "members":
-      return extendNode(extendNode(asking, snapshots(1, rules)), changingMembers(options.servers, alpha, rules));
+      return extendNode(extendNode(asking, snapshots(1, rules)), changingMembers(ofServer));
     case "all":
       return extendNode(extendNode(asking, recovery(all, rules)), snapshots(1, rules));
   }

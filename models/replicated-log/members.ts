@@ -4,14 +4,24 @@
  * something there, before they knew of the change, and no server executes it. So the majorities of old and new members
  * need not meet.
  */
-import { type Address, type Delivery, type Draft, type NodeExtension, sameValue } from "synod";
+import { type Address, type Delivery, type Draft, type NodeDefinition, type NodeExtension, sameValue } from "synod";
 import { ownerOf } from "../basic-paxos/epoch.ts";
 import type { Missing } from "./catching-up.ts";
 import type { Message, Slot } from "./messages.ts";
-import type { Rules } from "./rules.ts";
-import { isWaiting, type Program, takeOver, type Voted } from "./server.ts";
+import {
+  isWaiting,
+  onAccepted,
+  onLearn,
+  onPromise,
+  type Program,
+  type Rules,
+  type Server,
+  type ServerOptions,
+  server,
+  takeOver,
+  type Voted,
+} from "./server.ts";
 import { type Snapshotting, takeSnapshot } from "./snapshots.ts";
-import type { Server } from "./state.ts";
 
 /** The state of the program, and who executes it. */
 export interface Membered {
@@ -23,25 +33,57 @@ export interface Membered {
 
 const memberedIn = ({ state }: Pick<Server, "state">) => state as Membered;
 
-/** A program with members, given the first ones and the new ones that a command with this reply names, if any. */
-export const withMembers = (
-  program: Program,
+export interface MemberOptions extends ServerOptions {
+  readonly rules: Omit<Rules, "isQuorum"> & typeof memberRules;
+  /** The number of slots from a change to the first slot of the new members. */
+  readonly alpha: number;
+}
+
+/**
+ * Returns a server with members, given the first ones and the new ones that a command with this reply names, if any.
+ * Its quorums and its program depend on its state, so the plain handlers get them anew in each step.
+ */
+export function serverWithMembers(
+  options: MemberOptions,
   first: readonly Address[],
   namedIn: (command: string, reply: string) => readonly Address[] | undefined,
-  begin: (slot: Slot) => Slot,
-): Program => ({
-  initial: { members: first, since: 0, state: program.initial } satisfies Membered,
-  apply(before, command, slot) {
-    const { state, ...present } = before as Membered;
-    const { state: after, reply } = program.apply(state, command, slot);
+): NodeDefinition<Server, Message, Voted> {
+  const { program, rules, alpha } = options;
+  const initial: Membered = { members: first, since: 0, state: program.initial };
+
+  function apply(self: Server, command: string): ReturnType<Program["apply"]> {
+    const { state, ...present } = memberedIn(self);
+    const { state: after, reply } = program.apply(state, command);
     const members = namedIn(command, reply);
-    const since = begin(slot);
-    // Without the second condition the same members would begin anew.
-    if (members !== undefined && !sameValue(members, present.members))
-      return { state: { members, since, state: after }, reply, next: since };
-    return { state: after === state ? before : { ...present, state: after }, reply };
-  },
-});
+    // Otherwise a command that names the present members would let them begin anew.
+    if (members === undefined || sameValue(members, present.members))
+      return { state: after === state ? self.state : { ...present, state: after }, reply };
+    // `executed` is beyond the slot of this command already.
+    const since = rules.begin(self.executed - 1, alpha);
+    // Otherwise a server would keep what was chosen in slots that it never executes.
+    for (; self.executed < since; self.executed++) self.chosen.delete(self.executed);
+    return { state: { members, since, state: after }, reply };
+  }
+
+  const counting = (self: Server): ServerOptions => ({
+    ...options,
+    rules: { ...rules, isQuorum: (some, servers) => rules.isQuorum(some, servers, memberedIn(self).members) },
+  });
+  const executing = (self: Server): ServerOptions => ({
+    ...options,
+    program: { initial, apply: (_, command) => apply(self, command) },
+  });
+  const plain = server({ ...options, program: { ...program, initial } });
+  return {
+    ...plain,
+    on: {
+      ...plain.on,
+      promise: (self, message, context) => onPromise(self, message, context, counting(self)),
+      accepted: (self, message, context) => onAccepted(self, message, context, counting(self)),
+      learn: (self, message, context) => onLearn(self, message, context, executing(self)),
+    },
+  };
+}
 
 export interface Joining {
   /** A server that is so far ahead that this one cannot vote. */
@@ -55,11 +97,9 @@ export const memberRules = {
    */
   begin: (slot: Slot, alpha: number): Slot => slot + alpha,
 
-  /** A majority of the present members. */
-  isQuorum: (some: ReadonlySet<Address>, _servers: number, self: Server): boolean => {
-    const { members } = memberedIn(self);
-    return 2 * members.filter((each) => some.has(each)).length > members.length;
-  },
+  /** A majority of the present members, which `serverWithMembers` passes. */
+  isQuorum: (some: ReadonlySet<Address>, _servers: number, members: readonly Address[] = []): boolean =>
+    2 * members.filter((each) => some.has(each)).length > members.length,
   mayLead: (self: Server, index: number): boolean => memberedIn(self).members.includes(`server ${index}`),
   /**
    * New members vote only when they have on disk what the old ones have decided. Otherwise the old ones, once switched
@@ -68,12 +108,11 @@ export const memberRules = {
   hasCaughtUp: ({ snapshot }: Snapshotting, slot: Slot, alpha: number): boolean => slot < snapshot.executed + alpha,
 };
 
-/** Servers with members. Their program is one of `withMembers`, and they take snapshots. */
+/** The extension of a `serverWithMembers` that takes snapshots. */
 export function changingMembers(
-  servers: number,
-  alpha: number,
-  rules: Rules & Pick<typeof memberRules, "mayLead" | "hasCaughtUp">,
+  options: MemberOptions,
 ): NodeExtension<Server & Snapshotting, Joining, Message | Missing | { readonly type: "snapshot" }, Voted> {
+  const { servers, alpha, rules } = options;
   /** Goes around what may change the members. */
   function afterwards(
     self: Draft<Server & Snapshotting & Joining>,
@@ -92,7 +131,7 @@ export function changingMembers(
       ? context.index === leader
       : context.self === memberedIn(self).members[0];
     // Otherwise all would wait for a timer.
-    if (isNext) takeOver(self, rules, servers, context as never);
+    if (isNext) takeOver(self, context as never, options);
   }
   return {
     initial: () => ({ ahead: null }),

@@ -1,7 +1,7 @@
 /**
- * What clients and servers say to each other. The log is agreed on slot by slot, and each slot is one instance of basic
- * Paxos; but a leader prepares all slots at once (S8, which is slide 8), so that a request costs one round of votes.
- * docs/protocol.md has all of it on one screen.
+ * Multi-Paxos, first of three files: the messages. Then come server.ts and client.ts. The log is agreed on slot by
+ * slot, and each slot is one instance of basic Paxos; but a leader prepares all slots at once (S8, which is slide 8),
+ * so that a request costs one round of votes.
  */
 import type { Address } from "synod";
 import type { Epoch } from "../basic-paxos/epoch.ts";
@@ -9,17 +9,15 @@ import type { Epoch } from "../basic-paxos/epoch.ts";
 /** A place in the log, from 0. */
 export type Slot = number;
 
+/** S11: fills a slot for which a new leader gets no vote, so that later slots can be executed. */
+export const NOOP = "noop";
+
 /** S14: a request is identified by its client and that client's number for it, however often it arrives. */
 export interface Request {
   readonly client: Address;
   readonly number: number;
   readonly command: string;
-  /** S19: the client has all replies up to this number. client.ts never sends it. */
-  readonly acknowledged?: number | undefined;
 }
-
-/** S11: fills a slot for which a new leader gets no vote, so that later slots can be executed. */
-export const NOOP = "noop";
 
 export type Value = Request | typeof NOOP;
 
@@ -30,9 +28,6 @@ export interface Vote {
 }
 
 export type Message =
-  /** Client to all servers: execute this. Leader to client: here is the result. */
-  | { readonly type: "request"; readonly number: number; readonly command: string; readonly acknowledged?: number }
-  | { readonly type: "reply"; readonly number: number; readonly reply: string }
   /** Phase 1. New leader to all: promise to ignore earlier epochs, and send me your votes from this slot on. */
   | { readonly type: "prepare"; readonly epoch: Epoch; readonly slot: Slot }
   | { readonly type: "promise"; readonly epoch: Epoch; readonly votes: readonly (readonly [Slot, Vote])[] }
@@ -40,4 +35,7 @@ export type Message =
   | { readonly type: "accept"; readonly epoch: Epoch; readonly slot: Slot; readonly value: Value }
   | { readonly type: "accepted"; readonly epoch: Epoch; readonly slot: Slot; readonly value: Value }
   /** Leader to all: this value is chosen. */
-  | { readonly type: "learn"; readonly slot: Slot; readonly value: Value };
+  | { readonly type: "learn"; readonly slot: Slot; readonly value: Value }
+  /** Client to all servers: execute this. Leader to client: here is the result. */
+  | { readonly type: "request"; readonly number: number; readonly command: string }
+  | { readonly type: "reply"; readonly number: number; readonly reply: string };

@@ -7,9 +7,7 @@
 import type { Address, Context, NodeExtension } from "synod";
 import type { Epoch } from "../basic-paxos/epoch.ts";
 import type { Message, Slot, Vote } from "./messages.ts";
-import type { Rules } from "./rules.ts";
-import type { Voted } from "./server.ts";
-import type { Server } from "./state.ts";
+import type { Rules, Server, Voted } from "./server.ts";
 
 /** New server to all: what have you promised, and voted from this slot on? */
 export type Recover = { readonly type: "recover"; readonly slot: Slot };

@@ -7,8 +7,7 @@
 import type { Address, Draft, NodeExtension } from "synod";
 import type { Answered, Client } from "./client.ts";
 import { type Message, NOOP, type Request, type Slot } from "./messages.ts";
-import type { Voted } from "./server.ts";
-import type { Server, Session } from "./state.ts";
+import type { Server, Session, Voted } from "./server.ts";
 
 /** The command of request 0, which opens a session. The reply is the number before that of the next request. */
 export const OPEN = "open";

@@ -8,8 +8,7 @@ import type { Epoch } from "../basic-paxos/epoch.ts";
 import type { Missing } from "./catching-up.ts";
 import type { Message, Slot } from "./messages.ts";
 import type { Recover } from "./recovery.ts";
-import type { Voted } from "./server.ts";
-import type { Server } from "./state.ts";
+import type { Server, Voted } from "./server.ts";
 
 type Snapshot = Pick<Server, "executed" | "state" | "sessions">;
 type Said = Message | Missing | Recover | { readonly type: "snapshot"; readonly snapshot: Snapshot };

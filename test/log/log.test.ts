@@ -219,7 +219,7 @@ test("commands are checked in every order, and one that depends on chance is an 
 test("a command that returns something else than a reply and a state has an error as its reply", async () => {
   const { apply } = programOf({ initial: 0, commands: { text: () => "sold", late: async () => ({}) } as never });
   const error = (name: string) => JSON.stringify({ error: `${name} must return { state, reply }, or one of them` });
-  for (const name of ["text", "late"]) expect(apply(0, commandText(name, []), 0).reply).toBe(error(name));
+  for (const name of ["text", "late"]) expect(apply(0, commandText(name, [])).reply).toBe(error(name));
   expect(() => checkable(seats, { calls: [["sel"]] as never })).toThrow("there is no command sel");
 });
 

@@ -126,6 +126,6 @@ test("a field that is undefined is missing at once, as it is after a restart", (
     },
   });
   const { initial, apply } = programOf(seats);
-  const first = apply(initial, commandText("sell", ["12a"]), 0);
+  const first = apply(initial, commandText("sell", ["12a"]));
   expect(Object.keys(first.state as object)).toEqual([]);
 });

@@ -6,8 +6,7 @@ import { schedules } from "synod/fast-check";
 import { expect, test } from "vitest";
 import { catchingUp } from "../../../models/replicated-log/catching-up.ts";
 import { client } from "../../../models/replicated-log/client.ts";
-import { soundRules } from "../../../models/replicated-log/rules.ts";
-import { server } from "../../../models/replicated-log/server.ts";
+import { server, soundRules } from "../../../models/replicated-log/server.ts";
 import { snapshotRules, snapshots } from "../../../models/replicated-log/snapshots.ts";
 import type { AnyNode } from "../../../src/define/nodes/actors.ts";
 

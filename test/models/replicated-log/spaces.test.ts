@@ -7,9 +7,7 @@ import { type BugName, bugs } from "../../../models/replicated-log/bugs.ts";
 import { client } from "../../../models/replicated-log/client.ts";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import type { Message } from "../../../models/replicated-log/messages.ts";
-import { soundRules } from "../../../models/replicated-log/rules.ts";
-import { server, type Voted } from "../../../models/replicated-log/server.ts";
-import type { Server } from "../../../models/replicated-log/state.ts";
+import { type Server, server, soundRules, type Voted } from "../../../models/replicated-log/server.ts";
 import { commandOf, list } from "../../../models/replicated-log/view.ts";
 import { ROOM } from "../room.ts";
 
