@@ -2,8 +2,7 @@
 import { extendNode } from "synod";
 import { catchingUp } from "../../models/replicated-log/catching-up.ts";
 import { client } from "../../models/replicated-log/client.ts";
-import { soundRules } from "../../models/replicated-log/rules.ts";
-import { server } from "../../models/replicated-log/server.ts";
+import { server, soundRules } from "../../models/replicated-log/server.ts";
 import { list } from "../../models/replicated-log/view.ts";
 
 export const REQUESTS = 40;
