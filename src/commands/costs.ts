@@ -1,16 +1,14 @@
 /** `synod costs`: counts messages and delays of runs without faults, from witness to witness. */
 import { join, resolve } from "node:path";
 import { MOST_SIZES } from "../define/costs.ts";
-import type { Model } from "../define/model.ts";
 import { SynodError } from "../errors.ts";
 import { type Sheet, sheetFor, sheetsOf, witnessesOf } from "../measure/costs.ts";
 import { costPage, sheetText } from "../report/costs.ts";
 import { documentText } from "../report/json.ts";
 import { writeWhole } from "../trace/trace-file.ts";
 import { awaitSignal, EXIT, exitBy } from "./exit.ts";
-import { build, isFile } from "./models.ts";
 import type { Options } from "./options.ts";
-import { modelsFor } from "./selection.ts";
+import { build, type Entry, entriesFor, modelsIn } from "./selection.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 
 const PAGE = "costs.md";
@@ -44,14 +42,13 @@ function isComplete({ rows, isSurvey }: Sheet): boolean {
 
 async function* sheetsFor(folder: string, options: Options): AsyncGenerator<Sheet> {
   const { words, set, from, to } = options;
-  const models = await modelsFor(folder, words);
+  const entries = await entriesFor(folder, words);
+  const models = modelsIn(entries);
   const isOwn = Object.keys(set).length > 0 || from !== undefined || to.length > 0;
-  const [word = "", ...others] = words;
-  const [model] = models;
-  const isOne = model !== undefined && models.length === 1 && others.length === 0;
-  const configuration = isFile(word) ? undefined : word.split("/")[1];
-  if (isOne && (isOwn || configuration !== undefined || model.costs.length === 0))
-    return yield ownSheet(model, configuration, options);
+  const [entry] = entries;
+  const isOne = entry !== undefined && entries.length === 1;
+  if (isOne && (isOwn || entry.configuration !== undefined || entry.model.costs.length === 0))
+    return yield ownSheet(entry, options);
   if (isOwn)
     throw new SynodError("badParameter", "--set, --from and --to need one model", {
       hint: "As in: synod costs multi-paxos --set servers=3,5,7",
@@ -65,16 +62,16 @@ async function* sheetsFor(folder: string, options: Options): AsyncGenerator<Shee
 }
 
 /** One configuration from witness to witness, with a column for each value of a parameter. */
-function ownSheet(model: Model, configuration: string | undefined, { set, from, to }: Options): Sheet {
+function ownSheet(entry: Entry, { set, from, to }: Options): Sheet {
   const { by, sizes, settings } = columnsOf(set);
-  const built = settings.map((each) => build({ model, configuration }, each));
+  const built = settings.map((each) => build(entry, each));
   const wanted = to.length > 0 ? to : built.flatMap((each) => witnessesOf(each).map(({ name }) => name));
   const [witness = "", ...witnesses] = new Set(wanted);
   if (witness === "")
-    throw new SynodError("unknownProperty", `${model.modelName} has no witness to count to`, {
+    throw new SynodError("unknownProperty", `${entry.model.modelName} has no witness to count to`, {
       hint: "Define one with sometimes(name, check).",
     });
-  const [surroundings] = model.costs;
+  const [surroundings] = entry.model.costs;
   return sheetFor(built, { by, sizes, from, to: [witness, ...witnesses], surroundings, isSurvey: to.length === 0 });
 }
 

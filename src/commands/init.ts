@@ -9,7 +9,7 @@ import { printable } from "../report/parts/layout.ts";
 import { TOOL } from "../report/run.ts";
 import { writeWhole } from "../trace/trace-file.ts";
 import { EXIT } from "./exit.ts";
-import { fileAbove, jsonIn } from "./models.ts";
+import { filesAbove, jsonIn } from "./models.ts";
 import type { Options } from "./options.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -74,7 +74,8 @@ export async function initCommand({ folder, stdout }: Terminal, { words, service
   ];
   const width = Math.max(...rows.map(([name = ""]) => name.length));
   const [, tarball] = /^file:(.*\.tgz)$/.exec(synod) ?? [];
-  const top = dirname(fileAbove(path, ".git") ?? path);
+  const [git = path] = filesAbove(folder, ".git");
+  const top = dirname(git);
   const workflows = join(top, dirname(WORKFLOW));
   const hasOthers = manifest.changes.some((change) => change.startsWith('keeps "synod"'));
   const lines = [

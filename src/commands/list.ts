@@ -3,12 +3,12 @@ import { documentText } from "../report/json.ts";
 import { modelData, modelText, overviewText } from "../report/models.ts";
 import { EXIT } from "./exit.ts";
 import type { Options } from "./options.ts";
-import { modelsFor } from "./selection.ts";
+import { entriesFor, modelsIn } from "./selection.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 
 export async function listCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, stdout } = terminal;
-  const models = (await modelsFor(folder, options.words)).map(modelData);
+  const models = modelsIn(await entriesFor(folder, options.words)).map(modelData);
   const layout = layoutOf(terminal, options);
   if (!options.reporters.includes("text")) stdout.write(documentText({ command: "list", models }));
   else if (options.words.length > 0 || options.verbose)

@@ -16,7 +16,7 @@ import { writeWhole } from "../trace/trace-file.ts";
 import { awaitSignal, EXIT, exitBy } from "./exit.ts";
 import type { Options } from "./options.ts";
 import { type OnProgress, StatusLine } from "./progress.ts";
-import { modelsFor } from "./selection.ts";
+import { entriesFor, modelsIn, nameOf } from "./selection.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 import { sideBySide } from "./threads/side-by-side.ts";
 
@@ -75,8 +75,10 @@ export type MutantInput = { readonly folder: string; readonly words: readonly st
 
 /** The mutants of the named models, or the named ones. Throws SYN005 if there are none. */
 export async function chosenMutants(folder: string, words: readonly string[]): Promise<readonly Mutant[]> {
-  const all = (await modelsFor(folder, words)).flatMap(mutantsOf);
-  const named = all.filter(({ name }) => words.some((word) => word.includes("/") && [name, `${name}/`].includes(word)));
+  const entries = await entriesFor(folder, words);
+  const all = modelsIn(entries).flatMap(mutantsOf);
+  const names = entries.filter(({ configuration }) => configuration !== undefined).map(nameOf);
+  const named = all.filter(({ name }) => names.includes(name));
   const mutants = named.length > 0 ? named : all;
   if (mutants.length > 0) return mutants;
   throw new SynodError("noModels", `there are no seeded bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, {

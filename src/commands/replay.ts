@@ -9,7 +9,7 @@ import { type Rejudged, rejudge, type Subject, subjectOf } from "../trace/except
 import { baseOf } from "../trace/saved.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
 import { EXIT } from "./exit.ts";
-import { build, loadModels, modelsInFile, unknownModel } from "./models.ts";
+import { loadModels, modelNamed } from "./models.ts";
 import type { Options } from "./options.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 
@@ -59,20 +59,14 @@ export async function traceNamed(command: string, folder: string, options: Optio
       hint: `As in: synod ${command} reports/traces/primary-backup.agreement.json`,
     });
   const trace = readTrace(resolve(folder, path));
-  return { path, file, trace, ...(await modelOf(folder, trace, options, file)) };
-}
-
-/** The model of a trace, with its parameters. Throws SYN001 to SYN005. */
-async function modelOf(folder: string, trace: Trace, { set }: Options, file: string | undefined) {
-  const models = file === undefined ? await loadModels(folder, trace.model) : await modelsInFile(folder, file);
-  const found = models.find(({ modelName }) => modelName === baseOf(trace.model));
-  if (found === undefined && file === undefined && trace.file !== undefined)
+  const word = { file, name: trace.model };
+  const models = await loadModels(folder, word);
+  const isThere = models.some(({ modelName }) => modelName === baseOf(trace.model));
+  if (!isThere && file === undefined && trace.file !== undefined)
     throw new SynodError("unknownModel", `the project has no model ${trace.model}, which was in ${trace.file}`, {
       hint: "Add that file after the trace.",
     });
-  if (found === undefined) throw unknownModel(trace.model, models, file === undefined ? folder : undefined);
   // The trace has all parameters, so its configuration need not exist any more.
-  const parameters = { ...trace.parameters, ...set };
-  const whole = { ...build({ model: found, configuration: undefined }, parameters), name: trace.model };
-  return { whole, subject: subjectOf(whole, trace) };
+  const whole = { ...modelNamed(models, folder, word)({ ...trace.parameters, ...options.set }), name: trace.model };
+  return { path, file, trace, whole, subject: subjectOf(whole, trace) };
 }

@@ -4,17 +4,7 @@ import type { Checkable, Model } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
 import { baseOf } from "../trace/saved.ts";
-import {
-  build,
-  type Entry,
-  entriesOf,
-  isNamed,
-  loadModels,
-  modelsInFile,
-  nameOf,
-  partsOf,
-  unknownModel,
-} from "./models.ts";
+import { isFile, loadModels, modelNamed, partsOf, type Word } from "./models.ts";
 import type { Options } from "./options.ts";
 
 export interface Chosen {
@@ -31,31 +21,77 @@ export interface Chosen {
   readonly words?: string;
 }
 
-type Selection = Pick<Options, "words" | "set" | "full" | "properties">;
-type Which = "all" | "sound";
+/** A model with one of its configurations; without one, all of them, or parameters of the user's own. */
+export interface Entry extends Pick<Word, "file"> {
+  readonly model: Model;
+  readonly configuration?: string;
+}
+
+export const nameOf = ({ model, configuration = "" }: Entry): string =>
+  configuration === "" ? model.modelName : `${model.modelName}/${configuration}`;
+
+export const build = ({ model, configuration }: Entry, set: Options["set"]): Checkable =>
+  configuration === undefined ? model(set) : model.configured(configuration, set);
+
+export const namesConfiguration = (word: string): boolean => word.includes("/") && !isFile(word);
+
+/** Returns what the words of a command line name; all models without words. Throws SYN001 and SYN005. */
+export async function entriesFor(folder: string, words: readonly string[]): Promise<readonly Entry[]> {
+  const found: Entry[] = [];
+  for (const { file, name } of words.length === 0 ? [{}] : words.map((word) => partsOf(folder, word))) {
+    const models = await loadModels(folder, { file, name });
+    if (name === undefined) found.push(...models.map((model) => ({ model, file })));
+    else found.push(entryNamed(models, folder, file, file === undefined ? name : wholeName(models, name)));
+  }
+  return found;
+}
+
+/** The models of entries, each once, if they have configurations. */
+export const modelsIn = (entries: readonly Entry[]): readonly Model[] =>
+  [...new Set(entries.map(({ model }) => model))].filter(({ configurations }) => configurations.length > 0);
+
+/** `raft/` is the configuration without a name, since `raft` is all of them. */
+function entryNamed(models: readonly Model[], folder: string, file: string | undefined, name: string): Entry {
+  const model = modelNamed(models, folder, { file, name });
+  const [, configuration, more] = name.split("/");
+  if (configuration === undefined) return { model, file };
+  const known = model.configurations.map((each) => each.name);
+  if (more === undefined && known.includes(configuration)) return { model, file, configuration };
+  const names = known.map((each) => nameOf({ model, configuration: each }));
+  throw new SynodError("unknownModel", `${model.modelName} has no configuration ${configuration || "without a name"}`, {
+    hint: `${suggestion(name, names)} \`synod list\` shows all.`,
+  });
+}
+
+/** The name of a configuration in a file, which may lack the model if there is only one. */
+function wholeName([first, other]: readonly Model[], part: string): string {
+  return other !== undefined || baseOf(part) === first?.modelName ? part : `${first?.modelName}/${part}`;
+}
 
 /** Returns the chosen configurations; with `sound`, seeded bugs only if they are named. Throws SYN001 to SYN005. */
-export async function choose(folder: string, selection: Selection, which: Which = "all"): Promise<readonly Chosen[]> {
-  if (selection.words.length === 0 && hasSettings(selection)) {
+export async function choose(folder: string, options: Options, which: "all" | "sound" = "all") {
+  const { words, set, full, properties } = options;
+  const hasSettings = Object.keys(set).length > 0;
+  if (words.length === 0 && hasSettings)
     throw new SynodError("badParameter", "--set needs the name of a model", {
       hint: "As in: synod check two-phase-commit --set rms=5",
     });
-  }
+  const all = (await entriesFor(folder, words)).flatMap((entry): Entry[] => {
+    if (entry.configuration !== undefined || hasSettings) return [entry];
+    const { modelName, configurations } = entry.model;
+    const isNamed = (name: string) => words.includes(`${modelName}/${name}`) || (!name && words.includes(modelName));
+    return configurations
+      .filter((each) => full || !each.full)
+      .filter(({ name, expect }) => which === "all" || expect === undefined || isNamed(name))
+      .map(({ name }) => ({ ...entry, configuration: name }));
+  });
   const isSame = (a: Entry, b: Entry) => a.model === b.model && a.configuration === b.configuration;
-  const all = await entriesFor(folder, selection, which);
   const entries = all.filter((each, at) => all.findIndex((other) => isSame(each, other)) === at);
-  const chosen = entries.map((each) => chosenFrom(each, nameAmong(entries, each, folder), selection));
-  if (chosen.length > 0)
-    return selection.properties.length === 0 ? chosen : withProperties(chosen, selection.properties);
+  const chosen = entries.map((each) => chosenFrom(each, nameAmong(entries, each, folder), set));
+  if (chosen.length > 0) return properties.length === 0 ? chosen : withProperties(chosen, properties);
   if (which === "all") throw new SynodError("noModels", "there is nothing to check: all configurations need --full");
   const problem = "there is nothing to simulate: all configurations need --full or have a seeded bug";
   throw new SynodError("noModels", problem, { hint: "Name a configuration; `synod list` shows all." });
-}
-
-/** The models that words name, also by a configuration or a file; all without words. */
-export async function modelsFor(folder: string, words: readonly string[]): Promise<readonly Model[]> {
-  const entries = await entriesFor(folder, { words, set: {}, full: true, properties: [] }, "all");
-  return [...new Set(entries.map(({ model }) => model))];
 }
 
 /** Returns the configuration that another thread has chosen. */
@@ -66,23 +102,19 @@ export function sameAmong(chosen: readonly Chosen[], wanted: Pick<Chosen, "name"
 }
 
 /** Built once to find bad parameters before a search, and anew for each search, since a model keeps its caches. */
-function chosenFrom(entry: Entry, name: string, { set }: Selection): Chosen {
+function chosenFrom(entry: Entry, name: string, set: Options["set"]): Chosen {
   const { model, configuration, file } = entry;
   const { about = "" } = model.configurations.find((each) => each.name === configuration) ?? {};
   const settings = Object.entries(set).map(([parameter, value]) => ` --set ${parameter}=${value}`);
   const own = configuration === "" ? `${model.modelName}/` : nameOf(entry);
   const words = `${file === undefined ? own : `${file}/${own}`}${settings.join("")}`;
-  const chosen: Chosen = {
-    ...{ name, file, about: [model.about, about], words },
-    build: () => ({ ...build(entry, set), name }),
-  };
   try {
-    chosen.build();
+    build(entry, set);
   } catch (failure) {
     if (failure instanceof SynodError && (failure.kind === "badParameter" || failure.kind === "unknownOption"))
       throw failure;
   }
-  return chosen;
+  return { name, file, about: [model.about, about], words, build: () => ({ ...build(entry, set), name }) };
 }
 
 /** The name, with the file if another one has a model of the same name, as in `counter/left.ts`. */
@@ -109,57 +141,18 @@ export function groupsOf(chosen: readonly Chosen[], folder: string) {
   });
 }
 
-const hasSettings = ({ set }: Selection): boolean => Object.keys(set).length > 0;
-
-async function entriesFor(folder: string, selection: Selection, which: Which): Promise<Entry[]> {
-  const { words } = selection;
-  const found: Entry[] = [];
-  for (const { file, name } of words.length === 0 ? [{}] : words.map((word) => partsOf(folder, word))) {
-    const models = await (file === undefined ? loadModels(folder, name) : modelsInFile(folder, file));
-    const wanted = file === undefined || name === undefined ? name : wholeName(models, name);
-    const whole = models.filter(({ modelName }) => wanted === undefined || modelName === wanted);
-    const one = models.flatMap((each) => entriesOf(each, "all")).filter((each) => isNamed(each, wanted ?? ""));
-    if (wanted !== undefined && whole.length + one.length === 0)
-      throw unknownModel(wanted, models, file === undefined ? folder : undefined);
-    const entries = whole.length > 0 ? whole.flatMap((model) => entriesWanted(model, selection, which)) : one;
-    found.push(...entries.map((entry) => ({ ...entry, file })));
-  }
-  return found;
-}
-
-/** The name of a configuration in a file, which may lack the model if there is only one. */
-function wholeName([first, other]: readonly Model[], part: string): string {
-  const { modelName = "" } = first ?? {};
-  return other !== undefined || part === modelName || part.startsWith(`${modelName}/`) ? part : `${modelName}/${part}`;
-}
-
-/** The configurations of a model. With parameters of the user's own there is one, which has no name. */
-function entriesWanted(model: Model, selection: Selection, which: Which): Entry[] {
-  if (hasSettings(selection)) return [{ model, configuration: undefined }];
-  const isSound = ({ configuration }: Entry) =>
-    !model.configurations.some(({ name, expect }) => name === configuration && expect !== undefined);
-  const entries = entriesOf(model, selection.full ? "all" : "every day");
-  return which === "all"
-    ? entries
-    : entries.filter((entry) => selection.words.some((word) => isNamed(entry, word)) || isSound(entry));
-}
-
 /** Keeps the named properties, and all witnesses: they show that a run is not vacuous. Throws SYN002. */
 function withProperties(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
-  const all = chosen.map((each) => ({ ...each, properties: each.build().properties.map(({ name }) => name) }));
-  const known = [...new Set(all.flatMap(({ properties }) => properties))];
+  const all = chosen.map((each) => each.build().properties.map(({ name }) => name));
+  const known = [...new Set(all.flat())];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new SynodError("unknownProperty", `there is no property ${unknown} in the chosen models`, {
       hint: suggestion(unknown, known),
     });
-  return all
-    .filter(({ properties }) => properties.some((name) => names.includes(name)))
-    .map(({ properties: _, ...each }) => ({
-      ...each,
-      build: () => narrowed(each.build(), names),
-      whole: each.build,
-    }));
+  return chosen
+    .filter((_, at) => all[at]?.some((name) => names.includes(name)))
+    .map((each) => ({ ...each, build: () => narrowed(each.build(), names), whole: each.build }));
 }
 
 /** An expected violation of another property is no longer expected. */

@@ -2,7 +2,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { clearInterval, setInterval } from "node:timers";
-import type { Checkable } from "../../define/model.ts";
 import { lookingAt } from "../../define/running.ts";
 import { limitsFrom } from "../../engine/limits.ts";
 import { SynodError } from "../../errors.ts";
@@ -12,7 +11,7 @@ import { fileName, traceText } from "../../trace/trace-file.ts";
 import { EXIT, exitBy } from "../exit.ts";
 import type { Options } from "../options.ts";
 import { traceNamed } from "../replay.ts";
-import { choose } from "../selection.ts";
+import { type Chosen, choose } from "../selection.ts";
 import type { Terminal } from "../terminal.ts";
 import { Explorer, type Path } from "./explorer.ts";
 import { SearchAhead } from "./search-ahead.ts";
@@ -57,13 +56,8 @@ async function subjectOf(folder: string, options: Options) {
     const { whole, trace } = await traceNamed("explore", folder, options);
     return { model: whole, about: "", trace };
   }
-  const [chosen] = await choose(folder, { ...options, full: true });
-  if (chosen === undefined) throw new SynodError("noModels", "there is nothing to explore");
-  return {
-    model: chosen.build() as Checkable,
-    about: chosen.about?.findLast((text) => text !== "") ?? "",
-    trace: undefined,
-  };
+  const [chosen] = (await choose(folder, { ...options, full: true })) as [Chosen];
+  return { model: chosen.build(), about: chosen.about?.findLast((text) => text !== "") ?? "", trace: undefined };
 }
 
 function answersOf<State>(name: string, explorer: Explorer<State>, start: Path, signal: AbortSignal): Answers {
