@@ -14,42 +14,21 @@ type Message<Made, News> =
 /** A command to a worker: to make a piece, or to end the present one early. */
 type Command = number | "stop";
 
-/** A piece that a worker makes. */
-interface Begun<Made> {
-  readonly piece: number;
-  readonly resolve: (made: Made | undefined) => void;
-}
+type OnNews<News> = (piece: number, news: News) => void;
 
 export class WorkerPool<Made, News = never> {
   /** The first piece that is not begun. */
   next: number;
   private end: number;
   private readonly workers: readonly Thread[];
-  /** By worker, the piece that it makes. */
-  private readonly making: (Begun<Made> | undefined)[] = [];
   /** Pieces that workers have begun, and that the caller has not taken. */
   private readonly begun = new Map<number, Promise<Made | undefined>>();
-  private readonly onNews: (piece: number, news: News) => void;
 
   /** Makes pieces from `first` to before `end`, which may be infinite. */
-  constructor(
-    { members, entry, data }: WorkerOptions,
-    end: number,
-    { first = 0, onNews = () => undefined }: { first?: number; onNews?: (piece: number, news: News) => void } = {},
-  ) {
+  constructor(crew: WorkerOptions, end: number, { first = 0, onNews }: { first?: number; onNews?: OnNews<News> } = {}) {
     this.next = first;
     this.end = end;
-    this.onNews = onNews;
-    this.workers = Array.from(
-      { length: members },
-      (_, at) =>
-        new Thread<Message<Made, News>>(entry, data, {
-          onReady: () => this.begin(at),
-          onMessage: (message) => this.receive(at, message),
-          // The caller makes the piece instead, and gets the same error.
-          onEnd: () => this.making[at]?.resolve(undefined),
-        }),
-    );
+    this.workers = Array.from({ length: crew.members }, () => this.startWorker(crew, onNews));
   }
 
   get isLoading(): boolean {
@@ -74,21 +53,27 @@ export class WorkerPool<Made, News = never> {
     await Promise.all(this.workers.map((worker) => worker.terminate()));
   }
 
-  private begin(at: number): void {
-    this.making[at] = undefined;
-    if (this.next >= this.end) return;
-    const piece = this.next++;
-    const made = new Promise<Made | undefined>((resolve) => (this.making[at] = { piece, resolve }));
-    this.begun.set(piece, made);
-    this.workers[at]?.postMessage(piece satisfies Command);
-  }
-
-  private receive(at: number, message: Message<Made, News>): void {
-    const begun = this.making[at];
-    if (begun === undefined) return;
-    if (message.kind === "news") return this.onNews(begun.piece, message.news);
-    begun.resolve(message.made);
-    this.begin(at);
+  private startWorker({ entry, data }: WorkerOptions, onNews: OnNews<News> | undefined): Thread {
+    let making: { readonly piece: number; readonly resolve: (made: Made | undefined) => void } | undefined;
+    const begin = () => {
+      making = undefined;
+      if (this.next >= this.end) return;
+      const piece = this.next++;
+      this.begun.set(piece, new Promise((resolve) => (making = { piece, resolve })));
+      worker.postMessage(piece satisfies Command);
+    };
+    const worker = new Thread<Message<Made, News>>(entry, data, {
+      onReady: begin,
+      onMessage(message) {
+        if (making === undefined) return;
+        if (message.kind === "news") return onNews?.(making.piece, message.news);
+        making.resolve(message.made);
+        begin();
+      },
+      // The caller makes the piece instead, and gets the same error.
+      onEnd: () => making?.resolve(undefined),
+    });
+    return worker;
   }
 }
 
