@@ -1,10 +1,7 @@
 /** `synod check`: searches the chosen configurations, or one shard of them. */
-import { resolve } from "node:path";
 import { type CheckOptions, check } from "../check/check.ts";
 import { settledBy, withSaved } from "../check/conclusion.ts";
-import type { Checkable } from "../define/model.ts";
 import { lookingAt } from "../define/running.ts";
-import type { Checked } from "../report/run.ts";
 import { retriedOn, type SavedFailure } from "../trace/saved.ts";
 import type { Options } from "./options.ts";
 import { type Chosen, choose } from "./selection.ts";
@@ -16,29 +13,17 @@ import { savedOf } from "./traces.ts";
 import { watchedBy } from "./watched.ts";
 
 export async function checkCommand(terminal: Terminal, options: Options): Promise<number> {
-  const { folder, previous } = terminal;
+  const { folder } = terminal;
   const { shard, costs } = options;
   const all = await choose(folder, options);
-  const prices = shard === undefined || costs === undefined ? new Map() : costsIn(resolve(folder, costs));
   const names = all.map(({ name }) => name);
-  const share = shard === undefined ? [...all.keys()] : shareOf(names, prices, shard);
+  const share = shard === undefined ? [...all.keys()] : shareOf(names, costsIn(folder, costs), shard);
   const chosen = share.flatMap((at) => all[at] ?? []);
-  const exitCode = await runSession({
-    command: "check",
-    terminal,
-    options,
-    all,
-    share,
-    sourceFor: (saved) => {
-      const left = chosen.filter(({ name }) => !previous?.found.has(name) && !previous?.lost.has(name));
-      return searchesOf(terminal, options, left, saved);
-    },
-  });
+  const sourceFor = (saved: readonly SavedFailure[]) => searchesOf(terminal, options, chosen, saved);
+  const exitCode = await runSession({ command: "check", terminal, options, all, share, sourceFor });
   if (options.watch) terminal.watch?.(watchedBy(folder, chosen));
   return exitCode;
 }
-
-export type Searched = Pick<Checked, "result" | "gone">;
 
 /** The data by which a thread finds the same configurations. */
 export interface SearchInput {
@@ -48,27 +33,21 @@ export interface SearchInput {
   readonly saved: readonly SavedFailure[];
 }
 
-function searchesOf(
-  { folder, signal }: Terminal,
-  options: Options,
-  chosen: readonly Chosen[],
-  saved: readonly SavedFailure[],
-): Source {
+function searchesOf(terminal: Terminal, options: Options, all: readonly Chosen[], saved: SearchInput["saved"]): Source {
+  const { folder, signal, previous } = terminal;
   const { workers, limits } = options;
-  const names = chosen.map(({ name, file }) => ({ name, file }));
-  const data: SearchInput = { folder, options, names, saved };
+  const chosen = all.filter(({ name }) => !previous?.found.has(name) && !previous?.lost.has(name));
+  const data: SearchInput = { folder, options, saved, names: chosen.map(({ name, file }) => ({ name, file })) };
   // With a limit on the memory of the process, the result of a search would depend on concurrent ones.
-  const searches = sideBySide<Searched>(signal, limits.maxMemory === undefined ? workers : 1, {
+  const searches = sideBySide(signal, limits.maxMemory === undefined ? workers : 1, {
     pieces: chosen.length,
     thread: "check-worker",
     data,
-    async make(at, onProgress, isAlone) {
-      const wanted = chosen[at] as Chosen;
+    make(at, onProgress, isAlone) {
       const keeper = workers === undefined ? "if it takes long" : "at once";
       // A second thread stores the states.
       const more = isAlone && workerCount(workers) > 1 && ({ keeper } as const);
-      const settings = { ...limits, ...more, signal, onProgress };
-      return await searchOne(wanted.build(), savedOf(saved, folder, wanted), settings);
+      return searchOne(chosen[at] as Chosen, data, { ...more, signal, onProgress });
     },
   });
   return {
@@ -85,10 +64,11 @@ function searchesOf(
 }
 
 /** Replays saved failures, then searches. */
-export async function searchOne(model: Checkable, saved: readonly SavedFailure[], options: CheckOptions) {
-  lookingAt(model.name, options.time);
-  const retried = retriedOn(model, saved);
-  const found = await check(model, options);
+export async function searchOne(chosen: Chosen, { folder, options, saved }: SearchInput, more: CheckOptions) {
+  const model = chosen.build();
+  lookingAt(model.name, options.limits.time);
+  const retried = retriedOn(model, savedOf(saved, folder, chosen));
+  const found = await check(model, { ...options.limits, ...more });
   const gone = settledBy(found, retried).filter(({ outcome }) => outcome !== "fails");
   return { result: withSaved(found, retried), gone };
 }

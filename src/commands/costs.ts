@@ -16,7 +16,7 @@ const PAGE = "costs.md";
 export async function costsCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, signal, stdout } = terminal;
   const layout = layoutOf(terminal, options);
-  const isText = options.reporters.includes("text");
+  const { isText, quiet, out } = options;
   const sheets: Sheet[] = [];
   for await (const sheet of sheetsFor(folder, options)) {
     await awaitSignal(signal);
@@ -29,8 +29,8 @@ export async function costsCommand(terminal: Terminal, options: Options): Promis
   if (signal.aborted) return exitCode;
   const { markdown, pictures } = costPage(sheets);
   const files = { [PAGE]: markdown, ...pictures };
-  for (const [name, text] of Object.entries(files)) writeWhole(resolve(folder, options.out, name), text);
-  if (isText && !options.quiet) stdout.write(`\npage: ${join(options.out, PAGE)}\n`);
+  for (const [name, text] of Object.entries(files)) writeWhole(resolve(folder, out, name), text);
+  if (isText && !quiet) stdout.write(`\npage: ${join(out, PAGE)}\n`);
   return exitCode;
 }
 

@@ -10,7 +10,7 @@ export async function listCommand(terminal: Terminal, options: Options): Promise
   const { folder, stdout } = terminal;
   const models = modelsIn(await entriesFor(folder, options.words)).map(modelData);
   const layout = layoutOf(terminal, options);
-  if (!options.reporters.includes("text")) stdout.write(documentText({ command: "list", models }));
+  if (!options.isText) stdout.write(documentText({ command: "list", models }));
   else if (options.words.length > 0 || options.verbose)
     stdout.write(`${models.map((model) => modelText(model, layout)).join("\n\n")}\n`);
   else {

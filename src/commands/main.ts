@@ -8,7 +8,7 @@ import { errorData, TOOL, verdictOn } from "../report/run.ts";
 import { ModelError } from "../trace/exception.ts";
 import { commandNamed, helpFor } from "./commands.ts";
 import { EXIT, exitBy } from "./exit.ts";
-import { isForPrograms, readOptions, wantsOnlyJson } from "./options.ts";
+import { readOptions, wantsOnlyJson } from "./options.ts";
 import { runWithReports } from "./reporters.ts";
 import { exceptionStory, isContinued, printError, type Stream, type Terminal } from "./terminal.ts";
 
@@ -60,7 +60,8 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   const runCommand = await command.load();
   if (previous?.fatal !== undefined) throw previous.fatal;
   lookingAt("", options.limits.time);
-  if (isForPrograms(options)) terminal.reserveStdout?.();
+  // A program reads stdout.
+  if (!options.isText || options.format !== "text") terminal.reserveStdout?.();
   return await runWithReports(folder, command.name, options, () => runCommand(terminal, options));
 }
 

@@ -21,7 +21,7 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
     });
   requireWhole([first, ...others]);
   const { command, all } = first;
-  // Models may be on other machines.
+  // Models may be on other machines, so merged results get no pages.
   const build = () => {
     throw new Error("a merged result needs no model");
   };

@@ -29,10 +29,9 @@ const PART = "mutants.part.md";
 
 export async function mutantsCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, signal, stdout } = terminal;
-  const { words, full, quiet, workers, limits } = options;
+  const { words, full, quiet, workers, limits, isText } = options;
   const mutants = await chosenMutants(folder, words);
   const layout = layoutOf(terminal, options);
-  const isText = options.reporters.includes("text");
   const column = nameWidth(mutants.map(({ name }) => name));
   const { chances, maxStates } = full ? FULL_EFFORT : EFFORT;
   const effort: Effort = { chances, maxStates: limits.maxStates ?? maxStates };

@@ -16,27 +16,21 @@ export type CommandName = (typeof COMMAND_NAMES)[number];
 /** The values that are given for an option, one for each occurrence. */
 type Given = readonly string[];
 
-export interface Option<Value = unknown> {
-  /** Its name and, if it takes a value, a placeholder for that. */
-  readonly flag: string;
-  readonly about: string;
-  /** The names of the commands that have it, with spaces between them. */
-  readonly commands: string;
-  /** Throws SYN004 for a bad value. */
-  readonly read: (given: Given, name: string) => Value;
-  /** The default in the help. */
-  readonly usual: string | Readonly<Partial<Record<CommandName, string>>> | undefined;
-}
-
+/**
+ * `flag` is the name and, if it takes a value, a placeholder for that. `commands` has spaces between its names. `read`
+ * throws SYN004 for a bad value. `usual` is the default in the help.
+ */
 function option<Value>(
   flag: string,
   about: string,
   commands: string,
-  read: Option<Value>["read"],
-  usual?: Option["usual"],
-): Option<Value> {
-  return { flag, about, commands, read, usual };
+  read: (given: Given, name: string) => Value,
+  usual?: string | Readonly<Partial<Record<CommandName, string>>>,
+) {
+  return { flag, name: flag.replace(/^--| .*/g, ""), about, commands: commands.split(" "), read, usual };
 }
+
+export type Option = ReturnType<typeof option<unknown>>;
 
 const isGiven = (given: Given): boolean => given.length > 0;
 const last = (given: Given): string | undefined => given.at(-1)?.trim();
@@ -116,11 +110,8 @@ function shardIn(given: Given, name: string): Shard | undefined {
   if (text === undefined) return undefined;
   const [, part = 0, of = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
   if (part >= 1 && part <= of && of <= MOST_SHARES) return { part, of };
-  throw invalidOption(
-    name,
-    text,
-    `It takes a part and the number of parts, such as 1/4; at most ${MOST_SHARES} parts.`,
-  );
+  const hint = `It takes a part and the number of parts, such as 1/4; at most ${MOST_SHARES} parts.`;
+  throw invalidOption(name, text, hint);
 }
 
 function assignment(text: string): [string, string] {
@@ -140,6 +131,8 @@ type Limits = Values<typeof LIMITS>;
 export type Options = Omit<Values<typeof OPTIONS>, keyof Limits> & {
   /** The arguments that are not options. */
   readonly words: readonly string[];
+  /** Whether `text` is among the reporters. */
+  readonly isText: boolean;
   readonly limits: { readonly [Name in keyof Limits]?: NonNullable<Limits[Name]> };
 };
 
@@ -147,10 +140,8 @@ const ALL: readonly Option[] = Object.values(OPTIONS);
 
 /** The options of a command, in the order of its help. */
 export function optionsOf(command: CommandName): readonly Option[] {
-  return ALL.filter(({ commands }) => commands.split(" ").includes(command));
+  return ALL.filter(({ commands }) => commands.includes(command));
 }
-
-const nameOf = ({ flag }: Option): string => flag.slice(2).split(" ", 1)[0] as string;
 
 /** Reads the arguments of a command. Throws SYN003 and SYN004; `warn` gets a sentence on options without effect. */
 export function readOptions(args: readonly string[], command: CommandName, warn = (_sentence: string) => {}): Options {
@@ -158,7 +149,7 @@ export function readOptions(args: readonly string[], command: CommandName, warn 
   const known = optionsOf(command);
   const ignored: string[] = [];
   const read = Object.entries<Option>(OPTIONS).map(([key, each]): [string, unknown] => {
-    const name = nameOf(each);
+    const { name } = each;
     const given = values[name]?.map(String) ?? [];
     if (known.includes(each)) return [key, each.read(given, name)];
     const value = each.read([], name);
@@ -172,13 +163,14 @@ export function readOptions(args: readonly string[], command: CommandName, warn 
   });
   if (ignored.length > 0) warn(`synod ${command} ignores ${ignored.join(", ")}`);
   const limits = Object.fromEntries(read.filter(([key, value]) => key in LIMITS && value !== undefined));
-  return { words: positionals, limits, ...Object.fromEntries(read) } as unknown as Options;
+  const options = Object.fromEntries(read) as Values<typeof OPTIONS>;
+  return { ...options, words: positionals, limits, isText: options.reporters.includes("text") };
 }
 
 function parsed(args: readonly string[], command: CommandName) {
   const typeOf = ({ flag }: Option) => (flag.includes(" ") ? "string" : "boolean");
   const known = Object.fromEntries(
-    ALL.map((option) => [nameOf(option), { type: typeOf(option), multiple: true } as const]),
+    ALL.map((option) => [option.name, { type: typeOf(option), multiple: true } as const]),
   );
   try {
     return parseArgs({ args: withNegatives(args), options: known, allowPositionals: true, strict: true });
@@ -202,8 +194,8 @@ function withNegatives(args: readonly string[]): string[] {
 
 function unknownOption(command: CommandName, name: string): SynodError {
   const longer = longerName(command, name);
-  const owners = ALL.find((each) => nameOf(each) === name)?.commands.replaceAll(" ", ", ");
-  const known = optionsOf(command).map((each) => `--${nameOf(each)}`);
+  const owners = ALL.find((each) => each.name === name)?.commands.join(", ");
+  const known = optionsOf(command).map((each) => `--${each.name}`);
   const similar = owners === undefined ? suggestion(`--${name}`, known) : `It is an option of ${owners}.`;
   const hint = longer === undefined ? similar : `Did you mean --${longer}?`;
   return new SynodError("unknownOption", `synod ${command} has no option --${name}`, { hint });
@@ -211,18 +203,11 @@ function unknownOption(command: CommandName, name: string): SynodError {
 
 /** The option of a command that ends in a name. */
 function longerName(command: CommandName, name: string): string | undefined {
-  return optionsOf(command)
-    .map(nameOf)
-    .find((each) => each.endsWith(`-${name}`));
+  return optionsOf(command).find((each) => each.name.endsWith(`-${name}`))?.name;
 }
 
 /** Whether JSON is the only reporter, also on a command line with mistakes. */
 export function wantsOnlyJson(args: readonly string[]): boolean {
   const [, last] = [...args.join(" ").matchAll(/--reporter[= ](\S*)/g)].at(-1) ?? [];
   return last === "json";
-}
-
-/** Whether a program reads stdout. */
-export function isForPrograms({ reporters, format }: Options): boolean {
-  return !reporters.includes("text") || format !== "text";
 }

@@ -7,10 +7,9 @@ import { type CommandRun, goneIn, isFound, resultsIn } from "../report/run.ts";
 import { coverageLines } from "../report/runs-covered.ts";
 import { briefText, resultText } from "../report/text.ts";
 import { count, plural, seconds } from "../trace/numbers.ts";
-import { isFile } from "./models.ts";
 import type { Options } from "./options.ts";
 import { type Covered, StatusLine } from "./progress.ts";
-import { type Chosen, groupsOf } from "./selection.ts";
+import { type Chosen, groupsOf, namesConfiguration } from "./selection.ts";
 import { layoutOf, printError, type Terminal } from "./terminal.ts";
 
 type Outcome = CommandRun["outcomes"][number];
@@ -21,30 +20,33 @@ const MOST_COLUMNS = 30;
 /** Seconds after which warnings do not wait for the result, which may never come. */
 const LONG = 1;
 
+const isFine = (outcome: Outcome): boolean =>
+  isFound(outcome) && outcome.result.asExpected && outcome.result.warnings.length === 0;
+
 export function printerFor(
   terminal: Terminal,
   options: Options,
   chosen: readonly Chosen[],
   command: "check" | "simulate",
 ) {
-  const { quiet, verbose, words, reporters } = options;
+  const { quiet, verbose, words, isText } = options;
   const layout = layoutOf(terminal, options);
   const status = new StatusLine(terminal, quiet);
   const startedAt = performance.now();
   const isBrief = chosen.length > 1 && !verbose && !options.coverage;
   const groups = groupsOf(chosen, terminal.folder);
-  const isNamed = words.some((word) => word.includes("/") && !isFile(word));
-  const isOverview = command === "check" && !verbose && groups.length > 1 && !isNamed;
+  const models = groups.map(({ model }) => model);
+  const column = widest(models, MOST_COLUMNS);
+  const isOverview = command === "check" && !verbose && groups.length > 1 && !words.some(namesConfiguration);
   /** The last configuration whose search was long enough for warnings before its end. */
   let warned: string | undefined;
   let last: "line" | "block" | undefined;
-  // For the line of the current model in an overview: whether it has results to count, and whether any are new. If none
-  // are, an earlier thread has printed the line.
-  let [owesLine, isNew] = [false, false];
+  /** Whether an earlier thread has found and printed an outcome. */
+  const isRecalled = ({ name }: Outcome) => terminal.previous?.found.has(name) === true;
 
   /** Lines stand together; a block has an empty line around it. */
   const print = (text: string, form: "line" | "block") => {
-    if (!reporters.includes("text")) return;
+    if (!isText) return;
     status.clear();
     const isApart = last !== undefined && (form === "block" || last === "block");
     terminal.stdout.write(`${isApart ? "\n" : ""}${text}\n`);
@@ -67,22 +69,17 @@ export function printerFor(
     /** Called for each outcome of an earlier thread, which has printed it. */
     recall(): void {
       last = isOverview ? "line" : "block";
-      owesLine = true;
     },
 
     outcome(outcome: Outcome): void {
-      isNew = true;
       if (!isOverview) status.clear();
       if (!isFound(outcome)) {
         const { exception, error } = outcome;
         if (exception !== undefined) print(exceptionText(exception, error.message, layout), "block");
         return;
       }
-      const { asExpected, warnings } = outcome.result;
-      const isFine = asExpected && warnings.length === 0;
-      owesLine ||= isFine;
-      if (!isFine || !(quiet || isOverview)) {
-        if (isBrief && asExpected) print(briefText(outcome.result, layout), "line");
+      if (!isFine(outcome) || !(quiet || isOverview)) {
+        if (isBrief && outcome.result.asExpected) print(briefText(outcome.result, layout), "line");
         else print(resultText(outcome, layout), "block");
         const covered = options.coverage && "coverage" in outcome.result && outcome.result.coverage;
         if (covered) print(coverageLines(covered, layout).join("\n"), "block");
@@ -99,14 +96,12 @@ export function printerFor(
     /** Called when a configuration is over or was left out. Prints the line of its model after the last one. */
     passed(passed: Chosen, outcomes: readonly Outcome[]): void {
       const group = isOverview ? groups.find(({ members }) => members.at(-1) === passed) : undefined;
-      if (group === undefined) return;
-      if (!quiet && owesLine && isNew) {
-        const ended = outcomes.filter(({ name }) => group.members.some((member) => member.name === name));
-        const end = { outcomes: ended, left: group.members.length - ended.length };
-        const models = groups.map(({ model }) => model);
-        print(modelLine(end, group.model, widest(models, MOST_COLUMNS), layout), "line");
-      }
-      [owesLine, isNew] = [false, false];
+      if (group === undefined || quiet) return;
+      const ended = outcomes.filter(({ name }) => group.members.some((member) => member.name === name));
+      // An earlier thread has printed the line, or each outcome has a block of its own.
+      if (ended.every(isRecalled) || !ended.some((each) => isRecalled(each) || isFine(each))) return;
+      const end = { outcomes: ended, left: group.members.length - ended.length };
+      print(modelLine(end, group.model, column, layout), "line");
     },
 
     ending(ending: Ending): void {
@@ -115,8 +110,8 @@ export function printerFor(
       // A single result is its own ending, but a long story may have left the screen.
       if (chosen.length > 1 || results.some(({ verdict }) => verdict === "violated"))
         print(endingText({ ...ending, isOverview }, layout), "block");
-      const isFine = chosen.length === results.length && results.every(({ asExpected }) => asExpected);
-      if (isOverview && isFine && !quiet)
+      const isAllAsExpected = chosen.length === results.length && results.every(({ asExpected }) => asExpected);
+      if (isOverview && isAllAsExpected && !quiet)
         print(layout.style.dim("synod check <model> shows its configurations one by one"), "line");
     },
   };

@@ -19,11 +19,8 @@ export async function replayCommand(terminal: Terminal, options: Options): Promi
   if (rejudged.exception !== undefined) throw rejudged.exception;
   const replayed = replayedFrom(named, rejudged);
   const exitCode = replayed.evidence === undefined ? EXIT.held : EXIT.violated;
-  const isText = options.reporters.includes("text");
-  const text = isText
-    ? `${replayText(replayed, layoutOf(terminal, options))}\n`
-    : replayJson("replay", exitCode, replayed);
-  terminal.stdout.write(text);
+  if (options.isText) terminal.stdout.write(`${replayText(replayed, layoutOf(terminal, options))}\n`);
+  else terminal.stdout.write(replayJson("replay", exitCode, replayed));
   return exitCode;
 }
 

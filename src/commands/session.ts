@@ -18,12 +18,12 @@ import type { ReplayedStep } from "../trace/replay.ts";
 import { baseOf, isAbout, KEPT, type SavedFailure, savedIn } from "../trace/saved.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
 import { awaitSignal, EXIT, exitBy } from "./exit.ts";
-import { hasModels, isFile } from "./models.ts";
+import { hasModels } from "./models.ts";
 import type { Options } from "./options.ts";
 import { printerFor } from "./output.ts";
 import type { OnProgress } from "./progress.ts";
 import { deliver, type NamedReporter, reportersFor } from "./reporters.ts";
-import type { Chosen } from "./selection.ts";
+import { type Chosen, namesConfiguration } from "./selection.ts";
 import { shardReporter } from "./shards.ts";
 import { isContinued, layoutOf, type Terminal } from "./terminal.ts";
 import { originOf, pictureOfTrace, savedOf, savePage } from "./traces.ts";
@@ -45,7 +45,7 @@ export interface Job {
   /** Reporters besides those of the command line. */
   readonly reporters?: readonly NamedReporter[];
   readonly sourceFor: (saved: readonly SavedFailure[]) => Source;
-  /** The seconds of merged results. They have no pages, since their models may be on other machines. */
+  /** The seconds of merged results, whose shards have replayed the saved failures. */
   readonly mergedSeconds?: number;
 }
 
@@ -58,7 +58,6 @@ export async function runSession(job: Job): Promise<number> {
   const own = await reportersFor(command, folder, options);
   const reporters = [...shardReporter(command, terminal, options, all, share), ...(job.reporters ?? []), ...own];
   const chosen = share.flatMap((at) => all[at] ?? []);
-  if (mergedSeconds === undefined) warnOfOwnModels(terminal, options, all.length);
   const printer = printerFor(terminal, options, chosen, command);
   const startedAt = performance.now();
   const outcomes: Outcome[] = [];
@@ -78,8 +77,7 @@ export async function runSession(job: Job): Promise<number> {
     steps: readonly ReplayedStep[],
     { isKept, hasPage, ...notes }: Parameters<typeof pictureOfTrace>[3] & Record<"isKept" | "hasPage", boolean>,
   ) => {
-    // The models of merged results may be on other machines.
-    const drawn = hasPage && mergedSeconds === undefined ? pictureOfTrace(whole, trace, steps, notes) : undefined;
+    const drawn = hasPage ? pictureOfTrace(whole, trace, steps, notes) : undefined;
     const files: { trace?: string; replay?: string; picture?: string | undefined } = {};
     try {
       // One error for a folder that cannot be written to is enough.
@@ -164,11 +162,7 @@ export async function runSession(job: Job): Promise<number> {
     return wrong.some(({ verdict }) => verdict !== "inconclusive") ? EXIT.violated : EXIT.inconclusive;
   };
 
-  const isAsked = ({ trace: { property, verdict } }: SavedFailure) =>
-    options.properties.length === 0 || verdict !== "violated" || options.properties.includes(property);
-  const saved = mergedSeconds === undefined ? savedIn(folder, KEPT, fail).filter(isAsked) : [];
-  if (mergedSeconds === undefined) warnOfUntried(job, chosen, saved);
-  const source = sourceFor(saved);
+  const source = sourceFor(mergedSeconds === undefined ? savedFailures(job, chosen, fail) : []);
   for (const each of chosen) {
     const known = previous?.found.get(each.name) as Outcome | undefined;
     if (known !== undefined) {
@@ -203,44 +197,48 @@ export async function runSession(job: Job): Promise<number> {
   return exitCode();
 }
 
-/**
- * Reports kept failures that no configuration replays, since its model or parameters have gone: they must not count as
- * fixed. Says nothing if the command line asks for a part of the configurations or for other parameters.
- */
-function warnOfUntried({ terminal, options }: Job, chosen: readonly Chosen[], saved: readonly SavedFailure[]): void {
-  const { words, set, shard, reporters } = options;
-  const isOne = (word: string) => word.includes("/") && !isFile(word);
-  const isPart = words.some(isOne) || Object.keys(set).length > 0 || shard !== undefined;
-  if (isPart || !reporters.includes("text") || isContinued(terminal)) return;
+/** Returns the saved failures that the command line asks for. Prints the notes that come before all results. */
+function savedFailures({ terminal, options, all }: Job, chosen: readonly Chosen[], fail: (thrown: unknown) => void) {
+  const { folder } = terminal;
+  const { words, set, shard, properties } = options;
+  const { width } = layoutOf(terminal, options);
+  const note = (sentences: readonly string[], ...commands: readonly string[]) => {
+    const lines = [...sentences.flatMap((each) => wrapped(each, width)), ...commands];
+    if (options.isText && !isContinued(terminal)) terminal.stdout.write(`${lines.join("\n")}\n\n`);
+  };
+  // Also with `--quiet`, since they take minutes.
+  if (words.length === 0 && !hasModels(folder))
+    note([
+      "This project has no models yet: `npx synod init` makes one to start from.",
+      `Until then these are the ${count(all.length)} configurations that come with Synod.`,
+    ]);
+  const saved = savedIn(folder, KEPT, fail).filter(
+    ({ trace }) => properties.length === 0 || trace.verdict !== "violated" || properties.includes(trace.property),
+  );
+  const isPart = words.some(namesConfiguration) || Object.keys(set).length > 0 || shard !== undefined;
+  if (isPart || !options.isText) return saved;
   const models = new Set(chosen.map(({ name }) => baseOf(name)));
   const asked = saved.filter(({ trace }) => words.length === 0 || models.has(baseOf(trace.model)));
-  if (asked.length === 0) return;
-  const tried = new Set(chosen.flatMap((each) => triedOn(each, savedOf(asked, terminal.folder, each))));
-  for (const { path, trace } of asked.filter((each) => !tried.has(each))) {
+  // A failure whose model or parameters have gone must not count as fixed.
+  for (const { path, trace } of untried(asked, folder, chosen)) {
     const why = `${printable(path)} is not tried again: no configuration has its model and its parameters.`;
-    const lines = wrapped(why, layoutOf(terminal, options).width);
-    terminal.stdout.write(`${lines.join("\n")}\n  replay: ${replayLine(terminal.replay, path, trace.file)}\n\n`);
+    note([why], `  replay: ${replayLine(terminal.replay, path, trace.file)}`);
   }
+  return saved;
 }
 
-function triedOn({ build }: Chosen, saved: readonly SavedFailure[]): readonly SavedFailure[] {
-  try {
-    const model = build();
-    return saved.filter(({ trace }) => isAbout(trace, model));
-  } catch {
-    // The search of this configuration reports the error.
-    return saved;
-  }
-}
-
-/** Explains that Synod's own models are checked, which takes minutes; also with `--quiet`. */
-function warnOfOwnModels(terminal: Terminal, options: Options, configurations: number): void {
-  const isForText = options.reporters.includes("text") && !isContinued(terminal);
-  if (options.words.length > 0 || !isForText || hasModels(terminal.folder)) return;
-  const lines = [
-    "This project has no models yet: `npx synod init` makes one to start from.",
-    `Until then these are the ${count(configurations)} configurations that come with Synod.`,
-  ];
-  const { width } = layoutOf(terminal, options);
-  terminal.stdout.write(`${lines.flatMap((line) => wrapped(line, width)).join("\n")}\n\n`);
+/** The saved failures that no configuration replays. */
+function untried(saved: readonly SavedFailure[], folder: string, chosen: readonly Chosen[]): readonly SavedFailure[] {
+  if (saved.length === 0) return [];
+  const tried = chosen.flatMap((each) => {
+    const own = savedOf(saved, folder, each);
+    try {
+      const model = each.build();
+      return own.filter(({ trace }) => isAbout(trace, model));
+    } catch {
+      // The search of this configuration reports the error.
+      return own;
+    }
+  });
+  return saved.filter((each) => !tried.includes(each));
 }

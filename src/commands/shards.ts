@@ -1,5 +1,5 @@
 /** Shards: how configurations are divided, and whether the files of shards belong together. */
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { canonicalText, isObject } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import type { CommandRun } from "../report/run.ts";
@@ -27,7 +27,7 @@ export function shardReporter(
   const whole = { part, share, of, all, asked: { set, properties, ...limits } };
   const extent = command === "check" ? `: ${share.length} of ${plural(all.length, "configuration")}` : "";
   const print = `shard ${part} of ${of}${extent}, for synod merge in ${join(options.out, file)}\n`;
-  const isPrinted = options.reporters.includes("text") && !options.quiet;
+  const isPrinted = options.isText && !options.quiet;
   const report = (run: CommandRun) => ({
     files: { [file]: shardText(run, whole, folder) },
     ...(isPrinted && { print }),
@@ -35,10 +35,12 @@ export function shardReporter(
   return [{ name: "shard", report }];
 }
 
-export type Costs = ReadonlyMap<string, number>;
+type Costs = ReadonlyMap<string, number>;
 
-/** Reads a file of the reporter `costs`. Throws SYN024. */
-export function costsIn(path: string): Costs {
+/** Reads a file of the reporter `costs`, if there is one. Throws SYN024. */
+export function costsIn(folder: string, file: string | undefined): Costs {
+  if (file === undefined) return new Map();
+  const path = resolve(folder, file);
   const costs = jsonIn(path);
   const entries = Object.entries(isObject(costs) ? (costs as Readonly<Record<string, number>>) : {});
   if (entries.length > 0 && entries.every(([, cost]) => Number.isFinite(cost) && cost >= 0)) return new Map(entries);

@@ -42,7 +42,7 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   const replay = isNew ? replayLine(terminal.replay, path, named.file) : undefined;
   const drawn = shorter && pictureOfTrace(() => whole, shorter, shrunk.steps);
   const picture = drawn && isNew ? savePage(folder, path, { ...drawn, replay }) : undefined;
-  if (!options.reporters.includes("text")) {
+  if (!options.isText) {
     const run = { steps: [], ...shrunk, model, parameters, property, evidence: shorter?.evidence };
     stdout.write(replayJson("shrink", exitCode, run, shrunk, isNew ? path : undefined));
     return exitCode;
