@@ -5,11 +5,10 @@ import { primaryBackup } from "../../models/primary-backup/index.ts";
 import { findIn } from "../../page/find.ts";
 import { Values } from "../../page/values.ts";
 import { Explorer } from "../../src/commands/explore/explorer.ts";
-import { SearchAhead } from "../../src/commands/explore/search-ahead.ts";
 import { property, witness } from "./fixtures/kept-condition.ts";
 
 const model = primaryBackup({ backups: 2 });
-const explorer = new Explorer(model, new SearchAhead(model));
+const explorer = new Explorer(model);
 const IGNORED = `// biome-ignore-all format: as it is written
 // biome-ignore-all lint/suspicious/noExplicitAny: only a model knows the type
 `;
@@ -59,7 +58,7 @@ test.each([
 test("a condition that is not understood gets one sentence", async () => {
   expect(await stepsTo("any backup.value was")).toBe('a value is missing after "any backup.value ="');
   expect(await stepsTo("any backup.value = it was")).toBe("`it was` needs <, > or != before it");
-  const one = new Explorer(primaryBackup({ backups: 1 }), new SearchAhead(primaryBackup({ backups: 1 })));
+  const one = new Explorer(primaryBackup({ backups: 1 }));
   expect(() => one.property("another backup.value = a and any backup.value = b", [0])).toThrow(
     "there is no other backup",
   );
@@ -82,7 +81,7 @@ test("a condition is kept as a property and a witness that mean the same", async
 test("a kept condition is about what may come, and not only about values in the run", () => {
   const system = transitionSystem({ initial: { name: "", size: 5n, left: 3 as number | null }, actions: [] });
   const small = { name: "small", parameters: {}, system, properties: [] };
-  const own = new Explorer(small, new SearchAhead(small));
+  const own = new Explorer(small);
   expect(own.property("left = null", [0])).toContain("(state.left ?? null) === null;");
   expect(own.property("left != null", [0])).toContain("(state.left ?? null) !== null;");
   expect(own.property('name = ""', [0])).toContain('state.name === "";');

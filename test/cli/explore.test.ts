@@ -7,7 +7,6 @@ import { action, always, scenario, transitionSystem, violation } from "synod";
 import { afterAll, afterEach, expect, test } from "vitest";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
 import { Explorer } from "../../src/commands/explore/explorer.ts";
-import { SearchAhead } from "../../src/commands/explore/search-ahead.ts";
 import type { Here } from "../../src/report/page/exploring.ts";
 import type { Picture } from "../../src/report/page/picture.ts";
 import { type Ran, run } from "./run.ts";
@@ -302,7 +301,7 @@ test("a further step asks the properties of the new state alone", () => {
     return n > 30 ? violation("n is high") : undefined;
   });
   const model = { name: "count", parameters: {}, system, properties: [low] };
-  const explorer = new Explorer(model, new SearchAhead(model));
+  const explorer = new Explorer(model);
   const askedFor = (steps: number) => {
     const before = asked;
     explorer.picture(Array.from({ length: steps + 1 }, () => 0));

@@ -19,7 +19,7 @@ import { baseOf } from "../../trace/saved.ts";
 import { scenarioSource } from "../../trace/scenario.ts";
 import { type Trace, traceIn } from "../../trace/trace-file.ts";
 import { propertySource } from "./kept.ts";
-import { nearest, type SearchAhead } from "./search-ahead.ts";
+import { nearest, SearchAhead } from "./search-ahead.ts";
 
 /** A run by its choices, which fit an address: the index of the initial state, then of each step among the enabled. */
 export type Path = readonly number[];
@@ -29,17 +29,20 @@ const MOST_STEPS = 5000;
 const KEPT = 10_000;
 
 export class Explorer<State> {
-  private readonly model: Checkable<State>;
-  private readonly ahead: SearchAhead<State>;
+  readonly model: Checkable<State>;
+  readonly ahead: SearchAhead<State>;
   /** The description of the model. */
   readonly about: string;
+  /** The run that is shown first. */
+  readonly start: Path;
   /** A cache of runs, by path. */
   private readonly walks = new Map<string, Way>();
 
-  constructor(model: Checkable<State>, ahead: SearchAhead<State>, about = "") {
+  constructor(model: Checkable<State>, about = "", saved?: Trace) {
     this.model = model;
     this.about = about;
-    this.ahead = ahead;
+    this.ahead = new SearchAhead(model);
+    this.start = saved === undefined ? [0] : this.onwards([saved.initial], saved.steps);
   }
 
   picture(path: Path): Picture {
@@ -122,8 +125,7 @@ export class Explorer<State> {
     const others = Object.keys(own).filter((each) => each in parameters && parameters[each] !== own[each]);
     if (others.length === 0) return this.onwards([initial], steps);
     const settings = others.map((each) => `${each}=${parameters[each]}`).join(" ");
-    const problem = `this is a run with ${settings}: open it with synod explore TRACE`;
-    throw new SynodError("unknownModel", problem);
+    throw new SynodError("unknownModel", `this is a run with ${settings}: open it with synod explore TRACE`);
   }
 
   /** The run of a path; those with a common beginning share its states. Throws SYN022 for an impossible choice. */
@@ -160,7 +162,7 @@ export class Explorer<State> {
   }
 
   /** A path with more steps. Throws SYN022 for one that is not possible. */
-  onwards(from: Path, steps: readonly TraceStep[]): Path {
+  private onwards(from: Path, steps: readonly TraceStep[]): Path {
     const path = [...from];
     for (const { event, choice } of steps) {
       const end = this.endOf(path);

@@ -24,7 +24,13 @@ export function propertySource<State>(system: System<State>, text: string, run: 
   if (condition === undefined) throw new SynodError("unknownProperty", `${text} is not a condition on a field`);
   const { places, readings } = condition;
   const ways = places.map((place) => wayTo(place, parts));
-  const values = valuesAt(system, run, places, ways);
+  const views = run.map((values) => stateOf(system, values));
+  const values = ways.map((way) => views.map((view) => way.reduce(fieldOf, view as unknown)));
+  const shown = places.map(({ part, fields }) => {
+    const { component = 0 } = parts[part] ?? {};
+    return run.map((state) => valueIn(shownIn(system, component, state[component]), fields));
+  });
+  requireReadable(places, values, shown);
   const isOfStep = places.some(({ isBefore }) => isBefore);
   const [now, given] = isOfStep ? ["after", "before, after"] : ["state", "state"];
   const isOwn = ({ name }: Place) => parts.some((part) => part.name === name);
@@ -85,34 +91,21 @@ export function propertySource<State>(system: System<State>, text: string, run: 
   return lines.map((line) => printable(line, Number.POSITIVE_INFINITY)).join("\n");
 }
 
-/** Returns the values at the end of each way, state by state. Throws if the model shows others there. */
-function valuesAt<State>(
-  system: System<State>,
-  run: readonly Values[],
-  places: readonly Place[],
-  ways: readonly Way[],
-): readonly (readonly unknown[])[] {
-  const { parts } = new Stage(system.components);
-  const views = run.map((values) => stateOf(system, values));
-  const found = places.map(({ part, fields }, at) => {
-    const { component = 0 } = parts[part] ?? {};
-    return run.map((values, state) => ({
-      value: (ways[at] ?? []).reduce(fieldOf, views[state] as unknown),
-      seen: valueIn(shownIn(system, component, values[component]), fields),
-    }));
-  });
+/** By place, its values in the states of a run. */
+type Columns<T> = readonly (readonly T[])[];
+
+/** Throws SYN030 if a place has no value in a run, or if the model shows other values there than properties read. */
+function requireReadable(places: readonly Place[], values: Columns<unknown>, shown: Columns<Value>): void {
   for (const [at, { text }] of places.entries()) {
-    const same = found.filter((_, other) => places[other]?.text === text).flat();
-    if (same.every(({ seen }) => seen === undefined))
+    if (shown.every((column, other) => places[other]?.text !== text || column.every((each) => each === undefined)))
       throw new SynodError("cannotWrite", `no state of this run has ${text}`, {
         hint: "Go to a state that has it first.",
       });
-    if (found[at]?.some(({ value, seen }) => showValue(value as Value) !== showValue(seen)))
+    if (values[at]?.some((value, state) => showValue(value as Value) !== showValue(shown[at]?.[state])))
       throw new SynodError("cannotWrite", `the model shows ${text} in its own words`, {
         hint: "Write this property by hand, or use another field.",
       });
   }
-  return found.map((states) => states.map(({ value }) => value));
 }
 
 function wayTo({ part, fields, text }: Place, parts: readonly Part[]): Way {

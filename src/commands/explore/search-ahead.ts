@@ -6,7 +6,7 @@ import { never } from "../../check/counterexample.ts";
 import { DistanceMap, NEVER } from "../../check/distances.ts";
 import type { Checkable } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
-import { always, isJudged, type Judged, step, violation } from "../../define/property.ts";
+import { always, isJudged, type Judged, type Property, step, violation } from "../../define/property.ts";
 import { begunAt, type System } from "../../define/system.ts";
 import type { Value } from "../../define/value.ts";
 import { type Limits, limitsFrom } from "../../engine/limits.ts";
@@ -39,19 +39,18 @@ export class SearchAhead<State> {
 
   async search(limits: Limits, signal: AbortSignal): Promise<void> {
     const search = this.searchFrom(this.model.system.initial, limits);
-    const turn = async () => {
-      this.states = search.coverage.distinct;
-      await new Promise(setImmediate);
-    };
     try {
-      for (; !search.isDone && !signal.aborted; await turn()) search.run(SLICE);
+      for (; !search.isDone && !signal.aborted; await new Promise(setImmediate)) {
+        search.run(SLICE);
+        this.states = search.coverage.distinct;
+      }
       if (!search.isComplete) return search.leave();
       const ahead = new DistanceMap(search, this.model.properties);
       let since = performance.now();
       for (const _ of ahead.prepare()) {
         if (signal.aborted) return;
         if (performance.now() - since < SLICE) continue;
-        await turn();
+        await new Promise(setImmediate);
         since = performance.now();
       }
       this.whole = ahead;
@@ -125,27 +124,21 @@ interface Aim<State> {
   readonly hint?: () => string | undefined;
 }
 
-/** The aim of a text: the name of a property, or a condition. Throws SYN002 for another text. */
-function aimOf<State>({ system, properties }: Checkable<State>, text: string): Aim<unknown> {
-  const property = properties.find(({ name }) => name === text);
-  if (property === undefined) {
-    const condition = conditionAim(system, text);
-    if (condition !== undefined) return condition;
-    const names = properties.map(({ name }) => name);
-    const problem = `${text} is neither a property nor a condition on a field`;
-    throw new SynodError("unknownProperty", problem, { hint: suggestion(text, names) });
-  }
+/** Throws SYN002 for a property that no state violates. */
+function propertyAim<State>(system: System<State>, property: Property<State>): Aim<unknown> {
+  const { name } = property;
   if (!isJudged(property))
-    throw new SynodError("unknownProperty", `${text} is a property of whole runs, so no state violates it`);
+    throw new SynodError("unknownProperty", `${name} is a property of whole runs, so no state violates it`);
   const [verb, wanted] = property.kind === "sometimes" ? ["reaches", never(property)] : ["violates", property];
-  return { system, properties: [wanted], words: `${verb} ${text}` } as Aim<unknown>;
+  return { system, properties: [wanted], words: `${verb} ${name}` } as Aim<unknown>;
 }
 
-/** The steps to the nearest state that a text means. Throws SYN002 as `aimOf` does, and SYN022 if none is found. */
+/** The steps to the nearest state that a property or condition means. Throws SYN002, and SYN022 if none is found. */
 export async function nearest<State>(whole: Checkable<State>, from: Values, text: string, signal: AbortSignal) {
   const { name, parameters } = whole;
-  const { system, properties: aims, words, hint } = aimOf(whole, text);
-  const model = { name, parameters, system: begunAt(system, from), properties: aims };
+  const property = whole.properties.find((each) => each.name === text);
+  const { system, words, hint, ...aim } = property ? propertyAim(whole.system, property) : conditionAim(whole, text);
+  const model = { ...aim, name, parameters, system: begunAt(system, from) };
   const { properties, distinct, inconclusive } = await check(model, { ...LIMITS, signal });
   const found = properties.find(({ counterexample }) => counterexample !== undefined)?.counterexample;
   if (found !== undefined) return found.steps;
@@ -154,11 +147,15 @@ export async function nearest<State>(whole: Checkable<State>, from: Values, text
   throw new SynodError("stepNotEnabled", `none of ${extent} that can follow ${words}`, { hint: hint?.() });
 }
 
-/** Returns nothing for a text that is not a condition. Throws SYN002 for a bad one. */
-function conditionAim<State>(system: System<State>, text: string): Aim<unknown> | undefined {
+/** Throws SYN002 for a text that is not a condition. */
+function conditionAim<State>({ system, properties: own }: Checkable<State>, text: string): Aim<unknown> {
   const { parts } = new Stage(system.components);
   const condition = conditionIn(text, parts);
-  if (condition === undefined) return undefined;
+  if (condition === undefined) {
+    const names = own.map(({ name }) => name);
+    const problem = `${text} is neither a property nor a condition on a field`;
+    throw new SynodError("unknownProperty", problem, { hint: suggestion(text, names) });
+  }
   // Nodes that `any` may mean share the values in a hint.
   const seen = new Map(condition.places.map((place) => [place.text, { ...place, values: new Set<string>() }]));
   const isSo = (now: Seen, before?: Seen) => {

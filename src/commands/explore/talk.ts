@@ -1,6 +1,6 @@
 /** `synod explore --text`: explores a model in the terminal. Each typed line leads to a state. */
 import { resolve } from "node:path";
-import { setTimeout } from "node:timers";
+import { setTimeout } from "node:timers/promises";
 import { extentText, prospectOf, stepsText, waysIn } from "../../report/page/exploring.ts";
 import { besideName, columnsOf, flowed, type Layout, padded, widest, wrapped } from "../../report/parts/layout.ts";
 import { printable } from "../../trace/printable.ts";
@@ -29,32 +29,22 @@ const INDENT = 6;
 const LONGEST = 160;
 
 /** Answers lines until they end or the signal is aborted. */
-export async function talk<State>(terminal: Terminal, explorer: Explorer<State>, start: Path, signal: AbortSignal) {
+export async function talk<State>(terminal: Terminal, explorer: Explorer<State>, signal: AbortSignal) {
   const layout = layoutOf(terminal, { noColor: false, verbose: false });
   const { width } = layout;
   const commands = flowed(COMMANDS, " ·", width);
   const say = (lines: readonly string[]) => terminal.stdout.write(`${lines.join("\n")}\n`);
   const lines = terminal.lines?.()[Symbol.asyncIterator]();
-  let path = start;
-  await new Promise((go) => setTimeout(go, PATIENCE));
+  let path = explorer.start;
+  await setTimeout(PATIENCE);
   const about = explorer.about === "" ? [] : ["", ...wrapped(printable(explorer.about, 1000), width)];
   say([...about, ...linesOn(layout, explorer, path), ...commands]);
   const stopped = new Promise<undefined>((end) => signal.addEventListener("abort", () => end(undefined)));
-  /** The path that a typed line leads to. Throws for an unknown command. */
-  const pathAfter = async (typed: string, word: string, rest: string): Promise<Path> => {
-    if (/^\d+$/.test(word)) {
-      const next = [...path, Number(word) - 1];
-      explorer.walk(next);
-      return next;
-    }
-    if (word === "b") return path.length > 1 ? path.slice(0, -1) : path;
-    if (word === "to" && rest !== "") {
-      const way = await explorer.wayTo(rest, path, signal);
-      if (way.length === path.length) throw new Error("the run is already there");
-      return way;
-    }
-    if (word !== "") throw new Error(`there is no command ${typed}`);
-    return path;
+  /** Shows the end of a path, which becomes the present one. Throws for an impossible path. */
+  const go = (next: Path) => {
+    explorer.walk(next);
+    path = next;
+    say(linesOn(layout, explorer, path));
   };
   while (!signal.aborted) {
     const line = await Promise.race([lines?.next(), stopped]);
@@ -62,16 +52,20 @@ export async function talk<State>(terminal: Terminal, explorer: Explorer<State>,
     if (typed === "q") return;
     const [, word = "", rest = ""] = /^(\S+)\s*(.*)$/.exec(typed) ?? [];
     try {
-      if (typed === "scenario") say(["", explorer.scenario(path)]);
+      if (typed === "") go(path);
+      else if (/^\d+$/.test(word)) go([...path, Number(word) - 1]);
+      else if (word === "b") go(path.length > 1 ? path.slice(0, -1) : path);
+      else if (typed === "scenario") say(["", explorer.scenario(path)]);
       else if (typed === "state") say(["", ...stateLines(layout, explorer.state(path))]);
       else if (word === "property" && rest !== "") say(["", explorer.property(rest, path)]);
-      else if (word === "save" && rest !== "") {
+      else if (word === "to" && rest !== "") {
+        const way = await explorer.wayTo(rest, path, signal);
+        if (way.length === path.length) throw new Error("the run is already there");
+        go(way);
+      } else if (word === "save" && rest !== "") {
         writeTrace(resolve(terminal.folder, rest), explorer.trace(path));
         say(["", `saved in ${printable(rest)}`]);
-      } else {
-        path = await pathAfter(typed, word, rest);
-        say(linesOn(layout, explorer, path));
-      }
+      } else throw new Error(`there is no command ${typed}`);
     } catch (failure) {
       say([...wrapped(printable(problemIn(failure), 800), width), ...commands]);
     }
