@@ -9,8 +9,8 @@ import { SynodError } from "../errors.ts";
 import { lengthText } from "../report/parts/story.ts";
 import { count, plural } from "../trace/numbers.ts";
 import { printable } from "../trace/printable.ts";
-import type { RunningTest } from "./running-test.ts";
-import { type Answer, messageOn, type SearchLimits, searchForTest } from "./search-for-test.ts";
+import type { MatcherResult, MatcherState } from "./running-test.ts";
+import { judged, type SearchLimits, searchForTest } from "./search-for-test.ts";
 
 export interface Within extends SearchLimits {
   /** The maximum number of steps of the run. */
@@ -26,30 +26,11 @@ export interface Counts {
   readonly depth?: number;
 }
 
-export interface MatcherState {
-  readonly isNot: boolean;
-  readonly task?: RunningTest;
-  /** Contains the message that was given to `expect`. */
-  readonly assertion?: object;
-}
-
-export interface MatcherResult {
-  readonly pass: boolean;
-  readonly message: () => string;
-  readonly actual?: unknown;
-  readonly expected?: unknown;
-}
-
 // biome-ignore lint/suspicious/noExplicitAny: matchers do not read the state
 export type Subject = Model<any> | Checkable | System<any>;
 
 /** A property, or its name in the model. Other properties read the state without the view of the model. */
 export type Named = string | Property<never>;
-
-/** Explains only unexpected results, since that takes a replay and a file. */
-async function judged({ isNot, task }: MatcherState, pass: boolean, found: Answer): Promise<MatcherResult> {
-  return { pass, message: pass === isNot ? await messageOn(found, task) : () => found.sentence };
-}
 
 export async function toHold(
   this: MatcherState,
@@ -74,9 +55,8 @@ export async function toHold(
   const name = printable(result.name);
   const why = inconclusive?.kind === "vacuous" ? "proves little" : "is not known to hold";
   const sentences = { held: `${name} holds`, violated: `${name} does not hold`, inconclusive: `${name} ${why}` };
-  // An inconclusive search fails the assertion and its negation.
-  const pass = verdict === "held" || (this.isNot && verdict === "inconclusive");
-  return await judged(this, pass, { sentence: sentences[verdict], result, model: whole, limits });
+  const isSo = verdict === "inconclusive" ? undefined : verdict === "held";
+  return await judged(this, { isSo, sentence: sentences[verdict], result, model: whole, limits });
 }
 
 export async function toViolate(
@@ -129,9 +109,9 @@ async function ends(
   const reach = within === undefined ? `in any of ${plural(distinct, "state")}` : `within ${plural(within, "step")}`;
   const extent = isComplete ? reach : "as far as is known";
   const sentence = `${name} ${counterexample === undefined ? extent : lengthText(counterexample)}`;
-  const pass = counterexample !== undefined || (matching.isNot && !isComplete);
+  const isSo = counterexample !== undefined || (isComplete ? false : undefined);
   const shown = verb === "reached" ? asWitness(result) : result;
-  return await judged(matching, pass, { sentence, result: shown, model: whole, limits });
+  return await judged(matching, { isSo, sentence, result: shown, model: whole, limits });
 }
 
 export async function toHaveStates(
@@ -149,13 +129,13 @@ export async function toHaveStates(
   const result = { ...found, distinct: found.reduction?.standsFor ?? found.distinct };
   const names = Object.keys(counts) as (keyof Counts)[];
   const actual = Object.fromEntries(names.map((name) => [name, result[name]]));
-  const isComplete = result.inconclusive?.kind !== "limit";
-  const isEqual = names.every((name) => result[name] === counts[name]);
-  const pass = isComplete ? isEqual : this.isNot;
   const name = printable(result.name);
   const figures = `${plural(result.distinct, "state")} (${count(result.generated)} generated, depth ${count(result.depth)})`;
-  if (isComplete) return { pass, actual, expected: counts, message: () => `${name} has ${figures}` };
-  return await judged(this, pass, { sentence: `${name} has more than ${figures}`, result, model: whole, limits });
+  const sentence = `${name} has more than ${figures}`;
+  if (result.inconclusive?.kind === "limit")
+    return await judged(this, { isSo: undefined, sentence, result, model: whole, limits });
+  const pass = names.every((each) => result[each] === counts[each]);
+  return { pass, actual, expected: counts, message: () => `${name} has ${figures}` };
 }
 
 /** Turns the negated property back into a witness that was not reached. */

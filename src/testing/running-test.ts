@@ -13,6 +13,20 @@ export interface RunningTest {
   };
 }
 
+export interface MatcherState {
+  readonly isNot: boolean;
+  readonly task?: RunningTest;
+  /** Contains the message that was given to `expect`. */
+  readonly assertion?: object;
+}
+
+export interface MatcherResult {
+  readonly pass: boolean;
+  readonly message: () => string;
+  readonly actual?: unknown;
+  readonly expected?: unknown;
+}
+
 type Attachment = { readonly path: string; readonly contentType: string };
 
 /** The share of the remaining time, and the least number of seconds, for the last states, the replay and the report. */

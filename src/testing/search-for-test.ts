@@ -16,7 +16,7 @@ import { seconds } from "../trace/numbers.ts";
 import { KEPT, retriedOn, savedIn } from "../trace/saved.ts";
 import type { Trace } from "../trace/trace-file.ts";
 import { savedTrace } from "./follow-up.ts";
-import { attach, type RunningTest, secondsFor } from "./running-test.ts";
+import { attach, type MatcherResult, type MatcherState, type RunningTest, secondsFor } from "./running-test.ts";
 
 /** Limits of a search. If one ends the search, the assertion fails. By default the time is that left to the test. */
 export interface SearchLimits extends Partial<Limits> {
@@ -27,11 +27,7 @@ export interface SearchLimits extends Partial<Limits> {
 /** The clock of Vitest's own times, also in a test with fake timers. */
 const { now } = Date;
 
-export async function searchForTest(
-  model: Checkable,
-  limits: SearchLimits,
-  test: RunningTest = {},
-): Promise<CheckResult> {
+export async function searchForTest(model: Checkable, limits: SearchLimits, test: RunningTest = {}) {
   const time = Math.min(limits.time ?? Number.POSITIVE_INFINITY, secondsFor(test, now()));
   const { signal } = test.context ?? {};
   try {
@@ -65,7 +61,10 @@ async function saved(model: Checkable, trace: Trace, subject: string, test: Runn
   return found;
 }
 
-export interface Answer {
+/** The answer of a search to an assertion. */
+interface Answer {
+  /** Whether the assertion is true; undefined if the search was inconclusive. */
+  readonly isSo: boolean | undefined;
   /** The result in one sentence. */
   readonly sentence: string;
   readonly result: CheckResult;
@@ -74,11 +73,11 @@ export interface Answer {
   readonly limits: SearchLimits;
 }
 
-/** Returns the message of a failed assertion. Violations are saved and attached to the test. */
-export async function messageOn(
-  { sentence, result, model, limits }: Answer,
-  test: RunningTest = {},
-): Promise<() => string> {
+/** Returns the result of a matcher. If the assertion fails, violations are saved, attached to the test and shown. */
+export async function judged({ isNot, task: test = {} }: MatcherState, answer: Answer): Promise<MatcherResult> {
+  // An inconclusive search fails the assertion and its negation.
+  const { isSo: pass = isNot, sentence, result, model, limits } = answer;
+  if (pass !== isNot) return { pass, message: () => sentence };
   const replays = new Map<string, string>();
   const lines = [sentence, ...(limits.time === undefined ? timeNote(result, test) : [])];
   for (const { name, counterexample } of result.properties) {
@@ -92,7 +91,7 @@ export async function messageOn(
     }
   }
   const text = resultText({ result, replays }, { ...PAGE, verbose: false });
-  return () => `${lines.join("\n")}\n\n${withOptions(text, limits)}\n`;
+  return { pass, message: () => `${lines.join("\n")}\n\n${withOptions(text, limits)}\n` };
 }
 
 /** Names limits as matchers do, and not as the command line does. */

@@ -13,8 +13,6 @@ import { afterEach, expect } from "vitest";
 import { SynodError } from "../errors.ts";
 import {
   type Counts,
-  type MatcherResult,
-  type MatcherState,
   type Named,
   type Subject,
   toHaveStates,
@@ -23,7 +21,7 @@ import {
   toViolate,
   type Within,
 } from "./matchers.ts";
-import { remembered } from "./running-test.ts";
+import { type MatcherResult, type MatcherState, remembered } from "./running-test.ts";
 import type { SearchLimits } from "./search-for-test.ts";
 
 export type { Counts, Named, SearchLimits, Subject, Within };
