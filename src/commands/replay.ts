@@ -5,9 +5,9 @@ import { SynodError } from "../errors.ts";
 import { explanationOf } from "../report/explanation.ts";
 import { replayJson } from "../report/json.ts";
 import { type Replayed, replayText } from "../report/parts/failure.ts";
-import { type Rejudged, rejudge, type Subject, subjectOf } from "../trace/exception.ts";
+import { type Rejudged, rejudge, subjectOf } from "../trace/exception.ts";
 import { baseOf } from "../trace/saved.ts";
-import { readTrace, type Trace } from "../trace/trace-file.ts";
+import { readTrace } from "../trace/trace-file.ts";
 import { EXIT } from "./exit.ts";
 import { loadModels, modelNamed } from "./models.ts";
 import type { Options } from "./options.ts";
@@ -31,22 +31,13 @@ export function replayedFrom({ whole, subject, trace }: NamedTrace, { run, evide
   return { ...run, model, parameters, changed, property, evidence, explanation, wasFine: trace.wasFine };
 }
 
-export interface NamedTrace {
-  readonly path: string;
-  /** The file of its model, if the command line names it. */
-  readonly file: string | undefined;
-  readonly trace: Trace;
-  /** The model with all its properties. */
-  readonly whole: Checkable;
-  /** The property that the trace is about; made for the trace if it ends in an exception. */
-  readonly subject: Subject;
-}
+export type NamedTrace = Awaited<ReturnType<typeof traceNamed>>;
 
 /**
- * Reads the trace on a command line, and finds its model: in the file that stands before or after it, otherwise in the
- * project. Throws SYN001 to SYN005, and as `readTrace` does.
+ * Reads the trace on a command line, and finds its model: in the `file` that stands before or after it, otherwise in
+ * the project. `whole` is that model with all its properties. Throws SYN001 to SYN005, and as `readTrace` does.
  */
-export async function traceNamed(command: string, folder: string, options: Options): Promise<NamedTrace> {
+export async function traceNamed(command: string, folder: string, options: Options) {
   const isJson = (word = "") => word.endsWith(".json");
   const [first, second] = options.words;
   const words = isJson(second) && !isJson(first) ? options.words.toReversed() : options.words;
@@ -64,6 +55,9 @@ export async function traceNamed(command: string, folder: string, options: Optio
       hint: "Add that file after the trace.",
     });
   // The trace has all parameters, so its configuration need not exist any more.
-  const whole = { ...modelNamed(models, folder, word)({ ...trace.parameters, ...options.set }), name: trace.model };
+  const whole: Checkable = {
+    ...modelNamed(models, folder, word)({ ...trace.parameters, ...options.set }),
+    name: trace.model,
+  };
   return { path, file, trace, whole, subject: subjectOf(whole, trace) };
 }

@@ -30,27 +30,28 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
     signal,
     ...(options.verbose && { narrate: (sentence) => stderr.write(`${printable(sentence)}\n`) }),
   });
-  if (shrunk === undefined) await requireGone(named, signal, options);
-  const shorter = shrunk && shorterTrace(named, shrunk);
+  const layout = layoutOf(terminal, options);
+  if (shrunk === undefined) {
+    await requireGone(named, signal, options);
+    const gone = trace.wasFine ? "nothing fails here" : "this trace no longer fails";
+    const run = { steps: [], model, parameters, property, evidence: undefined };
+    const line = layout.style.green(`✓ ${printable(property)}  ${printable(model)}  ${gone}`);
+    stdout.write(options.isText ? `${line}\n` : replayJson("shrink", EXIT.held, run));
+    return EXIT.held;
+  }
+  const shorter = shorterTrace(named, shrunk);
   const path = join(options.out, "traces", basename(named.path).replace(/(\.shrunk)?(\.json)?$/, ".shrunk.json"));
-  const isNew = shrunk !== undefined && shorter !== undefined && textOfEvents(shrunk) !== textOfEvents(trace);
+  const isNew = textOfEvents(shrunk) !== textOfEvents(trace);
   if (isNew) writeTrace(resolve(folder, path), shorter);
   await awaitSignal(signal);
   const failed = verdict === "violated" ? EXIT.violated : EXIT.error;
-  const ended = shrunk?.stoppedBy === "interrupted" ? exitBy(signal.reason) : failed;
-  const exitCode = shrunk === undefined ? EXIT.held : ended;
+  const exitCode = shrunk.stoppedBy === "interrupted" ? exitBy(signal.reason) : failed;
   const replay = isNew ? replayLine(terminal.replay, path, named.file) : undefined;
-  const drawn = shorter && pictureOfTrace(() => whole, shorter, shrunk.steps);
+  const drawn = pictureOfTrace(() => whole, shorter, shrunk.steps);
   const picture = drawn && isNew ? savePage(folder, path, { ...drawn, replay }) : undefined;
   if (!options.isText) {
-    const run = { steps: [], ...shrunk, model, parameters, property, evidence: shorter?.evidence };
+    const run = { ...shrunk, model, parameters, property, evidence: shorter.evidence };
     stdout.write(replayJson("shrink", exitCode, run, shrunk, isNew ? path : undefined));
-    return exitCode;
-  }
-  const layout = layoutOf(terminal, options);
-  if (shrunk === undefined) {
-    const gone = trace.wasFine ? "nothing fails here" : "this trace no longer fails";
-    stdout.write(`${layout.style.green(`✓ ${printable(property)}  ${printable(model)}  ${gone}`)}\n`);
     return exitCode;
   }
   const { subject: about, verb } = wordsOf(verdict, shrunk.property);
