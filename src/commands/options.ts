@@ -4,8 +4,7 @@ import { suggestion } from "../define/names.ts";
 import type { SetTo } from "../define/parameters.ts";
 import { SynodError } from "../errors.ts";
 import { SEEDS } from "../simulate/random.ts";
-import type { Shard } from "../simulate/result.ts";
-import { COUNT, invalidOption, MEMORY, quantityFrom, type Scale, TIME } from "./quantity.ts";
+import { COUNT, MEMORY, TIME, valueReader } from "./quantity.ts";
 
 export const COMMAND_NAMES = [
   ...(["check", "simulate", "replay", "shrink", "explain", "mutants"] as const),
@@ -36,17 +35,18 @@ const isGiven = (given: Given): boolean => given.length > 0;
 const last = (given: Given): string | undefined => given.at(-1)?.trim();
 const lastOr = (usual: string) => (given: Given) => given.at(-1) ?? usual;
 const names = (given: Given): string[] => given.map((name) => name.trim());
-const quantity = (scale: Scale) => (given: Given, name: string) => quantityFrom(name, given.at(-1), scale);
-const wholeNumber = (least: number, most: number, expected: string) => (given: Given, name: string) => {
-  const text = given.at(-1);
-  if (text === undefined) return undefined;
-  if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
-  throw invalidOption(name, text, `It takes ${expected}.`);
-};
+const wholeNumber = (least: number, most: number, expected: string) =>
+  valueReader(expected, (text) => (/^\d+$/.test(text) && +text >= least && +text <= most ? +text : undefined));
 const seed = wholeNumber(0, SEEDS - 1, "a whole number below 2^32");
 const servers = wholeNumber(1, 9, "a number of servers from 1 to 9");
 const clients = wholeNumber(1, 100, "a number of clients from 1 to 100");
 const threads = wholeNumber(1, 64, "a number of threads from 1 to 64");
+
+const MOST_SHARDS = 1000;
+const shard = valueReader(`a part and the number of parts, such as 1/4; at most ${MOST_SHARDS} parts`, (text) => {
+  const [, part = 0, of = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
+  return part >= 1 && part <= of && of <= MOST_SHARDS ? { part, of } : undefined;
+});
 
 const settings = (given: Given): SetTo["parameters"] => Object.fromEntries(given.map(assignment));
 const reporters = (given: Given): string[] => names(lastOr("text")(given).split(","));
@@ -67,14 +67,14 @@ const STRATEGIES =
 /** Options that `check`, `simulate` and `shrink` have under the same names. Those that are given are passed on. */
 const LIMITS = {
   reduce: option("--reduce", "fewer states with the same verdicts", "check", (given) => isGiven(given) || undefined),
-  runs: option("--runs N", "runs of each configuration", "simulate", quantity(COUNT), "1,000"),
+  runs: option("--runs N", "runs of each configuration", "simulate", COUNT, "1,000"),
   seed: option("--seed N", "repeats the runs of a seed; random if not given", "simulate torture", seed),
   strategy: option("--strategy NAME", STRATEGIES, "simulate", last),
-  depth: option("--depth N", "steps after which a run is cut off", "simulate", quantity(COUNT), "300"),
-  maxStates: option("--max-states N", "maximum number of states, such as 5M", LOOKING, quantity(COUNT), STATES),
-  maxDepth: option("--max-depth N", "maximum number of steps from an initial state", "check", quantity(COUNT)),
-  maxMemory: option("--max-memory SIZE", "such as 500M or 4G", SEARCHING, quantity(MEMORY), "¾ of the machine"),
-  time: option("--time T", "for each configuration, such as 90s, 5m or 2h", TIMED, quantity(TIME), TIMES),
+  depth: option("--depth N", "steps after which a run is cut off", "simulate", COUNT, "300"),
+  maxStates: option("--max-states N", "maximum number of states, such as 5M", LOOKING, COUNT, STATES),
+  maxDepth: option("--max-depth N", "maximum number of steps from an initial state", "check", COUNT),
+  maxMemory: option("--max-memory SIZE", "such as 500M or 4G", SEARCHING, MEMORY, "¾ of the machine"),
+  time: option("--time T", "for each configuration, such as 90s, 5m or 2h", TIMED, TIME, TIMES),
 };
 
 /** In the order of the help. */
@@ -86,7 +86,7 @@ const OPTIONS = {
   full: option("--full", "also the large configurations", "check simulate mutants", isGiven),
   ...LIMITS,
   workers: option("--workers N", "threads", "check simulate mutants", threads, "one for each core, if it takes long"),
-  shard: option("--shard I/N", "one of N parts of the work; synod merge joins them", "check simulate", shardIn),
+  shard: option("--shard I/N", "one of N parts of the work; synod merge joins them", "check simulate", shard),
   costs: option("--costs FILE", "for --shard: a file written by --reporter costs", "check", last),
   watch: option("--watch", "check again when a file changes", "check", isGiven),
   save: option("--save", "save failures in traces/, which are tried first", "check simulate", isGiven),
@@ -102,17 +102,6 @@ const OPTIONS = {
   verbose: option("--verbose", "more details, and stack traces", EVERY, isGiven),
   noColor: option("--no-color", "as with NO_COLOR", EVERY, isGiven),
 };
-
-const MOST_SHARES = 1000;
-
-function shardIn(given: Given, name: string): Shard | undefined {
-  const text = given.at(-1);
-  if (text === undefined) return undefined;
-  const [, part = 0, of = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
-  if (part >= 1 && part <= of && of <= MOST_SHARES) return { part, of };
-  const hint = `It takes a part and the number of parts, such as 1/4; at most ${MOST_SHARES} parts.`;
-  throw invalidOption(name, text, hint);
-}
 
 function assignment(text: string): [string, string] {
   const at = text.indexOf("=");

@@ -4,50 +4,37 @@
  */
 import { SynodError } from "../errors.ts";
 
-export interface Scale {
-  /** Factors by unit, in small letters. */
-  readonly units: Readonly<Record<string, number>>;
-  readonly expected: string;
-  readonly least?: number;
-  readonly isWhole?: boolean;
+/** Returns a reader of the last value of an option. It throws SYN004 if `parse` returns nothing. */
+export function valueReader<Value>(expected: string, parse: (text: string) => Value | undefined) {
+  return (given: readonly string[], name: string): Value | undefined => {
+    const text = given.at(-1);
+    if (text === undefined) return undefined;
+    const value = parse(text);
+    if (value !== undefined) return value;
+    const hint = `It takes ${expected}.`;
+    throw new SynodError("badParameter", `--${name} cannot be ${JSON.stringify(text)}`, { hint });
+  };
 }
 
 const THOUSANDS = { k: 1e3, m: 1e6, g: 1e9 };
+const BYTES = { ...THOUSANDS, kb: 1e3, mb: 1e6, gb: 1e9, kib: 2 ** 10, mib: 2 ** 20, gib: 2 ** 30 };
 
-export const COUNT: Scale = {
-  units: { "": 1, ...THOUSANDS },
-  expected: "a whole number from 1, such as 5000, 200k or 3M",
-  isWhole: true,
-};
-
+export const COUNT = quantity("a whole number from 1, such as 5000, 200k or 3M", THOUSANDS, { isWhole: true });
 /** In bytes. Less than a megabyte is a number without its unit. */
-export const MEMORY: Scale = {
-  units: { "": 1, ...THOUSANDS, kb: 1e3, mb: 1e6, gb: 1e9, kib: 2 ** 10, mib: 2 ** 20, gib: 2 ** 30 },
-  expected: "a size such as 500M or 4G",
-  least: 1e6,
-};
-
+export const MEMORY = quantity("a size such as 500M or 4G", BYTES, { least: 1e6 });
 /** In seconds. */
-export const TIME: Scale = {
-  units: { "": 1, s: 1, sec: 1, m: 60, min: 60, h: 3600 },
-  expected: "a time such as 30, 90s, 5m or 2h",
-};
+export const TIME = quantity("a time such as 30, 90s, 5m or 2h", { s: 1, sec: 1, m: 60, min: 60, h: 3600 });
 
-/** Throws SYN004 for a text that is not a quantity. */
-export function quantityFrom(name: string, text: string | undefined, scale: Scale): number | undefined {
-  if (text === undefined) return undefined;
-  const [, digits = "", unit = ""] = /^(.*\d)\s*([a-z]*)$/i.exec(text.trim()) ?? [];
-  const factor = Object.hasOwn(scale.units, unit.toLowerCase()) ? scale.units[unit.toLowerCase()] : undefined;
-  const isCount = scale.isWhole === true && unit === "";
-  const exact = numberIn(digits.replaceAll(/[_'’\s]/g, ""), isCount) * (factor ?? Number.NaN);
-  // 2.01 million is 2,010,000, although a floating-point product is slightly less.
-  const value = Math.abs(exact - Math.round(exact)) < 1e-9 * exact ? Math.round(exact) : exact;
-  if (value > 0 && value >= (scale.least ?? 0) && (!scale.isWhole || Number.isInteger(value))) return value;
-  throw invalidOption(name, text, `It takes ${scale.expected}.`);
-}
-
-export function invalidOption(name: string, text: string, hint: string): SynodError {
-  return new SynodError("badParameter", `--${name} cannot be ${JSON.stringify(text)}`, { hint });
+/** `units` has factors by unit, in small letters. */
+function quantity(expected: string, units: Readonly<Record<string, number>>, { least = 0, isWhole = false } = {}) {
+  return valueReader(expected, (text) => {
+    const [, digits = "", unit = ""] = /^(.*\d)\s*([a-z]*)$/i.exec(text.trim()) ?? [];
+    const factor = unit === "" ? 1 : Number(units[unit.toLowerCase()]);
+    const exact = numberIn(digits.replaceAll(/[_'’\s]/g, ""), isWhole && unit === "") * factor;
+    // 2.01 million is 2,010,000, although a floating-point product is slightly less.
+    const value = Math.abs(exact - Math.round(exact)) < 1e-9 * exact ? Math.round(exact) : exact;
+    return value > 0 && value >= least && (!isWhole || Number.isInteger(value)) ? value : undefined;
+  });
 }
 
 /** The value of digits with dots and commas. A count has no decimals. */

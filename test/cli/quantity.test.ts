@@ -1,8 +1,8 @@
 // Numbers as people type them: read as they were meant, or refused with the way to write them.
 import { expect, test } from "vitest";
-import { COUNT, MEMORY, quantityFrom, type Scale, TIME } from "../../src/commands/quantity.ts";
+import { COUNT, MEMORY, TIME } from "../../src/commands/quantity.ts";
 
-const typed: readonly (readonly [text: string, scale: Scale, value: number])[] = [
+const typed: readonly (readonly [text: string, read: typeof COUNT, value: number])[] = [
   ["5000", COUNT, 5000],
   ["1,000,000", COUNT, 1e6],
   ["1.000.000", COUNT, 1e6],
@@ -38,20 +38,21 @@ const typed: readonly (readonly [text: string, scale: Scale, value: number])[] =
   ["1.250k", COUNT, 1250],
 ];
 
-test.each(typed)("%s is read as it was meant", (text, scale, value) => {
-  expect(quantityFrom("option", text, scale)).toBe(value);
+test.each(typed)("%s is read as it was meant", (text, read, value) => {
+  expect(read([text], "option")).toBe(value);
 });
 
-const refused: readonly (readonly [text: string, scale: Scale, hint: string])[] = [
+const refused: readonly (readonly [text: string, read: typeof COUNT, hint: string])[] = [
   ["500", MEMORY, "It takes a size such as 500M or 4G."],
   ["1.5", COUNT, "It takes a whole number from 1, such as 5000, 200k or 3M."],
   ["1.2.3", COUNT, "It takes a whole number from 1, such as 5000, 200k or 3M."],
   ["1,2,3", TIME, "It takes a time such as 30, 90s, 5m or 2h."],
   ["1h30", TIME, "It takes a time such as 30, 90s, 5m or 2h."],
+  ["5constructor", TIME, "It takes a time such as 30, 90s, 5m or 2h."],
   ["-5", TIME, "It takes a time such as 30, 90s, 5m or 2h."],
   ["", COUNT, "It takes a whole number from 1, such as 5000, 200k or 3M."],
 ];
 
-test.each(refused)("%s is refused, with what to write", (text, scale, hint) => {
-  expect(() => quantityFrom("option", text, scale)).toThrow(expect.objectContaining({ code: "SYN004", hint }));
+test.each(refused)("%s is refused, with what to write", (text, read, hint) => {
+  expect(() => read([text], "option")).toThrow(expect.objectContaining({ code: "SYN004", hint }));
 });
