@@ -17,10 +17,9 @@ export async function checkCommand(terminal: Terminal, options: Options): Promis
   const { shard, costs } = options;
   const all = await choose(folder, options);
   const names = all.map(({ name }) => name);
-  const share = shard === undefined ? [...all.keys()] : shareOf(names, costsIn(folder, costs), shard);
-  const chosen = share.flatMap((at) => all[at] ?? []);
+  const chosen = shard ? shareOf(names, costsIn(folder, costs), shard).flatMap((at) => all[at] ?? []) : all;
   const sourceFor = (saved: readonly SavedFailure[]) => searchesOf(terminal, options, chosen, saved);
-  const exitCode = await runSession({ command: "check", terminal, options, all, share, sourceFor });
+  const exitCode = await runSession({ command: "check", terminal, options, all, chosen, sourceFor });
   if (options.watch) terminal.watch?.(watchedBy(folder, chosen));
   return exitCode;
 }

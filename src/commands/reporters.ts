@@ -8,16 +8,9 @@ import { githubReporter } from "../report/github.ts";
 import { htmlReporter } from "../report/html.ts";
 import { jsonReporter } from "../report/json.ts";
 import { junitReporter } from "../report/junit.ts";
-import {
-  type CheckRun,
-  type CommandRun,
-  errorData,
-  isFound,
-  type Report,
-  type Reporter,
-  type Setting,
-  TOOL,
-} from "../report/run.ts";
+import type { CheckRun, CommandRun, Report, Reporter, Setting } from "../report/run.ts";
+import { errorData, isFound, isOfRuns, resultsIn, TOOL } from "../report/run.ts";
+import { coverageSvg } from "../report/runs-covered.ts";
 import { shardFileName } from "../report/shard.ts";
 import { appendWhole, writeWhole } from "../trace/trace-file.ts";
 import { EXIT } from "./exit.ts";
@@ -45,7 +38,7 @@ export type NamedReporter = { readonly name: string; readonly report: Reporter<C
 /** All reporters but `text`, which is printed on the way. Throws SYN003 for an unknown name, SYN031 for a bad file. */
 export async function reportersFor(command: "check" | "simulate", folder: string, options: Options) {
   requireKnown(command, options);
-  const found: NamedReporter[] = [];
+  const found: NamedReporter[] = options.coverage ? [{ name: "coverage", report: coverageReporter }] : [];
   for (const name of new Set(options.reporters.filter((each) => each !== "text"))) {
     const report = KNOWN.get(name)?.report ?? (await reporterIn(folder, name));
     found.push({ name, report: report as Reporter<CommandRun> });
@@ -54,17 +47,23 @@ export async function reportersFor(command: "check" | "simulate", folder: string
   return found.sort((a, b) => Number(a.name === "json") - Number(b.name === "json"));
 }
 
-/** Throws SYN003 for a reporter that a command does not have. Only checks and random runs have more than two. */
+/** Commands with all kinds of reporters, also from files. Others have text and JSON. */
+const WITH_REPORTS = ["check", "simulate", "merge"];
+
+/** The reporters of Synod that a command has, besides `text`. */
+function knownTo(command: string): readonly (readonly [string, Known])[] {
+  if (!WITH_REPORTS.includes(command)) return [...KNOWN].filter(([name]) => name === "json");
+  return [...KNOWN].filter(([, { instead }]) => command !== "simulate" || instead === undefined);
+}
+
+/** Throws SYN003 for a reporter that a command does not have. */
 function requireKnown(command: string, { reporters }: Options): void {
-  const isOfRuns = command === "simulate";
-  const hasAll = isOfRuns || command === "check";
-  const own = [...KNOWN].filter(([name, { instead }]) => name === "json" || (hasAll && !(isOfRuns && instead)));
-  const names = ["text", ...own.map(([name]) => name)];
-  const unknown = reporters.find((name) => !names.includes(name) && !(hasAll && isFile(name)));
+  const names = ["text", ...knownTo(command).map(([name]) => name)];
+  const unknown = reporters.find((name) => !names.includes(name) && !(WITH_REPORTS.includes(command) && isFile(name)));
   if (unknown === undefined) return;
   const about = KNOWN.get(unknown);
   const problem = about ? `${command} has no reporter ${unknown}` : `there is no reporter ${JSON.stringify(unknown)}`;
-  const hint = (isOfRuns && about?.instead) || suggestion(unknown, names);
+  const hint = (command === "simulate" && about?.instead) || suggestion(unknown, names);
   throw new SynodError("unknownOption", problem, { hint });
 }
 
@@ -119,6 +118,15 @@ function costsReporter({ outcomes }: CheckRun): Report {
   return { files: { "costs.json": `${JSON.stringify(Object.fromEntries(costs), null, 2)}\n` } };
 }
 
+function coverageReporter({ outcomes }: CommandRun): Report {
+  const pictures = resultsIn(outcomes).flatMap((result) => {
+    if (!isOfRuns(result) || result.coverage === undefined) return [];
+    const { name, coverage } = result;
+    return [[`coverage/${name.replaceAll("/", ".")}.svg`, coverageSvg(name, coverage)]];
+  });
+  return { files: Object.fromEntries(pictures) };
+}
+
 const UNFINISHED = new SynodError("unfinished", "this run has not finished: it is still running, or was killed");
 
 /**
@@ -131,7 +139,7 @@ export async function runWithReports(
   options: Options,
   run: () => Promise<number>,
 ): Promise<number> {
-  if (!["check", "simulate", "merge"].includes(name)) {
+  if (!WITH_REPORTS.includes(name)) {
     requireKnown(name, options);
     return await run();
   }
@@ -148,15 +156,13 @@ export async function runWithReports(
 function replaceReports(folder: string, name: string, options: Options, failure: unknown): void {
   const { reporters, shard, words, out } = options;
   const isShardOfRuns = (path: string) => name === "merge" && basename(path).startsWith("simulate-");
-  const isOfRuns = name === "simulate" || words.some(isShardOfRuns);
-  const command = isOfRuns ? "simulate" : "check";
+  const command = name === "simulate" || words.some(isShardOfRuns) ? "simulate" : "check";
   const error = errorData(failure);
   const run = { command, tool: TOOL, exitCode: EXIT.error, seconds: 0, outcomes: [], left: [], error } as const;
   const files = shard === undefined ? {} : { [shardFileName(command, shard.part, shard.of)]: "" };
-  for (const [reporter, { report, instead }] of KNOWN) {
-    const isWanted = reporters.includes(reporter) && reporter !== "costs" && !(isOfRuns && instead !== undefined);
-    if (isWanted) Object.assign(files, report(run, { folder, env: {}, isAlone: reporters.length === 1 }).files);
-  }
+  for (const [reporter, { report }] of knownTo(command))
+    if (reporters.includes(reporter) && reporter !== "costs")
+      Object.assign(files, report(run, { folder, env: {}, isAlone: reporters.length === 1 }).files);
   for (const [file, text] of Object.entries(files)) {
     const path = resolve(folder, out, file);
     try {

@@ -22,7 +22,7 @@ import { hasModels } from "./models.ts";
 import type { Options } from "./options.ts";
 import { printerFor } from "./output.ts";
 import type { OnProgress } from "./progress.ts";
-import { deliver, type NamedReporter, reportersFor } from "./reporters.ts";
+import { deliver, reportersFor } from "./reporters.ts";
 import { type Chosen, namesConfiguration } from "./selection.ts";
 import { shardReporter } from "./shards.ts";
 import { isContinued, layoutOf, type Terminal } from "./terminal.ts";
@@ -40,10 +40,8 @@ export interface Job {
   readonly terminal: Terminal;
   readonly options: Options;
   readonly all: readonly Chosen[];
-  /** The indices of the configurations in this shard; all without `--shard`. */
-  readonly share?: readonly number[];
-  /** Reporters besides those of the command line. */
-  readonly reporters?: readonly NamedReporter[];
+  /** The configurations of this shard; by default all. */
+  readonly chosen?: readonly Chosen[];
   readonly sourceFor: (saved: readonly SavedFailure[]) => Source;
   /** The seconds of merged results, whose shards have replayed the saved failures. */
   readonly mergedSeconds?: number;
@@ -53,11 +51,10 @@ type Outcome = CommandRun["outcomes"][number];
 
 /** Runs a command to its end, and returns the exit code. */
 export async function runSession(job: Job): Promise<number> {
-  const { command, terminal, options, all, share = [...all.keys()], mergedSeconds, sourceFor } = job;
+  const { command, terminal, options, all, chosen = all, mergedSeconds, sourceFor } = job;
   const { folder, previous, signal } = terminal;
   const own = await reportersFor(command, folder, options);
-  const reporters = [...shardReporter(command, terminal, options, all, share), ...(job.reporters ?? []), ...own];
-  const chosen = share.flatMap((at) => all[at] ?? []);
+  const reporters = [...shardReporter(command, terminal, options, all, chosen), ...own];
   const printer = printerFor(terminal, options, chosen, command);
   const startedAt = performance.now();
   const outcomes: Outcome[] = [];

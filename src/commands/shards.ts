@@ -17,14 +17,15 @@ export function shardReporter(
   command: ShardFile["command"],
   { folder }: Terminal,
   { shard, set, properties, limits, ...options }: Options,
+  all: readonly Chosen[],
   chosen: readonly Chosen[],
-  share: readonly number[],
 ): readonly NamedReporter[] {
   if (shard === undefined) return [];
   const { part, of } = shard;
   const file = shardFileName(command, part, of);
-  const all = chosen.map((each) => ({ name: each.name, file: each.file }));
-  const whole = { part, share, of, all, asked: { set, properties, ...limits } };
+  const names = all.map((each) => ({ name: each.name, file: each.file }));
+  const share = chosen.map((each) => all.indexOf(each));
+  const whole = { part, share, of, all: names, asked: { set, properties, ...limits } };
   const extent = command === "check" ? `: ${share.length} of ${plural(all.length, "configuration")}` : "";
   const print = `shard ${part} of ${of}${extent}, for synod merge in ${join(options.out, file)}\n`;
   const isPrinted = options.isText && !options.quiet;

@@ -1,8 +1,7 @@
 /** `synod simulate`: makes random runs of the chosen configurations. */
 import { lookingAt } from "../define/running.ts";
 import { SynodError } from "../errors.ts";
-import { type Broken, type CommandRun, isOfRuns, type Report, resultsIn, type Simulated } from "../report/run.ts";
-import { coverageSvg } from "../report/runs-covered.ts";
+import { type Broken, resultsIn, type Simulated } from "../report/run.ts";
 import { withSavedRuns } from "../simulate/conclusion.ts";
 import { SEEDS } from "../simulate/random.ts";
 import { requireDepth } from "../simulate/runner.ts";
@@ -43,7 +42,6 @@ export async function simulateCommand(terminal: Terminal, options: Options): Pro
     terminal,
     options,
     all: await choose(folder, options, "sound"),
-    reporters: options.coverage ? [{ name: "coverage", report: coverageReporter }] : [],
     sourceFor: (saved) => ({
       async find(each, onProgress) {
         lookingAt(each.name, limits.time);
@@ -56,13 +54,4 @@ export async function simulateCommand(terminal: Terminal, options: Options): Pro
       },
     }),
   });
-}
-
-function coverageReporter({ outcomes }: CommandRun): Report {
-  const pictures = resultsIn(outcomes).flatMap((result) => {
-    if (!isOfRuns(result) || result.coverage === undefined) return [];
-    const { name, coverage } = result;
-    return [[`coverage/${name.replaceAll("/", ".")}.svg`, coverageSvg(name, coverage)]];
-  });
-  return { files: Object.fromEntries(pictures) };
 }
