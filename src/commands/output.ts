@@ -7,9 +7,10 @@ import { type CommandRun, goneIn, isFound, resultsIn } from "../report/run.ts";
 import { coverageLines } from "../report/runs-covered.ts";
 import { briefText, resultText } from "../report/text.ts";
 import { count, plural, seconds } from "../trace/numbers.ts";
+import { isFile } from "./models.ts";
 import type { Options } from "./options.ts";
 import { type Covered, StatusLine } from "./progress.ts";
-import { type Chosen, groupsOf, namesConfiguration } from "./selection.ts";
+import { type Chosen, groupsOf } from "./selection.ts";
 import { layoutOf, printError, type Terminal } from "./terminal.ts";
 
 type Outcome = CommandRun["outcomes"][number];
@@ -37,7 +38,8 @@ export function printerFor(
   const groups = groupsOf(chosen, terminal.folder);
   const models = groups.map(({ model }) => model);
   const column = widest(models, MOST_COLUMNS);
-  const isOverview = command === "check" && !verbose && groups.length > 1 && !words.some(namesConfiguration);
+  const isNamed = words.some((word) => word.includes("/") && !isFile(word));
+  const isOverview = command === "check" && !verbose && groups.length > 1 && !isNamed;
   /** The last configuration whose search was long enough for warnings before its end. */
   let warned: string | undefined;
   let last: "line" | "block" | undefined;

@@ -4,7 +4,7 @@ import type { Checkable, Model } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
 import { baseOf } from "../trace/saved.ts";
-import { isFile, loadModels, modelNamed, partsOf, type Word } from "./models.ts";
+import { loadModels, modelNamed, partsOf, type Word } from "./models.ts";
 import type { Options } from "./options.ts";
 
 export interface Chosen {
@@ -32,8 +32,6 @@ export const nameOf = ({ model, configuration = "" }: Entry): string =>
 
 export const build = ({ model, configuration }: Entry, set: Options["set"]): Checkable =>
   configuration === undefined ? model(set) : model.configured(configuration, set);
-
-export const namesConfiguration = (word: string): boolean => word.includes("/") && !isFile(word);
 
 /** Returns what the words of a command line name; all models without words. Throws SYN001 and SYN005. */
 export async function entriesFor(folder: string, words: readonly string[]): Promise<readonly Entry[]> {

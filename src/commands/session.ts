@@ -18,12 +18,12 @@ import type { ReplayedStep } from "../trace/replay.ts";
 import { baseOf, isAbout, KEPT, type SavedFailure, savedIn } from "../trace/saved.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
 import { awaitSignal, EXIT, exitBy } from "./exit.ts";
-import { hasModels } from "./models.ts";
+import { hasModels, partsOf, type Word } from "./models.ts";
 import type { Options } from "./options.ts";
 import { printerFor } from "./output.ts";
 import type { OnProgress } from "./progress.ts";
 import { deliver, reportersFor } from "./reporters.ts";
-import { type Chosen, namesConfiguration } from "./selection.ts";
+import type { Chosen } from "./selection.ts";
 import { shardReporter } from "./shards.ts";
 import { isContinued, layoutOf, type Terminal } from "./terminal.ts";
 import { originOf, pictureOfTrace, savedOf, savePage } from "./traces.ts";
@@ -212,7 +212,9 @@ function savedFailures({ terminal, options, all }: Job, chosen: readonly Chosen[
   const saved = savedIn(folder, KEPT, fail).filter(
     ({ trace }) => properties.length === 0 || trace.verdict !== "violated" || properties.includes(trace.property),
   );
-  const isPart = words.some(namesConfiguration) || Object.keys(set).length > 0 || shard !== undefined;
+  const isOne = ({ file, name }: Word) => name !== undefined && (file !== undefined || name.includes("/"));
+  const isPart =
+    words.some((word) => isOne(partsOf(folder, word))) || Object.keys(set).length > 0 || shard !== undefined;
   if (isPart || !options.isText) return saved;
   const models = new Set(chosen.map(({ name }) => baseOf(name)));
   const asked = saved.filter(({ trace }) => words.length === 0 || models.has(baseOf(trace.model)));
