@@ -10,10 +10,11 @@ import { begunAt, type Read, type System } from "../define/system.ts";
 import { sameValue, type Value } from "../define/value.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
-import { replay, type TraceStep } from "../trace/replay.ts";
+import { replay } from "../trace/replay.ts";
+import type { Events } from "../trace/retrace.ts";
 import { never, reproduced } from "./counterexample.ts";
 import type { Findings } from "./findings.ts";
-import type { PropertyResult, StageResult } from "./result.ts";
+import type { PropertyResult } from "./result.ts";
 
 /** Returns the findings of a search that ends when some properties are violated. */
 export type Find<State> = (
@@ -64,7 +65,7 @@ function shownWhole<State>(whole: System<State>, part: System<State>, values: re
   const places = whole.components.map(({ name }) => part.components.findIndex((component) => component.name === name));
   const state = (read: Read) => {
     const view = whole.state((component, projection) => {
-      const place = places[component] as number;
+      const place = places[component]!;
       if (place >= 0) return read(place, projection);
       return projection === undefined ? values[component] : projection.of(values[component]);
     });
@@ -74,133 +75,107 @@ function shownWhole<State>(whole: System<State>, part: System<State>, values: re
   return { ...part, state, fresh: (mode) => shownWhole(whole, part.fresh(mode), values) };
 }
 
+/** The run up to a stage, and the findings on the stages before it, with the witnesses of each. */
+interface Passed extends Events {
+  readonly found: Findings;
+}
+
 export async function searchInStages<State>(
   model: Checkable<State>,
   until: readonly string[] | undefined,
   find: Find<State>,
 ): Promise<Findings> {
-  const { name, stages = [] } = model;
+  const { name, stages = [], expect } = model;
   requireGoals(name, stages);
-  const staged = new StagedSearch(model);
+  let passed: Passed | undefined;
   for (const stage of stages) {
     const end = endOf(stage);
-    const wanted = end === undefined ? until : [end];
-    const part = { system: staged.systemOf(stage), properties: judgedIn(model, stage) };
-    const found = await find(part, wanted).catch((thrown: unknown) => {
-      throw staged.sinceTheStart(thrown);
+    const continued = ({ initial, steps }: Events): Events => ({
+      initial: passed?.initial ?? initialOf(model.system, stage.system, initial),
+      steps: [...(passed?.steps ?? []), ...steps],
     });
-    if (!staged.add(found, stage)) return staged.wholeOf(found, stage);
+    const part = { system: systemOf(model, stage.system, passed), properties: judgedIn(model, stage) };
+    const own = await find(part, end === undefined ? until : [end]).catch((thrown: unknown) => {
+      if (!(thrown instanceof ThrownAfter) || !passed?.steps.length) throw thrown;
+      throw new ThrownAfter(thrown.thrown, continued(thrown.after));
+    });
+    const found = passed === undefined ? own : joined(passed, own);
+    const arrival = own.properties.find((each) => each.name === end)?.counterexample;
+    const others = own.properties.filter((each) => each.name !== end);
+    // A violation may end the check even if the next stage can begin.
+    const isOver = others.some((each) => each.status === "violated" && each.name === (expect?.violates ?? each.name));
+    if (arrival === undefined || isOver)
+      return { ...found, properties: others.map((each) => inWholeRun(model, each, continued)), covered: [] };
+    const run = continued(arrival);
+    const { distinct, generated, terminal } = own.coverage;
+    const result = { reach: stage.reach ?? "", steps: run.steps.length, distinct, generated, terminal };
+    const witnesses = [...(passed?.found.witnesses ?? []), ...found.witnesses];
+    passed = { ...run, found: { ...found, witnesses, stages: [...found.stages, result] } };
   }
   throw new SynodError("badDefinition", `${name}: \`stages\` is empty`);
 }
 
-/** The run up to the present stage, and the findings on it. */
-class StagedSearch<State> {
-  private readonly model: Checkable<State>;
-  /** The index of an initial state of the whole model. */
-  private initial = 0;
-  private steps: readonly TraceStep[] = [];
-  private readonly stages: StageResult[] = [];
-  private readonly exercised = new Set<string>();
-  /** By witness, the number of steps to it. */
-  private readonly reached = new Map<string, number>();
+/** Returns the system of a stage, starting where the run ends. Properties see its states as those of the model. */
+function systemOf<State>(model: Checkable<State>, part: System<State>, run: Events | undefined): System<State> {
+  const { system } = model;
+  if (run === undefined) return shownWhole(system, part, system.initial[0] ?? []);
+  const end = inWhole(model, (whole) => replay(whole, run.initial, run.steps)).states.at(-1) ?? [];
+  const values = part.components.map(({ name, isBudget = false }, position) => {
+    const at = system.components.findIndex((component) => component.name === name);
+    const own = part.initial[0]?.[position] as number;
+    // Timeouts that the model does not limit.
+    if (at < 0 && isBudget) return own;
+    if (at < 0)
+      throw new SynodError("badDefinition", `${model.name}: a stage has ${name}, which the model does not have`);
+    // Of the budget that is left and that of the stage, the smaller one counts.
+    return isBudget ? Math.min(end[at] as number, own) : end[at];
+  });
+  return shownWhole(system, begunAt(part, values), end);
+}
 
-  constructor(model: Checkable<State>) {
-    this.model = model;
-  }
-
-  /** Returns the system of a stage, starting where the run ends. Properties see its states as those of the model. */
-  systemOf({ system: part }: BuiltStage<State>): System<State> {
-    const { system, name: model } = this.model;
-    if (this.stages.length === 0) return shownWhole(system, part, system.initial[0] ?? []);
-    const end = this.inWhole((whole) => replay(whole, this.initial, this.steps)).states.at(-1) ?? [];
-    const values = part.components.map(({ name, isBudget = false }, position) => {
-      const at = system.components.findIndex((component) => component.name === name);
-      const own = part.initial[0]?.[position] as number;
-      // Timeouts that the model does not limit.
-      if (at < 0 && isBudget) return own;
-      if (at < 0) throw new SynodError("badDefinition", `${model}: a stage has ${name}, which the model does not have`);
-      // Of the budget that is left and that of the stage, the smaller one counts.
-      return isBudget ? Math.min(end[at] as number, own) : end[at];
+/** Returns the index of the whole model's initial state from which a run starts, given its index in the first stage. */
+function initialOf<State>(whole: System<State>, { components, initial }: System<State>, number: number): number {
+  const values = initial[number] ?? [];
+  const isIt = (all: readonly Value[]) =>
+    whole.components.every(({ name, isBudget = false }, at) => {
+      const place = components.findIndex((component) => component.name === name);
+      return isBudget || place < 0 || sameValue(all[at], values[place]);
     });
-    return shownWhole(system, begunAt(part, values), end);
-  }
+  const found = whole.initial.findIndex(isIt);
+  return found < 0 ? number : found;
+}
 
-  /** Returns an error that a stage has thrown, with the whole run to it. */
-  sinceTheStart(thrown: unknown): unknown {
-    const { initial, steps } = this;
-    if (!(thrown instanceof ThrownAfter) || steps.length === 0) return thrown;
-    return new ThrownAfter(thrown.thrown, { initial, steps: [...steps, ...thrown.after.steps] });
+/** Replays the run of a stage in the whole model. Throws SYN023 if the model has no such run. */
+function inWhole<State, T>({ name, system }: Checkable<State>, run: (system: System<State>) => T): T {
+  try {
+    return run(system.fresh());
+  } catch (thrown) {
+    if (!(thrown instanceof SynodError) || !["stepNotEnabled", "notReproduced"].includes(thrown.kind)) throw thrown;
+    const problem = `a stage of ${name} allows a run that its configuration does not: ${reasonOf(thrown)}`;
+    throw new SynodError("notReproduced", problem, { hint: "A stage may only restrict its configuration." });
   }
+}
 
-  /** Adds the findings of a stage. Returns whether the next stage follows. */
-  add({ coverage, properties, witnesses, exercised }: Findings, stage: BuiltStage<State>): boolean {
-    const { violates } = this.model.expect ?? {};
-    for (const action of exercised) this.exercised.add(action);
-    for (const { name, steps } of witnesses)
-      if (steps !== undefined && !this.reached.has(name)) this.reached.set(name, this.steps.length + steps);
-    const violated = properties.filter(({ status }) => status === "violated");
-    const arrival = violated.find(({ name }) => name === endOf(stage))?.counterexample;
-    // A violation may end the check even if the next stage can begin.
-    const isOver = violated.some(({ name }) => name !== endOf(stage) && name === (violates ?? name));
-    if (arrival === undefined || isOver) return false;
-    const { distinct, generated, terminal } = coverage;
-    this.initial = this.initialOf(stage.system, arrival.initial);
-    this.steps = [...this.steps, ...arrival.steps];
-    this.stages.push({ reach: stage.reach ?? "", steps: this.steps.length, distinct, generated, terminal });
-    return true;
-  }
+/** Returns the result of a property, with a counterexample that starts at the beginning. */
+function inWholeRun<State>(model: Checkable<State>, result: PropertyResult, continued: (run: Events) => Events) {
+  if (result.counterexample === undefined) return result;
+  const [property, run] = [propertyNamed(model, result.name), continued(result.counterexample)];
+  return { ...result, counterexample: inWhole(model, (whole) => reproduced(whole, property, run)) };
+}
 
-  /** Returns the index of the whole model's initial state from which a run starts, given its index in the stage. */
-  private initialOf({ components, initial }: System<State>, number: number): number {
-    if (this.stages.length > 0) return this.initial;
-    const whole = this.model.system;
-    const values = initial[number] ?? [];
-    const isIt = (all: readonly Value[]) =>
-      whole.components.every(({ name, isBudget = false }, at) => {
-        const place = components.findIndex((component) => component.name === name);
-        return isBudget || place < 0 || sameValue(all[at], values[place]);
-      });
-    const found = whole.initial.findIndex(isIt);
-    return found < 0 ? number : found;
-  }
-
-  /** Replays the run of a stage in the whole model. Throws SYN023 if the model has no such run. */
-  private inWhole<T>(run: (system: System<State>) => T): T {
-    const { name, system } = this.model;
-    try {
-      return run(system.fresh());
-    } catch (thrown) {
-      if (!(thrown instanceof SynodError) || !["stepNotEnabled", "notReproduced"].includes(thrown.kind)) throw thrown;
-      const problem = `a stage of ${name} allows a run that its configuration does not: ${reasonOf(thrown)}`;
-      throw new SynodError("notReproduced", problem, { hint: "A stage may only restrict its configuration." });
-    }
-  }
-
-  /** Returns the findings of the last stage as those of the whole check. */
-  wholeOf(found: Findings, stage: BuiltStage<State>): Findings {
-    const { stages, exercised, reached } = this;
-    const { coverage } = found;
-    const sum = (field: "distinct" | "generated" | "terminal") =>
-      stages.reduce((total, each) => total + each[field], coverage[field]);
-    const counts = { distinct: sum("distinct"), generated: sum("generated"), terminal: sum("terminal") };
-    return {
-      ...found,
-      coverage: { ...coverage, ...counts, depth: coverage.depth + this.steps.length },
-      properties: found.properties
-        .filter(({ name }) => name !== endOf(stage))
-        .map(({ counterexample, ...property }): PropertyResult => {
-          if (counterexample === undefined) return property;
-          const initial = this.initialOf(stage.system, counterexample.initial);
-          const run = { initial, steps: [...this.steps, ...counterexample.steps] };
-          const judged = propertyNamed(this.model, property.name);
-          return { ...property, counterexample: this.inWhole((whole) => reproduced(whole, judged, run)) };
-        }),
-      witnesses: found.witnesses.map(({ steps: _, ...witness }) => {
-        const steps = reached.get(witness.name);
-        return { ...witness, reached: steps !== undefined, ...(steps !== undefined && { steps }) };
-      }),
-      ...{ stages, exercised, covered: [] },
-    };
-  }
+/** Returns the findings of a stage together with those of the stages before it. */
+function joined({ found: before, steps: { length } }: Passed, found: Findings): Findings {
+  const sum = (field: "distinct" | "generated" | "terminal") => before.coverage[field] + found.coverage[field];
+  const counts = { distinct: sum("distinct"), generated: sum("generated"), terminal: sum("terminal") };
+  return {
+    ...found,
+    coverage: { ...found.coverage, ...counts, depth: found.coverage.depth + length },
+    witnesses: found.witnesses.map((witness) => {
+      const earlier = before.witnesses.find(({ name, reached }) => reached && name === witness.name)?.steps;
+      const steps = earlier ?? (witness.steps === undefined ? undefined : length + witness.steps);
+      return steps === undefined ? witness : { ...witness, reached: true, steps };
+    }),
+    stages: before.stages,
+    exercised: new Set([...before.exercised, ...found.exercised]),
+  };
 }
