@@ -10,7 +10,7 @@ import type { System } from "../define/system.ts";
 import type { Judge } from "../engine/judge/judge.ts";
 import type { Search } from "../engine/search.ts";
 import type { Space } from "../engine/space.ts";
-import { NO_PARENT } from "../engine/visited.ts";
+import { sameIds } from "../engine/steps.ts";
 import { IMPURE, reasonOf, SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
 import { enabledIn, stateOf } from "../trace/interpret.ts";
@@ -19,6 +19,7 @@ import type { Events } from "../trace/retrace.ts";
 import { brokenPromise, deadEnd } from "../trace/whole-run.ts";
 import type { Lasso } from "./progress/open-states.ts";
 import type { Counterexample } from "./result.ts";
+import { idsIn, numberIn, pathTo } from "./state-graph.ts";
 
 /** States after the end of a run that are searched again for a goal of `possible`. */
 const FOLLOWING = 5_000;
@@ -59,18 +60,10 @@ export function endlessCounterexampleOf<State>(
   { stem, loop }: Lasso,
 ): Counterexample {
   const { space } = search;
-  const [first = 0, ...others] = stem;
-  let before = idsIn(search, first);
-  const initial = initialLike(space, before);
-  const steps = [...others.map((to) => ({ to, event: undefined })), ...loop].map(({ to, event: wanted }) => {
-    const after = idsIn(search, to);
-    const isMeant = (ids: Int32Array, event: Event) =>
-      sameIds(ids, after) && (wanted === undefined || askingFor(event)(wanted));
-    const step = stepBetween(space, before, isMeant);
-    before = after;
-    return step;
-  });
-  return reproduced(space.system.fresh(), property, { initial, steps, loop: others.length });
+  const path = [...stem, ...loop.map(({ to }) => to)].map((state) => idsIn(search, state));
+  const start = stem.length - 1;
+  const steps = stepsAlong(space, path, (at) => loop[at - start]?.event.event);
+  return reproduced(space.system.fresh(), property, { initial: initialLike(space, path[0]!), steps, loop: start });
 }
 
 /** Replays events and returns the counterexample. Throws SYN023 if they do not violate the property. */
@@ -99,29 +92,19 @@ function evidenceOf<State>(system: System<State>, property: Property<State>, run
     return evidenceAtEnd(system, property, run, FOLLOWING);
   } catch (thrown) {
     if (!(thrown instanceof SynodError) || thrown.kind !== "undecided" || property.kind !== "possible") throw thrown;
-    const end = stateOf(system, run.states[run.states.length - 1] ?? []);
-    return deadEnd(property, end, FOLLOWING);
+    return deadEnd(property, stateOf(system, run.states.at(-1)!), FOLLOWING);
   }
 }
 
-/** A run from the initial state of that number to the state with the ids `end`. */
-interface RunTo {
-  readonly initial: number;
-  readonly steps: readonly TraceStep[];
+/** A run to the state with the ids `end`. */
+interface RunTo extends Events {
   readonly end: Int32Array;
 }
 
-/** Returns a shortest run to a state, and on to `stepTo`, a successor of it. */
-function runTo<State>(search: Search<State>, state: number, stepTo?: Int32Array): RunTo {
-  for (const run of runsTo(search, state, stepTo)) return run;
-  throw noSuchStep();
-}
-
 /**
- * Returns such runs to all states that the given one stands for, since a property may tell symmetric nodes apart. The
- * search keeps no events, so the steps are computed again from the definition. In a reduced search the path from parent
- * to parent consists of representatives, so each step of the run starts in the state to which the step before it has
- * led.
+ * Returns shortest runs to a state, and on to `stepTo`, a successor of it: one to each state that the given one stands
+ * for, since a property may tell symmetric nodes apart. In a reduced search the path from parent to parent consists of
+ * representatives, so each step of the run starts in the state to which the step before it has led.
  */
 function* runsTo<State>(search: Search<State>, state: number, stepTo?: Int32Array): Generator<RunTo> {
   const { space, reduction } = search;
@@ -130,16 +113,13 @@ function* runsTo<State>(search: Search<State>, state: number, stepTo?: Int32Arra
   const successorsLike = (ids: Int32Array, next: Int32Array) =>
     stepsFrom(space, ids).flatMap((step) => (sameIds(standFor(step.ids), next) ? [step.ids] : []));
   const [first, ...rest] = pathTo(search, state).map((at) => idsIn(search, at));
-  const initial = initialLike(space, first as Int32Array, standFor);
+  const initial = initialLike(space, first!, standFor);
   const path = [space.idsOf(space.system.initial[initial] ?? [])];
-  for (const next of rest) path.push(...successorsLike(path.at(-1) as Int32Array, next).slice(0, 1));
-  const ends = stepTo && successorsLike(path.at(-1) as Int32Array, standFor(stepTo));
+  for (const next of rest) path.push(...successorsLike(path.at(-1)!, next).slice(0, 1));
+  const ends = stepTo && successorsLike(path.at(-1)!, standFor(stepTo));
   for (const run of ends === undefined ? [path] : ends.map((end) => [...path, end]))
-    for (const arranged of reduction?.nodes?.imagesOf(run) ?? [run]) {
-      const stepInto = (ids: Int32Array, at: number) =>
-        stepBetween(space, arranged[at] as Int32Array, (found) => sameIds(found, ids));
-      yield { initial, steps: arranged.slice(1).map(stepInto), end: arranged.at(-1) as Int32Array };
-    }
+    for (const arranged of reduction?.nodes?.imagesOf(run) ?? [run])
+      yield { initial, steps: stepsAlong(space, arranged), end: arranged.at(-1)! };
 }
 
 /** Returns the index of the initial state that some ids stand for. */
@@ -152,48 +132,36 @@ export function stepsTo<State>(search: Search<State>, state: number): number {
   return pathTo(search, state).length - 1;
 }
 
-function pathTo<State>({ visited }: Search<State>, state: number): number[] {
-  const path: number[] = [];
-  for (let at = state; at !== NO_PARENT; at = visited.parents[at] as number) path.push(at);
-  return path.reverse();
-}
-
-function idsIn<State>({ space, visited }: Search<State>, state: number): Int32Array {
-  return space.layout.unpack(visited.rows, state * space.layout.words);
-}
-
 /** Returns the steps out of a state, computed from the definition itself. */
 function stepsFrom<State>(space: Space<State>, ids: Int32Array) {
   const enabled = enabledIn(space.system, space.valuesOf(ids));
   return enabled.map(({ event, after }) => ({ event, ids: space.idsOf(after) }));
 }
 
-/** Returns the first step out of a state that `isMeant` accepts. */
-function stepBetween<State>(
+/** Returns the steps from each state of a path to the next: of several, the first with the event that is wanted. */
+function stepsAlong<State>(
   space: Space<State>,
-  before: Int32Array,
-  isMeant: (ids: Int32Array, event: Event) => boolean,
-): TraceStep {
-  const steps = stepsFrom(space, before);
-  const at = steps.findIndex(({ event, ids }) => isMeant(ids, event));
-  if (at < 0) throw noSuchStep();
-  return stepAt(steps, at);
+  path: readonly Int32Array[],
+  wantedAt?: (at: number) => Event | undefined,
+) {
+  return path.slice(1).map((after, at) => {
+    const steps = stepsFrom(space, path[at]!);
+    const wanted = wantedAt?.(at);
+    const found = steps.findIndex(({ event, ids }) => sameIds(ids, after) && (!wanted || askingFor(event)(wanted)));
+    return found < 0 ? noSuchStep() : stepAt(steps, found);
+  });
 }
 
 /** Returns one of the enabled steps in the form of a trace. `choice` is its number among those with an equal event. */
 export function stepAt(enabled: readonly { readonly event: Event }[], at: number): TraceStep {
-  const { event } = enabled[at] as (typeof enabled)[number];
+  const { event } = enabled[at]!;
   return { event, choice: enabled.slice(0, at).filter((each) => sameEvent(each.event, event)).length };
 }
 
-function noSuchStep(): SynodError {
-  return new SynodError("notReproduced", "no step leads from one state of the counterexample to the next", {
+function noSuchStep(): never {
+  throw new SynodError("notReproduced", "no step leads from one state of the counterexample to the next", {
     hint: "A reducer or observer is not deterministic.",
   });
-}
-
-function sameIds(a: Int32Array, b: Int32Array): boolean {
-  return a.every((id, component) => id === b[component]);
 }
 
 /** Returns the error that was thrown, with the run to the state that was being judged or expanded. */
@@ -207,16 +175,15 @@ export function thrownIn<State>(
   const shown = judges.map(({ unanswered }) => unanswered).find((each) => each !== undefined);
   // After all states have been expanded, the error is not about one of them.
   if (shown === undefined && search.cursor >= search.visited.size) return thrown;
-  if (shown === undefined) return new ThrownAfter(thrown, runTo(search, search.cursor));
+  if (shown === undefined) return new ThrownAfter(thrown, firstOf(runsTo(search, search.cursor)));
   const [before, after] = shown;
-  const { space, visited, reduction } = search;
-  const row = new Int32Array(space.layout.words);
-  space.layout.pack(reduction?.representativeOf(before.slice()) ?? before, row, 0);
-  const state = visited.find(row, 0);
+  const { reduction } = search;
+  const state = numberIn(search, reduction?.representativeOf(before.slice()) ?? before);
   if (state < 0) return thrown;
-  const isStep = before.some((id, component) => id !== after[component]);
-  const stepTo = isStep ? after : undefined;
+  const runs = [...runsTo(search, state, sameIds(before, after) ? undefined : after)];
   // In a reduced search the state that was judged need not be the representative.
   const leadsThere = ({ end }: RunTo) => sameIds(reduction?.withoutInert(end) ?? end, after);
-  return new ThrownAfter(thrown, [...runsTo(search, state, stepTo)].find(leadsThere) ?? runTo(search, state, stepTo));
+  return new ThrownAfter(thrown, runs.find(leadsThere) ?? firstOf(runs));
 }
+
+const firstOf = ([run]: Iterable<RunTo>): RunTo => run ?? noSuchStep();

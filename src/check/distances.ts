@@ -7,7 +7,7 @@ import type { Value } from "../define/value.ts";
 import { grown } from "../engine/batch.ts";
 import { Judge } from "../engine/judge/judge.ts";
 import type { Search } from "../engine/search.ts";
-import { successorsIn } from "./progress/fair-steps.ts";
+import { graphOf, numberIn } from "./state-graph.ts";
 
 export interface Aim {
   readonly name: string;
@@ -63,7 +63,7 @@ export class DistanceMap<State> {
   *prepare(): Generator<void, void> {
     const { search, measured } = this;
     const { size } = search.visited;
-    const successorsOf = successorsIn(search);
+    const { successorsOf } = graphOf(search);
     /** The successors of all states, one after the other, and the start of those of each state. */
     let targets = new Int32Array(size);
     const starts = new Int32Array(size + 1);
@@ -86,7 +86,7 @@ export class DistanceMap<State> {
   /** Returns the distance of every aim from a state, if the search has found the state. */
   from(values: readonly Value[]): readonly number[] | undefined {
     const state = this.find(values);
-    return state < 0 ? undefined : this.measured.map(({ distances }) => distances[state] as number);
+    return state < 0 ? undefined : this.measured.map(({ distances }) => distances[state]!);
   }
 
   /** The same for paths that begin with a step to `after`. */
@@ -95,7 +95,7 @@ export class DistanceMap<State> {
     if (state < 0 || next < 0) return undefined;
     return this.measured.map((each) => {
       if (each.isOfSteps && this.isMet(each, state, next)) return 1;
-      const steps = each.distances[next] as number;
+      const steps = each.distances[next]!;
       return steps === NEVER ? NEVER : Math.min(FAR, steps + 1);
     });
   }
@@ -115,12 +115,9 @@ export class DistanceMap<State> {
 
   /** Returns the number of a state, or -1. */
   private find(values: readonly Value[]): number {
-    const { space, visited } = this.search;
+    const { space } = this.search;
     const ids = space.idsOf(values);
-    if (!ids.every((id, component) => space.layout.fits(component, id))) return -1;
-    const row = new Int32Array(space.layout.words);
-    space.layout.pack(ids, row, 0);
-    return visited.find(row, 0);
+    return ids.every((id, component) => space.layout.fits(component, id)) ? numberIn(this.search, ids) : -1;
   }
 }
 
@@ -137,9 +134,8 @@ function* spread(distance: Uint8Array, starts: Int32Array, targets: Int32Array):
       if (count % STRIDE === 0) yield;
       const state = pass % 2 === 0 ? last - count : count;
       let nearest = NEVER;
-      for (let at = starts[state] as number; at < (starts[state + 1] as number); at++)
-        nearest = Math.min(nearest, distance[targets[at] as number] as number);
-      if (nearest === NEVER || Math.min(FAR, nearest + 1) >= (distance[state] as number)) continue;
+      for (let at = starts[state]!; at < starts[state + 1]!; at++) nearest = Math.min(nearest, distance[targets[at]!]!);
+      if (nearest === NEVER || Math.min(FAR, nearest + 1) >= distance[state]!) continue;
       distance[state] = Math.min(FAR, nearest + 1);
       isChanged = true;
     }

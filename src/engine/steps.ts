@@ -3,109 +3,153 @@
  * the effects of a group are kept one by one, with their events and the ids that they write.
  *
  * `code` has blocks (the number of steps, and the place of each) and steps (the event; the number of written
- * components, and for each its number and new id; the number of updates, and their numbers).
+ * components, and for each its number and new id; the number of updates, and their numbers). A step is known by its
+ * place, which is the same for each occurrence of an effect.
  */
-import type { Effect, Group } from "../define/system.ts";
+import type { CutOff, Effect } from "../define/system.ts";
 import { grown } from "./batch.ts";
 import { GroupTable } from "./group-table.ts";
-import type { Domain } from "./interner.ts";
 import type { Space } from "./space.ts";
-import { Traits } from "./traits.ts";
+import { eventTable, type KnownEvent } from "./traits.ts";
 import { Operations } from "./transitions.ts";
 
-/** 0 means "not known yet" in the tables. */
-const FIRST_OFFSET = 1;
+/**
+ * Receives an event without its alternative, and the ids after its step, which are valid during the call; none if a
+ * bound cuts the event off. Returns true to end the iteration.
+ */
+export type Visit = (event: KnownEvent, after?: Int32Array) => unknown;
 
 export class Steps<State> {
-  readonly space: Space<State>;
-  readonly traits = new Traits();
+  readonly events: ReturnType<typeof eventTable>;
   /** Actions enabled in some state so far. */
   readonly exercised = new Set<string>();
-  code: Int32Array = new Int32Array(1 << 12);
-  private end = FIRST_OFFSET;
-  /** By effect, the place of its step in `code`. An effect that many states share is encoded once. */
+  private readonly space: Space<State>;
+  private code: Int32Array = new Int32Array(1 << 12);
+  /** 0 means "not known yet" in the tables. */
+  private end = 1;
   private readonly known = new WeakMap<Effect, number>();
+  /** By block. */
+  private readonly cuts = new Map<number, readonly (CutOff & { readonly known: KnownEvent })[]>();
   private readonly operations: Operations;
   private readonly tables: readonly GroupTable[];
+  private readonly after: Int32Array;
 
   constructor(space: Space<State>) {
     this.space = space;
+    this.events = eventTable(space.system);
     this.operations = new Operations(space.domains);
     this.tables = space.system.groups.map(({ reads }) => new GroupTable(reads));
+    this.after = new Int32Array(space.domains.length);
   }
 
-  /** Changes the space's layout if ids have outgrown it. Must be called before a look-up if that is possible. */
-  fit(): void {
-    const { space } = this;
-    if (space.domains.some(({ size }, component) => !space.layout.fits(component, size - 1)))
-      space.relayout(space.fittingLayout());
+  /** Appends the steps of a group in a state to a list, and returns it. */
+  enabledIn(group: number, ids: Int32Array, list: number[] = []): number[] {
+    const block = this.blockOf(group, ids);
+    const { code } = this;
+    for (let at = block + 1; at <= block + code[block]!; at++) list.push(code[at]!);
+    return list;
   }
 
-  /** The place of a group's block for the ids of a state. */
-  blockOf(group: number, ids: Int32Array): number {
-    const table = this.tables[group] as GroupTable;
-    return table.find(ids) || this.learn(table, this.space.system.groups[group] as Group, ids);
+  eventOf(step: number): KnownEvent {
+    return this.events.all[this.code[step]!]!;
   }
 
-  private learn(table: GroupTable, group: Group, ids: Int32Array): number {
-    const effects = group.expand(this.valuesRead(group, ids));
-    for (const { action } of effects) if (action !== null) this.exercised.add(action);
-    const steps = effects.map((effect) => this.stepOf(effect));
-    const block = this.end;
-    this.put(steps.length);
-    for (const step of steps) this.put(step);
-    table.add(ids, block);
-    table.put(ids, block);
-    return block;
-  }
-
-  private valuesRead({ reads }: Group, ids: Int32Array) {
-    return reads.map((component) => (this.space.domains[component] as Domain).values[ids[component] as number]);
-  }
-
-  private stepOf(effect: Effect): number {
-    let step = this.known.get(effect);
-    if (step === undefined) {
-      step = this.addStep(effect);
-      this.known.set(effect, step);
-    }
-    return step;
-  }
-
-  private addStep({ event, writes, updates }: Effect): number {
-    const { domains } = this.space;
-    const step = this.end;
-    this.put(this.traits.numberOf(event));
-    this.put(writes.length);
-    for (const [component, value] of writes) {
-      this.put(component);
-      this.put((domains[component] as Domain).idOf(value));
-    }
-    this.put(updates.length);
-    for (const [component, update] of updates) this.put(this.operations.numberOf(component, update));
-    return step;
-  }
-
-  private put(value: number): void {
-    if (this.end === this.code.length) this.code = grown(this.code, 2 * this.code.length);
-    this.code[this.end++] = value;
+  /** Returns the first component that a step writes, which is the local state of a node, and its new id. */
+  writeOf(step: number): readonly [component: number, id: number] | undefined {
+    const { code } = this;
+    return code[step + 1] === 0 ? undefined : [code[step + 2]!, code[step + 3]!];
   }
 
   /** Takes a step: changes the ids. */
   take(step: number, ids: Int32Array): void {
     const { code, operations } = this;
     let at = step + 1;
-    for (let left = code[at++] as number; left > 0; left--) {
-      const component = code[at++] as number;
-      ids[component] = code[at++] as number;
+    for (let left = code[at++]!; left > 0; left--) {
+      const component = code[at++]!;
+      ids[component] = code[at++]!;
     }
-    for (let left = code[at++] as number; left > 0; left--) {
-      const operation = code[at++] as number;
-      const component = operations.component[operation] as number;
-      const id = ids[component] as number;
-      const table = operations.table[operation] as Int32Array;
-      const next = id < table.length ? (table[id] as number) : 0;
+    for (let left = code[at++]!; left > 0; left--) {
+      const operation = code[at++]!;
+      const component = operations.component[operation]!;
+      const id = ids[component]!;
+      const table = operations.table[operation]!;
+      const next = id < table.length ? table[id]! : 0;
       ids[component] = (next || operations.learn(operation, id)) - 1;
     }
   }
+
+  /** Returns whether a step would change a state. */
+  changes(step: number, ids: Int32Array): boolean {
+    this.after.set(ids);
+    this.take(step, this.after);
+    return !sameIds(this.after, ids);
+  }
+
+  /**
+   * Visits the events of a group that are enabled in the sense of fairness: those that a bound cuts off, and those of
+   * steps that change something. Returns whether `visit` has ended the iteration.
+   */
+  visit(group: number, ids: Int32Array, visit: Visit): boolean {
+    const block = this.blockOf(group, ids);
+    for (const { known } of this.cutsOf(group, ids)) if (visit(known.plain ?? known) === true) return true;
+    for (let at = block + 1; at <= block + this.code[block]!; at++) {
+      const step = this.code[at]!;
+      const event = this.eventOf(step);
+      if (this.changes(step, ids) && visit(event.plain ?? event, this.after) === true) return true;
+    }
+    return false;
+  }
+
+  /** Returns the events of a group that bounds cut off in a state. */
+  cutsOf(group: number, ids: Int32Array) {
+    const { cutOffs } = this.space.system.groups[group]!;
+    if (cutOffs === undefined) return [];
+    const block = this.blockOf(group, ids);
+    let cuts = this.cuts.get(block);
+    if (cuts === undefined) {
+      cuts = cutOffs(this.valuesRead(group, ids)).map((cut) => ({ ...cut, known: this.events.of(cut.event) }));
+      this.cuts.set(block, cuts);
+    }
+    return cuts;
+  }
+
+  private blockOf(group: number, ids: Int32Array): number {
+    return this.tables[group]!.find(ids) || this.learn(group, ids);
+  }
+
+  private learn(group: number, ids: Int32Array): number {
+    const effects = this.space.system.groups[group]!.expand(this.valuesRead(group, ids));
+    for (const { action } of effects) if (action !== null) this.exercised.add(action);
+    const block = this.put([effects.length, ...effects.map((effect) => this.known.get(effect) ?? this.add(effect))]);
+    this.tables[group]!.add(ids, block);
+    this.tables[group]!.put(ids, block);
+    return block;
+  }
+
+  private valuesRead(group: number, ids: Int32Array) {
+    const { system, domains } = this.space;
+    return system.groups[group]!.reads.map((component) => domains[component]!.values[ids[component]!]);
+  }
+
+  private add(effect: Effect): number {
+    const { event, writes, updates } = effect;
+    const step = [this.events.of(event).number, writes.length];
+    for (const [component, value] of writes) step.push(component, this.space.domains[component]!.idOf(value));
+    step.push(updates.length, ...updates.map(([component, update]) => this.operations.numberOf(component, update)));
+    this.known.set(effect, this.end);
+    return this.put(step);
+  }
+
+  /** Appends numbers to the code. Returns their place. */
+  private put(numbers: readonly number[]): number {
+    const place = this.end;
+    if (place + numbers.length > this.code.length) this.code = grown(this.code, 2 * (place + numbers.length));
+    for (const number of numbers) this.code[this.end++] = number;
+    return place;
+  }
+}
+
+export function sameIds(a: Int32Array, b: Int32Array): boolean {
+  for (let component = 0; component < a.length; component++) if (a[component] !== b[component]) return false;
+  return true;
 }

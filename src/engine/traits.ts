@@ -1,43 +1,51 @@
-/**
- * The traits of events that strategies use, whatever the protocol: the node that acts, the sort of the step, and
- * whether the step is spontaneous, as timers, crashes, losses and a node's own actions are.
- */
-import type { Event } from "../define/event.ts";
+/** The traits of events, whatever the protocol: those that strategies choose by, and fairness. */
+import { type Event, withoutAlternative } from "../define/event.ts";
+import type { Fairness } from "../define/progress.ts";
+import type { System } from "../define/system.ts";
 import { canonicalText, type Value } from "../define/value.ts";
+import { Memo } from "./memo.ts";
 
-export class Traits {
-  /** The events, by number. */
-  readonly events: Event[] = [];
+/** An event with its traits. Equal events are one object. */
+export interface KnownEvent {
+  readonly event: Event;
+  /** Its index in the table, which depends on earlier runs. */
+  readonly number: number;
   /** The acting node, as a number; for actions of plain systems, the node named by their arguments. */
-  readonly actor: number[] = [];
+  readonly actor: number;
   /** The sender of the delivered message; -1 for other events. */
-  readonly sender: number[] = [];
-  /** The sort of step: a delivery of this type, this timer, this action, this fault. */
-  readonly sort: number[] = [];
-  readonly isSpontaneous: boolean[] = [];
-  private readonly numbers = new Map<string, number>();
-  private readonly actors = new Map<string, number>();
-  private readonly sorts = new Map<string, number>();
-
-  numberOf(event: Event): number {
-    const text = canonicalText(event);
-    const known = this.numbers.get(text);
-    if (known !== undefined) return known;
-    const number = this.events.push(event) - 1;
-    this.numbers.set(text, number);
-    this.actor.push(numberIn(this.actors, actorOf(event)));
-    this.sender.push(event.kind === "deliver" ? numberIn(this.actors, event.from) : -1);
-    this.sort.push(numberIn(this.sorts, sortOf(event)));
-    this.isSpontaneous.push(event.kind !== "deliver" && event.kind !== "action");
-    return number;
-  }
+  readonly sender: number;
+  readonly sort: string;
+  /** True of timers, crashes, losses and a node's own actions. */
+  readonly isSpontaneous: boolean;
+  readonly fairness: Fairness;
+  /** The event without its alternative, if it has one: fairness does not tell the results of an action apart. */
+  readonly plain: KnownEvent | undefined;
 }
 
-function numberIn(numbers: Map<string, number>, name: string): number {
-  const known = numbers.get(name);
-  if (known !== undefined) return known;
-  numbers.set(name, numbers.size);
-  return numbers.size - 1;
+export function eventTable(system: Pick<System<unknown>, "fairness">) {
+  const all: KnownEvent[] = [];
+  const byText = new Memo<string, KnownEvent>();
+  const nodes = new Memo<string, number>();
+  const numberOf = (node: string) => nodes.of(node, () => nodes.size);
+  const of = (event: Event): KnownEvent => byText.of(canonicalText(event), () => added(event));
+
+  function added(event: Event): KnownEvent {
+    const plain = withoutAlternative(event);
+    const known = {
+      event,
+      plain: plain === event ? undefined : of(plain),
+      number: all.length,
+      actor: numberOf(actorOf(event)),
+      sender: event.kind === "deliver" ? numberOf(event.from) : -1,
+      sort: sortOf(event),
+      isSpontaneous: event.kind !== "deliver" && event.kind !== "action",
+      fairness: system.fairness?.(event),
+    };
+    all.push(known);
+    return known;
+  }
+
+  return { all, of };
 }
 
 function actorOf(event: Event): string {
@@ -46,7 +54,7 @@ function actorOf(event: Event): string {
   return args.length === 0 ? event.action : canonicalText(args[0]);
 }
 
-/** The sort of a step, as text. Coverage counts steps by their sorts. */
+/** The sort of a step: a delivery of this type, this timer, this action, this fault. */
 export function sortOf(event: Event): string {
   switch (event.kind) {
     case "deliver":
@@ -67,20 +75,7 @@ export function sortOf(event: Event): string {
 
 /** The phase of a node: its role and, if its local state or a record in it has a text `phase`, that text. */
 export function phaseOf(role: string, local: Value): string {
-  const phase =
-    phaseIn(local) ??
-    recordsIn(local)
-      .map(phaseIn)
-      .find((each) => each !== undefined);
+  const records = [local, ...Object.values(local ?? {})] as readonly ({ readonly phase?: unknown } | undefined)[];
+  const phase = records.map((record) => record?.phase).find((each) => typeof each === "string");
   return phase === undefined ? role : `${role} ${phase}`;
-}
-
-function phaseIn(value: Value): string | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  const { phase } = value as { readonly phase?: unknown };
-  return typeof phase === "string" ? phase : undefined;
-}
-
-function recordsIn(value: Value): readonly Value[] {
-  return typeof value === "object" && value !== null ? Object.values(value) : [];
 }

@@ -31,7 +31,7 @@ export function inCausalOrder<State>(
 function nextOf<State>(runs: Runs<State>, ordered: readonly Step[], rest: readonly Step[]): Step | undefined {
   const { before, now } = runs.enabledAfter(ordered);
   const last = ordered.at(-1);
-  const rank = (step: Step) => (last === undefined || !isIn(before, step) ? 0 : distance(runs, last, step));
+  const rank = (step: Step) => (last === undefined || !isIn(before, step) ? 0 : distance(last.event, step.event));
   return rest
     .filter((step) => isIn(now, step))
     .map((step) => ({ step, rank: rank(step), place: now.findIndex(same(step)) }))
@@ -46,9 +46,8 @@ const same = (wanted: Step) => (step: Step) => step.event === wanted.event && st
 const isIn = (steps: readonly Step[], wanted: Step) => steps.some(same(wanted));
 
 /** Returns 1 for two steps of one node, 2 for a step of its partner, and 3 for any other. */
-function distance<State>(runs: Runs<State>, last: Step, step: Step): number {
-  const [before, after] = runs.eventsOf([last, step]).map(({ event }) => ("node" in event ? event : undefined));
-  if (before === undefined || after === undefined) return 3;
+function distance(before: Event, after: Event): number {
+  if (before.kind === "action" || after.kind === "action") return 3;
   if (before.node === after.node) return 1;
   return senderOf(after) === before.node || senderOf(before) === after.node ? 2 : 3;
 }

@@ -4,7 +4,6 @@
  */
 import { type Address, type Event, numberOf, roleOf } from "../define/event.ts";
 import { nodesByComponent } from "../define/system.ts";
-import type { TraceStep } from "../trace/replay.ts";
 import type { Runs, Step } from "./runs.ts";
 
 /** Returns the smallest failing run found before the time is spent. */
@@ -15,18 +14,15 @@ export function withLowerNumbers<State>(
 ): readonly Step[] {
   const nodes = [...new Set(nodesByComponent(runs.walk.space.system))].filter((node) => node !== undefined);
   let best = given;
-  let weight = weightOf(runs, best);
   for (let isSmaller = true; isSmaller; ) {
     isSmaller = false;
-    const events = runs.eventsOf(best);
-    for (const names of [...transpositions(events), ...rotations(nodes as Address[])]) {
+    const steps = best;
+    for (const names of [...transpositions(steps), ...rotations(nodes as Address[])]) {
       if (isSpent()) return best;
-      const found = runs.run(runs.stepsOf(events.map((step) => renamed(step, names))))?.steps;
+      const found = runs.run(runs.stepsOf(steps.map((step) => renamed(step, names))))?.steps;
       if (found === undefined || found.length > best.length) continue;
-      const lower = weightOf(runs, found);
-      if (found.length === best.length && lower >= weight) continue;
+      if (found.length === best.length && weightOf(found) >= weightOf(best)) continue;
       best = found;
-      weight = lower;
       isSmaller = true;
     }
   }
@@ -34,7 +30,7 @@ export function withLowerNumbers<State>(
 }
 
 /** Returns the transpositions of two nodes of one role, up to the last node that occurs in the steps. */
-function transpositions(steps: readonly TraceStep[]): Map<Address, Address>[] {
+function transpositions(steps: readonly Step[]): Map<Address, Address>[] {
   const lasts = new Map<string, number>();
   for (const address of steps.flatMap(({ event }) => addressesIn(event))) {
     const role = roleOf(address);
@@ -58,7 +54,7 @@ function rotations(nodes: readonly Address[]): Map<Address, Address>[] {
   const peersOf = (node: Address) => nodes.filter((peer) => roleOf(peer) === roleOf(node));
   const movedBy = (places: number) => (node: Address) => {
     const peers = peersOf(node);
-    return [node, peers[(peers.indexOf(node) + places) % peers.length] as Address] as const;
+    return [node, peers[(peers.indexOf(node) + places) % peers.length]!] as const;
   };
   const most = Math.max(...nodes.map((node) => peersOf(node).length), 1);
   return Array.from({ length: most - 1 }, (_, at) => new Map(nodes.map(movedBy(at + 1))));
@@ -70,7 +66,7 @@ function addressesIn(event: Event): Address[] {
 }
 
 /** Returns a step with other nodes. */
-function renamed({ event, choice }: TraceStep, names: ReadonlyMap<Address, Address>): TraceStep {
+function renamed({ event, choice }: Step, names: ReadonlyMap<Address, Address>): Step {
   const other = (address: Address) => names.get(address) ?? address;
   if (event.kind === "action") return { event, choice };
   const moved = { ...event, node: other(event.node) };
@@ -78,9 +74,7 @@ function renamed({ event, choice }: TraceStep, names: ReadonlyMap<Address, Addre
 }
 
 /** Returns the sum of all numbers in all events, those of nodes included. */
-function weightOf<State>(runs: Runs<State>, steps: readonly Step[]): number {
-  return runs.eventsOf(steps).reduce((sum, { event }) => sum + numbersIn(event), 0);
-}
+const weightOf = (steps: readonly Step[]) => numbersIn(steps.map(({ event }) => event));
 
 function numbersIn(value: unknown): number {
   if (typeof value === "number") return Math.abs(value);

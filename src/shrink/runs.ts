@@ -8,24 +8,17 @@ import type { System } from "../define/system.ts";
 import { canonicalText, type Value } from "../define/value.ts";
 import { isRecord } from "../define/views.ts";
 import { Judge } from "../engine/judge/judge.ts";
-import type { JudgedProperty } from "../engine/judge/property-parts.ts";
+import { Memo } from "../engine/memo.ts";
 import { RunProgress, type RunProperty } from "../simulate/run-progress.ts";
 import { Walk } from "../simulate/walk.ts";
 import type { TraceStep } from "../trace/replay.ts";
+import type { Events } from "../trace/retrace.ts";
 
-/** A step by the number of its event. */
-export interface Step {
-  readonly event: number;
-  /** The index among the enabled steps with that event. */
-  readonly choice: number;
-}
+/** A step whose event is the object by which the walk knows it: see `stepsOf`. */
+export type Step = TraceStep;
 
 /** A run up to the violation. */
-export interface Run {
-  readonly steps: readonly Step[];
-  /** Of an endless run, as in a trace. */
-  readonly loop?: number;
-}
+export type Run = Omit<Events, "initial">;
 
 export class Runs<State> {
   readonly walk: Walk<State>;
@@ -33,8 +26,8 @@ export class Runs<State> {
   /** The number of schedules that were run. */
   tries = 0;
   /** By event, a text that similar events share. */
-  private readonly kinds: string[] = [];
-  private readonly steps = new Map<string, Step>();
+  private readonly kinds = new Memo<Event, string>();
+  private readonly steps = new Memo<string, Step>();
   /** Returns how the walk violates the property in its present state. */
   readonly failure: () => Omit<Run, "steps"> | undefined;
 
@@ -44,12 +37,9 @@ export class Runs<State> {
     this.failure = isJudged(property) ? this.judged(property) : this.endless(property);
   }
 
+  /** Returns the steps with one object for equal events, which the other methods require. */
   stepsOf(steps: readonly TraceStep[]): Step[] {
-    return steps.map(({ event, choice }) => ({ event: this.walk.traits.numberOf(event), choice }));
-  }
-
-  eventsOf(steps: readonly Step[]): TraceStep[] {
-    return steps.map(({ event, choice }) => ({ event: this.walk.traits.events[event] as Event, choice }));
+    return steps.map(({ event, choice }) => ({ event: this.walk.steps.events.of(event).event, choice }));
   }
 
   /** Returns the steps taken up to the violation; nothing if there is none. */
@@ -58,23 +48,22 @@ export class Runs<State> {
     this.tries++;
     walk.start(this.initial);
     const taken: Step[] = [];
-    for (const step of [undefined, ...steps]) {
-      if (step !== undefined) {
-        const position = this.positionOf(step, matching);
-        if (position < 0) continue;
-        taken.push(this.stepAt(position));
-        walk.take(position);
-      }
-      const failure = this.failure();
-      if (failure !== undefined) return { ...failure, steps: taken };
+    let failure = this.failure();
+    for (const step of steps) {
+      if (failure !== undefined) break;
+      const position = this.positionOf(step, matching);
+      if (position < 0) continue;
+      taken.push(this.stepAt(position));
+      walk.take(position);
+      failure = this.failure();
     }
-    return undefined;
+    return failure && { ...failure, steps: taken };
   }
 
   /** Takes enabled steps. Returns the steps that are enabled before the last of them, and after it. */
   enabledAfter(steps: readonly Step[]): { readonly before: readonly Step[]; readonly now: readonly Step[] } {
     const { walk } = this;
-    const enabled = () => Array.from({ length: walk.count }, (_, position) => this.stepAt(position));
+    const enabled = () => walk.events.map((_, position) => this.stepAt(position));
     walk.start(this.initial);
     let before: Step[] = [];
     for (const [at, step] of steps.entries()) {
@@ -91,58 +80,42 @@ export class Runs<State> {
   }
 
   stepAt(position: number): Step {
-    const { events } = this.walk;
-    const event = events[position] as number;
-    let choice = 0;
-    for (let at = 0; at < position; at++) if (events[at] === event) choice++;
+    const { events, enabled } = this.walk;
+    const known = events[position]!;
+    const choice = events.filter((other, at) => at < position && other === known).length;
     // Steps of one effect are one object: the causal order, and so the name of a saved failure, depends on it.
-    const key = `${this.walk.effectAt(position)} ${choice}`;
-    const step = this.steps.get(key) ?? { event, choice };
-    this.steps.set(key, step);
-    return step;
+    return this.steps.of(`${enabled[position]} ${choice}`, () => ({ event: known.event, choice }));
   }
 
   private positionOf({ event, choice }: Step, matching: "exact" | "similar"): number {
-    const { walk } = this;
+    const { events } = this.walk;
     let left = choice;
-    for (let at = 0; at < walk.count; at++) if (walk.events[at] === event && left-- === 0) return at;
-    let nearest = -1;
+    let nearest = events.findIndex((other) => other.event === event && left-- === 0);
+    if (nearest >= 0 || matching === "exact") return nearest;
+    const kind = this.kinds.of(event, kindOf);
     let least = Number.POSITIVE_INFINITY;
-    for (let at = 0; matching === "similar" && at < walk.count; at++) {
-      const other = walk.events[at] as number;
-      if (this.kindOf(other) !== this.kindOf(event)) continue;
-      const far = distance(walk.traits.events[other] as Event, walk.traits.events[event] as Event);
+    events.forEach(({ event: other }, at) => {
+      if (this.kinds.of(other, kindOf) !== kind) return;
+      const far = "message" in other && "message" in event ? distance(other.message, event.message) : 0;
       if (far < least) [nearest, least] = [at, far];
-    }
+    });
     return nearest;
-  }
-
-  private kindOf(event: number): string {
-    this.kinds[event] ??= kindOf(this.walk.traits.events[event] as Event);
-    return this.kinds[event];
   }
 
   private judged(property: Judged<State>) {
     const { walk } = this;
     const judge = new Judge(walk.space, [property]);
-    const judged = judge.properties[0] as JudgedProperty<State>;
-    return () => {
-      const { rows, base, baseBefore } = walk;
-      const fails =
-        property.kind === "step"
-          ? walk.depth > 0 && walk.hasChanged && judge.fails(judged, rows, baseBefore, rows, base)
-          : judge.fails(judged, rows, base);
-      return fails ? {} : undefined;
-    };
+    const fails = (before: Int32Array) => judge.fails(judge.properties[0]!, before, 0, walk.row, 0);
+    return () =>
+      (property.kind === "step" ? walk.hasChanged && fails(walk.rowBefore) : fails(walk.row)) ? {} : undefined;
   }
 
   private endless(property: RunProperty<State>) {
     const progress = new RunProgress(this.walk, [property]);
     return () => {
-      const [broken] = progress.look();
-      if (broken === undefined) return undefined;
       progress.startAfresh();
-      return broken.loop === undefined ? {} : { loop: broken.loop };
+      const [broken] = progress.look();
+      return broken && { loop: broken.loop };
     };
   }
 }
@@ -158,15 +131,10 @@ function kindOf(event: Event): string {
 /** The distance of two different texts is greater than that of any two numbers. */
 const OTHER_TEXT = 3;
 
-/** Returns the distance between the messages of two events of one kind. */
-function distance(a: Event, b: Event): number {
-  return "message" in a && "message" in b ? between(a.message, b.message) : 0;
-}
-
-function between(a: Value, b: Value): number {
+function distance(a: Value, b: Value): number {
   if (typeof a === "number" && typeof b === "number") return (OTHER_TEXT * Math.abs(a - b)) / (1 + Math.abs(a - b));
   if (isRecord(a) && isRecord(b)) {
-    return [...new Set([...Object.keys(a), ...Object.keys(b)])].reduce((sum, key) => sum + between(a[key], b[key]), 0);
+    return [...new Set([...Object.keys(a), ...Object.keys(b)])].reduce((sum, key) => sum + distance(a[key], b[key]), 0);
   }
   return canonicalText(a) === canonicalText(b) ? 0 : OTHER_TEXT;
 }

@@ -3,11 +3,10 @@
  * its rounds, and one adds them up. Ids differ from thread to thread, so states are identified by fingerprints. No
  * verdict depends on these.
  */
-import type { Event } from "../define/event.ts";
 import { nodesByComponent } from "../define/system.ts";
 import { canonicalText } from "../define/value.ts";
 import { Phases } from "../engine/covered.ts";
-import { sortOf } from "../engine/traits.ts";
+import { Memo } from "../engine/memo.ts";
 import { sha256 } from "../trace/encoding.ts";
 import type { Walk } from "./walk.ts";
 
@@ -40,13 +39,13 @@ export function coverageOf<State>(walk: Walk<State>) {
   const fingerprints: readonly number[][] = domains.map(() => []);
   const phases = new Phases(system, domains);
   /** By phase and sort of step. */
-  const times = new Map<string, Map<string, number>>();
+  const times = new Memo<string, Map<string, number>>();
   /** The states of the present run. */
   const present = new Set<number>();
-  let runs: Float64Array[] = [];
+  const runs: Float64Array[] = [];
 
   function fingerprintOf(component: number, id: number): number {
-    const known = fingerprints[component] as number[];
+    const known = fingerprints[component]!;
     const value = domains[component]?.values[id];
     known[id] ??= Number.parseInt(sha256(`${component} ${canonicalText(value)}`).slice(0, 13), 16);
     return known[id];
@@ -55,18 +54,15 @@ export function coverageOf<State>(walk: Walk<State>) {
   return {
     /** Records the present state, and the step that led to it. */
     note(): void {
-      const { ids, idsBefore, last, traits } = walk;
+      const { ids, idsBefore, last } = walk;
       // The sum is rounded, but equal in every thread, since the order of components is.
       let state = 0;
-      for (let component = 0; component < ids.length; component++)
-        state += fingerprintOf(component, ids[component] as number);
+      for (let component = 0; component < ids.length; component++) state += fingerprintOf(component, ids[component]!);
       present.add(state);
-      if (last < 0) return;
-      const event = traits.events[last] as Event;
-      const phase = event.kind === "action" ? "" : phases.of(event.node, idsBefore);
-      const sort = sortOf(event);
-      const sorts = times.get(phase) ?? new Map<string, number>();
-      times.set(phase, sorts.set(sort, (sorts.get(sort) ?? 0) + 1));
+      if (last === undefined) return;
+      const { event, sort } = last;
+      const sorts = times.of(event.kind === "action" ? "" : phases.of(event.node, idsBefore), () => new Map());
+      sorts.set(sort, (sorts.get(sort) ?? 0) + 1);
     },
 
     /** Ends a run. One that was left early is dropped. */
@@ -77,7 +73,6 @@ export function coverageOf<State>(walk: Walk<State>) {
 
     /** Returns the coverage since the last call. */
     take(): RoundCoverage {
-      const taken = runs;
       const exercised = [...times].flatMap(([phase, sorts]) =>
         [...sorts].map(([sort, times]) => ({ sort, phase, times })),
       );
@@ -86,9 +81,8 @@ export function coverageOf<State>(walk: Walk<State>) {
         reported.set(component, size);
         return Array.from({ length: size - first }, (_, at) => fingerprintOf(component, first + at));
       });
-      runs = [];
       times.clear();
-      return { runs: taken, localStates, exercised };
+      return { runs: runs.splice(0), localStates, exercised };
     },
   };
 }
@@ -177,10 +171,9 @@ export class CoverageTally {
 
 /** Returns the new states per 1,000 runs, over the last quarter of the runs. */
 function newPerThousand(curve: readonly CurvePoint[]): number {
-  const end = curve.at(-1);
-  if (end === undefined || end.runs === 0) return 0;
-  const start = curve.findLast(({ runs }) => runs <= 0.75 * end.runs) ?? { runs: 0, states: 0 };
-  return Math.round((1000 * (end.states - start.states)) / (end.runs - start.runs));
+  const end = curve.at(-1)!;
+  const start = curve.findLast(({ runs }) => runs <= 0.75 * end.runs)!;
+  return end.runs === 0 ? 0 : Math.round((1000 * (end.states - start.states)) / (end.runs - start.runs));
 }
 
 function missingIn(exercised: readonly Exercise[]): Omit<Exercise, "times">[] {

@@ -7,13 +7,17 @@ import { setImmediate } from "node:timers";
 import { threadId } from "node:worker_threads";
 import { warningsOn } from "../check/findings.ts";
 import type { Checkable } from "../define/model.ts";
+import { isPromise } from "../define/property.ts";
 import { isAskedToEnd, lookingAt } from "../define/running.ts";
 import { heapIsFull, nowAndThen } from "../engine/limits.ts";
+import { Memo } from "../engine/memo.ts";
 import { givenData } from "../threads/thread.ts";
 import { joinPool } from "../threads/worker-pool.ts";
-import type { Round } from "./conclusion.ts";
+import type { Part, Round } from "./conclusion.ts";
 import { coverageOf, type RoundCoverage } from "./coverage.ts";
+import { together } from "./goal-times.ts";
 import type { Shard } from "./result.ts";
+import { timesOf } from "./run-progress.ts";
 import { type Failure, ROUND, Runner } from "./runner.ts";
 import { strategiesNamed } from "./strategies.ts";
 
@@ -32,73 +36,92 @@ export function roundsIn({ shard: { part, of }, limit }: Plan): number {
   return Math.max(0, Math.ceil((limit / ROUND - part + 1) / of));
 }
 
-/** A violation, without its property. Its run is numbered from 0. */
-export type MetFailure = Omit<Failure<unknown>, "property">;
+/** A violation, with the name of its property. Its run is numbered from 0. */
+export type MetFailure = Omit<Failure<unknown>, "property"> & { readonly property: string };
 
-export interface RoundProgress {
-  readonly runs: number;
-  readonly steps: number;
+export interface RoundProgress extends Round {
   /** Whether the heap of the thread is nearly full. */
   readonly isFull: boolean;
 }
 
-export interface RoundResult extends RoundProgress, Round<MetFailure> {
+export interface RoundResult extends RoundProgress {
+  /** Whether the last run has a violation that ends the simulation. */
+  readonly violated: boolean;
   readonly coverage: RoundCoverage;
+  /** The thread, and its findings in all its rounds so far. */
+  readonly thread: number;
+  readonly part: Part;
+  readonly failures: readonly MetFailure[];
 }
 
 /** Milliseconds between two turns of the event loop, in which a command to stop arrives. */
-const SLICE = 50;
+export const SLICE = 50;
 
 /** Returns a maker of rounds, which drops the present run if `isOver` returns true. Throws SYN004 for a bad depth. */
 export function roundMaker<State>(model: Checkable<State>, plan: Plan, isOver: () => boolean) {
   const { seed, depth, strategy, shard, limit } = plan;
-  const reached = new Map<string, number>();
   const runner: Runner<State> = new Runner(model, {
     ...{ seed, depth, strategies: strategiesNamed(strategy) },
     until: model.expect && [model.expect.violates],
     watch: () => coverage.note(),
     isOver: nowAndThen(isOver),
   });
-  const coverage = coverageOf(runner.walk);
+  const { walk, judge, progress } = runner;
+  const coverage = coverageOf(walk);
+  const promises = progress.monitors.filter(({ property }) => isPromise(property));
+  /** By promise, the waits in earlier rounds and in each run of this one. */
+  const times = new Map(promises.map((monitor) => [monitor, [together([])]]));
+  /** By witness, the first run that reached it; by action, the first round that enabled it. */
+  const reached = new Memo<string, number>();
+  const enabled = new Memo<string, number>();
+
+  /** Records the findings of a run, which is complete. */
+  function count(run: number): void {
+    for (const [monitor, all] of times) all.push(timesOf(monitor));
+    for (const { property, decidedAt } of judge.properties)
+      if (property.kind === "sometimes" && decidedAt >= 0) reached.of(property.name, () => run + 1);
+  }
+
+  function partAfter(round: number): Part {
+    for (const action of walk.steps.exercised) enabled.of(action, () => round);
+    for (const [monitor, all] of times) times.set(monitor, [together(all)]);
+    const properties = [
+      ...judge.properties.map(({ property: { name }, evaluations }) => ({ name, evaluations })),
+      ...progress.monitors.map((each) => {
+        return { name: each.property.name, evaluations: each.judge.evaluations, goalTimes: times.get(each)?.[0] };
+      }),
+    ];
+    const witnesses = [...reached].map(([name, run]) => ({ name, run }));
+    return { properties, witnesses, rounds: { actions: [...enabled].map(([name, round]) => ({ name, round })) } };
+  }
+
   return {
     /** Returns probable mistakes in the definition, as far as the runs show them. */
-    warnings: () => warningsOn(runner.walk.space, runner.judge, false),
+    warnings: () => warningsOn(walk.space, judge, false),
     /** Makes a round of this shard, numbered from 0, in slices. Ends it early when the signal is aborted. */
     async make(nth: number, report: (progress: RoundProgress) => void, signal: AbortSignal): Promise<RoundResult> {
-      const round = shard.part - 1 + nth * shard.of;
-      const first = round * ROUND;
-      const end = Math.min(first + ROUND, limit);
-      let [run, cut, violated, deadline] = [first, 0, false, performance.now() + SLICE];
-      const progress = () => ({ runs: run - first, steps: runner.steps, isFull: heapIsFull() });
-      runner.steps = 0;
-      while (run < end && !violated && !signal.aborted) {
-        const ending = runner.play(run);
+      const made = { round: shard.part - 1 + nth * shard.of, runs: 0, steps: 0, cut: 0, violated: false };
+      const first = made.round * ROUND;
+      const runs = Math.min(ROUND, limit - first);
+      let deadline = performance.now() + SLICE;
+      while (made.runs < runs && !made.violated && !signal.aborted) {
+        const ending = runner.play(first + made.runs);
         coverage.endRun(ending === "left");
-        if (ending === "left") runner.steps -= runner.walk.depth;
-        else {
-          if (ending === "cut") cut++;
-          violated = ending === "violated";
-          run++;
-          for (const { property, decidedAt } of runner.judge.properties)
-            if (property.kind === "sometimes" && decidedAt >= 0 && !reached.has(property.name))
-              reached.set(property.name, run);
+        if (ending !== "left") {
+          count(first + made.runs++);
+          made.steps += walk.depth;
+          if (ending === "cut") made.cut++;
+          made.violated = ending === "violated";
+          if (performance.now() < deadline) continue;
         }
-        if (ending !== "left" && performance.now() < deadline) continue;
-        report(progress());
+        report({ ...made, isFull: heapIsFull() });
         await new Promise(setImmediate);
         deadline = performance.now() + SLICE;
       }
-      const judged = [...runner.judge.properties, ...runner.progress.monitors];
-      if (run === end && !violated) runner.walk.space.audit.end();
-      return {
-        ...{ round, thread: threadId, ...progress(), cut, violated },
-        coverage: coverage.take(),
-        actions: runner.walk.steps.exercised,
-        reached,
-        failures: new Map(runner.failures.map(({ property, ...failure }) => [property.name, failure])),
-        evaluations: new Map(judged.map(({ property, evaluations }) => [property.name, evaluations])),
-        goalTimes: runner.progress.takeTimes(),
-      };
+      if (made.runs === runs && !made.violated) walk.space.audit.end();
+      const failures = runner.failures.map((failure) => ({ ...failure, property: failure.property.name }));
+      const part = partAfter(made.round);
+      return { ...made, isFull: heapIsFull(), coverage: coverage.take(), thread: threadId, part, failures };
     },
   };
 }

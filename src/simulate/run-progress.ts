@@ -3,12 +3,13 @@
  * violates a promise if no fair step is enabled, or if it returns to an earlier state and this cycle is fair. No run
  * proves that a promise holds.
  */
-import { FairSteps } from "../check/progress/fair-steps.ts";
 import { GoalJudge } from "../check/progress/open-states.ts";
 import { type Ending, type Eventual, type Fairness, owedIn } from "../define/progress.ts";
 import { isEnding, isPromise, type Property } from "../define/property.ts";
 import { cutOffsIn } from "../define/system.ts";
-import { type GoalTimes, together } from "./goal-times.ts";
+import { Memo } from "../engine/memo.ts";
+import type { KnownEvent } from "../engine/traits.ts";
+import type { GoalTimes } from "./goal-times.ts";
 import type { Walk } from "./walk.ts";
 
 /** A property of whole runs. */
@@ -18,142 +19,87 @@ export function isRunProperty<State>(property: Property<State>): property is Run
   return isPromise(property) || isEnding(property);
 }
 
-/** A property that a run breaks, and the first step of its loop, if it is endless. */
-interface Broken<State> {
+/** A property that a run breaks, and the index of the first step of its loop, if it is endless. */
+export interface Broken<State> {
   readonly property: Property<State>;
   readonly loop?: number;
 }
 
-/** The event of a step that changed nothing. */
-const NO_EVENT = -1;
+/** A property in the present run. */
+interface Monitor<State> {
+  readonly property: RunProperty<State>;
+  readonly judge: GoalJudge<State>;
+  /** The wait for a promised goal: the depth at which it began, and by state the first depth at which it was there. */
+  wait?: { readonly since: number; readonly visits: Memo<string, number> } | undefined;
+  /** The lengths of the waits that the goal has ended. */
+  met: number[];
+}
 
 export class RunProgress<State> {
   private readonly walk: Walk<State>;
   readonly monitors: readonly Monitor<State>[];
-  private readonly fair: FairSteps<State>;
-  /** By step of the present run: the fair events that were possible before it, and its event. */
-  private enabled: ReadonlyMap<number, Fairness>[] = [];
-  private taken: number[] = [];
+  /** Those that are still judged: no run has broken them. */
+  private open: readonly Monitor<State>[];
+  /** By step of the present run: the fair events that were enabled before it, and its event if it changed anything. */
+  private readonly enabled: ReadonlyMap<KnownEvent, Fairness>[] = [];
+  private readonly taken: (KnownEvent | undefined)[] = [];
 
   constructor(walk: Walk<State>, properties: readonly RunProperty<State>[]) {
     this.walk = walk;
-    this.monitors = properties.map((property) => new Monitor(walk, property));
-    this.fair = new FairSteps(walk.space, undefined, walk.steps);
+    this.monitors = properties.map((property) => ({ property, judge: new GoalJudge(walk.space, property), met: [] }));
+    this.open = this.monitors;
   }
 
   /** Judges all properties again: the result of a round must not depend on others. */
   startAfresh(): void {
-    for (const monitor of this.monitors) monitor.isOpen = true;
-  }
-
-  /** Counts the present run, which is complete. */
-  endRun(): void {
-    for (const monitor of this.monitors) if (monitor.isOpen) monitor.endRun();
-  }
-
-  /** Returns, for each promise, the waits for its goal in the runs since the last call. */
-  takeTimes(): ReadonlyMap<string, GoalTimes> {
-    const promises = this.monitors.filter(({ property }) => isPromise(property));
-    return new Map(promises.map((monitor) => [monitor.property.name, monitor.takeTimes()]));
+    this.open = this.monitors;
   }
 
   /** Looks at the present state. Returns the properties that the run breaks now, which are no longer judged. */
   look(): Broken<State>[] {
-    const { walk, monitors } = this;
-    if (walk.depth === 0) for (const monitor of monitors) monitor.begin();
-    else this.taken[walk.depth - 1] = walk.hasChanged ? this.fair.traitsOf(walk.last).plain : NO_EVENT;
-    const isAtEnd = walk.count === 0;
-    const waiting = monitors.filter(
-      (monitor) => monitor.isOpen && (isAtEnd || isPromise(monitor.property)) && monitor.isWaiting(),
-    );
+    const { last, depth, space, steps, ids } = this.walk;
+    const waiting = this.open.filter((monitor) => this.isWaiting(monitor));
     if (waiting.length === 0) return [];
-    const enabled = new Map<number, Fairness>();
-    this.enabled[walk.depth] = enabled;
-    this.fair.each(walk.ids, (event, fairness) => {
-      if (fairness !== undefined) enabled.set(event, fairness);
-      return false;
-    });
-    return waiting.flatMap((monitor) => {
-      const ending = this.endingFor(monitor);
-      if (ending === undefined) return [];
-      monitor.isOpen = false;
-      return [{ property: monitor.property, ...ending }];
-    });
+    if (last !== undefined) this.taken[depth - 1] = this.walk.hasChanged ? (last.plain ?? last) : undefined;
+    const enabled = new Map<KnownEvent, Fairness>();
+    this.enabled[depth] = enabled;
+    for (const group of space.system.groups.keys())
+      steps.visit(group, ids, (event) => event.fairness && enabled.set(event, event.fairness));
+    const broken = waiting.flatMap((monitor) => this.brokenNow(monitor) ?? []);
+    this.open = this.open.filter(({ property }) => !broken.some((each) => each.property === property));
+    return broken;
+  }
+
+  /** Returns whether a goal is missing in the present state: one that is promised, or that of an end. */
+  private isWaiting(monitor: Monitor<State>): boolean {
+    const { property, judge } = monitor;
+    const { depth, row, events } = this.walk;
+    if (!isPromise<State>(property)) return events.length === 0 && judge.kindOf(row, 0) === "open";
+    const begun = () => ({ since: depth, visits: new Memo<string, number>() });
+    if (depth === 0) {
+      monitor.met = [];
+      monitor.wait = property.from === undefined ? begun() : undefined;
+    }
+    const kind = judge.kindOf(row, 0);
+    if (kind === "goal" && monitor.wait !== undefined) monitor.met.push(depth - monitor.wait.since);
+    if (kind !== "open") monitor.wait = undefined;
+    else monitor.wait ??= judge.is("promised", row, 0) ? begun() : undefined;
+    return monitor.wait !== undefined;
   }
 
   /** Returns how the run breaks a property whose goal is missing; nothing if it may go on. */
-  private endingFor(monitor: Monitor<State>): Pick<Broken<State>, "loop"> | undefined {
+  private brokenNow({ property, wait }: Monitor<State>): Broken<State> | undefined {
     const { depth, ids, space } = this.walk;
     // If a bound of the model cuts off an event, this is no real end.
-    if (isEnding(monitor.property)) return cutOffsIn(space.system, space.valuesOf(ids)).length === 0 ? {} : undefined;
-    const loop = this.enabled[depth]?.size === 0 ? depth : monitor.earlierVisit(ids.join());
-    if (loop === undefined) return undefined;
-    const owed = owedIn(this.enabled.slice(loop, depth), new Set(this.taken.slice(loop, depth)));
-    return owed === undefined ? { loop } : undefined;
+    if (wait === undefined) return cutOffsIn(space.system, space.valuesOf(ids)).length === 0 ? { property } : undefined;
+    if (this.enabled[depth]!.size === 0) return { property, loop: depth };
+    const loop = wait.visits.of(ids.join(), () => depth);
+    const isFair = loop < depth && !owedIn(this.enabled.slice(loop, depth), new Set(this.taken.slice(loop, depth)));
+    return isFair ? { property, loop } : undefined;
   }
 }
 
-/** A property in the runs of a round. */
-class Monitor<State> extends GoalJudge<State> {
-  readonly property: RunProperty<State>;
-  /** Whether it is still judged. */
-  isOpen = true;
-  private readonly walk: Walk<State>;
-  /** The depth at which the goal was promised, if it is still to come. */
-  private since: number | undefined;
-  /** Steps from promises to their goals: those of finished runs first, whose number is `kept`. */
-  private readonly waits: number[] = [];
-  private kept = 0;
-  /** Waits that their run ended. */
-  private open = 0;
-  /** By state since the promise was made, the first depth at which the run was there. */
-  private readonly visits = new Map<string, number>();
-
-  constructor(walk: Walk<State>, property: RunProperty<State>) {
-    super(walk.space, property);
-    this.walk = walk;
-    this.property = property;
-  }
-
-  begin(): void {
-    const { property, visits } = this;
-    this.since = isPromise<State>(property) && property.from === undefined ? 0 : undefined;
-    this.waits.length = this.kept;
-    visits.clear();
-  }
-
-  endRun(): void {
-    this.kept = this.waits.length;
-    if (this.since !== undefined) this.open++;
-  }
-
-  /** Returns the waits since the last call. */
-  takeTimes(): GoalTimes {
-    const met = this.waits.splice(0, this.kept).map((steps) => [steps, 1] as const);
-    const { open } = this;
-    this.kept = this.open = 0;
-    return together([{ met, open }]);
-  }
-
-  /** Returns whether the goal is missing in the present state. */
-  isWaiting(): boolean {
-    const { depth, rows, base } = this.walk;
-    const kind = this.kindOf(rows, base);
-    if (kind !== "open") {
-      if (kind === "goal" && this.since !== undefined) this.waits.push(depth - this.since);
-      this.since = undefined;
-      this.visits.clear();
-      return false;
-    }
-    if (isEnding(this.property)) return true;
-    if (this.since === undefined && this.is("promised", rows, base)) this.since = depth;
-    return this.since !== undefined;
-  }
-
-  /** Returns the depth at which the run was in this state before, since the promise was made. */
-  earlierVisit(state: string): number | undefined {
-    const depth = this.visits.get(state);
-    if (depth === undefined) this.visits.set(state, this.walk.depth);
-    return depth;
-  }
+/** Returns the waits for a goal in the present run. */
+export function timesOf<State>({ met, wait }: Monitor<State>): GoalTimes {
+  return { met: met.map((steps) => [steps, 1]), open: wait === undefined ? 0 : 1 };
 }

@@ -3,6 +3,8 @@
  * late, which a uniform choice rarely offers. First come the strategies of the literature, then those for common causes
  * of bugs in protocols, such as slow and cut-off nodes, late messages, and faults at the wrong moment.
  */
+import { Memo } from "../engine/memo.ts";
+import type { KnownEvent } from "../engine/traits.ts";
 import { SynodError } from "../errors.ts";
 import type { Random } from "./random.ts";
 import type { Walk } from "./walk.ts";
@@ -24,25 +26,8 @@ export type Scheduler = (random: Random) => Choose;
 /** Returns the position of the step to take; at least one is enabled. */
 export type Choose = (view: SchedulerView) => number;
 
-/**
- * The enabled steps, in the order of the definition, as numbers. Equal numbers are equal events. The number of an event
- * depends on earlier runs, so a strategy may compare numbers and count by them, but must not order by them.
- */
-export type SchedulerView = Pick<Walk<unknown>, "count" | "events" | "traits" | "last" | "depth" | Values>;
-
-/** The writes of enabled steps, and the present state. */
-type Values = "writtenBy" | "valueBy" | "valueOf";
-
-/** Numbers for events, nodes or sorts of steps, each made when it is first needed. */
-class Numbers extends Map<number, number> {
-  of(key: number, make: () => number): number {
-    const known = this.get(key);
-    if (known !== undefined) return known;
-    const number = make();
-    this.set(key, number);
-    return number;
-  }
-}
+/** The events of the enabled steps, the run so far, the local states that steps write, and the present state. */
+export type SchedulerView = Pick<Walk<unknown>, "events" | "last" | "depth" | "writeAt" | "ids">;
 
 /** The maximum number of change points, and the latest of them, as powers of two. */
 const POINTS = 4;
@@ -58,36 +43,24 @@ function changePoints(random: Random): readonly number[] {
 }
 
 /** Returns the position of the step with the highest priority, the first of equal ones. */
-function highest({ count, events }: SchedulerView, priorityOf: (event: number) => number): number {
-  let best = 0;
-  let highest = Number.NEGATIVE_INFINITY;
-  for (let position = 0; position < count; position++) {
-    const priority = priorityOf(events[position] as number);
-    if (priority > highest) {
-      highest = priority;
-      best = position;
-    }
-  }
-  return best;
+function highest(events: readonly KnownEvent[], priorityOf: (event: KnownEvent) => number): number {
+  const priorities = events.map((event) => priorityOf(event));
+  return priorities.indexOf(priorities.reduce((a, b) => Math.max(a, b)));
 }
 
 /**
  * Returns a uniform choice among the steps that pass the first test; if none does, among those that pass the second,
  * and so on; and finally among all: no run ends because of a strategy.
  */
-function uniformAmong(
-  { count, events }: SchedulerView,
-  random: Random,
-  ...tests: readonly ((event: number) => boolean)[]
-): number {
+function uniformAmong(events: readonly KnownEvent[], random: Random, ...tests: ((event: KnownEvent) => boolean)[]) {
   for (const passes of tests) {
     let passing = 0;
     let chosen = 0;
-    for (let position = 0; position < count; position++)
-      if (passes(events[position] as number) && random.oneIn(++passing)) chosen = position;
+    for (let position = 0; position < events.length; position++)
+      if (passes(events[position]!) && random.oneIn(++passing)) chosen = position;
     if (passing > 0) return chosen;
   }
-  return random.below(count);
+  return random.below(events.length);
 }
 
 /** Number of different priorities. */
@@ -96,11 +69,7 @@ const PRIORITIES = 1 << 30;
 const uniform: Strategy = {
   name: "uniform",
   about: "every enabled step with the same chance",
-  scheduler:
-    () =>
-    (random) =>
-    ({ count }) =>
-      random.below(count),
+  scheduler: () => (random) => (view) => random.below(view.events.length),
 };
 
 /**
@@ -112,20 +81,15 @@ const pct: Strategy = {
   name: "pct",
   about: "nodes have priorities; at a few moments the first becomes the last",
   scheduler: () => (random) => {
-    const priorities = new Numbers();
+    const priorities = new Memo<number, number>();
     const changes = changePoints(random);
     const draw = () => random.below(PRIORITIES);
     let lowest = 0;
-    return (view) => {
-      const { actor } = view.traits;
-      const actorOf = (event: number) => actor[event] as number;
-      const first = () => {
-        const position = highest(view, (event) => priorities.of(actorOf(event), draw));
-        return actorOf(view.events[position] as number);
-      };
-      if (changes.includes(view.depth)) priorities.set(first(), --lowest);
+    return ({ events, depth }) => {
+      const first = () => events[highest(events, ({ actor }) => priorities.of(actor, draw))]!.actor;
+      if (changes.includes(depth)) priorities.set(first(), --lowest);
       const acting = first();
-      return uniformAmong(view, random, (event) => actorOf(event) === acting);
+      return uniformAmong(events, random, ({ actor }) => actor === acting);
     };
   },
 };
@@ -138,28 +102,22 @@ const pctChains: Strategy = {
   name: "pct-messages",
   about: "chains of messages have priorities; at a few moments the first becomes the last",
   scheduler: () => (random) => {
-    const chains = new Numbers();
+    const chains = new Memo<KnownEvent, { priority: number }>();
     const changes = changePoints(random);
-    /** By chain. */
-    const priorities: number[] = [];
     let lowest = 0;
     /** The chain of the latest step, until a step continues it. */
-    let open = -1;
+    let open: { priority: number } | undefined;
     const newStep = () => {
-      const chain = open >= 0 ? open : priorities.push(random.below(PRIORITIES)) - 1;
-      open = -1;
+      const chain = open ?? { priority: random.below(PRIORITIES) };
+      open = undefined;
       return chain;
     };
-    const chainOf = (event: number) => chains.of(event, newStep);
-    const priorityOf = (event: number) => priorities[chainOf(event)] as number;
-    return (view) => {
-      if (changes.includes(view.depth)) {
-        const first = view.events[highest(view, priorityOf)] as number;
-        priorities[chainOf(first)] = --lowest;
-      }
-      const chosen = highest(view, priorityOf);
-      const event = view.events[chosen] as number;
-      open = chainOf(event);
+    return ({ events, depth }) => {
+      const first = () => highest(events, (event) => chains.of(event, newStep).priority);
+      if (changes.includes(depth)) chains.get(events[first()]!)!.priority = --lowest;
+      const chosen = first();
+      const event = events[chosen]!;
+      open = chains.get(event);
       // An equal event later in the run is another one.
       chains.delete(event);
       return chosen;
@@ -176,13 +134,11 @@ const pos: Strategy = {
   name: "pos",
   about: "steps have priorities, drawn anew by those that race with the step taken",
   scheduler: () => (random) => {
-    const priorities = new Numbers();
+    const priorities = new Memo<KnownEvent, number>();
     const draw = () => random.below(PRIORITIES);
-    return (view) => {
-      const { count, events, traits } = view;
-      const chosen = highest(view, (event) => priorities.of(event, draw));
-      const acting = traits.actor[events[chosen] as number];
-      for (const event of events.subarray(0, count)) if (traits.actor[event] === acting) priorities.delete(event);
+    return ({ events }) => {
+      const chosen = highest(events, (event) => priorities.of(event, draw));
+      for (const event of events) if (event.actor === events[chosen]!.actor) priorities.delete(event);
       return chosen;
     };
   },
@@ -199,15 +155,15 @@ const delays: Strategy = {
   name: "delays",
   about: "what has waited longest, but for a few steps that are sent to the end of the queue",
   scheduler: () => (random) => {
-    const arrivals = new Numbers();
+    const arrivals = new Memo<KnownEvent, number>();
     const changes = changePoints(random);
     let arrived = SHUFFLED;
-    return (view) => {
-      const arrive = () => (view.depth === 0 ? random.below(SHUFFLED) : arrived++);
-      const oldest = () => highest(view, (event) => -arrivals.of(event, arrive));
-      if (changes.includes(view.depth)) arrivals.set(view.events[oldest()] as number, arrived++);
+    return ({ events, depth }) => {
+      const arrive = () => (depth === 0 ? random.below(SHUFFLED) : arrived++);
+      const oldest = () => highest(events, (event) => -arrivals.of(event, arrive));
+      if (changes.includes(depth)) arrivals.set(events[oldest()]!, arrived++);
       const chosen = oldest();
-      arrivals.delete(view.events[chosen] as number);
+      arrivals.delete(events[chosen]!);
       return chosen;
     };
   },
@@ -227,20 +183,17 @@ const swarm: Strategy = {
   name: "swarm",
   about: "sorts of steps and nodes are fast or slow for a whole run, or left out of it",
   scheduler: () => (random) => {
-    const ofSort = new Numbers();
-    const ofActor = new Numbers();
+    const ofSort = new Memo<string, number>();
+    const ofActor = new Memo<number, number>();
     const draw = () => 1 << (2 * random.below(WEIGHTS));
     const drawOrOmit = () => (random.oneIn(OMITTED) ? 0 : draw());
-    return ({ count, events, traits }) => {
-      const weights = Array.from(events.subarray(0, count), (event) => {
-        const weight = ofSort.of(traits.sort[event] as number, drawOrOmit);
-        return weight * ofActor.of(traits.actor[event] as number, draw);
-      });
+    return ({ events }) => {
+      const weights = events.map(({ sort, actor }) => ofSort.of(sort, drawOrOmit) * ofActor.of(actor, draw));
       const total = weights.reduce((sum, weight) => sum + weight, 0);
-      if (total === 0) return random.below(count);
+      if (total === 0) return random.below(events.length);
       let left = random.below(total);
       let position = 0;
-      while (left >= (weights[position] as number)) left -= weights[position++] as number;
+      while (left >= weights[position]!) left -= weights[position++]!;
       return position;
     };
   },
@@ -266,14 +219,14 @@ const novelty: Strategy = {
     const components: number[] = [];
     /** Returns the number of new pairs after a step. Adds them if the step is taken. */
     const newPairs = (view: SchedulerView, position: number, isTaken: boolean) => {
-      const component = view.writtenBy(position);
-      if (component < 0) return 0;
-      const value = view.valueBy(position);
+      const write = view.writeAt(position);
+      if (write === undefined) return 0;
+      const [component, value] = write;
       const isKnown = components.includes(component);
       let count = 0;
       for (let at = 0; at < components.length + (isKnown ? 0 : 1); at++) {
         const other = components[at] ?? component;
-        const pair = pairOf(component, value, other, other === component ? value : view.valueOf(other));
+        const pair = pairOf(component, value, other, other === component ? value : view.ids[other]!);
         if (seen.has(pair)) continue;
         count++;
         if (isTaken && seen.size < MOST_PAIRS) seen.add(pair);
@@ -284,8 +237,8 @@ const novelty: Strategy = {
     return (random) => (view) => {
       let best = 0;
       let most = -1;
-      for (let drawn = 0; drawn < DRAWN && drawn < view.count; drawn++) {
-        const position = random.below(view.count);
+      for (let drawn = 0; drawn < DRAWN && drawn < view.events.length; drawn++) {
+        const position = random.below(view.events.length);
         const pairs = newPairs(view, position, false);
         if (pairs > most) [best, most] = [position, pairs];
       }
@@ -314,19 +267,19 @@ const starve: Strategy = {
     let victim = -1;
     const isSilent = random.oneIn(2);
     let until = random.oneIn(2) ? 0 : random.magnitude(WELL);
-    return (view) => {
-      const { count, events, traits, depth } = view;
+    return ({ events, depth }) => {
       if (depth >= until) {
         const wasCutOff = victim >= 0;
-        victim = wasCutOff ? -1 : (traits.actor[events[random.below(count)] as number] as number);
+        victim = wasCutOff ? -1 : events[random.below(events.length)]!.actor;
         until = depth + random.magnitude(wasCutOff ? WELL : CUT_OFF);
       }
-      const isCutOff = (event: number) =>
-        traits.actor[event] === victim || (isSilent && traits.sender[event] === victim);
-      return uniformAmong(view, random, (event) => !isCutOff(event));
+      return uniformAmong(events, random, ({ actor, sender }) => actor !== victim && !(isSilent && sender === victim));
     };
   },
 };
+
+const isSpontaneous = (event: KnownEvent) => event.isSpontaneous;
+const isAnswer = (event: KnownEvent) => !event.isSpontaneous;
 
 /** Steps of a calm time and of a burst, as powers of two. */
 const CALM = 5;
@@ -342,17 +295,14 @@ const bursts: Strategy = {
   scheduler: () => (random) => {
     let isCalm = random.oneIn(2);
     let until = 0;
-    return (view) => {
-      const { traits, depth, last } = view;
+    return ({ events, depth, last }) => {
       if (depth >= until) {
         isCalm = !isCalm;
         until = depth + random.magnitude(isCalm ? CALM : BURST);
       }
-      const isSpontaneous = (event: number) => traits.isSpontaneous[event] === true;
-      if (isCalm) return uniformAmong(view, random, (event) => !isSpontaneous(event));
-      if (last < 0 || random.oneIn(4)) return uniformAmong(view, random, isSpontaneous);
-      const isNext = (event: number) => isSpontaneous(event) && traits.actor[event] === traits.actor[last];
-      return uniformAmong(view, random, isNext, isSpontaneous);
+      if (isCalm) return uniformAmong(events, random, isAnswer);
+      if (last === undefined || random.oneIn(4)) return uniformAmong(events, random, isSpontaneous);
+      return uniformAmong(events, random, (event) => event.isSpontaneous && event.actor === last.actor, isSpontaneous);
     };
   },
 };
@@ -368,14 +318,13 @@ const hold: Strategy = {
   about: "one to three messages are held back for long",
   scheduler: () => (random) => {
     /** By event, the depth until which it is held back. */
-    const until = new Numbers();
+    const until = new Memo<KnownEvent, number>();
     let appeared = 0;
     const held = Array.from({ length: 1 + random.below(MOST_HELD) }, () => random.magnitude(APPEARS));
-    return (view) => {
-      const { count, events, depth } = view;
+    return ({ events, depth }) => {
       const appear = () => (held.includes(++appeared) ? depth + random.magnitude(HELD) : 0);
-      for (const event of events.subarray(0, count)) until.of(event, appear);
-      return uniformAmong(view, random, (event) => until.of(event, appear) <= depth);
+      for (const event of events) until.of(event, appear);
+      return uniformAmong(events, random, (event) => until.of(event, appear) <= depth);
     };
   },
 };
@@ -392,20 +341,14 @@ const few: Strategy = {
   about: "of each sort of time-out, fault and action at most two nodes take it",
   scheduler: () => (random) => {
     /** By sort of spontaneous step, the nodes that have taken one. */
-    const actors = new Map<number, Set<number>>();
+    const actors = new Memo<string, Set<number>>();
+    const actorsOf = ({ sort }: KnownEvent) => actors.of(sort, () => new Set());
+    const isAdmitted = (event: KnownEvent) =>
+      isAnswer(event) || actorsOf(event).size < ENOUGH_ACTORS || actorsOf(event).has(event.actor);
     const rarity = 1 + random.below(8);
-    return (view) => {
-      const { traits, last } = view;
-      const actorsOf = (event: number) => actors.get(traits.sort[event] as number) ?? new Set();
-      const actorOf = (event: number) => traits.actor[event] as number;
-      if (last >= 0 && traits.isSpontaneous[last])
-        actors.set(traits.sort[last] as number, actorsOf(last).add(actorOf(last)));
-      const isAnswer = (event: number) => traits.isSpontaneous[event] === false;
-      const isAdmitted = (event: number) =>
-        isAnswer(event) || actorsOf(event).size < ENOUGH_ACTORS || actorsOf(event).has(actorOf(event));
-      return random.oneIn(rarity)
-        ? uniformAmong(view, random, isAdmitted)
-        : uniformAmong(view, random, isAnswer, isAdmitted);
+    return ({ events, last }) => {
+      if (last?.isSpontaneous) actorsOf(last).add(last.actor);
+      return uniformAmong(events, random, ...(random.oneIn(rarity) ? [] : [isAnswer]), isAdmitted);
     };
   },
 };

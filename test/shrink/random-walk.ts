@@ -42,7 +42,7 @@ export class RandomWalks<State> {
     for (let walk = 1; walk <= walks; walk++) {
       const taken = this.walk(random, depth, putOff);
       if (taken === undefined) continue;
-      return { walks: walk, failure: { property: this.property, initial: 0, steps: this.runs.eventsOf(taken) } };
+      return { walks: walk, failure: { property: this.property, initial: 0, steps: taken } };
     }
     return { walks, failure: undefined };
   }
@@ -53,7 +53,7 @@ export class RandomWalks<State> {
     const taken: Step[] = [];
     walk.start(0);
     if (runs.failure()) return taken;
-    let left = Array.from({ length: walk.count }, (_, position) => position);
+    let left = [...walk.events.keys()];
     while (taken.length < depth && left.length > 0) {
       const [position] = left.splice(Math.floor(random() * left.length), 1) as [number];
       const step = runs.stepAt(position);
@@ -65,7 +65,7 @@ export class RandomWalks<State> {
       }
       taken.push(step);
       if (fails) return taken;
-      left = Array.from({ length: walk.count }, (_, at) => at);
+      left = [...walk.events.keys()];
     }
     return undefined;
   }

@@ -276,20 +276,20 @@ test("an effect comes right after its cause, and every order of independent even
   ];
   for (const order of orders) {
     const { runner, schedule } = scheduled(order);
-    const told = runner.eventsOf(inCausalOrder(runner, schedule));
+    const told = inCausalOrder(runner, schedule);
     expect(told).toEqual([send(0), hear(0, 1), send(1), hear(1, 1)]);
   }
 });
 
 test("an effect comes before the next step of the node that caused it", () => {
   const { runner, schedule } = scheduled([send(0), send(0), send(1), hear(0, 1), hear(1, 1)]);
-  const told = runner.eventsOf(inCausalOrder(runner, schedule));
+  const told = inCausalOrder(runner, schedule);
   expect(told).toEqual([send(0), hear(0, 1), send(0), send(1), hear(1, 1)]);
 });
 
 test("the first nodes of a role do what others did, if that fails too", () => {
   const { runner, schedule } = scheduled([send(2), hear(2, 1), send(1), hear(1, 1)]);
-  const lower = runner.eventsOf(withLowerNumbers(runner, schedule));
+  const lower = withLowerNumbers(runner, schedule);
   expect(lower.map(({ event }) => ("node" in event ? event.node : ""))).not.toContain("pinger 2");
 });
 

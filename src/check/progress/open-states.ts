@@ -1,28 +1,24 @@
 /** The states of a complete search in which the goal of a progress property is still to come. */
-import type { Event } from "../../define/event.ts";
+import { roleOf } from "../../define/event.ts";
 import type { Eventual, Possible } from "../../define/progress.ts";
 import { sometimes } from "../../define/property.ts";
 import { Judge } from "../../engine/judge/judge.ts";
-import type { Search } from "../../engine/search.ts";
 import type { Space } from "../../engine/space.ts";
+import type { KnownEvent } from "../../engine/traits.ts";
 import { NO_PARENT } from "../../engine/visited.ts";
 import type { PropertyResult } from "../result.ts";
-import type { FairSteps, SuccessorsOf } from "./fair-steps.ts";
+import { pathTo, type StateGraph, type States } from "../state-graph.ts";
 
 type Goal<State> = Pick<Eventual<State>, "name" | "goal" | "unless" | "from">;
 
 /** Judges the goal of a property, its excuse, and the start of a promise, each as a witness. */
 export class GoalJudge<State> extends Judge<State> {
   constructor(space: Space<State>, { name, goal, unless, from = () => false }: Goal<State>) {
-    super(
-      space,
-      [goal, unless, from].map((condition) => sometimes(name, condition)),
-    );
+    super(space, [sometimes(name, goal), sometimes(name, unless), sometimes(name, from)]);
   }
 
   is(which: "goal" | "excused" | "promised", rows: Int32Array, base: number): boolean {
-    const judged = this.properties[{ goal: 0, excused: 1, promised: 2 }[which]];
-    return judged !== undefined && this.satisfies(judged, rows, base);
+    return this.fails(this.properties[{ goal: 0, excused: 1, promised: 2 }[which]]!, rows, base);
   }
 
   readonly kindOf = (rows: Int32Array, base: number): "goal" | "excused" | "open" =>
@@ -41,19 +37,12 @@ const LIVE = 2;
 const UNKNOWN = 0;
 const OF_SEARCH = -1;
 
-interface Reached {
-  readonly state: number;
-  readonly depth: number;
-  /** Returns the states up to this one, the first of them initial. */
-  readonly path: () => number[];
-}
-
 /** An endless run that breaks a promise. */
 export interface Lasso {
   /** The states up to where the loop begins, the first of them initial. */
   readonly stem: readonly number[];
   /** Empty if the run ends there. */
-  readonly loop: readonly { readonly event: Event; readonly to: number }[];
+  readonly loop: readonly { readonly event: KnownEvent; readonly to: number }[];
 }
 
 /** The violation of a property, or the part of its result that says how far it holds. */
@@ -62,13 +51,6 @@ export type Outcome =
   | { readonly lostIn: number }
   | { readonly lasso: Lasso }
   | Pick<PropertyResult, "status" | "restsOn" | "cutOff" | "saysNothing">;
-
-/** A complete search and its steps, which the analyses of all properties share. */
-export interface Tools<State> {
-  readonly search: Search<State>;
-  readonly fair: FairSteps<State>;
-  readonly successorsOf: SuccessorsOf;
-}
 
 export class OpenStates<State> {
   readonly property: Possible<State> | Eventual<State>;
@@ -86,14 +68,13 @@ export class OpenStates<State> {
   /** Fairness assumptions that discharge states, by name, other than that messages arrive. */
   readonly restsOn = new Set<string>();
   private readonly marks: Uint8Array;
-  readonly tools: Tools<State>;
+  readonly graph: StateGraph<State>;
 
-  constructor(tools: Tools<State>, property: Possible<State> | Eventual<State>) {
-    const { space, visited } = tools.search;
-    this.tools = tools;
+  constructor(graph: StateGraph<State>, property: Possible<State> | Eventual<State>) {
+    this.graph = graph;
     this.property = property;
-    this.judge = new GoalJudge(space, property);
-    this.marks = new Uint8Array(visited.size);
+    this.judge = new GoalJudge(graph.search.space, property);
+    this.marks = new Uint8Array(graph.search.visited.size);
   }
 
   readonly isOpen = (state: number): boolean => this.marks[state] !== 0;
@@ -104,25 +85,24 @@ export class OpenStates<State> {
    */
   readonly isLive = (state: number): boolean => this.marks[state] === LIVE;
 
-  private baseOf(state: number): number {
-    return state * this.tools.search.space.layout.words;
+  is(which: "goal" | "promised", state: number): boolean {
+    const { visited, space } = this.graph.search;
+    return this.judge.is(which, visited.rows, state * space.layout.words);
   }
 
-  readonly isGoal = (state: number): boolean =>
-    this.judge.is("goal", this.tools.search.visited.rows, this.baseOf(state));
-
   /** Whether the goal is promised from a state on. */
-  readonly promises = (state: number): boolean => {
-    const { parents, rows } = this.tools.search.visited;
-    if ((this.property as Goal<State>).from === undefined) return parents[state] === NO_PARENT;
-    return this.judge.is("promised", rows, this.baseOf(state));
-  };
+  promises(state: number): boolean {
+    const isOnce = (this.property as Goal<State>).from === undefined;
+    return isOnce ? this.graph.search.visited.parents[state] === NO_PARENT : this.is("promised", state);
+  }
 
   /** Classifies a state. Must be called for all states, in order, before any other method. */
   begin(state: number): void {
-    const { rows, parents } = this.tools.search.visited;
-    const kind = this.judge.kindOf(rows, this.baseOf(state));
-    this.tools.search.reduction?.nodes?.requireSame(this.property.name, rows, this.baseOf(state), this.judge.kindOf);
+    const { visited, space, reduction } = this.graph.search;
+    const { rows, parents } = visited;
+    const base = state * space.layout.words;
+    const kind = this.judge.kindOf(rows, base);
+    reduction?.nodes?.requireSame(this.property.name, rows, base, this.judge.kindOf);
     if (kind === "goal") this.isReached = true;
     if (kind === "excused") this.isExcused = true;
     // A promise that is excused wherever it is made requires nothing.
@@ -130,50 +110,42 @@ export class OpenStates<State> {
     if (kind === "open") {
       this.marks[state] = LIVE;
       this.left++;
-    } else if (this.property.kind === "possible") this.reach(parents[state] as number);
+    } else if (this.property.kind === "possible") this.reach(parents[state]!);
   }
 
   /** Discharges a state from which a run reaches the goal, and those on the path to it. */
   reach(state: number): void {
-    const { parents } = this.tools.search.visited;
-    for (let at = state; at !== NO_PARENT && this.isLive(at); at = parents[at] as number) this.remove(at);
+    const { parents } = this.graph.search.visited;
+    for (let at = state; at !== NO_PARENT && this.isLive(at); at = parents[at]!) this.discharge(at);
   }
 
-  private remove(state: number): void {
+  discharge(state: number): void {
     this.marks[state] = DISCHARGED;
     this.left--;
   }
 
-  /**
-   * Discharges a state without live successors. Every fair run leaves it, because the event `due` must happen there.
-   */
-  discharge(state: number, due: number): void {
-    this.remove(state);
-    this.assume([due]);
-  }
-
   /** Records the assumption that one of some events eventually happens. That messages arrive is always assumed. */
-  readonly assume = (events: Iterable<number>): void => {
-    const all = [...events];
-    if (all[0] !== undefined && !all.some((event) => this.tools.fair.isDelivery(event)))
-      this.restsOn.add(this.tools.fair.nameOf(all[0]));
-  };
+  assume(events: readonly KnownEvent[]): void {
+    if (events.some(({ event }) => event.kind === "deliver")) return;
+    const { event, sort } = events[0]!;
+    const name = event.kind === "timeout" ? event.timer : sort;
+    this.restsOn.add("node" in event ? `${roleOf(event.node)}: ${name}` : name);
+  }
 
   /**
    * Returns the states of a set that runs within the set reach from a state in which the promise is made, those nearest
-   * to an initial state first.
+   * to an initial state first. `path` returns the states of the run, the first of them initial.
    */
-  *inOrder(isWithin: (state: number) => boolean): Generator<Reached> {
-    const { successorsOf, search } = this.tools;
+  *inOrder(isWithin: States): Generator<{ state: number; depth: number; path: () => number[] }> {
+    const { successorsOf, search } = this.graph;
     const { size, parents } = search.visited;
     /** By state, the one before it plus 1, or one of the above. */
     const before = new Int32Array(size);
-    const pathTo = (end: number) => {
-      const path: number[] = [];
+    const runTo = (end: number) => {
+      const within: number[] = [];
       let at = end;
-      for (; before[at] !== OF_SEARCH; at = (before[at] as number) - 1) path.push(at);
-      for (; at !== NO_PARENT; at = parents[at] as number) path.push(at);
-      return path.reverse();
+      for (; before[at] !== OF_SEARCH; at = before[at]! - 1) within.push(at);
+      return [...pathTo(search, at), ...within.reverse()];
     };
     const enter = (state: number, from: number, level: number[]) => {
       if (before[state] !== UNKNOWN || !isWithin(state) || (from === OF_SEARCH && !this.promises(state))) return;
@@ -184,11 +156,11 @@ export class OpenStates<State> {
     let next = 0;
     for (let depth = 0, levelEnd = 0; level.length > 0 || next < size; depth++) {
       // The search numbers states level by level: if the parent is in this level, the state is in the next.
-      for (; next < size && (parents[next] as number) < levelEnd; next++) enter(next, OF_SEARCH, level);
+      for (; next < size && parents[next]! < levelEnd; next++) enter(next, OF_SEARCH, level);
       levelEnd = next;
       const further: number[] = [];
       for (const state of level) {
-        yield { state, depth, path: () => pathTo(state) };
+        yield { state, depth, path: () => runTo(state) };
         for (const to of successorsOf(state)) enter(to, state + 1, further);
       }
       level = further;

@@ -9,10 +9,11 @@ import type { Eventual, Possible } from "../../define/progress.ts";
 import { exceededSince, type LimitKind, type Limits } from "../../engine/limits.ts";
 import type { Search } from "../../engine/search.ts";
 import type { Space } from "../../engine/space.ts";
-import { Components } from "./components.ts";
-import { FairSteps, successorsIn } from "./fair-steps.ts";
+import type { KnownEvent } from "../../engine/traits.ts";
+import { graphOf, type StateGraph } from "../state-graph.ts";
+import { componentsOf } from "./components.ts";
 import { lassoOf } from "./lasso.ts";
-import { OpenStates, type Outcome, type Tools } from "./open-states.ts";
+import { OpenStates, type Outcome } from "./open-states.ts";
 
 /** States between two checks of the limits. */
 const STRIDE = 32;
@@ -26,25 +27,26 @@ export class ProgressCheck<State> {
   readonly all: readonly OpenStates<State>[] = [];
   /** The limit that ended it early, if one did. */
   stoppedBy: LimitKind | undefined;
-  private readonly tools: Tools<State>;
   private readonly exceeded: () => LimitKind | undefined;
-  private readonly work: Iterator<undefined>;
-  private isOver = false;
+  /** Absent when there is nothing left to decide. */
+  private work: Iterator<undefined> | undefined;
 
   constructor(search: Search<State>, limits: Limits) {
     const { goals, promises, visited, isComplete } = search;
     this.exceeded = exceededSince(performance.now(), limits);
-    this.tools = { search, fair: new FairSteps(search.space, visited), successorsOf: successorsIn(search) };
-    this.work = this.decide();
     const properties = isComplete ? [...goals, ...promises] : [];
-    if (properties.length === 0) this.isOver = true;
+    if (properties.length === 0) return;
     // A byte for each state and property.
-    else if (visited.bytes + properties.length * visited.size > limits.maxMemory) this.stoppedBy = "memory";
-    else this.all = properties.map((property) => new OpenStates(this.tools, property));
+    if (visited.bytes + properties.length * visited.size > limits.maxMemory) this.stoppedBy = "memory";
+    else {
+      const graph = graphOf(search);
+      this.all = properties.map((property) => new OpenStates(graph, property));
+      this.work = decide(graph, this.all);
+    }
   }
 
   get isDone(): boolean {
-    return this.isOver || this.stoppedBy !== undefined;
+    return this.work === undefined || this.stoppedBy !== undefined;
   }
 
   of(property: Possible<State> | Eventual<State>): OpenStates<State> | undefined {
@@ -69,53 +71,49 @@ export class ProgressCheck<State> {
   run(milliseconds: number): void {
     const deadline = performance.now() + milliseconds;
     while (!this.isDone) {
-      for (let left = STRIDE; left > 0 && !this.isOver; left--) this.isOver = this.work.next().done ?? false;
-      if (this.isOver) return;
-      this.stoppedBy ??= this.exceeded();
+      for (let left = STRIDE; left > 0; left--) if (this.work?.next().done) this.work = undefined;
+      if (this.work !== undefined) this.stoppedBy = this.exceeded();
       if (performance.now() >= deadline) return;
-    }
-  }
-
-  private *decide(): Generator<undefined> {
-    const { size } = this.tools.search.visited;
-    for (let state = 0; state < size; state++) {
-      for (const each of this.all) each.begin(state);
-      yield;
-    }
-    yield* this.dischargeStates();
-    for (const each of this.all) each.outcome = yield* outcomeOf(each);
-  }
-
-  /** Passes from the last state to the first, as most steps lead to states with higher numbers. */
-  private *dischargeStates(): Generator<undefined> {
-    const { search } = this.tools;
-    let open = this.all.filter(({ left }) => left > 0);
-    while (open.length > 0) {
-      const before = open.map(({ left }) => left);
-      for (let state = search.visited.size - 1; state >= 0; state--) {
-        if (open.some((each) => each.isLive(state))) discharge(this.tools, open, state);
-        if (state % STRIDE === 0) yield;
-      }
-      open = open.filter(({ left, property }, at) => {
-        const discharged = (before[at] as number) - left;
-        return left > 0 && discharged > (property.kind === "possible" ? 0 : WORTHWHILE * left);
-      });
     }
   }
 }
 
+function* decide<State>(graph: StateGraph<State>, all: readonly OpenStates<State>[]): Generator<undefined> {
+  const { size } = graph.search.visited;
+  for (let state = 0; state < size; state++) {
+    for (const each of all) each.begin(state);
+    yield;
+  }
+  for (let open = all.filter(({ left }) => left > 0); open.length > 0; ) {
+    const before = open.map(({ left }) => left);
+    // From the last state to the first, as most steps lead to states with higher numbers.
+    for (let state = size - 1; state >= 0; state--) {
+      if (open.some((each) => each.isLive(state))) discharge(graph, open, state);
+      if (state % STRIDE === 0) yield;
+    }
+    open = open.filter(({ left, property }, at) => {
+      return left > 0 && before[at]! - left > (property.kind === "possible" ? 0 : WORTHWHILE * left);
+    });
+  }
+  for (const each of all) each.outcome = yield* outcomeOf(each);
+}
+
 /** Discharges a state if its successors allow for it. */
-function discharge<State>({ fair, successorsOf }: Tools<State>, open: readonly OpenStates<State>[], state: number) {
-  const next = successorsOf(state);
-  let due: number | undefined;
+function discharge<State>(graph: StateGraph<State>, open: readonly OpenStates<State>[], state: number) {
+  const next = graph.successorsOf(state);
+  let due: KnownEvent | undefined;
   for (const each of open) {
     if (!each.isLive(state)) continue;
     if (each.property.kind === "possible") {
       if (!next.every(each.isLive)) each.reach(state);
     } else if (!next.some(each.isLive)) {
-      due ??= fair.dueIn(state);
-      if (due < 0) each.hasEnd = true;
-      else each.discharge(state, due);
+      // Every fair run leaves the live states here, if some event must happen.
+      due ??= graph.dueIn(state);
+      if (due === undefined) each.hasEnd = true;
+      else {
+        each.discharge(state);
+        each.assume([due]);
+      }
     }
   }
 }
@@ -131,12 +129,11 @@ function* outcomeOf<State>(open: OpenStates<State>): Generator<undefined, Outcom
   const lasso = yield* lassoOf(open);
   if (lasso !== undefined) return { lasso };
   const { upTo }: Pick<Eventual<State>, "upTo"> = property;
-  const { search, fair } = open.tools;
-  const isBounded = mayCutOff(search.space);
+  const isBounded = mayCutOff(open.graph.search.space);
   // The nearest state in which the goal is still to come and a bound cuts off an event, other than those in `upTo`.
   if (isBounded)
     for (const { state, depth } of open.inOrder(open.isOpen)) {
-      const others = fair.boundsAt(state).filter((bound) => !upTo.includes(bound));
+      const others = open.graph.boundsAt(state).filter((bound) => !upTo.includes(bound));
       if (others.length > 0) return { status: "unknown", cutOff: { bounds: [...new Set(others)], steps: depth } };
       yield;
     }
@@ -168,7 +165,6 @@ function mayCutOff<State>({ system, domains }: Space<State>): boolean {
  * alone keep it, as when a timer takes every run to a bound at which nothing is promised.
  */
 function* isKeptWithoutGoal<State>(open: OpenStates<State>) {
-  const components = new Components(open, open.isOpen, open.tools.fair.without(open.isGoal));
-  yield* components.search(true);
-  return components.hasAny && !components.hasFair;
+  const components = componentsOf(open, open.isOpen, (state) => open.is("goal", state));
+  return (yield* components.search("first fair")) === "unfair";
 }
