@@ -91,7 +91,7 @@ function hiddenIn(runs: Runs<unknown>, source: readonly TraceStep[], seed: numbe
     taken.push(other?.step ?? (rest[0] as Step));
     rest = other?.rest ?? rest.slice(1);
   }
-  return taken.length < SHORTEST ? undefined : runs.eventsOf(taken);
+  return taken.length < SHORTEST ? undefined : taken;
 }
 
 /**

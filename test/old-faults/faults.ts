@@ -178,8 +178,8 @@ export const oldFaults: readonly OldFault[] = [
   {
     what: "where a landmark is an initial state the next stage began in all initial states",
     file: "src/check/stages.ts",
-    right: "if (this.stages.length === 0) return shownWhole",
-    wrong: "if (this.stages.length === 0 || this.steps.length === 0) return shownWhole",
+    right: "if (run === undefined) return shownWhole",
+    wrong: "if (run === undefined || run.steps.length === 0) return shownWhole",
     test: DIFFERENTIAL,
   },
   {
@@ -241,9 +241,9 @@ export const oldFaults: readonly OldFault[] = [
   },
   {
     what: "random runs no longer looked at a promise once a timer had fired as often as it may",
-    file: "src/check/progress/fair-steps.ts",
-    right: "of this.cutsOf(group, ids)) if (call",
-    wrong: "of [] as readonly Cut[]) if (call",
+    file: "src/engine/steps.ts",
+    right: "of this.cutsOf(group, ids)) if (visit",
+    wrong: "of this.cutsOf(group, ids).slice(0, 0)) if (visit",
     test: "test/explore/beyond-bounds.test.ts",
   },
   {
