@@ -23,16 +23,8 @@ export function resultOf<State>(
   const { coverage, properties, witnesses, stages, bounds, covered, exercised } = findings;
   const { growth, reduction, warnings, engine, delays } = findings;
   const violated = isViolated(properties, expect?.violates);
-  const judged = [...properties, ...witnesses].map((each) => each.name);
   const neverEnabled = system.actions.filter((action) => !exercised.has(action));
-  const inconclusive = violated
-    ? undefined
-    : whyInconclusive(
-        findings,
-        neverEnabled.filter((action) => !isIdle(action, idle)),
-        // Kinds of properties that have no result are open.
-        model.properties.map((each) => each.name).filter((each) => !judged.includes(each)),
-      );
+  const inconclusive = violated ? undefined : whyInconclusive(model, findings, neverEnabled);
   const verdict: Verdict = violated ? "violated" : inconclusive === undefined ? "held" : "inconclusive";
   const result = {
     name,
@@ -92,18 +84,21 @@ function isViolated(properties: readonly PropertyResult[], expected: string | un
   return !isOpen && properties.some(({ status }) => status === "violated");
 }
 
-function whyInconclusive(
+function whyInconclusive<State>(
+  { properties: all, idle = [] }: Checkable<State>,
   { stoppedBy, properties, witnesses, vacuous }: Findings,
   neverEnabled: readonly string[],
-  unjudged: readonly string[],
 ): Inconclusive | undefined {
   if (stoppedBy !== undefined) return { kind: "limit", limit: stoppedBy };
   const unmet = [...witnesses.filter(({ reached }) => !reached).map(({ name }) => name), ...vacuous];
-  if (unmet.length > 0 || neverEnabled.length > 0) return { kind: "vacuous", witnesses: unmet, actions: neverEnabled };
+  const actions = neverEnabled.filter((action) => !isIdle(action, idle));
+  if (unmet.length + actions.length > 0) return { kind: "vacuous", witnesses: unmet, actions };
+  // Kinds of properties that have no result are open.
+  const unjudged = all.filter(({ name }) => ![...properties, ...witnesses].some((each) => each.name === name));
   const open = properties.filter(({ status }) => status === "unknown");
   if (open.length + unjudged.length === 0) return undefined;
   const isCutOff = open.some(({ cutOff }) => cutOff !== undefined);
-  const names = [...open.map(({ name }) => name), ...unjudged];
+  const names = [...open, ...unjudged].map(({ name }) => name);
   return { kind: isCutOff ? "cut off" : "unjudged", properties: names, witnesses: [], actions: [] };
 }
 

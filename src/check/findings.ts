@@ -9,7 +9,6 @@ import type { CoveredStep } from "../engine/covered.ts";
 import type { Judge } from "../engine/judge/judge.ts";
 import type { JudgedProperty } from "../engine/judge/property-parts.ts";
 import type { LimitKind } from "../engine/limits.ts";
-import type { Place } from "../engine/projections.ts";
 import type { ReductionResult } from "../engine/reduce/reduction.ts";
 import type { Search } from "../engine/search.ts";
 import type { Space } from "../engine/space.ts";
@@ -210,7 +209,7 @@ function unchangedFields<State>({ projections }: Space<State>, judge: Judge<Stat
   return judge.properties.flatMap(({ property, evaluations, spans, reads }) => {
     if (property.kind === "sometimes" || evaluations > spans.length) return [];
     const fields = [...reads].flatMap((number) => {
-      const { projection, domain } = projections.places[number] as Place;
+      const { projection, domain } = projections.places[number]!;
       return projection?.field === undefined || domain.values[0] === undefined ? [] : [projection.field];
     });
     if (fields.length === 0) return [];
