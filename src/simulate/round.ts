@@ -70,29 +70,24 @@ export function roundMaker<State>(model: Checkable<State>, plan: Plan, isOver: (
   const coverage = coverageOf(walk);
   const promises = progress.monitors.filter(({ property }) => isPromise(property));
   /** By promise, the waits in earlier rounds and in each run of this one. */
-  const times = new Map(promises.map((monitor) => [monitor, [together([])]]));
-  /** By witness, the first run that reached it; by action, the first round that enabled it. */
+  const times = new Map(promises.map(({ property }) => [property.name, [together([])]]));
   const reached = new Memo<string, number>();
   const enabled = new Memo<string, number>();
 
   /** Records the findings of a run, which is complete. */
   function count(run: number): void {
-    for (const [monitor, all] of times) all.push(timesOf(monitor));
+    for (const monitor of promises) times.get(monitor.property.name)!.push(timesOf(monitor));
     for (const { property, decidedAt } of judge.properties)
       if (property.kind === "sometimes" && decidedAt >= 0) reached.of(property.name, () => run + 1);
   }
 
   function partAfter(round: number): Part {
     for (const action of walk.steps.exercised) enabled.of(action, () => round);
-    for (const [monitor, all] of times) times.set(monitor, [together(all)]);
-    const properties = [
-      ...judge.properties.map(({ property: { name }, evaluations }) => ({ name, evaluations })),
-      ...progress.monitors.map((each) => {
-        return { name: each.property.name, evaluations: each.judge.evaluations, goalTimes: times.get(each)?.[0] };
-      }),
-    ];
-    const witnesses = [...reached].map(([name, run]) => ({ name, run }));
-    return { properties, witnesses, rounds: { actions: [...enabled].map(([name, round]) => ({ name, round })) } };
+    const goalTimes = new Map([...times].map(([name, all]) => [name, together(all)]));
+    for (const [name, sum] of goalTimes) times.set(name, [sum]);
+    const evaluations = new Map(judge.properties.map(({ property, evaluations }) => [property.name, evaluations]));
+    for (const { property, judge } of progress.monitors) evaluations.set(property.name, judge.evaluations);
+    return { evaluations, goalTimes, reached: new Map(reached), enabled: new Map(enabled) };
   }
 
   return {

@@ -44,8 +44,12 @@ function changePoints(random: Random): readonly number[] {
 
 /** Returns the position of the step with the highest priority, the first of equal ones. */
 function highest(events: readonly KnownEvent[], priorityOf: (event: KnownEvent) => number): number {
-  const priorities = events.map((event) => priorityOf(event));
-  return priorities.indexOf(priorities.reduce((a, b) => Math.max(a, b)));
+  let [best, most] = [0, Number.NEGATIVE_INFINITY];
+  for (let position = 0; position < events.length; position++) {
+    const priority = priorityOf(events[position]!);
+    if (priority > most) [best, most] = [position, priority];
+  }
+  return best;
 }
 
 /**
@@ -273,6 +277,7 @@ const starve: Strategy = {
         victim = wasCutOff ? -1 : events[random.below(events.length)]!.actor;
         until = depth + random.magnitude(wasCutOff ? WELL : CUT_OFF);
       }
+      // Without a victim, a silent run prefers deliveries: all other events have the sender -1.
       return uniformAmong(events, random, ({ actor, sender }) => actor !== victim && !(isSilent && sender === victim));
     };
   },
