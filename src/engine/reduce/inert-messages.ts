@@ -5,13 +5,9 @@
  * in inboxes are kept, and those that were removed too early several times.
  */
 import type { Envelope, Inbox } from "../../define/nodes/network.ts";
-import type { Effect, Group } from "../../define/system.ts";
-import type { Value } from "../../define/value.ts";
+import type { Effect } from "../../define/system.ts";
 import { GroupTable } from "../group-table.ts";
-import type { Domain } from "../interner.ts";
-import type { Place } from "../projections.ts";
-import type { Space } from "../space.ts";
-import { hasMessageFaults, type Mailbox } from "./mailboxes.ts";
+import type { Mailbox } from "./mailboxes.ts";
 import type { Reactions } from "./reactions.ts";
 
 /** Rounds in which a type of messages may be removed too early before it is kept. */
@@ -24,56 +20,47 @@ const PATIENCE = 3;
 const FORESIGHT = 3;
 
 /** Called if a removed message matters. `worth` is what the rest of the round may still teach. */
-export type OnDoubt = (worth: "something" | "nothing") => void;
+type OnDoubt = (worth: "something" | "nothing") => void;
 
-/** The messages to one node: while its budgets for faults last, and after that. */
-interface Node<State> {
-  readonly mailbox: Mailbox;
-  readonly budgets: readonly number[];
-  readonly withFaults: MessagesToNode<State>;
-  readonly withoutFaults: MessagesToNode<State>;
-}
-
-export class InertMessages<State> {
+export class InertMessages {
   /** Types of messages that were removed in this round. */
   readonly removed = new Set<string>();
-  readonly reactions: Reactions<State>;
+  readonly reactions: Reactions;
+  /** Types of messages that were removed too early in this round, and by type the number of such rounds before it. */
   private readonly missed = new Set<string>();
-  /** By type of messages, the number of rounds in which it was missed. */
   private readonly misses = new Map<string, number>();
-  /** Types of messages that properties read in inboxes, or whether all are to be kept. */
-  private readonly watched = new Set<string>();
+  /** Types of messages that are kept, or whether all are. */
+  private readonly kept = new Set<string>();
   private keepsAll = false;
   /** The number of places read by properties that have been examined. */
   private places = 0;
-  private readonly space: Space<State>;
   private readonly onDoubt: OnDoubt;
-  private readonly nodes: readonly Node<State>[];
+  /** For each node, its local states while its budgets for faults last, and after that. */
+  private readonly nodes;
   /** By component, the node of which it is the local state. */
-  private readonly nodeOf: readonly (Node<State> | undefined)[];
+  private readonly nodeOf;
 
-  constructor(space: Space<State>, mailboxes: readonly Mailbox[], reactions: Reactions<State>, onDoubt: OnDoubt) {
-    const { components, groups } = space.system;
-    this.space = space;
+  constructor(reactions: Reactions, mailboxes: readonly Mailbox[], onDoubt: OnDoubt) {
+    const { components, groups } = reactions.space.system;
     this.reactions = reactions;
     this.onDoubt = onDoubt;
-    const budgetsOf = (group: number) =>
-      (groups[group] as Group).reads.filter((component) => components[component]?.isBudget === true);
+    const budgetsOf = (group: number) => groups[group]!.reads.filter((component) => components[component]!.isBudget);
     this.nodes = mailboxes.map((mailbox) => {
       const budgets = [...new Set(mailbox.others.flatMap(budgetsOf))];
       const others = mailbox.others.filter((group) => budgetsOf(group).length === 0);
-      const withFaults = new MessagesToNode(mailbox, space.domains, this);
-      const withoutFaults =
-        budgets.length === 0 ? withFaults : new MessagesToNode({ ...mailbox, others }, space.domains, this, withFaults);
+      const ignores = ignoringAt(mailbox, reactions);
+      const withFaults = localGraph(mailbox, ignores, this);
+      const withoutFaults = budgets.length === 0 ? withFaults : localGraph({ ...mailbox, others }, ignores, this);
       return { mailbox, budgets, withFaults, withoutFaults };
     });
-    this.nodeOf = space.domains.map((_, local) => this.nodes.find(({ mailbox }) => mailbox.local === local));
+    this.nodeOf = components.map((_, local) => this.nodes.find(({ mailbox }) => mailbox.local === local));
   }
 
   /** Begins another round, in which no message is known to be inert. */
   beginRound(): void {
     const { misses, missed } = this;
     for (const type of missed) misses.set(type, (misses.get(type) ?? 0) + 1);
+    for (const [type, rounds] of misses) if (rounds >= PATIENCE) this.kept.add(type);
     for (const { withFaults, withoutFaults } of this.nodes) {
       withFaults.beginRound();
       withoutFaults.beginRound();
@@ -83,7 +70,7 @@ export class InertMessages<State> {
   }
 
   isKept(type: string): boolean {
-    return this.keepsAll || this.watched.has(type) || (this.misses.get(type) ?? 0) >= PATIENCE;
+    return this.keepsAll || this.kept.has(type);
   }
 
   /** Records a type of messages that were removed too early. */
@@ -97,11 +84,11 @@ export class InertMessages<State> {
    * fault that does more than lose and duplicate messages may revive them; none that comes with Synod does.
    */
   noteRemoval({ inbox: component, faults }: Mailbox, inbox: Inbox, left: Inbox): void {
-    const { exercised, system } = this.space;
+    const { exercised, system } = this.reactions.space;
     for (const { message } of inbox) if (!left.some((each) => each.message === message)) this.removed.add(message.type);
-    const valueAt = (each: number): Value => (each === component ? inbox : system.initial[0]?.[each]);
+    const valueAt = (each: number) => (each === component ? inbox : system.initial[0]![each]);
     for (const fault of faults) {
-      const { reads, expand } = system.groups[fault] as Group;
+      const { reads, expand } = system.groups[fault]!;
       for (const { action, writes } of expand(reads.map(valueAt))) {
         if (action !== null) exercised.add(action);
         const isNew = (envelope: Envelope) => !inbox.includes(envelope);
@@ -112,18 +99,18 @@ export class InertMessages<State> {
 
   /** Learns the local states that steps lead to, given the ids that they depend on. */
   learn(effects: readonly Effect[], ids: ArrayLike<number>): void {
-    const { nodeOf, space } = this;
+    const { system, domains } = this.reactions.space;
     for (const { writes, updates } of effects) {
-      const isFault = writes.some(([component]) => space.system.components[component]?.isBudget === true);
+      const isFault = writes.some(([component]) => system.components[component]!.isBudget);
       for (const [component, value] of writes) {
-        const node = nodeOf[component];
+        const node = this.nodeOf[component];
         if (node === undefined) continue;
-        const [from, to] = [ids[component] as number, (space.domains[component] as Domain).idOf(value)];
+        const [from, to] = [ids[component]!, domains[component]!.idOf(value)];
         node.withFaults.learn(from, to);
         if (!isFault) node.withoutFaults.learn(from, to);
       }
       // The result of an update is not known here.
-      if (updates.some(([component]) => nodeOf[component] !== undefined)) this.keepAll();
+      if (updates.some(([component]) => this.nodeOf[component] !== undefined)) this.keepAll();
     }
   }
 
@@ -134,162 +121,143 @@ export class InertMessages<State> {
 
   /** Examines which messages properties have begun to read. Verdicts without some of them are void. */
   look(): void {
-    const { projections, system } = this.space;
+    const { projections, system } = this.reactions.space;
     for (; this.places < projections.places.length; this.places++) {
-      const { component, projection } = projections.places[this.places] as Place;
-      if (system.components[component]?.inboxOf === undefined) continue;
-      const { messages, isCompared = false } = projection ?? {};
-      if (isCompared && this.comesOnce(component)) continue;
+      const { component, projection } = projections.places[this.places]!;
+      const { inboxOf, isExact } = system.components[component]!;
+      if (inboxOf === undefined) continue;
+      const { messages, isCompared } = projection ?? {};
+      const mailbox = this.nodes.find((node) => node.mailbox.inbox === component)?.mailbox;
+      // A comparison of inboxes shows nothing but messages that are sent or handled, if none is duplicated, kept after
+      // its delivery, or consumed though the node ignores it.
+      if (isCompared && (mailbox === undefined || (isExact && !mailbox.hasFaults))) continue;
       if (messages === undefined) this.keepAll();
-      else this.watched.add(messages);
+      else this.kept.add(messages);
       if (messages !== undefined && this.removed.has(messages)) this.onDoubt("nothing");
     }
   }
 
-  /**
-   * Whether a comparison of inboxes shows nothing but messages that are sent or handled: none is duplicated, kept after
-   * its delivery, or consumed though the node ignores it.
-   */
-  private comesOnce(component: number): boolean {
-    const mailbox = this.nodes.find((node) => node.mailbox.inbox === component)?.mailbox;
-    return mailbox === undefined || (mailbox.isExact && !hasMessageFaults(this.space.system, mailbox));
-  }
-
   /** Removes the inert messages from the inboxes of a state. */
   removeFrom(ids: Int32Array): void {
+    const { domains } = this.reactions;
     for (const { mailbox, budgets, withFaults, withoutFaults } of this.nodes) {
-      const isSpent = budgets.every((budget) => this.space.domains[budget]?.values[ids[budget] as number] === 0);
+      const isSpent = budgets.every((budget) => domains[budget]!.values[ids[budget]!] === 0);
       ids[mailbox.inbox] = (isSpent ? withoutFaults : withFaults).trim(ids);
     }
   }
 }
 
-class MessagesToNode<State> {
-  private readonly mailbox: Mailbox;
-  private readonly locals: Domain;
-  private readonly inboxes: Domain;
-  private readonly all: InertMessages<State>;
-  /** By local state, those that can follow it; and whether steps without a message have been computed. */
-  private readonly next: Set<number>[] = [];
-  private readonly isForeseen: boolean[] = [];
-  /** By local state, its distance from those that the search has reached. */
-  private readonly ahead: number[] = [];
-  /** By message and local state, whether the node ignores it there. */
-  private readonly ignored: Map<Envelope, boolean[]>;
-  /** By local state, messages that are inert there, and therefore in all that follow; and messages that are not. */
-  private inert: Set<Envelope>[] = [];
-  private readonly active: Set<Envelope>[] = [];
-  /** By local state and inbox, the id of the inbox without inert messages, plus 1. */
-  private trimmed: GroupTable;
+/** Returns whether a node ignores a message in a local state. */
+type Ignores = (envelope: Envelope, local: number) => boolean;
 
-  /** `other` shares its memoised answers to which messages the node ignores. */
-  constructor(mailbox: Mailbox, domains: readonly Domain[], all: InertMessages<State>, other?: MessagesToNode<State>) {
-    this.mailbox = mailbox;
-    this.ignored = other?.ignored ?? new Map();
-    this.locals = domains[mailbox.local] as Domain;
-    this.inboxes = domains[mailbox.inbox] as Domain;
-    this.all = all;
-    this.trimmed = new GroupTable([mailbox.local, mailbox.inbox]);
-  }
+function ignoringAt(mailbox: Mailbox, reactions: Reactions): Ignores {
+  const answers = new Map<Envelope, boolean[]>();
+  return (envelope, local) => {
+    const known = answers.get(envelope) ?? [];
+    answers.set(envelope, known);
+    try {
+      known[local] ??= reactions.ignores(mailbox, local, envelope);
+    } catch {
+      // The message may never arrive in this local state, and the reducer may not be prepared for it. It is kept.
+      known[local] = false;
+    }
+    return known[local];
+  };
+}
 
-  /** Discards the sets of inert messages. Known steps between local states are kept. */
-  beginRound(): void {
-    this.inert = [];
-    this.trimmed = new GroupTable([this.mailbox.local, this.mailbox.inbox]);
-  }
-
+/** The known steps between the local states of a node, and the messages that are inert in each. */
+interface LocalGraph {
+  /** Discards the sets of inert messages. Known steps are kept. */
+  beginRound(): void;
   /** Learns a step between local states. Messages that are inert before it must be inert after it. */
-  learn(from: number, to: number): void {
-    const after = at(this.next, from);
-    if (from === to || after.has(to)) return;
-    after.add(to);
-    for (const envelope of at(this.inert, from)) this.extend(envelope, to);
+  learn(from: number, to: number): void;
+  /** Returns the id of the inbox in a state without the messages that are inert there. */
+  trim(ids: Int32Array): number;
+}
+
+function localGraph(mailbox: Mailbox, ignores: Ignores, all: InertMessages): LocalGraph {
+  const { reactions } = all;
+  const [locals, inboxes] = [reactions.domains[mailbox.local]!, reactions.domains[mailbox.inbox]!];
+  /** By local state, those that can follow it; and whether steps without a message have been computed. */
+  const next: Set<number>[] = [];
+  const isForeseen: boolean[] = [];
+  /** By local state, its distance from those that the search has reached. */
+  const ahead: number[] = [];
+  /** By local state, messages that are inert there, and therefore in all that follow; and messages that are not. */
+  let inert: Set<Envelope>[] = [];
+  const active: Set<Envelope>[] = [];
+  /** By local state and inbox, the id of the inbox without inert messages, plus 1. */
+  let trimmed = new GroupTable([mailbox.local, mailbox.inbox]);
+
+  function beginRound(): void {
+    inert = [];
+    trimmed = new GroupTable([mailbox.local, mailbox.inbox]);
   }
 
-  private extend(envelope: Envelope, to: number): void {
-    const open = [to];
-    for (let local = open.pop(); local !== undefined; local = open.pop()) {
-      const inert = at(this.inert, local);
-      if (inert.has(envelope)) continue;
-      inert.add(envelope);
-      if (this.ignores(envelope, local)) open.push(...at(this.next, local));
-      else this.all.miss(envelope.message.type);
+  function learn(from: number, to: number): void {
+    if (from === to || at(next, from).has(to)) return;
+    at(next, from).add(to);
+    for (const envelope of at(inert, from)) {
+      const open = [to];
+      for (let local = open.pop(); local !== undefined; local = open.pop()) {
+        if (at(inert, local).has(envelope)) continue;
+        at(inert, local).add(envelope);
+        if (ignores(envelope, local)) open.push(...at(next, local));
+        else all.miss(envelope.message.type);
+      }
     }
   }
 
-  /** Returns the id of the inbox in a state without the messages that are inert there. */
-  trim(ids: Int32Array): number {
-    const known = this.trimmed.find(ids);
+  function trim(ids: Int32Array): number {
+    const known = trimmed.find(ids);
     if (known > 0) return known - 1;
-    const [local, inbox] = [ids[this.mailbox.local] as number, ids[this.mailbox.inbox] as number];
-    const messages = this.inboxes.values[inbox] as Inbox;
-    const left = messages.filter((envelope) => !this.isInert(envelope, local));
+    const [local, inbox] = [ids[mailbox.local]!, ids[mailbox.inbox]!];
+    const messages = inboxes.values[inbox] as Inbox;
+    const left = messages.filter((envelope) => !isInert(envelope, local));
     const isWhole = left.length === messages.length;
-    if (!isWhole) this.all.noteRemoval(this.mailbox, messages, left);
-    const trimmed = isWhole ? inbox : this.inboxes.idOf(left);
-    this.trimmed.add(ids, 0);
-    this.trimmed.put(ids, trimmed + 1);
-    return trimmed;
+    if (!isWhole) all.noteRemoval(mailbox, messages, left);
+    const id = isWhole ? inbox : inboxes.idOf(left);
+    trimmed.add(ids, 0);
+    trimmed.put(ids, id + 1);
+    return id;
   }
 
-  private isInert(envelope: Envelope, local: number): boolean {
-    if (this.all.isKept(envelope.message.type) || at(this.active, local).has(envelope)) return false;
-    if (at(this.inert, local).has(envelope)) return true;
-    this.ahead[local] = 0;
-    const future = this.futureWithout(envelope, local);
-    if (future === undefined) at(this.active, local).add(envelope);
-    else for (const each of future) at(this.inert, each).add(envelope);
-    return future !== undefined;
-  }
-
-  /** Returns the reachable local states in which a message was not known to be inert, if the node ignores it in all. */
-  private futureWithout(envelope: Envelope, local: number): ReadonlySet<number> | undefined {
+  function isInert(envelope: Envelope, local: number): boolean {
+    if (all.isKept(envelope.message.type) || at(active, local).has(envelope)) return false;
+    if (at(inert, local).has(envelope)) return true;
+    ahead[local] = 0;
+    // The reachable local states in which the message is not known to be inert.
     const future = new Set([local]);
     for (const each of future) {
-      if (this.isForeseen[each] !== true) this.foresee(each);
-      if (at(this.active, each).has(envelope) || !this.ignores(envelope, each)) return undefined;
-      for (const next of at(this.next, each)) if (!at(this.inert, next).has(envelope)) future.add(next);
+      if (!isForeseen[each]) foresee(each);
+      if (at(active, each).has(envelope) || !ignores(envelope, each)) {
+        at(active, local).add(envelope);
+        return false;
+      }
+      for (const after of at(next, each)) if (!at(inert, after).has(envelope)) future.add(after);
     }
-    return future;
+    for (const each of future) at(inert, each).add(envelope);
+    return true;
   }
 
   /** Computes the steps without a message out of a local state: to know crashes and timeouts early saves a round. */
-  private foresee(local: number): void {
-    const { ahead, locals, mailbox } = this;
+  function foresee(local: number): void {
     const distance = ahead[local] ?? 0;
     if (distance === FORESIGHT) return;
-    this.isForeseen[local] = true;
+    isForeseen[local] = true;
     try {
-      for (const { writes } of this.all.reactions.withoutMessage(mailbox, local))
-        for (const [component, value] of writes) {
-          if (component !== mailbox.local) continue;
-          const next = locals.idOf(value);
-          ahead[next] ??= distance + 1;
-          this.learn(local, next);
-        }
+      for (const [component, value] of reactions.withoutMessage(mailbox, local).flatMap(({ writes }) => writes)) {
+        if (component !== mailbox.local) continue;
+        const after = locals.idOf(value);
+        ahead[after] ??= distance + 1;
+        learn(local, after);
+      }
     } catch {
       // If the search reaches this step, it reports the error.
     }
   }
 
-  private ignores(envelope: Envelope, local: number): boolean {
-    const known = this.ignored.get(envelope) ?? [];
-    this.ignored.set(envelope, known);
-    known[local] ??= this.computeIgnores(envelope, local);
-    return known[local];
-  }
-
-  /**
-   * The message may never arrive in this local state, and the reducer may not be prepared for it. If it throws, the
-   * message is kept.
-   */
-  private computeIgnores(envelope: Envelope, local: number): boolean {
-    try {
-      return this.all.reactions.isIgnored(this.mailbox, local, envelope);
-    } catch {
-      return false;
-    }
-  }
+  return { beginRound, learn, trim };
 }
 
 function at<T>(sets: Set<T>[], index: number): Set<T> {

@@ -4,83 +4,91 @@
  */
 import type { Judge } from "../judge/judge.ts";
 import type { Space } from "../space.ts";
-import { Asymmetry, Automorphism } from "./automorphism.ts";
-import type { Mailbox } from "./mailboxes.ts";
-import { type Ends, JudgedImages, Permutations } from "./permutations.ts";
+import { Asymmetry, type Automorphism, automorphismOf } from "./automorphism.ts";
+import { type Ends, Permutations } from "./permutations.ts";
 import type { Reactions } from "./reactions.ts";
-import { pairText, transpositionsOf } from "./transpositions.ts";
+import { transpositionsOf } from "./transpositions.ts";
+
+/** With up to N permutations it costs more to compare what properties see than to judge all images. */
+const MOST_JUDGED = 24;
+
+/** Keys of judged images that are kept, some tens of megabytes. With more, all are dropped and judged again. */
+const MOST_KEYS = 1 << 18;
+
+/** Returns the symmetry of a system, if it may have any; `differences` receives by pair why nodes are not symmetric. */
+export function symmetryOf<State>(reactions: Reactions, differences: Map<string, string>) {
+  for (;;) {
+    const { transpositions, orbits } = transpositionsOf(reactions.space.system, differences);
+    if (transpositions.length === 0) return undefined;
+    const automorphisms = transpositions.map((each) => automorphismOf(each, reactions));
+    const known = differences.size;
+    record(automorphisms, differences);
+    if (differences.size === known) return new NodeSymmetry<State>(reactions, automorphisms, orbits, differences);
+  }
+}
+
+function record(automorphisms: readonly Automorphism[], differences: Map<string, string>): void {
+  for (const { pair, difference } of automorphisms) if (difference !== undefined) differences.set(pair, difference);
+}
 
 export class NodeSymmetry<State> {
   /** The names of the symmetric nodes, by orbit. */
   readonly orbits: readonly (readonly string[])[];
-  private isRefuted = false;
-  private readonly space: Space<State>;
-  private readonly permutations: Permutations<State>;
+  readonly permutations: Permutations;
+  private readonly space: Space<unknown>;
+  private readonly automorphisms: readonly Automorphism[];
   private readonly differences: Map<string, string>;
+  /** Compares all recorded reactions with their images. Throws Asymmetry. */
+  private readonly compareAll: () => void;
+  private isRefuted = false;
   private judge: Judge<State> | undefined;
-  /** Separate for states, for steps and for each goal. */
-  private judged = new Map<string, JudgedImages<State>>();
-  private readonly ids: Int32Array;
-  private readonly before: Int32Array;
+  /** The keys of judged images: separate for states, for steps and for each goal. */
+  private readonly judged = new Map<string, Set<string>>();
+  /** The components in these keys, and the number of places that properties had read when they were chosen. */
+  private seen: readonly number[] = [];
+  private places = 0;
+  /** Room for the ids of a step, for those of an image of it, and for the rows of that. */
+  private readonly step: Ends;
+  private readonly image: Ends;
+  private rows = new Int32Array(0);
 
-  /**
-   * Returns the symmetry of a system, if it may have any; `differences` receives by pair why nodes are not symmetric.
-   */
-  static in<State>(
-    space: Space<State>,
-    reactions: Reactions<State>,
-    mailboxes: readonly Mailbox[],
-    differences: Map<string, string>,
-  ): NodeSymmetry<State> | undefined {
-    for (;;) {
-      const { transpositions, orbits } = transpositionsOf(space.system, (pair) => differences.has(pair));
-      if (transpositions.length === 0) return undefined;
-      const automorphisms = transpositions.flatMap((transposition) => {
-        try {
-          return [new Automorphism(space, transposition, reactions, mailboxes)];
-        } catch (thrown) {
-          record(thrown, differences);
-          return [];
-        }
-      });
-      if (automorphisms.length === transpositions.length)
-        return new NodeSymmetry(space, reactions, automorphisms, orbits, differences);
-    }
-  }
-
-  private constructor(
-    space: Space<State>,
-    reactions: Reactions<State>,
-    automorphisms: readonly Automorphism<State>[],
+  constructor(
+    reactions: Reactions,
+    automorphisms: readonly Automorphism[],
     orbits: readonly (readonly string[])[],
     differences: Map<string, string>,
   ) {
+    const { space } = reactions;
     this.space = space;
+    this.automorphisms = automorphisms;
     this.orbits = orbits;
     this.differences = differences;
-    this.permutations = new Permutations(automorphisms, reactions, space.domains.length);
-    this.ids = new Int32Array(space.domains.length);
-    this.before = new Int32Array(space.domains.length);
-    reactions.isRecording = true;
-    space.operations.onLearned = (operation, before, after) => reactions.recordResult(operation, before, after);
+    const recorded = reactions.startRecording();
+    let compared = 0;
+    this.compareAll = () => {
+      // The list grows during this loop.
+      while (compared < recorded.length) {
+        const learned = recorded[compared++]!;
+        for (const each of automorphisms) each.compare(learned);
+      }
+      for (const { difference } of automorphisms) if (difference !== undefined) throw new Asymmetry(difference);
+    };
+    this.permutations = new Permutations(automorphisms, this.compareAll);
+    this.step = [new Int32Array(space.domains.length), new Int32Array(space.domains.length)];
+    this.image = this.step.map((ids) => ids.slice());
+    space.operations.onLearned = reactions.recordResult;
   }
 
   /** Whether the nodes are symmetric in all reactions recorded so far. */
   get holds(): boolean {
-    this.attempt(() => this.permutations.compareAll());
+    this.attempt(this.compareAll);
     return !this.isRefuted;
   }
 
   /** Sets the judge of a round. Images that were judged in another round are judged again. */
   attend(judge: Judge<State>): void {
     this.judge = judge;
-    this.judged = new Map();
-  }
-
-  private judgedOf(what: string): JudgedImages<State> {
-    const judged = this.judged.get(what) ?? new JudgedImages(this.space, this.permutations);
-    this.judged.set(what, judged);
-    return judged;
+    this.judged.clear();
   }
 
   get judgesSteps(): boolean {
@@ -97,9 +105,16 @@ export class NodeSymmetry<State> {
     this.attempt(() => this.permutations.learn(ids));
   }
 
-  /** Returns the number of states that one stands for. */
-  orbitSizeOf(ids: Int32Array): number {
-    return this.permutations.orbitSizeOf(ids);
+  /** Runs a function that may find a difference. The first one ends the round, and all that were found are recorded. */
+  private attempt<T>(run: () => T): T | undefined {
+    try {
+      return this.isRefuted ? undefined : run();
+    } catch (thrown) {
+      if (!(thrown instanceof Asymmetry)) throw thrown;
+      record(this.automorphisms, this.differences);
+      this.isRefuted = true;
+      return undefined;
+    }
   }
 
   /** Returns the images of a run, given the ids of its states, that differ in the last step. */
@@ -111,7 +126,7 @@ export class NodeSymmetry<State> {
   judgeState(state: number, rows: Int32Array, base: number): boolean {
     const { judge, space } = this;
     let isViolated = false;
-    this.judgedOf("states").judgeOthers([space.layout.unpack(rows, base, this.ids)], (image) => {
+    this.judgeOthers("states", [space.layout.unpack(rows, base, this.step[0])], (image) => {
       if (judge?.judgeState(state, image, 0, judge.affectedBy(image, 0, rows, base))) isViolated = true;
     });
     return isViolated;
@@ -119,54 +134,67 @@ export class NodeSymmetry<State> {
 
   /** The same for a step from a state to a row, before that is replaced by its representative. */
   judgeStep(state: number, states: Int32Array, rows: Int32Array, base: number): boolean {
-    const { judge, space } = this;
+    const { judge, space, step } = this;
     const { words } = space.layout;
-    const before = space.layout.unpack(states, state * words, this.before);
-    const after = space.layout.unpack(rows, base, this.ids);
+    space.layout.unpack(states, state * words, step[0]);
+    space.layout.unpack(rows, base, step[1]);
     let isViolated = false;
-    this.judgedOf("steps").judgeOthers([before, after], (image, [, to]) => {
+    this.judgeOthers("steps", step, (image, [, to]) => {
       if (!judge?.judgeStep(state, image, 0, image, words, judge.affectedBy(image, words, image, 0))) return;
-      judge.noteStep(state, (to as Int32Array).slice());
+      judge.noteStep(state, to!.slice());
       isViolated = true;
     });
     return isViolated;
   }
 
   /** Requires that a goal is the same for all images of a state, since reachability is decided for one of them. */
-  requireSame(
-    property: string,
-    rows: Int32Array,
-    base: number,
-    kindOf: (rows: Int32Array, base: number) => string,
-  ): void {
+  requireSame(goal: string, rows: Int32Array, base: number, kindOf: (rows: Int32Array, base: number) => string): void {
     const kind = kindOf(rows, base);
-    this.judgedOf(`goal ${property}`).judgeOthers([this.space.layout.unpack(rows, base, this.ids)], (image) => {
+    this.judgeOthers(`goal ${goal}`, [this.space.layout.unpack(rows, base, this.step[0])], (image) => {
       if (this.isRefuted || kindOf(image, 0) === kind) return;
       this.isRefuted = true;
-      for (const orbit of this.orbits)
-        for (const one of orbit)
-          for (const other of orbit)
-            this.differences.set(
-              pairText({ nodes: [one, other] }),
-              `${one} and ${other} are not symmetric for ${property}`,
-            );
+      const pairs = this.orbits.flatMap((orbit) => orbit.flatMap((one) => orbit.map((other) => `${one} and ${other}`)));
+      for (const pair of pairs) this.differences.set(pair, `${pair} are not symmetric for ${goal}`);
     });
   }
 
-  /** Runs a function that may find a difference. The first one ends the round, and all that were found are recorded. */
-  private attempt<T>(run: () => T): T | undefined {
-    if (this.isRefuted) return undefined;
-    try {
-      return run();
-    } catch (thrown) {
-      for (const each of [thrown, ...this.permutations.differences]) record(each, this.differences);
-      this.isRefuted = true;
-      return undefined;
+  /** Calls `judge` for each image other than `ends` itself: its states, packed one after the other, and their ids. */
+  private judgeOthers(what: string, ends: Ends, judge: (rows: Int32Array, ids: Ends) => void): void {
+    const { permutations, space, image } = this;
+    const { words } = space.layout;
+    if (this.rows.length < 2 * words) this.rows = new Int32Array(2 * words);
+    const judgeOne = (ids: Ends) => {
+      for (let end = 0; end < ends.length; end++) space.layout.pack(ids[end]!, this.rows, end * words);
+      judge(this.rows, ids);
+    };
+    if (permutations.count > MOST_JUDGED) return this.judgeUnseen(what, ends, judgeOne);
+    for (let permutation = 1; permutation < permutations.count; permutation++) {
+      for (let end = 0; end < ends.length; end++) permutations.apply(permutation, ends[end]!, image[end]!);
+      judgeOne(image);
     }
   }
-}
 
-function record(thrown: unknown, differences: Map<string, string>): void {
-  if (!(thrown instanceof Asymmetry)) throw thrown;
-  differences.set(pairText(thrown.transposition), thrown.message);
+  /**
+   * Leaves out images that look the same to all properties as one that was judged before. The components compared are
+   * those that any property has read, with their orbits: their images depend on nothing else, so if one was judged in
+   * all images, all of them were.
+   */
+  private judgeUnseen(what: string, ends: Ends, judge: (ids: Ends) => void): void {
+    const { judged, permutations } = this;
+    const { places } = this.space.projections;
+    const keyOf = (each: Ends) => each.map((ids) => this.seen.map((component) => ids[component]).join()).join(";");
+    // If a property reads more places meanwhile, more images may look different.
+    do {
+      if (this.places < places.length) {
+        this.places = places.length;
+        this.seen = permutations.orbitsOf(places.map(({ component }) => component));
+        judged.clear();
+      }
+      const keys = judged.get(what) ?? new Set();
+      judged.set(what, keys);
+      if (keys.size > MOST_KEYS) keys.clear();
+      if (keys.has(keyOf(ends))) return;
+      for (const each of permutations.imagesOf(ends, keyOf, keys)) if (each !== ends) judge(each);
+    } while (this.places < places.length);
+  }
 }

@@ -9,9 +9,8 @@ import { UNSURE } from "../judge/read-sets.ts";
 import { Space } from "../space.ts";
 import type { Visited } from "../visited.ts";
 import { InertMessages } from "./inert-messages.ts";
-import { hasMessageFaults, mailboxesOf } from "./mailboxes.ts";
-import { NodeSymmetry } from "./node-symmetry.ts";
-import { Reactions } from "./reactions.ts";
+import { type NodeSymmetry, symmetryOf } from "./node-symmetry.ts";
+import { reactionsIn } from "./reactions.ts";
 
 /** States that a round may still expand when it is known to be wrong, beyond twice as many as it has expanded. */
 const MORE_STATES = 2_000;
@@ -37,10 +36,8 @@ export class Reduction<State> {
   readonly space: Space<State>;
   /** Absent if no two nodes can be symmetric. */
   readonly nodes: NodeSymmetry<State> | undefined;
-  private readonly messages: InertMessages<State>;
-  /**
-   * Whether two paths to a state may lead to different representatives: symmetric nodes may lack different messages.
-   */
+  private readonly messages: InertMessages;
+  /** Whether two paths to a state may lead to two representatives: symmetric nodes may lack different messages. */
   private readonly isAmbiguous: boolean;
   /** Why nodes are not symmetric, by pair. */
   private readonly differences: ReadonlyMap<string, string>;
@@ -59,14 +56,15 @@ export class Reduction<State> {
     this.space = space;
     this.differences = differences;
     this.ids = new Int32Array(space.ids.length);
-    const mailboxes = mailboxesOf(system);
+    const reactions = reactionsIn(space, (effects, ids) => this.messages.learn(effects, ids));
     const hasGoals = properties.some(({ kind }) => kind === "possible");
     // An ordered message blocks those behind it.
-    const canBeInert = mailboxes.filter((each) => !each.isOrdered && !(hasGoals && hasMessageFaults(system, each)));
+    const canBeInert = reactions.mailboxes.filter(
+      ({ inbox, hasFaults }) => !system.components[inbox]!.isOrdered && !(hasGoals && hasFaults),
+    );
     const reduced = reducible.includes("messages") ? canBeInert : [];
-    const reactions = new Reactions(space, mailboxes, (effects, ids) => this.messages.learn(effects, ids));
-    this.messages = new InertMessages(space, reduced, reactions, (worth) => this.doubt(worth));
-    if (reducible.includes("nodes")) this.nodes = NodeSymmetry.in(space, reactions, mailboxes, differences);
+    this.messages = new InertMessages(reactions, reduced, (worth) => this.doubt(worth));
+    if (reducible.includes("nodes")) this.nodes = symmetryOf(reactions, differences);
     space.onLearned = (effects, ids, group) => {
       reactions.recordIn(group, ids);
       this.messages.learn(effects, ids);
@@ -107,7 +105,7 @@ export class Reduction<State> {
     let standsFor = 0;
     if (nodes !== undefined && messages.length === 0 && isComplete)
       for (let state = 0; state < visited.size; state++)
-        standsFor += nodes.orbitSizeOf(space.layout.unpack(visited.rows, state * words, this.ids));
+        standsFor += nodes.permutations.orbitSizeOf(space.layout.unpack(visited.rows, state * words, this.ids));
     const alike = nodes?.orbits ?? [];
     return { messages, alike, notAlike: [...this.differences.values()], ...(standsFor > 0 && { standsFor }) };
   }
@@ -141,8 +139,8 @@ export class Reduction<State> {
       space.layout.pack(ids, this.rows, each * batch.words);
       // What is known of the step to a successor need not be true of the representative.
       const isOther = isImage || this.isAmbiguous || nodes?.judgesSteps === true;
-      this.via[each] = isOther ? 0 : (batch.via[each] as number);
-      this.affected[each] = isImage ? UNSURE : (batch.affected[each] as number);
+      this.via[each] = isOther ? 0 : batch.via[each]!;
+      this.affected[each] = isImage ? UNSURE : batch.affected[each]!;
     }
     if (nodes?.holds === false) this.doubt("nothing");
     return space.fitsAll;
