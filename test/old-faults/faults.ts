@@ -206,14 +206,14 @@ export const oldFaults: readonly OldFault[] = [
   {
     what: "two nodes were alike though only one of them heard a late message",
     file: "src/engine/reduce/reactions.ts",
-    right: "if (isIgnored) this.record(reaction);",
+    right: "if (isIgnored) record(reaction);",
     wrong: "",
     test: "test/explore/unlike.test.ts",
   },
   {
     what: "no two nodes were alike where a message could be lost, and that was found out pair by pair",
     file: "src/engine/reduce/automorphism.ts",
-    right: "if (this.space.system.components[domain]?.isBudget) return id;",
+    right: "if (components[domain]?.isBudget) return id;",
     wrong: "",
     test: "test/explore/unlike.test.ts",
   },
