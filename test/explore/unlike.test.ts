@@ -1,6 +1,19 @@
 // Nodes that are alike but for one thing, and what a search would miss that took them for alike.
 
-import { type Action, always, bag, check, type Property, sentBetween, step, transitionSystem, violation } from "synod";
+import {
+  type Action,
+  actorSystem,
+  always,
+  bag,
+  type Checkable,
+  check,
+  defineNode,
+  type Property,
+  sentBetween,
+  step,
+  transitionSystem,
+  violation,
+} from "synod";
 import { expect, test } from "vitest";
 import { actorIn, never, type Play, type Scene, type Script, saidOf } from "./scripts.ts";
 
@@ -145,6 +158,31 @@ test.each([
   );
   expect({ verdict, alike: reduction?.alike }).toEqual({ verdict: "held", alike });
 });
+
+test.each([0, 1])(
+  "nodes are not alike if only node %i makes a call, which reads what its actions read",
+  async (caller) => {
+    const node = (index: number) =>
+      defineNode<{ at: string }, { type: "poke" }>({
+        name: "x",
+        initial: () => ({ at: "start" }),
+        on: { poke: (self) => void Object.assign(self, { at: "poked" }) },
+        optional: ["poke"],
+        timers: { tick: { run: (self) => void Object.assign(self, { at: "up" }) } },
+        sequential: {
+          pending: (self) =>
+            index === caller && "at" in self && self.at === "up"
+              ? [{ key: "poke", connection: "own", to: `x ${index}`, message: { type: "poke" } }]
+              : [],
+          resume: () => undefined,
+        },
+      });
+    const system = actorSystem({ nodes: { x: [node(0), node(1)] }, network: bag({ noop: "leave" }), ...once });
+    const model = { name: "calls", parameters: {}, system, properties: [never(`x ${caller}`, "poked")] };
+    const { verdict, reduction } = await check(model as Checkable, { reduce: true });
+    expect({ verdict, alike: reduction?.alike }).toEqual({ verdict: "violated", alike: [] });
+  },
+);
 
 interface Pair {
   readonly "x 0": number;

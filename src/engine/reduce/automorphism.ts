@@ -84,7 +84,10 @@ export function automorphismOf(transposition: Transposition, reactions: Reaction
   }
 
   function compare(learned: Reaction | Result): void {
-    untilDifferent(() => ("operation" in learned ? compareResult(learned) : compareReaction(learned)));
+    untilDifferent(() => {
+      if ("operation" in learned) compareResult(learned);
+      else for (const to of transposition.groups[learned.group]!) compareReaction(learned, to);
+    });
   }
 
   function untilDifferent(comparison: () => void): void {
@@ -108,10 +111,9 @@ export function automorphismOf(transposition: Transposition, reactions: Reaction
     }
   }
 
-  function compareReaction(reaction: Reaction): void {
+  function compareReaction(reaction: Reaction, to: number): void {
     const { group, ids, effects, bounds } = reaction;
     subject = () => reactions.textOf(reaction);
-    const to = transposition.groups[group]!;
     const read = groups[to]!.reads.map((component) => {
       const source = places[component]!;
       return imageOf(reactions.domainRead(group, source), ids[groups[group]!.reads.indexOf(source)]!);

@@ -10,9 +10,10 @@ export interface Transposition {
   readonly nodes: readonly [one: string, other: string];
   /** As in `server 0 and server 1`. */
   readonly pair: string;
-  /** By component, the one that takes its place; and the same for groups. */
+  /** By component, the one that takes its place. */
   readonly components: readonly number[];
-  readonly groups: readonly number[];
+  /** By group, all that read the images of its components: a group that is no image would never be compared. */
+  readonly groups: readonly (readonly number[])[];
 }
 
 /** The most places in a table of all permutations: enough for seven nodes of two components each. */
@@ -65,11 +66,11 @@ function transpositionOf(
   if (roleOf(nodes[0]) !== roleOf(nodes[1]) || ones.length !== others.length) return undefined;
   const exchanged = components.map((_, at) => others[ones.indexOf(at)] ?? ones[others.indexOf(at)] ?? at);
   const places = groups.map(({ reads }) =>
-    groups.findIndex(
-      (to) => to.reads.length === reads.length && reads.every((at) => to.reads.includes(exchanged[at]!)),
+    groups.flatMap((to, group) =>
+      to.reads.length === reads.length && reads.every((at) => to.reads.includes(exchanged[at]!)) ? [group] : [],
     ),
   );
   // One of them may have a group of its own, such as a crash.
-  if (places.includes(-1)) return undefined;
+  if (places.some(({ length }) => length === 0)) return undefined;
   return { nodes, pair: nodes.join(" and "), components: exchanged, groups: places };
 }
