@@ -46,7 +46,6 @@ export class Reduction<State> {
   private allowed = Number.POSITIVE_INFINITY;
   /** The representatives of the successors in a batch. */
   private rows = new Int32Array(0);
-  private via = new Uint8Array(0);
   private affected = new Int32Array(0);
   private readonly ids: Int32Array;
 
@@ -129,7 +128,8 @@ export class Reduction<State> {
     const { space, ids, messages, nodes } = this;
     this.expanded++;
     messages.look();
-    this.reserve(batch);
+    if (this.rows.length < batch.rows.length) this.rows = grown(this.rows, batch.rows.length);
+    if (this.affected.length < batch.affected.length) this.affected = grown(this.affected, batch.affected.length);
     for (let each = from; each < batch.size; each++) {
       space.layout.unpack(batch.rows, each * batch.words, ids);
       // A step is judged with all messages that it has sent.
@@ -138,26 +138,15 @@ export class Reduction<State> {
       const isImage = nodes?.canonicalise(ids) === true;
       space.layout.pack(ids, this.rows, each * batch.words);
       // What is known of the step to a successor need not be true of the representative.
-      const isOther = isImage || this.isAmbiguous || nodes?.judgesSteps === true;
-      this.via[each] = isOther ? 0 : batch.via[each]!;
+      if (isImage || this.isAmbiguous || nodes?.judgesSteps) batch.via[each] = 0;
       this.affected[each] = isImage ? UNSURE : batch.affected[each]!;
     }
     if (nodes?.holds === false) this.doubt("nothing");
     return space.fitsAll;
   }
 
-  private reserve({ rows, parents }: Batch): void {
-    if (this.rows.length < rows.length) this.rows = grown(this.rows, rows.length);
-    if (this.affected.length >= parents.length) return;
-    this.affected = grown(this.affected, parents.length);
-    const via = new Uint8Array(parents.length);
-    via.set(this.via);
-    this.via = via;
-  }
-
   /** Returns the representatives of the successors in a batch. */
-  keptOf({ parents, size }: Batch): Successors {
-    const { rows, via, affected } = this;
-    return { rows, parents, via, affected, size };
+  keptOf({ parents, via, size }: Batch): Successors {
+    return { rows: this.rows, parents, via, affected: this.affected, size };
   }
 }
