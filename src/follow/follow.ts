@@ -92,6 +92,25 @@ export interface FollowOptions {
 }
 
 const MOST_STATES = 3_000_000;
+/** The most steps of a run in a result: the last ones. */
+export const SHOWN = 300;
+
+/** The end of a run that explains all lines before `line`. */
+interface Point {
+  /** The index of the initial state. */
+  readonly initial: number;
+  readonly way?: Way;
+  readonly values: Values;
+  readonly line: number;
+  readonly explained: number;
+  /** Whether the last step is not in the log: such steps may form a cycle. */
+  readonly isUnlogged: boolean;
+}
+
+/** The steps to a point, the last one first. It has no states: those of a long run would fill the memory. */
+interface Way extends TraceStep {
+  readonly before: Way | undefined;
+}
 
 /** Follows the lines of a log. Throws a SynodError if a definition is wrong. */
 export function follow<State, Line>(
@@ -99,189 +118,120 @@ export function follow<State, Line>(
   lines: readonly Line[],
   options: FollowOptions = {},
 ): Followed {
-  return new Following(definition.model(lines), lines, definition).search(options);
-}
-
-/** The end of a run that explains all lines before `line`. */
-interface Point {
-  readonly values: Values;
-  readonly line: number;
-  readonly explained: number;
-  readonly way: Way;
-  /** Whether the last step is not in the log: such steps may form a cycle. */
-  readonly isUnlogged?: boolean;
-}
-
-/** The steps to a point, the last one first. It has no states: those of a long run would fill the memory. */
-interface Way {
-  /** The index of the initial state. */
-  readonly initial: number;
-  readonly length: number;
-  readonly last?: { readonly step: TraceStep; readonly before: Way };
-}
-
-interface Step extends TraceStep {
-  readonly after: Values;
-}
-
-/** The most steps of a run in a result: the last ones. */
-const SHOWN = 300;
-
-class Following<State, Line> {
-  private readonly model: Checkable<State>;
-  private readonly system: System<State>;
-  private readonly lines: readonly Line[];
-  private readonly definition: LogDefinition<State, Line>;
-  /** The visited points, in canonical form, except those that only one run can reach. */
-  private readonly met = new Set<string>();
-  private looked = 0;
-  /** The state that is being compared. */
-  private values: Values = [];
-  private readonly state: State;
+  const { isUnlogged = () => false } = definition;
+  const model = definition.model(lines);
+  // Not audited, for speed: the end of the run is replayed with an audited one.
+  const system = model.system.fresh("trusting");
   /** The components of budgets that a run has used up. */
-  private readonly spent = new Set<number>();
+  const spent = new Set<number>();
+  /** One state serves all comparisons: it reads these values. */
+  let compared: Values = [];
+  const state = system.state((component, part) => (part ? part.of(compared[component]) : compared[component]));
 
-  constructor(model: Checkable<State>, lines: readonly Line[], definition: LogDefinition<State, Line>) {
-    this.model = model;
-    // Not audited, for speed: the end of the run is replayed with an audited one.
-    this.system = model.system.fresh("trusting");
-    this.lines = lines;
-    this.definition = definition;
-    this.state = this.system.state((component, part) => {
-      const value = this.values[component];
-      return part === undefined ? value : part.of(value);
-    });
-  }
-
-  search({ time, maxStates = MOST_STATES }: FollowOptions): Followed {
+  function search({ time, maxStates = MOST_STATES }: FollowOptions): Followed {
     const exceeded = exceededSince(performance.now(), limitsFrom(time === undefined ? {} : { time }));
-    const open = [...this.system.initial.keys()].reverse().map((initial): Point => {
-      return { values: startOf(this.system, initial), line: 0, explained: 0, way: { initial, length: 0 } };
+    const open = [...system.initial.keys()].reverse().map((initial): Point => {
+      return { initial, values: startOf(system, initial), line: 0, explained: 0, isUnlogged: false };
     });
+    /** The visited points, in canonical form, except those that only one run can reach. */
+    const met = new Set<string>();
     let furthest = open.at(-1) as Point;
-    for (let point = open.pop(); point !== undefined; point = open.pop()) {
-      this.looked++;
-      if ((open.length > 0 || point.isUnlogged) && this.hasMet(point)) continue;
-      if (point.line > furthest.line) furthest = point;
-      if (point.line === this.lines.length)
-        return point.explained > 0
-          ? this.result(point, "explained")
-          : this.result(point, "gave up", "no line describes a step");
-      const limit = this.looked > maxStates ? "states" : isAskedToEnd() ? "signal" : exceeded();
-      if (limit !== undefined)
-        return this.result(furthest, "gave up", `${REASONS[limit]} after ${plural(this.looked, "state")}`);
-      open.push(...this.next(point).reverse());
+    for (let point = open.pop(), looked = 1; point !== undefined; point = open.pop(), looked++) {
+      const { line, values } = point;
+      const mayBeMet = open.length > 0 || point.isUnlogged;
+      if (mayBeMet && met.size === met.add(`${line} ${values.map((value) => canonicalText(value))}`).size) continue;
+      if (line > furthest.line) furthest = point;
+      if (line === lines.length)
+        return point.explained > 0 ? result(point, "explained") : result(point, "gave up", "no line describes a step");
+      const limit = looked > maxStates ? "states" : isAskedToEnd() ? "signal" : exceeded();
+      if (limit !== undefined) return result(furthest, "gave up", `${REASONS[limit]} after ${plural(looked, "state")}`);
+      open.push(...successorsOf(point).reverse());
     }
-    const bound = this.boundReached();
+    const bound = system.bounds.find(({ isFault, reached }) => !isFault && reached((at) => (spent.has(at) ? [0] : [])));
     if (bound !== undefined)
-      return this.result(furthest, "gave up", `the bound ${bound} of the model cuts off steps that may explain it`);
-    if (this.needsFault(furthest))
-      return this.result(furthest, "gave up", "the log has more faults than the model allows for");
-    return this.result(furthest, "not explained");
-  }
-
-  /** Whether a point was visited before. A point that only one run can reach needs no canonical form. */
-  private hasMet({ values, line }: Point): boolean {
-    return this.met.size === this.met.add(`${line} ${values.map((value) => canonicalText(value)).join()}`).size;
+      return result(furthest, "gave up", `the bound ${bound.name} of the model cuts off steps that may explain it`);
+    const withBudgets = furthest.values.map((value, at) => (system.components[at]?.isBudget ? 1 : value));
+    if (successorsOf({ ...furthest, values: withBudgets }).some(({ line }) => line > furthest.line))
+      return result(furthest, "gave up", "the log has more faults than the model allows for");
+    return result(furthest, "not explained");
   }
 
   /**
-   * The successors of a point. Steps that change the state come first, since later lines may depend on them, then steps
-   * that stutter, and unlogged steps last.
+   * Steps that change the state come first, since later lines may depend on them, then steps that stutter, and unlogged
+   * steps last.
    */
-  private next(point: Point): Point[] {
-    const { values, line, explained, way } = point;
-    const told = this.toldBy(point);
-    if (told === undefined) return [{ values, line: line + 1, explained, way }];
-    const { isUnlogged = () => false } = this.definition;
+  function successorsOf(point: Point): Point[] {
+    const { initial, values, line, explained } = point;
+    const told = toldAt(point);
+    if (told === undefined) return [{ ...point, line: line + 1, isUnlogged: false }];
     const [changing, idle, unlogged]: [Point[], Point[], Point[]] = [[], [], []];
-    const isWanted = (event: Event) => isAsTold(told.event, event) || isUnlogged(event);
-    for (const { after, ...step } of this.stepsFrom(values, isWanted)) {
-      const to = { values: after, way: { initial: way.initial, length: way.length + 1, last: { step, before: way } } };
-      if (isAsTold(told.event, step.event) && isAsTold(told.after, this.stateWith(after))) {
+    for (const { event, choice, after } of stepsFrom(values, (it) => isAsTold(told.event, it) || isUnlogged(it))) {
+      const to = { initial, way: { event, choice, before: point.way }, values: after };
+      if (isAsTold(told.event, event) && isAsTold(told.after, stateWith(after))) {
         const isIdle = after.every((value, component) => sameValue(value, values[component]));
-        (isIdle ? idle : changing).push({ ...to, line: line + 1, explained: explained + 1 });
+        (isIdle ? idle : changing).push({ ...to, line: line + 1, explained: explained + 1, isUnlogged: false });
       }
-      if (isUnlogged(step.event)) unlogged.push({ ...to, line, explained, isUnlogged: true });
+      if (isUnlogged(event)) unlogged.push({ ...to, line, explained, isUnlogged: true });
     }
     return [...changing, ...idle, ...unlogged];
   }
 
-  private toldBy({ values, line }: Point): Told<State> | undefined {
+  function toldAt({ values, line }: Point): Told<State> | undefined {
     // A copy of the state, since the result may have parts of it, and is compared with the state after the step.
-    return this.definition.tells(this.lines[line] as Line, stateOf(this.system, values));
+    return definition.tells(lines[line] as Line, stateOf(system, values));
   }
 
-  private stateWith(values: Values): State {
-    this.values = values;
-    return this.state;
+  function stateWith(values: Values): State {
+    compared = values;
+    return state;
   }
 
-  private stepsFrom(values: Values, isWanted: (event: Event) => boolean = () => true): Step[] {
+  function stepsFrom(values: Values, isWanted: (event: Event) => boolean = () => true) {
     values.forEach((value, component) => {
-      if (value === 0 && this.system.components[component]?.isBudget) this.spent.add(component);
+      if (value === 0 && system.components[component]?.isBudget) spent.add(component);
     });
     // The name of the result of an action is known only after the step.
     const mayBeWanted = (event: Event) => event.kind === "action" || isWanted(event);
-    const enabled = enabledIn(this.system, values, mayBeWanted).filter(({ event }) => isWanted(event));
+    const enabled = enabledIn(system, values, mayBeWanted).filter(({ event }) => isWanted(event));
     return enabled.map(({ event, after }, at) => {
       return { event, after, choice: enabled.slice(0, at).filter((each) => sameEvent(each.event, event)).length };
     });
   }
 
-  /** A bound of the model, other than a budget of faults, that has cut off a step. */
-  private boundReached(): string | undefined {
-    const valuesOf = (component: number) => (this.spent.has(component) ? [0] : []);
-    return this.system.bounds.find((bound) => !bound.isFault && bound.reached(valuesOf))?.name;
-  }
-
-  /** Whether the next line is a fault for which the budget of the model is spent. */
-  private needsFault(point: Point): boolean {
-    const { components } = this.system;
-    const values = point.values.map((value, at) => (components[at]?.isBudget ? 1 : value));
-    return this.next({ ...point, values }).some(({ line }) => line > point.line);
-  }
-
-  private result(point: Point, verdict: Followed["verdict"], reason?: string): Followed {
-    const left = this.lines.length - point.line;
+  function result(point: Point, verdict: Followed["verdict"], reason?: string): Followed {
+    const { explained } = point;
+    const left = lines.length - point.line;
     return {
-      model: this.model as Checkable,
-      verdict,
-      explained: point.explained,
-      about: point.explained + left,
-      run: this.endOf(point.way),
-      ...(left > 0 && { unexplained: this.unexplained(point) }),
+      ...{ model, verdict, explained, about: explained + left, run: endOf(system, point) },
+      ...(left > 0 && { unexplained: unexplainedAt(point) }),
       ...(reason !== undefined && { reason }),
     };
   }
 
-  /** The last steps of a run, from the state before them. */
-  private endOf({ initial, last }: Way): Replay {
-    const steps: TraceStep[] = [];
-    for (let at = last; at !== undefined; at = at.before.last) steps.push(at.step);
-    const earlier = steps.reverse().splice(0, Math.max(0, steps.length - SHOWN));
-    const system = this.system.fresh();
-    if (earlier.length === 0) return replay(system, initial, steps);
-    let values = startOf(system, initial);
-    for (const { event, choice } of earlier) values = stepsWith(this.system, values, event)[choice]?.after ?? [];
-    return replay(begunAt(system, values), 0, steps);
+  /** The next line, with the fields that disagree in the most similar step. */
+  function unexplainedAt(point: Point): Unexplained {
+    const told = toldAt(point) ?? {};
+    const steps = stepsFrom(point.values);
+    const [nearest = []] = steps
+      .filter(({ event }) => isAsTold(told.event, event))
+      .map(({ after }) => [...differences(told.after, stateWith(after))])
+      .sort((a, b) => a.length - b.length);
+    const possible = [...new Set(steps.map(({ event }) => describeEvent(event)))];
+    return { line: point.line, ...(told.event && { event: told.event }), differences: nearest, possible };
   }
 
-  /** The next line, with the fields that disagree in the most similar step. */
-  private unexplained(point: Point): Unexplained {
-    const told = this.toldBy(point) ?? {};
-    const steps = this.stepsFrom(point.values);
-    const [nearest] = steps
-      .filter(({ event }) => isAsTold(told.event, event))
-      .map(({ after }) => [...differences(told.after, this.stateWith(after))])
-      .sort((a, b) => a.length - b.length);
-    return {
-      line: point.line,
-      ...(told.event && { event: told.event }),
-      differences: nearest ?? [],
-      possible: [...new Set(steps.map(({ event }) => describeEvent(event)))],
-    };
-  }
+  return search(options);
+}
+
+/** Returns the last steps of a run, from the state before them. */
+function endOf(system: System<unknown>, { initial, way }: Point): Replay {
+  const steps: TraceStep[] = [];
+  for (let step = way; step !== undefined; step = step.before) steps.push(step);
+  const earlier = steps.reverse().splice(0, Math.max(0, steps.length - SHOWN));
+  if (earlier.length === 0) return replay(system.fresh(), initial, steps);
+  let values = startOf(system, initial);
+  for (const { event, choice } of earlier) values = stepsWith(system, values, event)[choice]?.after ?? [];
+  return replay(begunAt(system.fresh(), values), 0, steps);
 }
 
 export const REASONS = {
