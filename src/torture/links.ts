@@ -8,94 +8,68 @@ const HOST = "127.0.0.1";
 const GIVEN_UP = 1500;
 
 /** The connections from one server to another. Hosts send only on connections that they have opened: one direction. */
-class Link {
-  port = 0;
-  private readonly server: Server;
-  private readonly connections = new Map<Socket, Socket>();
+async function linkTo(port: number) {
+  const connections = new Map<Socket, Socket>();
   /** The time at which it was cut; undefined if it is whole. */
-  private cutAt: number | undefined;
-
-  constructor(to: number) {
-    this.server = createServer((caller) => {
-      const called = connect(to, HOST);
-      this.connections.set(caller, called);
-      // As in host/network.ts: if the server is down, the system may connect the socket with itself.
-      called.on("connect", () => called.localPort === called.remotePort && called.destroy());
-      for (const [one, other] of [
-        [caller, called],
-        [called, caller],
-      ] as const) {
-        one.setNoDelay(true).on("error", () => one.destroy());
-        one.on("close", () => {
-          other.destroy();
-          this.connections.delete(caller);
-        });
+  let cutAt: number | undefined;
+  const server = createServer((caller) => {
+    const called = connect(port, HOST);
+    connections.set(caller, called);
+    // As in host/network.ts: if the server is down, the system may connect the socket with itself.
+    called.on("connect", () => called.localPort === called.remotePort && called.destroy());
+    const end = () => {
+      caller.destroy();
+      called.destroy();
+      connections.delete(caller);
+    };
+    for (const each of [caller, called]) each.setNoDelay(true).on("error", end).on("close", end);
+    called.pipe(caller);
+    if (cutAt === undefined) caller.pipe(called);
+  });
+  return {
+    port: await listening(server),
+    cut() {
+      cutAt = performance.now();
+      for (const [caller, called] of connections) caller.unpipe(called);
+    },
+    /** Messages sent meanwhile arrive late, or are lost with their connection. */
+    mend() {
+      const isGivenUp = performance.now() - (cutAt ?? 0) > GIVEN_UP;
+      cutAt = undefined;
+      for (const [caller, called] of connections) {
+        if (isGivenUp) caller.destroy();
+        else caller.pipe(called);
       }
-      called.pipe(caller);
-      if (this.cutAt === undefined) caller.pipe(called);
-    });
-  }
-
-  async open(): Promise<void> {
-    this.port = await listening(this.server);
-  }
-
-  cut(): void {
-    this.cutAt = performance.now();
-    for (const [caller, called] of this.connections) caller.unpipe(called);
-  }
-
-  /** Messages sent meanwhile arrive late, or are lost with their connection. */
-  mend(): void {
-    const isGivenUp = performance.now() - (this.cutAt ?? 0) > GIVEN_UP;
-    this.cutAt = undefined;
-    for (const [caller, called] of this.connections) {
-      if (isGivenUp) caller.destroy();
-      else caller.pipe(called);
-    }
-  }
-
-  close(): void {
-    this.server.close();
-    for (const caller of this.connections.keys()) caller.destroy();
-  }
+    },
+    close() {
+      server.close();
+      for (const caller of connections.keys()) caller.destroy();
+    },
+  };
 }
 
-export class Links {
-  private readonly ports: readonly number[];
+/** Opens a link from each server to each, given the ports on which they listen. */
+export async function linksAmong(ports: readonly number[]) {
   /** By sender and receiver. */
-  private readonly links: readonly (readonly Link[])[];
-
-  /** `ports` are those on which the servers listen. */
-  constructor(ports: readonly number[]) {
-    this.ports = ports;
-    this.links = ports.map(() => ports.map((port) => new Link(port)));
-  }
-
-  async open(): Promise<void> {
-    await Promise.all(this.links.flat().map((link) => link.open()));
-  }
-
-  /** Returns the endpoints for one server, or for clients, whose connections are never cut. */
-  endpointsFor(self?: number): string[] {
-    const links = self === undefined ? [] : (this.links[self] ?? []);
-    return this.ports.map((port, to) => `${HOST}:${to === self ? port : (links[to]?.port ?? port)}`);
-  }
-
-  /** Cuts off some servers from the others; if one-way, they still receive. Returns a function that mends it. */
-  part(some: readonly number[], isOneWay: boolean): () => void {
-    const cut = this.links.flatMap((links, from) =>
-      links.filter((_, to) => some.includes(from) !== some.includes(to) && !(isOneWay && some.includes(to))),
-    );
-    for (const link of cut) link.cut();
-    return () => {
-      for (const link of cut) link.mend();
-    };
-  }
-
-  close(): void {
-    for (const link of this.links.flat()) link.close();
-  }
+  const links = await Promise.all(ports.map(() => Promise.all(ports.map(linkTo))));
+  return {
+    /** Returns the endpoints for one server, or for clients, whose connections are never cut. */
+    endpointsFor: (self?: number) =>
+      ports.map((port, to) => `${HOST}:${self === undefined || self === to ? port : links[self]?.[to]?.port}`),
+    /** Cuts off some servers from the others; if one-way, they still receive. Returns a function that mends it. */
+    part(some: readonly number[], isOneWay: boolean): () => void {
+      const cut = links.flatMap((own, from) =>
+        own.filter((_, to) => some.includes(from) !== some.includes(to) && !(isOneWay && some.includes(to))),
+      );
+      for (const link of cut) link.cut();
+      return () => {
+        for (const link of cut) link.mend();
+      };
+    },
+    close() {
+      for (const link of links.flat()) link.close();
+    },
+  };
 }
 
 /**

@@ -10,7 +10,7 @@ import { SynodError } from "../errors.ts";
 import type { Torturable, Used } from "../host/torturable.ts";
 import { Random, SEEDS, seedOfRun } from "../simulate/random.ts";
 import { type Fault, faultsFrom } from "./faults.ts";
-import { Servers } from "./servers.ts";
+import { startServers } from "./servers.ts";
 
 export interface TortureOptions {
   /** The module that exports the system, which each server loads. */
@@ -52,39 +52,40 @@ export async function torture(system: Torturable, options: TortureOptions): Prom
   const ended = new Promise((resolve) => over.signal.addEventListener("abort", resolve));
   if (signal.aborted) end();
   const faults: Fault[] = [];
-  const servers = await Servers.start(file, folder, count, end);
+  const servers = await startServers(file, folder, count, end);
   if (failure !== undefined) {
     await servers.close();
     throw new SynodError("badDefinition", `${failure}, at its first start`);
   }
   const begun = performance.now();
   const timer = setTimeout(end, 1000 * time);
+  /** Returns early if the torture ends. */
+  const pause = (milliseconds: number) => wait(milliseconds, undefined, { signal: over.signal }).catch(() => undefined);
   const strikes = (options.faults ?? faultsFrom(seed, count)).map(async (planned, at) => {
     const random = new Random(seed + 2 + at);
     for (const fault of planned) {
-      await pause(fault.after, over.signal);
+      await pause(fault.after);
       if (over.signal.aborted) return;
-      await inflict(fault, servers, random, over.signal);
+      const mend = await servers.inflict(fault, random);
+      await pause(fault.lasts);
+      await mend();
       faults.push(fault);
     }
   });
+  let used: Used | undefined;
+  let seconds: number;
   try {
-    const usage = { servers: servers.links.endpointsFor(), clients: sourcesFrom(seed, clients), signal: over.signal };
-    const [used] = await Promise.all([system.use?.(usage), ended]);
-    const seconds = (performance.now() - begun) / 1000;
-    await Promise.all(strikes);
-    await servers.close();
-    return {
-      ...{ seconds, faults },
-      ...(used !== undefined && { used: { ...used, ...used.judge() } }),
-      ...(failure !== undefined && { failure }),
-    };
+    const usage = { servers: servers.endpoints, clients: sourcesFrom(seed, clients), signal: over.signal };
+    [used] = await Promise.all([system.use?.(usage), ended]);
+    seconds = (performance.now() - begun) / 1000;
   } finally {
     clearTimeout(timer);
     end();
     await Promise.all(strikes);
     await servers.close();
   }
+  const judged = used && { used: { ...used, ...used.judge() } };
+  return { seconds, faults, ...judged, ...(failure !== undefined && { failure }) };
 }
 
 function sourcesFrom(seed: number, count: number): (() => number)[] {
@@ -92,31 +93,4 @@ function sourcesFrom(seed: number, count: number): (() => number)[] {
     const random = new Random(seedOfRun(seed, at));
     return () => random.below(SEEDS) / SEEDS;
   });
-}
-
-async function inflict(fault: Fault, servers: Servers, random: Random, over: AbortSignal): Promise<void> {
-  const { kind, servers: some, lasts } = fault;
-  switch (kind) {
-    case "pause":
-      for (const each of some) servers.signal(each, "SIGSTOP");
-      await pause(lasts, over);
-      for (const each of some) servers.signal(each, "SIGCONT");
-      return;
-    case "partition":
-    case "one-way partition": {
-      const mend = servers.links.part(some, kind === "one-way partition");
-      await pause(lasts, over);
-      return mend();
-    }
-    case "kill":
-    case "power failure":
-      await Promise.all(some.map((each) => (kind === "kill" ? servers.kill(each) : servers.losePower(each, random))));
-      await pause(lasts, over);
-      await Promise.all(some.map((each) => servers.start(each)));
-  }
-}
-
-/** Returns early if the torture ends. */
-async function pause(milliseconds: number, over: AbortSignal): Promise<void> {
-  await wait(milliseconds, undefined, { signal: over }).catch(() => undefined);
 }

@@ -9,7 +9,7 @@ import { Journal, textOf } from "../../src/host/journal.ts";
 import { Random } from "../../src/simulate/random.ts";
 import { losePower, recordSyncs } from "../../src/torture/disk.ts";
 import { type Fault, faultsFrom } from "../../src/torture/faults.ts";
-import { freePorts, Links } from "../../src/torture/links.ts";
+import { freePorts, linksAmong } from "../../src/torture/links.ts";
 import { torture } from "../../src/torture/torture.ts";
 import raft from "./raft.ts";
 import tickets from "./tickets.ts";
@@ -86,8 +86,7 @@ function sync(path: string): void {
 
 test("a server that is cut off one way receives the messages of the others, and they receive its own late", async () => {
   const ports = await freePorts(2);
-  const links = new Links(ports);
-  await links.open();
+  const links = await linksAmong(ports);
   const heard: string[] = [];
   const servers = ports.map((port, self) =>
     createServer((socket) => socket.on("data", (text) => heard.push(`${self} hears ${text}`))).listen(
