@@ -15,8 +15,7 @@ import { digestOf, type HostedEvent, HostedNode, isBeginning, type Posted, RENEW
 import { Journal, type JournalLine, lineIn, textOf } from "./journal.ts";
 import { lock } from "./lock.ts";
 import { Network, type NetworkOptions } from "./network.ts";
-import { NEWEST } from "./versions.ts";
-import { flush, type Letter, Wire } from "./wire.ts";
+import { flush, type Letter, NEWEST, Wire } from "./wire.ts";
 
 /** The delay of a timer, which a model leaves open. */
 export interface Patience {
@@ -224,16 +223,12 @@ class Host {
     const owner = lines[0]?.event?.node ?? lines[0]?.node ?? self;
     if (owner !== self)
       throw new SynodError("cannotRead", `the journal in ${folder} is that of ${owner}, not of ${self}`);
-    const now = this.node.identity.addressesOf(roleOf(self));
-    const before = lines[0]?.nodes?.filter((each) => roleOf(each) === roleOf(self)) ?? now;
-    if (before.length !== now.length)
-      throw new SynodError(
-        "badParameter",
-        `${self} started as one of ${before.length} nodes, and is now one of ${now.length}`,
-        {
-          hint: "The number of nodes must stay as it was at the first start.",
-        },
-      );
+    const now = this.node.identity.addressesOf(roleOf(self)).length;
+    const before = lines[0]?.nodes?.filter((each) => roleOf(each) === roleOf(self)).length ?? now;
+    if (before !== now)
+      throw new SynodError("badParameter", `${self} started as one of ${before} nodes, and is now one of ${now}`, {
+        hint: "The number of nodes must stay as it was at the first start.",
+      });
     const newer = lines.find(({ version = NEWEST }) => version > NEWEST);
     if (newer !== undefined)
       throw new SynodError("cannotRead", `the journal in ${folder} is of a newer version (${newer.version})`, {

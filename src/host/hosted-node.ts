@@ -17,6 +17,16 @@ import type { Value } from "../define/value.ts";
 import { toJson } from "../trace/encoding.ts";
 import { reactInPlace } from "./in-place.ts";
 
+/** A system whose nodes run as hosts. `synod follow` takes a module that exports it. */
+export interface HostedSystem {
+  /** The name of the model. */
+  readonly name: string;
+  /** Returns the node at an address, given the addresses of all. */
+  nodeOf(self: Address, all: readonly Address[]): AnyNode;
+  /** As in `HostOptions`. */
+  readonly inPlace?: boolean;
+}
+
 /** A step of a node, as it is in the journal. */
 export type HostedEvent =
   | { readonly kind: "start" | "restart" | "replace"; readonly node: Address }
@@ -62,12 +72,6 @@ export class HostedNode {
     this.identity = { address: self, index, addressesOf: (role) => all.filter((each) => roleOf(each) === role) };
     this.state = this.initial = initialStateOf(definition, self, index);
     this.inPlace = inPlace;
-  }
-
-  /** Returns the same node with another state. */
-  at([state, count]: readonly [Value, number]): HostedNode {
-    const node = new HostedNode(this.definition, this.identity.address, this.nodes, this.inPlace);
-    return Object.assign(node, { state, count });
   }
 
   isEnabled(step: NonNullable<AnyNode["timers"]>[string] | undefined): boolean {

@@ -5,33 +5,22 @@
 import { statSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import { crc32 } from "node:zlib";
-import type { Address, Message } from "../define/event.ts";
-import { roleOf } from "../define/event.ts";
-import type { AnyNode } from "../define/nodes/actors.ts";
+import { type Address, roleOf } from "../define/event.ts";
+import { nameGivenTwice } from "../define/names.ts";
 import { isAskedToEnd } from "../define/running.ts";
 import { sameValue } from "../define/value.ts";
 import { reasonOf, SynodError } from "../errors.ts";
-import { type Difference, differences, type Followed, REASONS, type Unexplained } from "../follow/follow.ts";
+import { differences, type Followed, REASONS, type Unexplained } from "../follow/follow.ts";
 import { plural } from "../trace/numbers.ts";
-import { digestOf, HostedNode, isLost, writerOf } from "./hosted-node.ts";
+import { digestOf, HostedNode, type HostedSystem, isLost, writerOf } from "./hosted-node.ts";
 import { type JournalLine, JournalReader } from "./journal.ts";
-import { LastSteps } from "./last-steps.ts";
-
-/** A system whose nodes run as hosts. `synod follow` takes a module that exports it. */
-export interface HostedSystem {
-  /** The name of the model. */
-  readonly name: string;
-  /** Returns the node at an address, given the addresses of all. */
-  nodeOf(self: Address, all: readonly Address[]): AnyNode;
-  /** As in `HostOptions`. */
-  readonly inPlace?: boolean;
-}
+import { lastStepsOf } from "./last-steps.ts";
 
 /** Lines between two looks at the clock. */
 const BATCH = 1000;
 
 /** The disagreement between a line and the model. */
-type Fault = Pick<Unexplained, "differences"> & { readonly reason?: string };
+type Fault = Partial<Pick<Unexplained, "differences" | "reason">>;
 
 /**
  * Follows the journals of all nodes, given their paths; hosts may go on writing meanwhile. Throws SYN024 if a journal
@@ -44,20 +33,20 @@ export function followJournals(
 ): Followed {
   const members = membersOf(system, paths);
   const nodes = members.map(({ node }) => node);
-  const last = new LastSteps(system.name, nodes, (self) => system.nodeOf(self, nodes[0]?.nodes ?? []));
+  const last = lastStepsOf(system, nodes);
   const until = performance.now() + 1000 * time;
   let explained = 0;
   let steps = 0;
-  const result = (verdict: Followed["verdict"], more: Partial<Followed> = {}): Followed => {
-    const { model, run, possible } = last.shown();
-    const unexplained = more.unexplained && { unexplained: { ...more.unexplained, possible } };
-    return { model, run, verdict, explained, about: explained, ...more, ...unexplained };
+  const result = (verdict: Followed["verdict"], reason?: string): Followed => {
+    const { model, run } = last.shown();
+    return { model, run, verdict, explained, about: explained, ...(reason && { reason }) };
   };
   const refused = ({ node, next }: Member, fault: Fault): Followed => {
     const { n = 0, event } = next ?? {};
     const about = explained + members.reduce((sum, each) => sum + each.left(), 0);
-    const unexplained = { line: n, node: node.identity.address, ...(event && { event }), ...fault, possible: [] };
-    return result("not explained", { about, unexplained });
+    const { model, run, possible } = last.shown();
+    const line = { line: n, node: node.identity.address, ...(event && { event }), differences: [] };
+    return { model, run, verdict: "not explained", explained, about, unexplained: { ...line, ...fault, possible } };
   };
   for (const member of inOrder(members)) {
     const line = member.next as JournalLine;
@@ -71,11 +60,11 @@ export function followJournals(
     }
     if (++explained % BATCH > 0) continue;
     const limit = isAskedToEnd() ? "signal" : performance.now() > until ? "time" : undefined;
-    if (limit) return result("gave up", { reason: `${REASONS[limit]} after ${plural(explained, "line")}` });
+    if (limit) return result("gave up", `${REASONS[limit]} after ${plural(explained, "line")}`);
   }
   const stuck = members.find(({ next }) => next !== undefined);
   if (stuck !== undefined) return refused(stuck, neverSent(stuck.next as JournalLine));
-  return steps > 0 ? result("explained") : result("gave up", { reason: "there are no steps" });
+  return steps > 0 ? result("explained") : result("gave up", "there are no steps");
 }
 
 /** Returns the member of each next line, in causal order: a message arrives after the step that has sent it. */
@@ -125,14 +114,11 @@ class Member {
       // The rest of the file may be zeros, or a line that is not complete yet.
       if (this.next === undefined) this.end = this.reader.read;
     }
+    const { address } = this.node.identity;
     if (this.next === undefined && this.node.count < this.wanted && this.reader.isReplaced)
-      throw new SynodError(
-        "cannotRead",
-        `the journal of ${this.node.identity.address} was compacted while it was read`,
-        {
-          hint: "Follow the journals again.",
-        },
-      );
+      throw new SynodError("cannotRead", `the journal of ${address} was compacted while it was read`, {
+        hint: "Follow the journals again.",
+      });
     return this.next;
   }
 
@@ -156,7 +142,7 @@ function membersOf(system: HostedSystem, paths: readonly string[]): Member[] {
     return first === undefined ? [] : [{ first, reader, self: (first.event ?? first).node as Address }];
   });
   const given = journals.map(({ self }) => self);
-  const twice = given.find((self, at) => given.indexOf(self) !== at);
+  const twice = nameGivenTwice(given);
   if (twice !== undefined) throw new SynodError("cannotRead", `there are two journals of ${twice}`);
   const all = journals.flatMap(({ first }) => first.nodes ?? []);
   const nodes = [...new Set([...all, ...given])];
@@ -194,11 +180,11 @@ function faultIn(line: JournalLine, member: Member, members: readonly Member[]):
   const { node, sent } = member;
   if (event === undefined) return faultInState(line, node);
   if (event.kind === "restart") member.restarts.push(n);
-  else if (n !== node.count + 1) return { reason: `event ${node.count + 1} is missing`, differences: [] };
+  else if (n !== node.count + 1) return { reason: `event ${node.count + 1} is missing` };
   if (event.kind === "deliver") {
     const sender = senderOf(event.from, members);
     if (sender !== undefined && sentIn > sender.before && !isLost(sentIn, sender.restarts)) {
-      const text = writerOf(event.from, sentIn)(event.node, event.message as Message);
+      const text = writerOf(event.from, sentIn)(event.node, event.message);
       const letters = sender.sent.get(sentIn) ?? [];
       const at = letters.indexOf(crc32(text));
       if (at < 0) return neverSent(line);
@@ -207,18 +193,18 @@ function faultIn(line: JournalLine, member: Member, members: readonly Member[]):
     }
   }
   const { timers, actions } = node.definition;
-  if (event.kind === "timeout" && !node.isEnabled(timers?.[event.timer])) return { differences: [] };
-  if (event.kind === "act" && !node.isEnabled(actions?.[event.action])) return { differences: [] };
+  if (event.kind === "timeout" && !node.isEnabled(timers?.[event.timer])) return {};
+  if (event.kind === "act" && !node.isEnabled(actions?.[event.action])) return {};
   let letters: ReturnType<HostedNode["take"]>;
   try {
     letters = node.take(event);
   } catch (failure) {
-    return { reason: `the model throws here: ${reasonOf(failure)}`, differences: [] };
+    return { reason: `the model throws here: ${reasonOf(failure)}` };
   }
-  if (letters === undefined) return { reason: "the model does nothing here", differences: [] };
+  if (letters === undefined) return { reason: "the model does nothing here" };
   if (digestOf(letters) !== sends) {
     const messages = letters.map(({ to, type }) => `${type} to ${to}`);
-    return { reason: `the model sends other messages here: ${messages.join(", ") || "none"}`, differences: [] };
+    return { reason: `the model sends other messages here: ${messages.join(", ") || "none"}` };
   }
   const known = letters.filter(({ to }) => members.some((each) => each.node.identity.address === to));
   const digests = known.map(({ text }) => crc32(text));
@@ -228,11 +214,11 @@ function faultIn(line: JournalLine, member: Member, members: readonly Member[]):
 
 function faultInState({ state }: JournalLine, node: HostedNode): Fault | undefined {
   if (sameValue(state, node.state)) return undefined;
-  const found: Difference[] = [...differences(state, node.state)];
-  return { differences: found, ...(found.length === 0 && { reason: "the state of the model has more fields" }) };
+  const found = [...differences(state, node.state)];
+  return found.length > 0 ? { differences: found } : { reason: "the state of the model has more fields" };
 }
 
 const neverSent = ({ event, sentIn }: JournalLine): Fault => {
   const from = event?.kind === "deliver" ? event.from : "";
-  return { reason: `${from} has sent no such message in event ${sentIn}`, differences: [] };
+  return { reason: `${from} has sent no such message in event ${sentIn}` };
 };

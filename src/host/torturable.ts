@@ -1,5 +1,5 @@
 /** The interface of a system to `synod torture`: it starts servers, runs clients, and judges their replies. */
-import type { HostedSystem } from "./journals.ts";
+import type { HostedSystem } from "./hosted-node.ts";
 
 export interface TorturedServer {
   /** Its own endpoint, and those on which it reaches the others. They differ from server to server. */

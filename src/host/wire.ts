@@ -10,7 +10,14 @@ import type { Address, Message } from "../define/event.ts";
 import { isObject } from "../define/value.ts";
 import { fromJson, toJson } from "../trace/encoding.ts";
 import { Network, type NetworkOptions } from "./network.ts";
-import { NEWEST, OLDEST } from "./versions.ts";
+
+/**
+ * The versions of messages and journals that this program supports. A change of either, also in the nodes that come
+ * with this package, must raise the newest one, and keep support for the one before: then the nodes of a system can be
+ * upgraded one at a time.
+ */
+const OLDEST = 1;
+export const NEWEST = 1;
 
 /** The most characters of a message, and bytes that wait for a slow receiver. */
 const LONGEST = 1 << 28;
