@@ -7,10 +7,9 @@ import { type CostTable, requireCosts } from "./costs.ts";
 import type { Finding } from "./evidence.ts";
 import { nameGivenTwice, requireKnown, suggestion } from "./names.ts";
 import {
+  acceptedIn,
   changedFrom,
   type Parameters,
-  type ParameterValue,
-  requireSettings,
   resolveParameters,
   type SetTo,
   type Settings,
@@ -100,7 +99,7 @@ export interface Model<P extends Parameters = Parameters, State = any>
   (values?: Partial<Values<P>>): Checkable<State>;
   readonly modelName: string;
   /** Returns a configuration by name. With any override of its parameters it is expected to hold. */
-  configured(configuration: string, overrides?: Readonly<Record<string, ParameterValue>>): Checkable<State>;
+  configured(configuration: string, overrides?: Settings): Checkable<State>;
 }
 
 /** Defines a model. Names are lower case with dashes: they are typed on the command line and become file names. */
@@ -114,7 +113,7 @@ export function defineModel<const P extends Parameters = Record<never, never>, S
   // A run may build only some of them.
   for (const { name: part, set = {}, stages = [] } of configurations)
     for (const settings of [set, ...stages.map((stage) => stage.set ?? {})])
-      requireSettings(part === "" ? name : `${name}/${part}`, parameters, settings as Settings);
+      acceptedIn(part === "" ? name : `${name}/${part}`, parameters, settings as Settings);
 
   const definedAt = callersOf(defineModel);
   const build = (label: string, given: Settings, expect: Expectation | undefined): Checkable<State> => {
@@ -153,12 +152,11 @@ export function defineModel<const P extends Parameters = Record<never, never>, S
  * name expects a violation.
  */
 function repairOf(parameters: Parameters, all: readonly Configuration[], values: Settings): Settings | undefined {
-  const isBug = (value: ParameterValue) => all.some(({ name, expect }) => expect !== undefined && name === value);
-  const bugs = Object.entries(parameters).filter(([name, one]) => {
-    const value = values[name];
-    return value !== undefined && value !== one.default && isBug(value);
-  });
-  return bugs.length === 0 ? undefined : Object.fromEntries(bugs.map(([name, one]) => [name, one.default]));
+  const bugs: readonly unknown[] = all.filter(({ expect }) => expect !== undefined).map(({ name }) => name);
+  const repairs = Object.entries(parameters).flatMap(([name, { default: sound }]) =>
+    values[name] !== sound && bugs.includes(values[name]) ? [[name, sound]] : [],
+  );
+  return repairs.length === 0 ? undefined : Object.fromEntries(repairs);
 }
 
 function requireNames(model: string, configurations: readonly Configuration[]): void {
@@ -226,13 +224,10 @@ export function isSystem(value: unknown): value is System<unknown> {
   return isObject(value) && "components" in value && "groups" in value;
 }
 
-const forms: Readonly<Record<Property<never>["kind"], true>> = {
-  ...{ always: true, step: true, sometimes: true },
-  ...{ possible: true, eventually: true, ending: true },
-};
+const KINDS: readonly unknown[] = ["always", "step", "sometimes", "possible", "eventually", "ending"];
 
 function isProperty(value: unknown): boolean {
-  return isObject(value) && typeof value.name === "string" && Object.hasOwn(forms, value.kind as PropertyKey);
+  return isObject(value) && typeof value.name === "string" && KINDS.includes(value.kind);
 }
 
 /**

@@ -56,40 +56,33 @@ export type Settings = Readonly<Record<string, ParameterValue>>;
 
 /** The settings of a model. */
 export interface SetTo {
-  readonly parameters: Readonly<Record<string, ParameterValue>>;
+  readonly parameters: Settings;
   /** Parameters that differ from their defaults; absent if the defaults are unknown. */
-  readonly changed?: Readonly<Record<string, ParameterValue>> | undefined;
+  readonly changed?: Settings | undefined;
 }
 
 /** Returns the values of all parameters: the given ones, which may be texts, and the defaults. */
 export function resolveParameters<P extends Parameters>(model: string, parameters: P, given: Settings): Values<P> {
-  requireSettings(model, parameters, given);
-  const entries = Object.entries(parameters).map(([name, parameter]) => {
-    const value = given[name];
-    return [name, value === undefined ? parameter.default : accepted(parameter, value)];
-  });
-  return Object.fromEntries(entries) as Values<P>;
+  const defaults = Object.entries(parameters).map(([name, parameter]) => [name, parameter.default]);
+  return Object.fromEntries([...defaults, ...acceptedIn(model, parameters, given)]) as Values<P>;
 }
 
-/** Throws SYN003 for an unknown name and SYN004 for an invalid value. */
-export function requireSettings(model: string, parameters: Parameters, given: Settings): void {
-  for (const [name, value] of Object.entries(given)) {
+/** Returns the given values by name. Throws SYN003 for an unknown name and SYN004 for an invalid value. */
+export function acceptedIn(model: string, parameters: Parameters, given: Settings): [string, ParameterValue][] {
+  return Object.entries(given).map(([name, value]) => {
     const parameter = Object.hasOwn(parameters, name) ? parameters[name] : undefined;
     if (parameter === undefined) throw unknownParameter(model, name, Object.keys(parameters));
-    if (accepted(parameter, value) === undefined) {
-      throw new SynodError("badParameter", `${model}: ${name} cannot be ${JSON.stringify(value)}`, {
-        hint: `${name} accepts ${parameter.accepts}.`,
-      });
-    }
-  }
+    // A default may lie outside of the limits: traces have it, too.
+    const accepted = String(value) === String(parameter.default) ? parameter.default : parameter.parse(String(value));
+    if (accepted !== undefined) return [name, accepted];
+    throw new SynodError("badParameter", `${model}: ${name} cannot be ${JSON.stringify(value)}`, {
+      hint: `${name} accepts ${parameter.accepts}.`,
+    });
+  });
 }
 
-/** Returns the accepted value; nothing for others. A default may lie outside of the limits: traces have it, too. */
-const accepted = (parameter: Parameter, value: ParameterValue): ParameterValue | undefined =>
-  String(value) === String(parameter.default) ? parameter.default : parameter.parse(String(value));
-
 /** Returns the values that differ from their defaults. */
-export function changedFrom(parameters: Parameters, values: SetTo["parameters"]): SetTo["parameters"] {
+export function changedFrom(parameters: Parameters, values: Settings): Settings {
   return Object.fromEntries(Object.entries(values).filter(([name, value]) => value !== parameters[name]?.default));
 }
 

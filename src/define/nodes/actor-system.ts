@@ -7,17 +7,25 @@
  */
 import { SynodError } from "../../errors.ts";
 import type { Address, Event } from "../event.ts";
-import { fairnessOf } from "../progress.ts";
+import { type Fairness, fairnessOf } from "../progress.ts";
 import { shownWith } from "../shown.ts";
 import type { Asked, AuditMode, CutOff, Group, System, ValuesOf } from "../system.ts";
 import { requireKind, type Value } from "../value.ts";
 import { isRecord } from "../views.ts";
-import { type ActorState, type ActorSystem, actorView, type Hearing, type Observers, type Roles } from "./actors.ts";
+import {
+  type ActorState,
+  type ActorSystem,
+  type AnyNode,
+  actorView,
+  type Hearing,
+  type Observers,
+  type Roles,
+} from "./actors.ts";
 import { callsAmong } from "./calls.ts";
-import { type Budget, budgetComponents, type FaultKind } from "./faults.ts";
+import { type Budget, budgetComponents } from "./faults.ts";
 import type { Inbox, Network } from "./network.ts";
 import { type Findings, groupOf, type Node, NodeSteps, type Result, STEPS, stepNames } from "./node-steps.ts";
-import { overlookedIn, unknownAmong, unknownInFaults, WatchedObserver } from "./oversights.ts";
+import { overlookedIn, unknownAmong, unknownInFaults, watched } from "./oversights.ts";
 import { initialStateOf } from "./reaction.ts";
 
 /** Compiles an actor system to the engine's form. Throws SYN006 for an invalid definition. */
@@ -38,7 +46,7 @@ function requireParts({ nodes, network }: ActorSystem<Roles, Observers>): void {
       requireKind(who, node, "an object");
       requireKind(`${who}: initial`, node.initial, "a function");
       requireKind(`${who}: on`, node.on, "an object");
-      for (const [name, step] of [node.timers, node.actions].flatMap((steps) => Object.entries(steps ?? {}))) {
+      for (const [name, step] of ownStepsOf(node)) {
         requireKind(`${who}: ${name}.run`, step?.run, "a function");
         const { fair = true } = step;
         fairnessOf(`${name} of ${node.name}`, fair);
@@ -47,6 +55,8 @@ function requireParts({ nodes, network }: ActorSystem<Roles, Observers>): void {
   }
 }
 
+const ownStepsOf = ({ timers, actions }: AnyNode) => [timers, actions].flatMap((steps) => Object.entries(steps ?? {}));
+
 function compiled<R extends Roles, O extends Observers>(
   definition: ActorSystem<R, O>,
   mode: AuditMode,
@@ -54,9 +64,7 @@ function compiled<R extends Roles, O extends Observers>(
   const { network, faults = {}, bounds = {} } = definition;
   const show = definition.show && shownWith(definition.show);
   const nodes = nodesOf(definition.nodes);
-  const observers = Object.entries(definition.observers ?? {}).map(
-    ([name, each]) => [name, new WatchedObserver(each)] as const,
-  );
+  const observers = Object.entries(definition.observers ?? {}).map(([name, each]) => [name, watched(each)] as const);
   const firstObserver = 2 * nodes.length;
   const budgets = budgetComponents(faults, network, firstObserver + observers.length);
   const findings: Findings = { reached: new Set(), warnings: new Map() };
@@ -72,10 +80,7 @@ function compiled<R extends Roles, O extends Observers>(
   const cutOffs = start(steps, values);
   return {
     components: [
-      ...nodes.map(({ identity, definition }) => ({
-        name: identity.address,
-        show: without(definition.hidden, show),
-      })),
+      ...nodes.map((node) => ({ name: node.identity.address, show: without(node.definition.hidden, show) })),
       ...nodes.map(({ identity }) => ({
         name: `inbox of ${identity.address}`,
         inboxOf: identity.address,
@@ -85,7 +90,7 @@ function compiled<R extends Roles, O extends Observers>(
         show: () => undefined,
       })),
       ...observers.map(([name, { of }]) => ({ name, show: () => undefined, ...(of && { seesOnly: of }) })),
-      ...budgets.map(({ fault }) => ({ name: budgetName(fault), show: () => undefined, isBudget: true })),
+      ...budgets.map(({ name }) => ({ name, show: () => undefined, isBudget: true })),
     ],
     initial: [values],
     groups: [
@@ -95,8 +100,8 @@ function compiled<R extends Roles, O extends Observers>(
     ],
     actions: actionsOf(nodes, budgets, nameOf),
     bounds: [
-      ...budgets.map(({ fault, component, limit }) => ({
-        name: budgetName(fault),
+      ...budgets.map(({ name, fault, component, limit }) => ({
+        name,
         limit,
         reached: (valuesOf: ValuesOf) => valuesOf(component).includes(0),
         isFault: fault !== "timeout",
@@ -115,16 +120,11 @@ function compiled<R extends Roles, O extends Observers>(
       ...findings.warnings.values(),
       ...unknownAmong([...findings.reached], definition.bounds && Object.keys(bounds)),
     ],
-    ...fairnessIn(nodes, network),
+    fairness: (event) => fairnessIn(nodes, network, event),
+    hasStrongFairness: nodes.some(({ definition }) => ownStepsOf(definition).some(([, { fair }]) => fair === "strong")),
     show: (value, to) => without(nodes.find(({ identity }) => identity.address === to)?.definition.hidden, show)(value),
     fresh: (mode = "checked") => compiled(definition, mode),
-    state: (read) =>
-      actorView(
-        Object.keys(definition.nodes),
-        nodes,
-        observers.map(([name]) => name),
-        read,
-      ),
+    state: (read) => actorView(Object.keys(definition.nodes), nodes, Object.keys(definition.observers ?? {}), read),
   };
 }
 
@@ -206,7 +206,7 @@ function faultySteps(steps: NodeSteps, budgets: readonly Budget[]): Group[] {
       const silenced = groupOf(name, group.reads, ([local]) =>
         steps
           .own(fault, local)
-          .map(({ event, effect, bounds }) => ({ event, bounds: effect ? [budgetName(fault)] : bounds })),
+          .map(({ event, effect, bounds }) => ({ event, bounds: effect ? [budget.name] : bounds })),
       );
       return { ...group, cutOffs: (values) => (values[1] === 0 ? silenced : group).cutOffs?.(values) ?? [] };
     });
@@ -218,16 +218,9 @@ function spending({ effect, ...result }: Result, component: number, left: Value)
 }
 
 function struckBy(steps: NodeSteps, { fault, messages }: Budget, value: Value, asked?: Asked): Result[] {
-  switch (fault) {
-    case "timeout":
-      return steps.own("timeout", value, asked);
-    case "restart":
-    case "destroy":
-      return steps.nodeFaults(fault, value, asked);
-    case "loss":
-    case "duplication":
-      return steps.messageFaults(fault, value as Inbox, messages, asked);
-  }
+  if (fault === "timeout") return steps.own(fault, value, asked);
+  if (fault === "restart" || fault === "destroy") return steps.nodeFaults(fault, value, asked);
+  return steps.messageFaults(fault, value as Inbox, messages, asked);
 }
 
 /** Returns whether the budget allows a fault at a node, whose definition must also have the part that it needs. */
@@ -235,17 +228,13 @@ function mayStrike({ allows, needs }: Budget, { identity, definition }: Node): b
   return allows(identity.address) && (needs === undefined || definition[needs] !== undefined);
 }
 
-function budgetName(fault: FaultKind): string {
-  return `${fault} budget`;
-}
-
 /** Returns a warning for each budget that no node can spend. */
 function unspentBudgets(nodes: readonly Node[], budgets: readonly Budget[]): string[] {
   return budgets.flatMap((budget) => {
-    const { fault, limit, allows, needs } = budget;
+    const { name, limit, allows, needs } = budget;
     const isAllowed = nodes.some(({ identity }) => allows(identity.address));
     if (limit === 0 || !isAllowed || nodes.some((node) => mayStrike(budget, node))) return [];
-    return [`the ${budgetName(fault)} has no effect: none of its nodes has \`${needs}\``];
+    return [`the ${name} has no effect: none of its nodes has \`${needs}\``];
   });
 }
 
@@ -268,29 +257,19 @@ function actionsOf(nodes: readonly Node[], budgets: readonly Budget[], nameOf: R
 }
 
 /**
- * Returns the fairness of events: messages eventually arrive and timers eventually fire; actions do so only if their
+ * Returns the fairness of an event: messages eventually arrive and timers eventually fire; actions do so only if their
  * definition has `fair`, and faults need not happen.
  */
-function fairnessIn(
-  nodes: readonly Node[],
-  { kind }: Network,
-): Required<Pick<System<unknown>, "fairness" | "hasStrongFairness">> {
-  return {
-    fairness: (event) => {
-      if (event === START) return "weak";
-      if (event.kind === "deliver") {
-        if ("connection" in event) return event.isLate ? undefined : "weak";
-        // A set network delivers a message again and again: fairness would demand endless repetition.
-        return kind === "set" ? undefined : "weak";
-      }
-      if (event.kind !== "timeout" && event.kind !== "act") return undefined;
-      const { timers, actions } = nodes.find(({ identity }) => identity.address === event.node)?.definition ?? {};
-      const step = event.kind === "act" ? actions?.[event.action] : timers?.[event.timer];
-      // Own steps of sequential code have no definition.
-      return step === undefined ? "weak" : fairnessOf(event.node, step.fair ?? event.kind === "timeout");
-    },
-    hasStrongFairness: nodes.some(({ definition: { timers, actions } }) =>
-      [timers, actions].some((steps) => Object.values(steps ?? {}).some(({ fair }) => fair === "strong")),
-    ),
-  };
+function fairnessIn(nodes: readonly Node[], { kind }: Network, event: Event): Fairness {
+  if (event === START) return "weak";
+  if (event.kind === "deliver") {
+    if ("connection" in event) return event.isLate ? undefined : "weak";
+    // A set network delivers a message again and again: fairness would demand endless repetition.
+    return kind === "set" ? undefined : "weak";
+  }
+  if (event.kind !== "timeout" && event.kind !== "act") return undefined;
+  const { timers, actions } = nodes.find(({ identity }) => identity.address === event.node)?.definition ?? {};
+  const step = event.kind === "act" ? actions?.[event.action] : timers?.[event.timer];
+  // Own steps of sequential code have no definition.
+  return step === undefined ? "weak" : fairnessOf(event.node, step.fair ?? event.kind === "timeout");
 }

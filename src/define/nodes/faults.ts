@@ -26,6 +26,7 @@ export type Faults = { readonly [Kind in FaultKind]?: Allowance };
 
 export interface Budget {
   readonly fault: FaultKind;
+  readonly name: string;
   readonly target: "message" | "node";
   readonly needs?: "durable" | "replace" | "timers";
   readonly component: number;
@@ -54,6 +55,6 @@ export function budgetComponents(faults: Faults, network: Network, firstComponen
         hint: "It may lose or repeat any message without a budget.",
       });
     const allows = (node: Address) => only?.includes(node) ?? true;
-    return [{ fault, ...KINDS[fault], limit: times, allows, messages }];
+    return [{ fault, name: `${fault} budget`, ...KINDS[fault], limit: times, allows, messages }];
   }).map((budget, position) => ({ ...budget, component: firstComponent + position }));
 }

@@ -6,12 +6,12 @@ import type { Address } from "../event.ts";
 import { insteadOf, nearest } from "../names.ts";
 import type { ValuesOf } from "../system.ts";
 import { canonicalText, sameValue, type Value } from "../value.ts";
-import type { AnyNode, AnyObserver } from "./actors.ts";
+import type { AnyObserver } from "./actors.ts";
 import { FAULTS, type Faults } from "./faults.ts";
 import type { Inbox } from "./network.ts";
 import type { Node } from "./node-steps.ts";
 
-type Nodes = readonly Pick<Node, "role" | "definition" | "local" | "inbox">[];
+type Nodes = readonly Node[];
 type Watched = readonly (readonly [name: string, observer: WatchedObserver])[];
 
 /**
@@ -29,10 +29,7 @@ export function overlookedIn(nodes: Nodes, observers: Watched, valuesOf: ValuesO
 }
 
 /** Returns a warning for each unknown name among the budgets. */
-export function unknownInFaults(
-  faults: Faults,
-  nodes: readonly { readonly definition: AnyNode; readonly identity: { readonly address: Address } }[],
-): string[] {
+export function unknownInFaults(faults: Faults, nodes: Nodes): string[] {
   const addresses = nodes.map(({ identity }) => identity.address);
   const types = [...new Set(nodes.flatMap(({ definition }) => Object.keys(definition.on)))];
   return Object.entries(faults).flatMap(([fault, allowance]) => {
@@ -95,42 +92,38 @@ function missingIn(role: string, nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: b
 /** Events that a watched observer remembers. */
 const REMEMBERED = 16;
 
-/** An observer that remembers the first events it received. */
-export class WatchedObserver implements AnyObserver {
-  readonly initial: Value;
-  readonly of?: Address;
-  readonly received: { readonly event: Value; readonly node: Address }[] = [];
-  private readonly observer: AnyObserver;
+interface WatchedObserver extends AnyObserver {
+  readonly plain: AnyObserver;
+  readonly received: readonly Received[];
+}
 
-  constructor(observer: AnyObserver) {
-    this.observer = observer;
-    this.initial = observer.initial;
-    if (observer.of !== undefined) this.of = observer.of;
-  }
+interface Received {
+  readonly event: Value;
+  readonly node: Address;
+}
 
-  observe(seen: Value, event: Value, node: Address): Value {
-    if (this.received.length < REMEMBERED && this.received.every((each) => each.event !== event))
-      this.received.push({ event, node });
-    return this.observer.observe(seen, event, node);
-  }
+/** Returns an observer that remembers the first events it received. */
+export function watched(plain: AnyObserver): WatchedObserver {
+  const received: Received[] = [];
+  const observe = (seen: Value, event: Value, node: Address): Value => {
+    if (received.length < REMEMBERED && received.every((each) => each.event !== event)) received.push({ event, node });
+    return plain.observe(seen, event, node);
+  };
+  return { initial: plain.initial, ...(plain.of !== undefined && { of: plain.of }), observe, plain, received };
+}
 
-  /** Returns whether an event changes the initial observation, and the missing fields of the event that are read. */
-  tryOn(event: Value, node: Address): { readonly takes: boolean; readonly missed: readonly string[] } {
-    const missed: string[] = [];
-    const get = (fields: object, key: string | symbol) => {
-      if (typeof key === "string" && !(key in fields)) missed.push(key);
-      return Reflect.get(fields, key);
-    };
-    try {
-      const seen = this.observer.observe(
-        this.initial,
-        typeof event === "object" && event !== null ? new Proxy(event, { get }) : event,
-        node,
-      );
-      return { takes: seen !== undefined && !sameValue(seen, this.initial), missed };
-    } catch {
-      return { takes: false, missed };
-    }
+/** Returns whether an event changes the initial observation. `missed` receives the absent fields that are read. */
+function takes({ plain, initial }: WatchedObserver, { event, node }: Received, missed: string[] = []): boolean {
+  const get = (fields: object, key: string | symbol) => {
+    if (typeof key === "string" && !(key in fields)) missed.push(key);
+    return Reflect.get(fields, key);
+  };
+  try {
+    const traced = typeof event === "object" && event !== null ? new Proxy(event, { get }) : event;
+    const seen = plain.observe(initial, traced, node);
+    return seen !== undefined && !sameValue(seen, initial);
+  } catch {
+    return false;
   }
 }
 
@@ -153,9 +146,10 @@ function whyBlind(observer: WatchedObserver, all: readonly WatchedObserver[]): s
   if (first === undefined && all.some(({ received }) => received.length > 0)) return undefined;
   if (first === undefined)
     return observer.of === undefined ? "no node records anything" : `${observer.of} records nothing`;
-  if (observer.received.some(({ event, node }) => all.some((each) => each.tryOn(event, node).takes))) return undefined;
+  if (observer.received.some((received) => all.some((each) => takes(each, received)))) return undefined;
   const text = canonicalText(first.event);
   const event = text.length > LENGTH ? `${text.slice(0, LENGTH)}…` : text;
-  const [missed] = observer.tryOn(first.event, first.node).missed;
-  return missed === undefined ? `it ignores ${event}` : `it reads "${missed}", which is not in ${event}`;
+  const missed: string[] = [];
+  takes(observer, first, missed);
+  return missed.length === 0 ? `it ignores ${event}` : `it reads "${missed[0]}", which is not in ${event}`;
 }
