@@ -275,4 +275,11 @@ export const oldFaults: readonly OldFault[] = [
     wrong: "isImage",
     test: "test/explore/alike-nodes.test.ts",
   },
+  {
+    what: "two nodes were alike though only one of them had a step, in a group that read the same as another",
+    file: "src/engine/reduce/automorphism.ts",
+    right: "transposition.groups[learned.group]!",
+    wrong: "transposition.groups[learned.group]!.slice(0, 1)",
+    test: "test/explore/unlike.test.ts",
+  },
 ];
