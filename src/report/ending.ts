@@ -1,8 +1,8 @@
 /** The last lines of a command with several configurations, and the line of a model in an overview. */
 import { stripVTControlCharacters } from "node:util";
 import { count, plural, seconds } from "../trace/numbers.ts";
-import { columnsOf, flowed, type Layout, padded, printable, wrapped } from "./parts/layout.ts";
-import { type CommandRun, isFound, isOfRuns, type Result, resultsIn } from "./run.ts";
+import { columnsOf, flowed, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
+import { type AnyOutcome, type CommandRun, isFound, isOfRuns, PAST, type Result, resultsIn, statusOf } from "./run.ts";
 
 export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcomes"> {
   /** The number of configurations that an interruption left out. */
@@ -11,48 +11,41 @@ export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcom
   readonly isOverview?: boolean;
 }
 
-/** Counts results by outcome, and names those that need attention. */
-function tallyOf({ outcomes }: Pick<Ending, "outcomes">) {
-  const results = resultsIn(outcomes);
-  const broken = outcomes.filter((outcome) => !isFound(outcome)).map(({ name }) => name);
-  const right = results.filter(({ asExpected }) => asExpected);
-  const held = right.filter(({ expected }) => expected === undefined).length;
-  const namesOf = (group: string) =>
-    results.filter((result) => !result.asExpected && groupOf(result) === group).map(({ name }) => name);
-  return {
-    held,
-    caught: right.length - held,
-    troubled: [
-      { label: "inconclusive", names: namesOf("inconclusive"), colour: "yellow" },
-      { label: "vacuous", names: namesOf("vacuous"), colour: "yellow" },
-      { label: "failed", names: namesOf("failed"), colour: "red" },
-      { label: "ended by an error", names: broken, colour: "red" },
-    ] as const,
-  };
+/** The groups of outcomes that need attention, with their colours. */
+const TROUBLES = [
+  ["inconclusive", "yellow"],
+  ["vacuous", "yellow"],
+  ["failed", "red"],
+  ["ended by an error", "red"],
+] as const;
+
+function groupOf(outcome: AnyOutcome) {
+  if (!isFound(outcome)) return "ended by an error";
+  const status = statusOf(outcome.result);
+  if (status !== "open") return status;
+  return outcome.result.inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
 }
 
-function groupOf({ inconclusive }: Result): string {
-  if (inconclusive === undefined) return "failed";
-  return inconclusive.kind === "vacuous" ? "vacuous" : "inconclusive";
+/** Counts results by outcome, and names those that need attention. */
+function tallyOf(outcomes: readonly AnyOutcome[]) {
+  const namesOf = (group: string) => outcomes.filter((each) => groupOf(each) === group).map(({ name }) => name);
+  const troubled = TROUBLES.map(([label, colour]) => ({ label, colour, names: namesOf(label) }));
+  const [held, caught] = [namesOf("held").length, namesOf("caught").length];
+  return { held, caught, troubled: troubled.filter(({ names }) => names.length > 0) };
 }
 
 export function endingText(ending: Ending, { style, width }: Layout): string {
-  const { command, left } = ending;
-  const { held, caught, troubled } = tallyOf(ending);
-  const [fine, done] = command === "simulate" ? ["without a failure", "simulated"] : ["held", "checked"];
-  const counts = [
-    ...(held > 0 ? [`${count(held)} ${fine}`] : []),
-    ...(caught > 0 ? [`${plural(caught, "bug")} caught`] : []),
-    ...(left > 0 ? [`${count(left)} not ${done}`] : []),
-  ];
-  const [first = "", ...rest] = [
-    ...(counts.length > 0 ? [counts.join(", ")] : []),
-    ...troubled
-      .filter(({ names }) => names.length > 0)
-      .flatMap(({ label, names, colour }) =>
-        wrapped(`${count(names.length)} ${label}: ${printable(names.join(", "), 2000)}`, width).map(style[colour]),
-      ),
-  ];
+  const { command = "check", outcomes, left } = ending;
+  const { held, caught, troubled } = tallyOf(outcomes);
+  const counts = present(
+    held > 0 && `${count(held)} ${command === "check" ? "held" : "without a failure"}`,
+    caught > 0 && `${plural(caught, "bug")} caught`,
+    left > 0 && `${count(left)} not ${PAST[command]}`,
+  );
+  const troubles = troubled.flatMap(({ label, names, colour }) =>
+    wrapped(`${count(names.length)} ${label}: ${printable(names.join(", "), 2000)}`, width).map(style[colour]),
+  );
+  const [first = "", ...rest] = present(counts.join(", "), ...troubles);
   const figures = figuresOf(ending);
   const isBeside = columnsOf(stripVTControlCharacters(first)) + 3 + columnsOf(figures) <= width;
   return isBeside
@@ -90,16 +83,15 @@ const INDENT = "    ";
 /** `column` is the width of all names. Counts and figures that do not fit beside a name stand below it. */
 export function modelLine(end: Omit<Ending, "seconds">, model: string, column: number, layout: Layout): string {
   const { style, width } = layout;
-  const { held, caught, troubled } = tallyOf(end);
-  const wrong = troubled.filter(({ names }) => names.length > 0);
-  const counts = [
-    ...(held > 0 ? [`${count(held).padStart(3)} held`] : []),
-    ...(caught > 0 ? [`${plural(caught, "bug")} caught`] : []),
-    ...wrong.map(({ label, names }) => `${count(names.length)} ${label}`),
-    ...(end.left > 0 ? [`${count(end.left)} not checked`] : []),
-  ].join(", ");
-  const isFailed = wrong.some(({ colour }) => colour === "red");
-  const isOpen = wrong.length + end.left > 0;
+  const { held, caught, troubled } = tallyOf(end.outcomes);
+  const counts = present(
+    held > 0 && `${count(held).padStart(3)} held`,
+    caught > 0 && `${plural(caught, "bug")} caught`,
+    ...troubled.map(({ label, names }) => `${count(names.length)} ${label}`),
+    end.left > 0 && `${count(end.left)} not checked`,
+  ).join(", ");
+  const isFailed = troubled.some(({ colour }) => colour === "red");
+  const isOpen = troubled.length + end.left > 0;
   const [mark, paint] = isFailed ? ["✗", style.red] : isOpen ? ["?", style.yellow] : ["✓", style.green];
   const name = padded(`${mark} ${printable(model, 60)}`, column + 2);
   const results = resultsIn(end.outcomes);

@@ -5,16 +5,8 @@ import { count, plural, seconds } from "../trace/numbers.ts";
 import { printable } from "../trace/printable.ts";
 import { accountOf } from "./account.ts";
 import { fenced, plainText } from "./parts/markdown.ts";
-import {
-  type CommandRun,
-  isFound,
-  isInterrupted,
-  isOfRuns,
-  type Report,
-  type Result,
-  type Setting,
-  verdictOn,
-} from "./run.ts";
+import type { AnyOutcome, CommandRun, Report, Result, Setting } from "./run.ts";
+import { isFound, isInterrupted, isOfRuns, PAST, verdictOn } from "./run.ts";
 import { mermaidOf } from "./trace/mermaid.ts";
 import { type Trouble, troublesOf, warningsOf } from "./trouble.ts";
 
@@ -31,7 +23,7 @@ export function githubReporter(run: CommandRun, setting: Setting): Report {
   const errors = run.outcomes.flatMap(troublesOf);
   const warnings = run.outcomes.flatMap(warningsOf);
   const commands = annotations("error", errors, setting) + annotations("warning", warnings, setting);
-  const text = summaryOf(run);
+  const text = summaryOf(run, errors, warnings);
   const { GITHUB_STEP_SUMMARY: path = "" } = setting.env;
   if (path === "") return { commands, files: { [`${run.command ?? "check"}.summary.md`]: text } };
   return { commands, append: { [resolve(setting.folder, path)]: text } };
@@ -78,15 +70,20 @@ const ENDING = 200;
 const ROWS = 400;
 const NAME = 120;
 
-type Outcome = CommandRun["outcomes"][number];
-
-function summaryOf(run: CommandRun): string {
-  const warnings = run.outcomes
-    .flatMap(warningsOf)
-    .map(({ model, messages }) => `- ${plainText(model, NAME)}: ${plainText(messages.join(), 600)}`);
-  const sections = run.outcomes.flatMap(troublesOf).map((trouble) => () => sectionOf(trouble));
-  if (warnings.length > 0) sections.push(() => `### Warnings\n\n${warnings.join("\n")}`);
-  return `${upToLimit([() => titleOf(run), () => tableOf(run), ...sections]).join("\n\n")}\n\n`;
+/** Sections are made one by one while they fit. */
+function summaryOf(run: CommandRun, errors: readonly Trouble[], warnings: readonly Trouble[]): string {
+  const list = warnings.map(({ model, messages }) => `- ${plainText(model, NAME)}: ${plainText(messages.join(), 600)}`);
+  const sections = [() => titleOf(run), () => tableOf(run), ...errors.map((trouble) => () => sectionOf(trouble))];
+  if (list.length > 0) sections.push(() => `### Warnings\n\n${list.join("\n")}`);
+  let [summary, room] = ["", BYTES - ENDING];
+  for (const [at, section] of sections.entries()) {
+    const text = `${section()}\n\n`;
+    room -= Buffer.byteLength(text);
+    if (room < 0)
+      return `${summary}${plural(sections.length - at, "more failure")}, for which there is no room here.\n\n`;
+    summary += text;
+  }
+  return summary;
 }
 
 function titleOf({ tool, exitCode, seconds: elapsed, error, command }: CommandRun): string {
@@ -98,9 +95,8 @@ function titleOf({ tool, exitCode, seconds: elapsed, error, command }: CommandRu
 
 /** Rows that need attention come first. */
 function tableOf({ outcomes, left, command = "check" }: CommandRun): string {
-  const isFine = (outcome: Outcome) => troublesOf(outcome).length === 0;
+  const isFine = (outcome: AnyOutcome) => troublesOf(outcome).length === 0;
   const figures = command === "check" ? ["states", "depth", "time"] : ["runs", "steps", "seed", "time"];
-  const done = command === "check" ? "checked" : "simulated";
   const empty = figures.map(() => "");
   const rows = [
     ...[...outcomes.filter((each) => !isFine(each)), ...outcomes.filter(isFine)].map((outcome) => {
@@ -109,7 +105,7 @@ function tableOf({ outcomes, left, command = "check" }: CommandRun): string {
       const { mark, words } = accountOf(outcome.result);
       return [mark, name, plainText(words), ...figureCells(outcome.result)];
     }),
-    ...left.map((name) => ["", plainText(name, NAME), `not ${done}`, ...empty]),
+    ...left.map((name) => ["", plainText(name, NAME), `not ${PAST[command]}`, ...empty]),
   ];
   const more = rows.length > ROWS ? [["", `and ${count(rows.length - ROWS)} more`, "", ...empty]] : [];
   const head = [
@@ -130,18 +126,4 @@ function sectionOf({ model, property, messages, run, story }: Trouble): string {
   if (run === undefined || story === undefined) return `${title}\n\n${plainText(messages.join("; "), 800)}`;
   const diagram = run.steps.length === 0 ? [] : [fenced("mermaid", mermaidOf(run))];
   return [title, fenced("text", story()), ...diagram].join("\n\n");
-}
-
-/** Makes texts one by one while they fit. */
-function upToLimit(parts: readonly (() => string)[]): string[] {
-  let room = BYTES - ENDING;
-  const shown: string[] = [];
-  for (const part of parts) {
-    const text = part();
-    room -= Buffer.byteLength(text) + 2;
-    if (room < 0) break;
-    shown.push(text);
-  }
-  const left = parts.length - shown.length;
-  return left === 0 ? shown : [...shown, `${plural(left, "more failure")}, for which there is no room here.`];
 }

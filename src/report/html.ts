@@ -3,7 +3,7 @@ import type { CheckResult } from "../check/result.ts";
 import { accountOf } from "./account.ts";
 import { surveyPage } from "./page/page.ts";
 import { type CoveredPhases, modelIn, type Surveyed, type SurveyedModel } from "./page/survey.ts";
-import { type CheckRun, isFound, type Outcome, type Report, resultsIn, verdictOn } from "./run.ts";
+import { type CheckRun, isFound, type Outcome, type Report, resultsIn, statusOf, verdictOn } from "./run.ts";
 import { troublesOf } from "./trouble.ts";
 
 export function htmlReporter({ tool, exitCode, seconds, outcomes, left, error }: CheckRun): Report {
@@ -13,10 +13,7 @@ export function htmlReporter({ tool, exitCode, seconds, outcomes, left, error }:
     seconds,
     error: error && `${error.code}: ${error.message}`,
     configurations: outcomes.map(surveyed),
-    models: unique(outcomes.map(({ name }) => modelIn(name))).map((model) => {
-      const members = outcomes.filter(({ name }) => modelIn(name) === model);
-      return modelOf(model, members);
-    }),
+    models: unique(outcomes.map(({ name }) => modelIn(name))).map((model) => modelOf(model, outcomes)),
     left,
   };
   return { files: { "check.html": surveyPage(survey) } };
@@ -34,14 +31,11 @@ function surveyed(outcome: Outcome): Surveyed {
     return { ...subject, status: "failed", words: `error ${code}`, violations, ...unknown };
   }
   const { result, pictures } = outcome;
-  const { asExpected, expected, verdict, distinct: states, depth, seconds } = result;
+  const { distinct: states, depth, seconds } = result;
   const { words, failures, points } = accountOf(result);
-  const good = expected === undefined ? "held" : "caught";
-  const bad = verdict === "inconclusive" ? "open" : "failed";
   return {
     ...subject,
-    status: asExpected ? good : bad,
-    ...{ words, states, depth, seconds },
+    ...{ status: statusOf(result), words, states, depth, seconds },
     changed: Object.entries(result.changed ?? {}).map(([parameter, value]) => `${parameter}=${value}`),
     warnings: result.warnings,
     isReduced: result.reduction !== undefined,
@@ -56,7 +50,8 @@ function surveyed(outcome: Outcome): Surveyed {
 const pageFrom = (path: string | undefined): string | undefined =>
   path?.split(/[\\/]/).slice(-2).map(encodeURIComponent).join("/");
 
-function modelOf(name: string, outcomes: readonly Outcome[]): SurveyedModel {
+function modelOf(name: string, all: readonly Outcome[]): SurveyedModel {
+  const outcomes = all.filter((outcome) => modelIn(outcome.name) === name);
   const results = resultsIn(outcomes);
   const judged = results.flatMap(({ properties, witnesses }) => [...properties, ...witnesses]);
   const about = outcomes[0]?.about?.[0] ?? "";
@@ -66,7 +61,7 @@ function modelOf(name: string, outcomes: readonly Outcome[]): SurveyedModel {
 
 /** The combined coverage of the sound configurations of a model: one alone rarely covers everything. */
 function coverageOf(results: readonly CheckResult[]): CoveredPhases | undefined {
-  const sound = results.filter(({ verdict, expected }) => verdict === "held" && expected === undefined);
+  const sound = results.filter((result) => statusOf(result) === "held");
   const steps = sound.flatMap(({ covered = [] }) => covered);
   const phases = unique(steps.map(({ phase }) => phase)).sort();
   const enabled = sound.flatMap((result) => result.enabled ?? []);

@@ -8,7 +8,7 @@ import { failureText } from "./parts/failure.ts";
 import { PAGE, printable } from "./parts/layout.ts";
 import { settingsText } from "./parts/story.ts";
 import { xmlText } from "./parts/xml.ts";
-import { type CommandRun, isFound, isOfRuns, type Report, type Result } from "./run.ts";
+import { type AnyOutcome, type CommandRun, isFound, isOfRuns, PAST, type Report, type Result } from "./run.ts";
 import { troublesOf } from "./trouble.ts";
 
 /** The case about the whole search or all runs. It alone has a time, since servers add up those of all cases. */
@@ -17,83 +17,47 @@ const SEARCH = "(search)";
 const NAME = 200;
 const MESSAGE = 1000;
 
-interface Suite {
-  readonly name: string;
-  readonly seconds: number;
-  readonly properties: Readonly<Record<string, string | number>>;
-  readonly cases: readonly Case[];
-}
+type Attributes = Readonly<Record<string, string | number>>;
+
+type Suite = { readonly name: string; readonly result?: Result; readonly cases: readonly Case[] };
 
 interface Case {
-  readonly name: string;
+  /** The property or witness; absent for the search. */
+  readonly name?: string | undefined;
   readonly outcome: "passed" | "failure" | "error" | "skipped";
   readonly type?: string | undefined;
   readonly message?: string | undefined;
   readonly text?: string | undefined;
-  readonly seconds?: number;
 }
 
 export function junitReporter({ command = "check", seconds, outcomes, left, error }: CommandRun): Report {
-  const message = `not ${command === "check" ? "checked" : "simulated"}: the run was interrupted`;
-  const suites = [...outcomes.map(suiteOf), ...left.map((name) => bareSuite(name, { outcome: "skipped", message }))];
+  const skipped: Case = { outcome: "skipped", message: `not ${PAST[command]}: the run was interrupted` };
+  const suites = [...outcomes.map(suiteOf), ...left.map((name) => ({ name, cases: [skipped] }))];
   if (suites.length === 0 && error !== undefined)
-    suites.push(bareSuite("synod", { outcome: "error", type: "error", message: `${error.code}: ${error.message}` }));
-  return { files: { [`${command}.junit.xml`]: junitXml(suites, seconds) } };
+    suites.push({ name: "synod", cases: [errorCase(`${error.code}: ${error.message}`)] });
+  const { skipped: _, ...counts } = countsOf(suites.flatMap(({ cases }) => cases));
+  const all = element("testsuites", { name: "synod", ...counts, time: seconds.toFixed(3) }, suites.flatMap(suiteXml));
+  return { files: { [`${command}.junit.xml`]: `<?xml version="1.0" encoding="UTF-8"?>\n${all.join("\n")}\n` } };
 }
 
-/** A suite with nothing but the case of its search. */
-function bareSuite(name: string, ending: Omit<Case, "name">): Suite {
-  return { name, seconds: 0, properties: {}, cases: [{ name: SEARCH, ...ending }] };
-}
+const errorCase = (message?: string, text?: string): Case => ({ outcome: "error", type: "error", message, text });
 
-function suiteOf(outcome: CommandRun["outcomes"][number]): Suite {
+function suiteOf(outcome: AnyOutcome): Suite {
   const troubles = troublesOf(outcome);
-  if (!isFound(outcome)) {
-    const [{ messages, story } = { messages: [], story: undefined }] = troubles;
-    return bareSuite(outcome.name, { outcome: "error", type: "error", message: messages[0], text: story?.() });
-  }
+  if (!isFound(outcome))
+    return { name: outcome.name, cases: troubles.map(({ messages, story }) => errorCase(messages[0], story?.())) };
   const { result, replays, explanations } = outcome;
   const { failures, points } = accountOf(result);
-  const { name, seconds, parameters, verdict, warnings } = result;
-  const caseOf = (subject: string | undefined, mark = "", text?: string): Case => {
-    const about = troubles.filter(({ property }) => property === subject);
+  const caseOf = (name?: string, mark = ""): Case => {
+    const about = troubles.filter(({ property }) => property === name);
+    const failure = failures.find(({ counterexample }) => counterexample.property === name);
+    const text = failure && failureText({ result, replays, explanations }, failure, PAGE);
     const message = about.flatMap((each) => each.messages).join("; ");
     const open = { "?": "not decided: the search ended before", "◇": "not reached so far" }[mark];
     const outcome = about.length > 0 ? "failure" : open === undefined ? "passed" : "skipped";
-    return { name: subject ?? SEARCH, text, outcome, type: about[0]?.kind, message: message || open };
+    return { name, text, outcome, type: about[0]?.kind, message: message || open };
   };
-  return {
-    name,
-    seconds,
-    properties: {
-      ...{ verdict, ...figuresOf(result), parameters: settingsText(parameters) },
-      ...(warnings.length > 0 && { warnings: warnings.join("; ") }),
-    },
-    cases: [
-      ...points.map(({ name: property, mark }) => {
-        const failure = failures.find(({ counterexample }) => counterexample.property === property);
-        return caseOf(property, mark, failure && failureText({ result, replays, explanations }, failure, PAGE));
-      }),
-      { ...caseOf(undefined), seconds },
-    ],
-  };
-}
-
-function figuresOf(result: Result): Readonly<Record<string, string | number>> {
-  if (isOfRuns(result)) {
-    const { seed, runs, steps, strategy, depth } = result;
-    return { seed, runs, steps, strategy, depth };
-  }
-  const reduced = reducedText(result);
-  const { distinct: states, generated, depth } = result;
-  return { states, generated, depth, ...(reduced.length > 0 && { reduced: reduced.join("; ") }) };
-}
-
-function junitXml(suites: readonly Suite[], seconds: number): string {
-  const { skipped: _, ...counts } = countsOf(suites.flatMap(({ cases }) => cases));
-  const body = suites.map(suiteXml).join("");
-  const attributes = attributesXml({ name: "synod", ...counts, time: seconds.toFixed(3) });
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites${attributes}>\n${body}</testsuites>\n`;
+  return { name: result.name, result, cases: [...points.map(({ name, mark }) => caseOf(name, mark)), caseOf()] };
 }
 
 function countsOf(cases: readonly Case[]) {
@@ -101,30 +65,32 @@ function countsOf(cases: readonly Case[]) {
   return { tests: cases.length, failures: count("failure"), errors: count("error"), skipped: count("skipped") };
 }
 
-function suiteXml({ name, seconds, properties, cases }: Suite): string {
-  const attributes = { name: nameText(name), ...countsOf(cases), time: seconds.toFixed(3) };
-  const settings = Object.entries(properties).map(
-    ([key, value]) => `      <property${attributesXml({ name: key, value: printable(String(value), MESSAGE) })}/>\n`,
-  );
-  return [
-    `  <testsuite${attributesXml(attributes)}>\n`,
-    ...(settings.length === 0 ? [] : ["    <properties>\n", ...settings, "    </properties>\n"]),
-    ...cases.map((each) => caseXml(nameText(name), each)),
-    "  </testsuite>\n",
-  ].join("");
+function suiteXml({ name, result, cases }: Suite): string[] {
+  const [classname, time] = [nameText(name), (result?.seconds ?? 0).toFixed(3)];
+  return element("testsuite", { name: classname, ...countsOf(cases), time }, [
+    ...(result === undefined ? [] : propertiesXml(result)),
+    ...cases.flatMap((each) => caseXml(each, { classname, time: each.name === undefined ? time : "0.000" })),
+  ]);
 }
 
-function caseXml(classname: string, { name, outcome, type = "", message = "", text, seconds = 0 }: Case): string {
-  const start = `    <testcase${attributesXml({ name: nameText(name), classname, time: seconds.toFixed(3) })}`;
+function propertiesXml(result: Result): string[] {
+  const { verdict, depth, parameters, warnings } = result;
+  const figures = isOfRuns(result)
+    ? { seed: result.seed, runs: result.runs, steps: result.steps, strategy: result.strategy, depth }
+    : { states: result.distinct, generated: result.generated, depth, reduced: reducedText(result) || undefined };
+  const all = { verdict, ...figures, parameters: settingsText(parameters), warnings: warnings.join("; ") || undefined };
+  const lines = Object.entries(all).flatMap(([name, value]) =>
+    value === undefined ? [] : element("property", { name, value: printable(String(value), MESSAGE) }),
+  );
+  return element("properties", {}, lines);
+}
+
+function caseXml({ name = SEARCH, outcome, type = "", message = "", text }: Case, attributes: Attributes): string[] {
+  const testcase = (inside?: readonly string[]) => element("testcase", { name: nameText(name), ...attributes }, inside);
   const summary = printable(message, MESSAGE);
-  const failure = `      <${outcome}${attributesXml({ type, message: summary })}>${xmlText(text ?? summary)}</${outcome}>\n`;
-  const inside = {
-    passed: text === undefined ? "" : `      <system-out>${xmlText(text)}</system-out>\n`,
-    skipped: `      <skipped>${xmlText(summary)}</skipped>\n`,
-    failure,
-    error: failure,
-  }[outcome];
-  return inside === "" ? `${start}/>\n` : `${start}>\n${inside}    </testcase>\n`;
+  if (outcome === "passed") return testcase(text === undefined ? undefined : element("system-out", {}, text));
+  if (outcome === "skipped") return testcase(element("skipped", {}, summary));
+  return testcase(element(outcome, { type, message: summary }, text ?? summary));
 }
 
 /** A name of limited length; a digest distinguishes one that is cut off. */
@@ -133,8 +99,11 @@ function nameText(name: string): string {
   return shown.endsWith("…") && !name.endsWith("…") ? `${shown} ${digestOf(name)}` : shown;
 }
 
-function attributesXml(attributes: Readonly<Record<string, string | number>>): string {
-  return Object.entries(attributes)
-    .map(([name, value]) => ` ${name}="${xmlText(String(value))}"`)
-    .join("");
+/** Returns the lines of an element that is empty, has a text, or has the lines of other elements. */
+function element(tag: string, attributes: Attributes, inside?: string | readonly string[]): string[] {
+  const pairs = Object.entries(attributes).map(([name, value]) => ` ${name}="${xmlText(String(value))}"`);
+  const start = `<${tag}${pairs.join("")}`;
+  if (inside === undefined) return [`${start}/>`];
+  if (typeof inside === "string") return [`${start}>${xmlText(inside)}</${tag}>`];
+  return [`${start}>`, ...inside.map((line) => `  ${line}`), `</${tag}>`];
 }

@@ -8,6 +8,7 @@ import type { SimulationResult } from "../simulate/result.ts";
 import { type ExceptionRun, ModelError } from "../trace/exception.ts";
 import type { Retried } from "../trace/saved.ts";
 import type { Explanation } from "./page/picture.ts";
+import type { Status } from "./page/survey.ts";
 
 /** The name and version of the tool. */
 export const TOOL = `synod ${manifest.version}`;
@@ -104,6 +105,9 @@ export interface CommandRun<Done = Checked | Simulated> {
   readonly error: ErrorData | undefined;
 }
 
+/** The outcome of a search or of random runs. */
+export type AnyOutcome = CommandRun["outcomes"][number];
+
 export interface CheckRun extends CommandRun<Checked> {}
 
 export interface SimulationRun extends CommandRun<Simulated> {}
@@ -114,10 +118,17 @@ export function resultsIn<Of extends Found>(outcomes: readonly (Of | Broken)[]):
   return outcomes.flatMap((outcome): Of["result"][] => (isFound(outcome) ? [outcome.result] : []));
 }
 
+export function statusOf({ asExpected, expected, verdict }: Result): Status {
+  if (asExpected) return expected === undefined ? "held" : "caught";
+  return verdict === "inconclusive" ? "open" : "failed";
+}
+
 /** Saved failures that no longer fail, or can no longer be run to their end. */
 export function goneIn(found: Checked | Simulated): readonly Retried[] {
   return "gone" in found ? found.gone : found.retried.filter(({ outcome }) => outcome !== "fails");
 }
+
+export const PAST = { check: "checked", simulate: "simulated" } as const;
 
 export const isInterrupted = (exitCode: number): boolean => exitCode > 128;
 

@@ -1,12 +1,12 @@
 /** Violations, gaps and errors in a few lines, each with the code to look at. */
 import type { Site } from "../define/site.ts";
-import { plural } from "../trace/numbers.ts";
-import { accountOf, gapsIn } from "./account.ts";
+import { count, plural } from "../trace/numbers.ts";
+import { accountOf, type Failure, gapsIn } from "./account.ts";
 import { breakTexts } from "./explanation.ts";
 import { exceptionText, failureText } from "./parts/failure.ts";
 import { PAGE } from "./parts/layout.ts";
 import { lengthText, startText } from "./parts/story.ts";
-import type { Broken, Found, Result } from "./run.ts";
+import { type Broken, type Found, isFound, isOfRuns, type Result } from "./run.ts";
 import type { Diagram } from "./trace/mermaid.ts";
 
 export interface Trouble {
@@ -25,10 +25,13 @@ export interface Trouble {
 }
 
 export function troublesOf(outcome: Found | Broken): Trouble[] {
-  if (!("result" in outcome)) return [troubleOfError(outcome)];
+  if (!isFound(outcome)) return [troubleOfError(outcome)];
   const { result, replays, explanations } = outcome;
   if (result.asExpected) return [];
-  const { failures, extent, missing } = accountOf(result);
+  const { failures, missing } = accountOf(result);
+  const extent = isOfRuns(result)
+    ? `seed ${result.seed}, ${plural(result.runs, "run")}, ${plural(result.steps, "step")}`
+    : `${plural(result.distinct, "state")}, depth ${count(result.depth)}`;
   const { inconclusive, verdict, properties, expected } = result;
   const absent = properties.find(({ name }) => name === expected)?.name;
   return [
@@ -36,7 +39,7 @@ export function troublesOf(outcome: Found | Broken): Trouble[] {
     ...(verdict === "violated" ? failures : []).map((failure) => {
       const { counterexample } = failure;
       const { property, evidence, start } = counterexample;
-      const length = `violated ${lengthText(counterexample)}${failure.found}${afterStart(start)}`;
+      const length = `violated ${lengthText(counterexample)}${originText(result, failure)}${afterStart(start)}`;
       const breaks = breakTexts(explanations?.get(property)?.breaks ?? [{ property, message: evidence.message }]);
       const messages = [...breaks.slice(0, -1), `${breaks.at(-1)} (${length}; ${extent})`];
       return {
@@ -52,8 +55,13 @@ export function troublesOf(outcome: Found | Broken): Trouble[] {
   ];
 }
 
+function originText(result: Result, { counterexample, random }: Failure): string {
+  if (!isOfRuns(result)) return "";
+  return random ? ` in run ${count(random.run)}, by ${random.strategy}` : ` saved in ${counterexample.saved}`;
+}
+
 export function warningsOf(outcome: Found | Broken): Trouble[] {
-  if (!("result" in outcome)) return [];
+  if (!isFound(outcome)) return [];
   return outcome.result.warnings.map((message) => trouble(outcome.result, "warning", [message]));
 }
 

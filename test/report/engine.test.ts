@@ -3,7 +3,7 @@
 import { check } from "synod";
 import { expect, test } from "vitest";
 import lamportPaxos from "../../models/lamport-paxos/index.ts";
-import { engineText, greedyText } from "../../src/report/account.ts";
+import { engineText, greedyText } from "../../src/report/text.ts";
 
 test("how many successors were built, and how often steps and properties were worked out", async () => {
   const result = await check(lamportPaxos({ ballots: 2 }));

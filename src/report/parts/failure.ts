@@ -1,15 +1,15 @@
 /** Failures as stories: counterexamples, exceptions and replayed traces, with how they were found. */
 import type { Evidence } from "../../define/evidence.ts";
 import type { SetTo } from "../../define/parameters.ts";
-import type { ExceptionRun } from "../../trace/exception.ts";
-import { count, plural } from "../../trace/numbers.ts";
+import type { Chance, ExceptionRun } from "../../trace/exception.ts";
+import { count, plural, seconds } from "../../trace/numbers.ts";
 import type { Replay } from "../../trace/replay.ts";
 import type { Retried } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
-import type { Failure } from "../account.ts";
+import { type Failure, reducedText, shortestText, stagesText } from "../account.ts";
 import type { Explanation } from "../page/picture.ts";
-import { type Exception, type Found, placeIn } from "../run.ts";
-import { type Layout, PAGE, printable, wrapped } from "./layout.ts";
+import { type Exception, type Found, isOfRuns, placeIn, type Result } from "../run.ts";
+import { type Layout, PAGE, present, printable, wrapped } from "./layout.ts";
 import { briefSettings, lengthText, type Story, storyText } from "./story.ts";
 
 export type Saved = Pick<Found, "result" | "replays" | "pictures" | "explanations">;
@@ -17,7 +17,7 @@ export type Saved = Pick<Found, "result" | "replays" | "pictures" | "explanation
 /** `more` are further notes. */
 export function failureText(
   { result, replays, pictures, explanations }: Saved,
-  { counterexample, notes }: Failure,
+  { counterexample, random }: Failure,
   options: Layout,
   more: readonly string[] = [],
 ): string {
@@ -29,11 +29,26 @@ export function failureText(
     model: result.name,
     ending: `violated ${lengthText(counterexample)}${isExpected ? ", as expected" : ""}`,
     explanation: explanations?.get(property),
-    notes: [...notes, briefSettings(result), ...more],
+    notes: [...notesOn(result, { counterexample, random }), briefSettings(result), ...more],
     commands: { replay: replays.get(property), page: pictures?.get(property) },
   };
   return storyText(story, options);
 }
+
+/** Returns how a failure was found. */
+function notesOn(result: Result, { counterexample, random }: Failure): string[] {
+  const { saved } = counterexample;
+  if (isOfRuns(result)) {
+    const how = random ? chanceText(random) : `saved in ${saved}; no run of seed ${result.seed} met it`;
+    return [how, `${plural(result.steps, "step")} in ${seconds(result.seconds)}`];
+  }
+  const effort = `${plural(result.distinct, "state")} in ${seconds(result.seconds)}`;
+  const found = saved === undefined ? effort : `saved in ${saved}; the search found none in ${effort}`;
+  const reduced = result.reduction === undefined ? reducedText(result) : "reduced";
+  return [present(found, shortestText(result, counterexample)).join(", "), reduced, stagesText(result)];
+}
+
+const chanceText = ({ run, seed, strategy }: Chance): string => `run ${count(run)} of seed ${seed}, by ${strategy}`;
 
 export interface Replayed extends SetTo, Pick<Replay, "start" | "steps" | "loop"> {
   readonly model: string;
@@ -62,7 +77,6 @@ export function exceptionText(
 ): string {
   const { property, steps, random, replay, picture, thrownAt, folder = process.cwd() } = exception;
   const { subject, verb } = wordsOf(property === undefined ? "step threw" : "property threw", property);
-  const found = random === undefined ? "" : `run ${count(random.run)} of seed ${random.seed}, by ${random.strategy}`;
   const story: Story = {
     ...exception,
     mark: "✗",
@@ -70,7 +84,7 @@ export function exceptionText(
     ending: `${verb}after ${plural(steps.length, "step")}`,
     evidence: { message },
     thrownAt: placeIn(thrownAt, folder),
-    notes: [found, briefSettings(exception), ...(more.notes ?? [])],
+    notes: [random ? chanceText(random) : "", briefSettings(exception), ...(more.notes ?? [])],
     commands: { replay, page: picture, ...more.commands },
   };
   return storyText(story, options);
@@ -84,14 +98,11 @@ export function wordsOf(verdict: Trace["verdict"], property = ""): { readonly su
 
 /** Saved failures that no longer fail, or can no longer be run to their end. */
 export function goneText(gone: readonly Retried[], { style, width }: Layout): string {
-  return gone
-    .flatMap((each) => {
-      const file = printable(each.path);
-      if (each.outcome === "lost")
-        return wrapped(`? ${file} cannot be run to its end any more: ${printable(each.reason)}`, width).map(
-          style.yellow,
-        );
-      return wrapped(`✓ ${file} no longer violates ${printable(each.property)}: fixed`, width).map(style.green);
-    })
-    .join("\n");
+  const lines = gone.flatMap((each) => {
+    const file = printable(each.path);
+    if (each.outcome === "lost")
+      return wrapped(`? ${file} cannot be run to its end any more: ${printable(each.reason)}`, width).map(style.yellow);
+    return wrapped(`✓ ${file} no longer violates ${printable(each.property)}: fixed`, width).map(style.green);
+  });
+  return lines.join("\n");
 }

@@ -17,6 +17,10 @@ export interface Layout {
 /** For reports that are not read on one terminal. */
 export const PAGE: Layout = { style: picocolors.createColors(false), width: 100 };
 
+/** Returns the texts that are neither empty nor ruled out by a condition. */
+export const present = (...texts: readonly (string | false | undefined)[]): string[] =>
+  texts.flatMap((text) => text || []);
+
 const WIDE =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{1f300}-\u{1faff}\u{20000}-\u{3fffd}]|\p{Emoji_Presentation}/u;
 const ZERO = /\p{M}/u;
@@ -75,24 +79,20 @@ export function besideName(name: string, lines: readonly string[], column: numbe
   ];
 }
 
-function filled(pieces: readonly string[], columns: number): string[] {
+const filled = (pieces: readonly string[], columns: number): string[] =>
+  joined(pieces, " ", columns).map((line) => line.trimEnd());
+
+const cut = (word: string, columns: number): string[] =>
+  columnsOf(word) <= columns ? [word] : joined(["", ...word], "", columns);
+
+/** Returns lines with as many pieces as fit. */
+function joined(pieces: readonly string[], between: string, columns: number): string[] {
   const lines: string[] = [];
   for (const piece of pieces) {
     const last = lines.at(-1);
-    if (last !== undefined && columnsOf(last) + 1 + columnsOf(piece) <= columns)
-      lines[lines.length - 1] = `${last} ${piece}`;
+    if (last !== undefined && columnsOf(last) + between.length + columnsOf(piece) <= columns)
+      lines[lines.length - 1] = last + between + piece;
     else lines.push(piece);
   }
-  return lines.map((line) => line.trimEnd());
-}
-
-function cut(word: string, columns: number): string[] {
-  if (columnsOf(word) <= columns) return [word];
-  const pieces = [""];
-  for (const character of word) {
-    const last = pieces.at(-1) ?? "";
-    if (columnsOf(last) + columnsOf(character) <= columns) pieces[pieces.length - 1] = last + character;
-    else pieces.push(character);
-  }
-  return pieces;
+  return lines;
 }

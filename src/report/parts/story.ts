@@ -8,20 +8,8 @@ import { plural } from "../../trace/numbers.ts";
 import type { Replay, ReplayedStep } from "../../trace/replay.ts";
 import { breakTexts, causeTexts } from "../explanation.ts";
 import type { Explanation } from "../page/picture.ts";
-import {
-  columnsOf,
-  fitted,
-  flowed,
-  indented,
-  type Layout,
-  PAGE,
-  type Paint,
-  padded,
-  printable,
-  type Style,
-  widest,
-  wrapped,
-} from "./layout.ts";
+import type { Layout, Paint, Style } from "./layout.ts";
+import { columnsOf, fitted, flowed, indented, PAGE, padded, present, printable, widest, wrapped } from "./layout.ts";
 
 const COLOURS = { "✓": "green", "◆": "green", "✗": "red", "?": "yellow", "◇": "yellow", "·": "reset" } as const;
 
@@ -30,7 +18,7 @@ export type Mark = keyof typeof COLOURS;
 
 export const inColour = (mark: Mark, text: string, style: Style): string => style[COLOURS[mark]](text);
 
-export interface Story {
+export interface Story extends Pick<Replay, "start" | "steps" | "loop"> {
   readonly mark: Mark;
   readonly property: string;
   readonly model: string;
@@ -38,10 +26,6 @@ export interface Story {
   readonly ending: string;
   readonly evidence?: Partial<Evidence> | undefined;
   readonly explanation?: Explanation | undefined;
-  /** The initial state, if there are several. */
-  readonly start?: string | undefined;
-  readonly steps: readonly ReplayedStep[];
-  readonly loop?: number | undefined;
   /** The place of an exception. */
   readonly thrownAt?: string | undefined;
   readonly notes?: readonly string[];
@@ -109,15 +93,15 @@ export function briefSettings({ parameters, changed }: SetTo): string {
   if (all === "") return "";
   if (changed === undefined || all.length <= MOST_SETTINGS) return `with ${all}`;
   const others = Object.keys(parameters).length - Object.keys(changed).length;
-  const rest = others === 0 ? [] : [`${others} ${others === 1 ? "parameter" : "parameters"} as by default`];
-  return `with ${[settingsText(changed), ...rest].filter((part) => part !== "").join(" and ")}`;
+  const rest = others !== 0 && `${others} ${others === 1 ? "parameter" : "parameters"} as by default`;
+  return `with ${present(settingsText(changed), rest).join(" and ")}`;
 }
 
 /** Notes on one line if they fit, otherwise on a line each. */
 function noteLines(notes: readonly string[], style: Style, width: number): string[] {
-  const present = notes.filter((note) => note !== "").map((note) => printable(note, 1000));
-  const oneLine = present.join(" · ");
-  return indented(columnsOf(oneLine) <= width - 4 ? [oneLine] : present, width, style.dim);
+  const texts = present(...notes).map((note) => printable(note, 1000));
+  const oneLine = texts.join(" · ");
+  return indented(columnsOf(oneLine) <= width - 4 ? [oneLine] : texts, width, style.dim);
 }
 
 /** A command is never wrapped; a long one starts at the margin, so that it can be pasted as it is. */
