@@ -3,10 +3,9 @@
  * Each is searched with every property, and the kill matrix shows which property notices which bug. If a bug violates
  * only a property that fails late, a property of earlier steps is missing.
  */
-import { check } from "../check/check.ts";
+import { type CheckOptions, check } from "../check/check.ts";
 import type { CheckResult } from "../check/result.ts";
 import type { Checkable, Model } from "../define/model.ts";
-import type { Coverage } from "../engine/batch.ts";
 import { heapIsFull } from "../engine/limits.ts";
 import { Deadline, shrink } from "../shrink/shrink.ts";
 import { ROUND, Runner, resolved } from "../simulate/runner.ts";
@@ -33,97 +32,79 @@ export function mutantsOf(model: Model): Mutant[] {
     }));
 }
 
-/** A violated property, and the steps of a shortest run that violates it. */
-export interface Kill {
-  readonly property: string;
-  readonly steps: number;
+export interface Effort {
+  /** The limit of the search with all properties. */
+  readonly maxStates: number | undefined;
+  /** Random runs: seeds 1 to N, and the runs of each, in whole rounds. */
+  readonly chances: { readonly seeds: number; readonly runs: number };
 }
 
-interface Searched {
-  /** Every property that was judged, violated or not. */
-  readonly properties: readonly string[];
+/** A violated property, and the steps of a shortest run that violates it. */
+export type Kill = { readonly property: string; readonly steps: number };
+
+/** A row of the kill matrix. */
+export interface MatrixRow extends Omit<Mutant, "build"> {
+  /** A seeded bug is caught by the expected property, or survives; a control is harmless, or flagged. */
+  readonly verdict: "caught" | "survives" | "harmless" | "flagged";
+  /** Steps of a shortest violation of the expected property. */
+  readonly steps: number | undefined;
   /** The shortest first. */
   readonly kills: readonly Kill[];
   readonly states: number;
   /** Whether all states were searched, so that there are no other kills. */
   readonly isComplete: boolean;
+  readonly random?: Met | undefined;
 }
 
-interface SearchOptions {
-  /** No limit if undefined. */
-  readonly maxStates: number | undefined;
-  readonly signal: AbortSignal;
-  readonly onProgress: (coverage: Coverage, seconds: number) => void;
-}
+/** A row, and every property that was judged for it, violated or not. */
+export type MadeRow = { readonly row: MatrixRow; readonly properties: readonly string[] };
 
-/** Searches with every property up to the limit. If that misses the expected violation, searches for it alone. */
-export async function searchForKills({ build, expected }: Mutant, options: SearchOptions): Promise<Searched> {
-  const model = build();
-  const { maxStates, ...watched } = options;
+/**
+ * Searches a mutant with every property up to the limit. If that misses the expected violation, searches for it alone.
+ * Makes random runs if the bug was found.
+ */
+export async function madeRow(
+  mutant: Mutant,
+  { maxStates, chances }: Effort,
+  watched: Required<Pick<CheckOptions, "signal" | "onProgress">>,
+): Promise<MadeRow> {
+  const model = mutant.build();
   const until = model.properties.flatMap(({ name, kind }) => (kind === "sometimes" ? [] : [name]));
-  const first = searchedBy(await check(model, { until, ...(maxStates !== undefined && { maxStates }), ...watched }));
-  const isDone =
-    first.isComplete || expected === undefined || first.kills.some(({ property }) => property === expected);
-  return isDone || options.signal.aborted ? first : searchedBy(await check(model, watched));
+  let result = await check(model, { until, ...(maxStates !== undefined && { maxStates }), ...watched });
+  const { verdict, isComplete } = rowOf(mutant, result);
+  if (verdict === "survives" && !isComplete && !watched.signal.aborted) result = await check(model, watched);
+  const row = rowOf(mutant, result);
+  const random = row.verdict === "caught" ? await metAtRandom(mutant, chances, watched.signal) : undefined;
+  return { row: { ...row, random }, properties: result.properties.map(({ name }) => name) };
 }
 
-function searchedBy({ properties, distinct: states, frontier }: CheckResult): Searched {
-  const kills = properties.flatMap(({ name, counterexample }) =>
-    counterexample === undefined ? [] : [{ property: name, steps: counterexample.steps.length }],
-  );
-  return {
-    properties: properties.map(({ name }) => name),
-    kills: kills.sort((a, b) => a.steps - b.steps),
-    states,
-    isComplete: frontier === 0 && properties.every(({ status }) => status !== "unknown"),
-  };
-}
-
-/** A row of the kill matrix. */
-export interface MatrixRow extends Omit<Mutant, "build">, Omit<Searched, "properties"> {
-  /** A seeded bug is caught by the expected property, or survives; a control is harmless, or flagged. */
-  readonly verdict: "caught" | "survives" | "harmless" | "flagged";
-  /** Steps of a shortest violation of the expected property. */
-  readonly steps: number | undefined;
-  readonly random: Met | undefined;
-}
-
-export function matrixRow({ name, about, expected }: Mutant, searched: Searched, random: Met | undefined): MatrixRow {
-  const { kills, states, isComplete } = searched;
+function rowOf({ name, about, expected }: Mutant, { properties, distinct: states, frontier }: CheckResult): MatrixRow {
+  const kills = properties
+    .flatMap(({ name: property, counterexample }) =>
+      counterexample ? { property, steps: counterexample.steps.length } : [],
+    )
+    .sort((a, b) => a.steps - b.steps);
   const steps = kills.find(({ property }) => property === expected)?.steps;
   const ofControl = kills.length === 0 ? "harmless" : "flagged";
   const verdict = expected === undefined ? ofControl : steps === undefined ? "survives" : "caught";
-  return { name, about, expected, verdict, steps, kills, states, isComplete, random };
+  const isComplete = frontier === 0 && properties.every(({ status }) => status !== "unknown");
+  return { name, about, expected, verdict, steps, kills, states, isComplete };
 }
 
 export function isAsItShould({ verdict }: MatrixRow): boolean {
   return verdict === "caught" || verdict === "harmless";
 }
 
-/** The bugs that a property catches, and those that no other property catches. */
-export interface Catches {
-  readonly property: string;
-  readonly caught: readonly string[];
-  readonly alone: readonly string[];
-}
+export type Catches = ReturnType<typeof catchesOf>[number];
 
-export function catchesOf(properties: readonly string[], rows: readonly MatrixRow[]): Catches[] {
+/** Returns for each property the bugs that it catches, and those that no other property catches. */
+export function catchesOf(properties: readonly string[], rows: readonly MatrixRow[]) {
   const bugs = rows.filter(({ expected }) => expected !== undefined);
   return properties.map((property) => {
     const caught = bugs.filter(({ kills }) => kills.some((kill) => kill.property === property));
     const alone = caught.filter(({ kills }) => kills.length === 1);
     return { property, caught: caught.map(({ name }) => name), alone: alone.map(({ name }) => name) };
   });
-}
-
-/** The random runs that look for a seeded bug. */
-interface Chances {
-  /** Seeds 1 to N. */
-  readonly seeds: number;
-  /** Runs of a seed, in whole rounds. */
-  readonly runs: number;
-  /** All in turn by default. */
-  readonly strategy?: string;
 }
 
 /** The number of random runs that find a seeded bug: medians over several seeds. */
@@ -146,13 +127,13 @@ interface Met {
  */
 export async function metAtRandom(
   { build, expected }: Mutant,
-  { seeds, runs: most, strategy: method = PORTFOLIO }: Chances,
+  { seeds, runs: most }: Effort["chances"],
   signal: AbortSignal,
 ): Promise<Met | undefined> {
   const model = build();
   const property = model.properties.find(({ name }) => name === expected);
   if (property === undefined || property.kind === "possible") return undefined;
-  const options = { seed: 1, strategies: strategiesNamed(method), depth: DEFAULT_DEPTH };
+  const options = { seed: 1, strategies: strategiesNamed(PORTFOLIO), depth: DEFAULT_DEPTH };
   const newRunner = () => new Runner({ system: model.system.fresh(), properties: [property] }, options);
   const deadline = new Deadline(Number.POSITIVE_INFINITY, signal);
   /** By seed, the number of the run with its first failure. */
@@ -175,31 +156,10 @@ export async function metAtRandom(
       }
     }
   const runs = [...met.values()];
-  return { method, seeds, within, met: runs.length, runs: median(runs, seeds), shrunk: median(lengths) };
+  return { method: PORTFOLIO, seeds, within, met: runs.length, runs: median(runs, seeds), shrunk: median(lengths) };
 }
 
 /** Returns the median of N numbers, of which only the smallest may be known. */
 function median(numbers: readonly number[], count = numbers.length): number | undefined {
   return numbers.toSorted((a, b) => a - b)[Math.floor(count / 2)];
-}
-
-export interface Effort {
-  readonly maxStates: number | undefined;
-  readonly chances: Chances;
-}
-
-export interface MadeRow extends Pick<Searched, "properties"> {
-  readonly row: MatrixRow;
-}
-
-/** Searches a mutant, and makes random runs if the search has found its bug. */
-export async function madeRow(
-  mutant: Mutant,
-  { maxStates, chances }: Effort,
-  watched: Omit<SearchOptions, "maxStates">,
-): Promise<MadeRow> {
-  const found = await searchForKills(mutant, { maxStates, ...watched });
-  const isFound = found.kills.some(({ property }) => property === mutant.expected);
-  const random = isFound ? await metAtRandom(mutant, chances, watched.signal) : undefined;
-  return { row: matrixRow(mutant, found, random), properties: found.properties };
 }

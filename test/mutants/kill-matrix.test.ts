@@ -14,7 +14,7 @@ import {
 } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { catchesOf, matrixRow, metAtRandom, mutantsOf, searchForKills } from "../../src/measure/mutants.ts";
+import { catchesOf, madeRow, metAtRandom, mutantsOf } from "../../src/measure/mutants.ts";
 
 interface State {
   readonly count: number;
@@ -53,13 +53,13 @@ const counter = defineModel({
 }) as unknown as Model;
 
 const signal = new AbortController().signal;
-const search = { maxStates: undefined, signal, onProgress: () => {} };
+const watched = { signal, onProgress: () => {} };
 
 const mutants = mutantsOf(counter);
 
 async function rowsWith(maxStates: number | undefined) {
-  const found = await Promise.all(mutants.map((mutant) => searchForKills(mutant, { ...search, maxStates })));
-  return mutants.map((mutant, at) => matrixRow(mutant, found[at] as (typeof found)[number], undefined));
+  const effort = { maxStates, chances: { seeds: 1, runs: 1 } };
+  return await Promise.all(mutants.map(async (mutant) => (await madeRow(mutant, effort, watched)).row));
 }
 
 test("seeded bugs and controls are mutants, sound configurations are not", () => {
@@ -101,9 +101,9 @@ test("each property is reported with the bugs that nothing else catches; control
 test("a bug is met at random, and a control has nothing to meet", async () => {
   const [high, , unseen, harmless] = mutants;
   if (high === undefined || unseen === undefined || harmless === undefined) throw new Error("there are no mutants");
-  const chances = { seeds: 3, runs: 500, strategy: "uniform" };
+  const chances = { seeds: 3, runs: 500 };
   expect(await metAtRandom(high, chances, signal)).toEqual({
-    method: "uniform",
+    method: "portfolio",
     seeds: 3,
     within: 256,
     met: 3,
