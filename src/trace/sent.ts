@@ -7,8 +7,8 @@ import type { Address, Event, Message } from "../define/event.ts";
 import { addedTo, type Inbox } from "../define/nodes/network.ts";
 import { shownEvent } from "../define/shown.ts";
 import type { Component, System } from "../define/system.ts";
-import { canonicalText, type Value } from "../define/value.ts";
-import { eventWords } from "./describe.ts";
+import { canonicalText } from "../define/value.ts";
+import { type EventWords, eventWords } from "./describe.ts";
 import type { Values } from "./interpret.ts";
 import { printable } from "./printable.ts";
 
@@ -25,21 +25,25 @@ export interface Copy {
   goneIn?: number;
 }
 
-type Sent = Inbox[number];
+type Run = { readonly states: readonly Values[]; readonly steps: readonly { readonly event: Event }[] };
+
+/** Returns all copies of a run in the order of sending, and by step the one that it delivers, loses or duplicates. */
+export function flightsOf(components: readonly Component[], { states, steps }: Run) {
+  const flights = new Flights(components, states[0] ?? []);
+  return { copies: steps.map(({ event }, at) => flights.step(event, states[at + 1] ?? []).copy), all: flights.all };
+}
 
 export class Flights {
   /** In the order of sending. */
   readonly all: Copy[] = [];
-  private readonly inboxes: readonly (readonly [component: number, address: Address])[];
+  private readonly components: readonly Component[];
   /** The copies in each inbox, the oldest first. */
   private readonly underway = new Map<Address, readonly Copy[]>();
-  private readonly seen = new Map<Address, Value>();
+  private state: Values = [];
   private steps = 0;
 
   constructor(components: readonly Component[], initial: Values) {
-    this.inboxes = components.flatMap(({ inboxOf }, component) =>
-      inboxOf === undefined ? [] : [[component, inboxOf]],
-    );
+    this.components = components;
     this.follow(initial, false);
   }
 
@@ -64,12 +68,10 @@ export class Flights {
   }
 
   private follow(state: Values, isTick: boolean): void {
-    for (const [component, to] of this.inboxes) {
-      const inbox = state[component] as Inbox;
-      if (this.seen.get(to) === inbox) continue;
-      this.seen.set(to, inbox);
-      this.underway.set(to, this.updated(to, inbox, isTick));
-    }
+    for (const [at, { inboxOf: to }] of this.components.entries())
+      if (to !== undefined && state[at] !== this.state[at])
+        this.underway.set(to, this.updated(to, state[at] as Inbox, isTick));
+    this.state = state;
   }
 
   /** Matches the copies with an inbox. Of equal copies, the oldest count as gone. */
@@ -94,25 +96,27 @@ export class Flights {
   }
 }
 
-const keyOf = ({ from, message }: Sent): string => `${from} ${canonicalText(message)}`;
+const keyOf = ({ from, message }: Inbox[number]): string => `${from} ${canonicalText(message)}`;
+
+export const messageWords = ({ show }: System<unknown>, { from, to, message }: Copy): EventWords =>
+  eventWords(shownEvent({ kind: "deliver", node: to, from, message }, show));
 
 /**
  * Returns the messages that a node sends in a step, as in `sends granted to server 0, server 1`. By default their
  * fields are left out after a delivery, whose message explains them.
  */
 export function sendingTexts(
-  { show }: System<unknown>,
+  system: System<unknown>,
   event: Event,
   sent: readonly Copy[],
   hasFields = event.kind !== "deliver",
 ): string[] {
   if (event.kind === "lose" || event.kind === "duplicate" || event.kind === "action") return [];
   const receivers = new Map<string, Set<Address>>();
-  for (const { from, to, message } of sent) {
-    if (from !== event.node) continue;
-    const { what, details } = eventWords(shownEvent({ kind: "deliver", node: to, from, message }, show));
+  for (const copy of sent.filter(({ from }) => from === event.node)) {
+    const { what, details } = messageWords(system, copy);
     const words = hasFields ? `${what} ${details}`.trim() : what;
-    receivers.set(words, (receivers.get(words) ?? new Set()).add(to));
+    receivers.set(words, (receivers.get(words) ?? new Set()).add(copy.to));
   }
   return [...receivers].map(([words, to]) => printable(`sends ${words} to ${[...to].join(", ")}`, 240));
 }

@@ -58,11 +58,11 @@ function verdictOn<State>(property: Judged<State>, views: Views<State>): Verdict
   }
 }
 
-/** A component that a property reads, and the step that last changed the part it reads; 0 for the initial state. */
-export type Cause = { readonly component: number; readonly step: number };
-
-/** Returns the parts of the last state that a property reads, each with the step that last changed it. */
-export function causesOf<State>(system: System<State>, property: Property<State>, states: readonly Values[]): Cause[] {
+/**
+ * Returns the parts of the last state that a property reads, each with its node or variable, and with the step that
+ * last changed it; 0 for the initial state.
+ */
+export function causesOf<State>(system: System<State>, property: Property<State>, states: readonly Values[]) {
   const reads = new Map<string, readonly [component: number, projection: Projection | undefined]>();
   const recording: System<State> = {
     ...system,
@@ -96,6 +96,7 @@ export function causesOf<State>(system: System<State>, property: Property<State>
       states[step]?.[component] !== states[step - 1]?.[component] && !sameValue(valueAt(step), valueAt(step - 1));
     let step = states.length - 1;
     while (step > 0 && !isChange(step)) step--;
-    return { component, step: Math.max(0, step) };
+    const { name, inboxOf } = system.components[component] ?? {};
+    return { owner: inboxOf ?? name, step };
   });
 }

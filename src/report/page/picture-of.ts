@@ -1,21 +1,19 @@
 /** The picture of a run from its replay: steps, messages, states, and the status of every property in each of them. */
-import type { Event, Message } from "../../define/event.ts";
 import { afterwardsIn, type Evidence } from "../../define/evidence.ts";
 import type { Checkable } from "../../define/model.ts";
 import type { Property } from "../../define/property.ts";
-import { shownEvent } from "../../define/shown.ts";
 import type { Component, System } from "../../define/system.ts";
 import { definedKeys, type Value } from "../../define/value.ts";
 import { Interner } from "../../engine/interner.ts";
 import { changesBy } from "../../trace/change-text.ts";
 import { eventWords } from "../../trace/describe.ts";
-import type { Values } from "../../trace/interpret.ts";
 import type { Replay } from "../../trace/replay.ts";
-import { Flights } from "../../trace/sent.ts";
+import { flightsOf, messageWords } from "../../trace/sent.ts";
 import { explanationOf } from "../explanation.ts";
 import { TOOL } from "../run.ts";
-import { type Cause, causesOf, judgementsOf } from "./judgements.ts";
-import type { Flight, Judgement, Part, Phrase, Picture, PictureStep, PooledValue } from "./picture.ts";
+import { isLane } from "./condition.ts";
+import { causesOf, judgementsOf } from "./judgements.ts";
+import type { Judgement, Part, Phrase, Picture, PooledValue } from "./picture.ts";
 
 interface Drawing<State> extends Partial<Pick<Picture, "notes" | "stages" | "replay">> {
   readonly model: Checkable<State>;
@@ -28,20 +26,25 @@ interface Drawing<State> extends Partial<Pick<Picture, "notes" | "stages" | "rep
 export function pictureOf<State>(drawing: Drawing<State>): Picture {
   const { model, run, property, verdict, evidence, notes = [], stages = [], replay } = drawing;
   const { system, properties, name, parameters } = model;
-  const stage = new Stage(system.components);
-  const { steps, flights } = stepsOf(system, run, stage);
+  const parts = partsOf(system.components);
+  const lanes = parts.filter(isLane).map((each) => each.name);
   const judged = properties.find((each) => each.name === property.name);
   const causes = evidence !== undefined && judged !== undefined ? causesOf(system, judged, run.states) : [];
-  const made = new Set(causes.map(({ step }) => step));
+  const { steps, flights } = stepsOf(system, run, new Set(causes.map(({ step }) => step)));
   const interner = new Interner();
   const numberOf = (value: Value) => interner.intern(value);
   const states = run.states.map((values) =>
-    stage.parts.map(({ component: at }) => numberOf(shownIn(system, at, values[at]))),
+    parts.map(({ component: at }) => numberOf(shownIn(system, at, values[at]))),
   );
   const judgements = judgementsOf(model, run.states).map((each) =>
     each.name === property.name ? withEnding(each, evidence, run.loop) : each,
   );
   const texts = steps.map(({ what, details, changes }) => [what, details, ...changes].join("; "));
+  // A node leads to the last step that changed what the property reads of it.
+  const stepOf = (words: string) => {
+    if (!lanes.includes(words)) return firstStepWith(words, texts);
+    return Math.max(0, ...causes.filter(({ owner }) => owner === words).map(({ step }) => step));
+  };
   return {
     tool: TOOL,
     model: name,
@@ -49,17 +52,17 @@ export function pictureOf<State>(drawing: Drawing<State>): Picture {
     property: property.name,
     about: property.about,
     verdict,
-    evidence: phrasesIn(evidence?.message ?? "", stage.sources(causes), texts),
+    evidence: phrasesIn(evidence?.message ?? "", stepOf),
     start: run.start,
     replay,
     notes,
     stages,
     loop: run.loop,
-    lanes: stage.lanes,
-    parts: stage.parts,
+    lanes,
+    parts,
     pool: interner.values.map((value) => pooled(value, numberOf)),
     states,
-    steps: steps.map((step, at) => ({ ...step, isCause: made.has(at + 1) })),
+    steps,
     flights,
     judgements,
     afterwards: afterwardsIn(evidence?.details),
@@ -67,66 +70,40 @@ export function pictureOf<State>(drawing: Drawing<State>): Picture {
   };
 }
 
-/** The layout of a picture: its columns, and the components that it shows. */
-export class Stage {
-  readonly lanes: readonly string[];
-  readonly parts: readonly (Part & { readonly component: number })[];
-  /** The lane of each component; an inbox has that of its node. */
-  private readonly laneOf: readonly number[];
-
-  constructor(components: readonly Component[]) {
-    const nodes = new Set<string>(components.flatMap(({ inboxOf }) => inboxOf ?? []));
-    const kindOf = ({ name, isBudget }: Component): Part["kind"] => {
-      if (isBudget) return "budget";
-      if (nodes.size === 0) return "variable";
-      return nodes.has(name) ? "node" : "observer";
-    };
-    const own = [...components.entries()].filter(([, { inboxOf }]) => inboxOf === undefined);
-    this.parts = own.map(([component, each]) => ({ name: each.name, kind: kindOf(each), component }));
-    this.lanes = this.parts.flatMap(({ name, kind }) => (kind === "node" || kind === "variable" ? [name] : []));
-    this.laneOf = components.map(({ name, inboxOf }) => this.lanes.indexOf(inboxOf ?? name));
-  }
-
-  /** The lanes whose own state a step changes. */
-  changed(before: Values, after: Values): number[] {
-    const lanes = this.parts.flatMap(({ component: at }) => (before[at] === after[at] ? [] : (this.laneOf[at] ?? [])));
-    return lanes.filter((lane) => lane >= 0);
-  }
-
-  /** For each node the last step that changed a value of the evidence; 0 if there is none in its state. */
-  sources(causes: readonly Cause[]): Map<string, number> {
-    return new Map(
-      this.lanes.map((name, lane) => {
-        const made = causes.filter(({ component }) => this.laneOf[component] === lane).map(({ step }) => step);
-        return [name, Math.max(0, ...made)];
-      }),
-    );
-  }
+/** Returns the components that a picture shows, which are all but the inboxes. */
+export function partsOf(components: readonly Component[]): (Part & { readonly component: number })[] {
+  const nodes = new Set<string>(components.flatMap(({ inboxOf }) => inboxOf ?? []));
+  return components.flatMap(({ name, inboxOf, isBudget }, component) => {
+    const kind = nodes.size === 0 ? "variable" : nodes.has(name) ? "node" : "observer";
+    return inboxOf === undefined ? { name, kind: isBudget ? "budget" : kind, component } : [];
+  });
 }
 
-function stepsOf<State>({ components, show }: System<State>, { states, steps }: Replay, stage: Stage) {
-  const followed = new Flights(components, states[0] ?? []);
-  const copies = steps.map(({ event }, at) => followed.step(event, states[at + 1] ?? []).copy);
-  const numbers = new Map(followed.all.map((copy, at) => [copy, at]));
-  const drawn = steps.map(({ shown, changes, throws }, at): Omit<PictureStep, "isCause"> => {
-    const copy = copies[at];
+/** `causes` are the numbers of the steps that change something that the evidence is about. */
+function stepsOf(system: System<unknown>, run: Replay, causes: ReadonlySet<number>) {
+  const columns = partsOf(system.components).filter(isLane);
+  const lanes = columns.map(({ name }) => name);
+  const { all, copies } = flightsOf(system.components, run);
+  const numbers = new Map(all.map((copy, at) => [copy, at]));
+  const steps = run.steps.map(({ shown, changes, throws }, at) => {
+    const [before = [], after = []] = run.states.slice(at, at + 2);
     return {
       kind: shown.kind,
-      lane: shown.kind === "action" ? undefined : stage.lanes.indexOf(shown.node),
+      lane: shown.kind === "action" ? undefined : lanes.indexOf(shown.node),
       ...eventWords(shown),
       changes: changesBy(shown, changes),
-      touches: stage.changed(states[at] ?? [], states[at + 1] ?? []),
-      flight: copy && numbers.get(copy),
+      touches: columns.flatMap(({ component }, lane) => (before[component] === after[component] ? [] : lane)),
+      flight: copies[at] && numbers.get(copies[at]),
       throws,
+      isCause: causes.has(at + 1),
     };
   });
-  const flights = followed.all.map(({ from, to, message, sentIn, goneIn, isReceived }): Flight => {
-    const event: Event = { kind: "deliver", node: to, from, message: message as Message };
-    const { what, details } = eventWords(shownEvent(event, show));
-    const ends = { from: stage.lanes.indexOf(from), to: stage.lanes.indexOf(to) };
-    return { ...ends, what, details, sentIn, goneIn, isReceived };
+  const flights = all.map((copy) => {
+    const { from, to, sentIn, goneIn, isReceived } = copy;
+    const { what, details } = messageWords(system, copy);
+    return { from: lanes.indexOf(from), to: lanes.indexOf(to), what, details, sentIn, goneIn, isReceived };
   });
-  return { steps: drawn, flights };
+  return { steps, flights };
 }
 
 /** A component as reports show it; the whole value if stories leave it out. */
@@ -150,13 +127,13 @@ function withEnding(judgement: Judgement, evidence: Evidence | undefined, loop: 
 /** A word with a number in it, or a word and a number behind it. */
 const NUMBERED = /[\p{L}_-]+ \d+(?![\p{L}\d])|[\p{L}\d#@/_.-]*\d[\p{L}\d#@/_.-]*/gu;
 
-/** Links a node in the evidence to its source, and words such as `epoch 1` to the first step that contains them. */
-function phrasesIn(message: string, sources: ReadonlyMap<string, number>, steps: readonly string[]): Phrase[] {
+/** Links words such as `server 0` or `epoch 1` in the evidence to their steps; 0 stands for none. */
+function phrasesIn(message: string, stepOf: (words: string) => number): Phrase[] {
   const phrases: Phrase[] = [];
   let end = 0;
   for (const { 0: text, index } of message.matchAll(NUMBERED)) {
-    const step = sources.get(text) ?? firstStepWith(text, steps);
-    if (step === undefined || step === 0) continue;
+    const step = stepOf(text);
+    if (step === 0) continue;
     if (index > end) phrases.push({ text: message.slice(end, index) });
     phrases.push({ text, step });
     end = index + text.length;
@@ -165,13 +142,13 @@ function phrasesIn(message: string, sources: ReadonlyMap<string, number>, steps:
 }
 
 /** Returns the number, from 1, of the first step that contains the text as a whole word. A bare number is ambiguous. */
-function firstStepWith(text: string, steps: readonly string[]): number | undefined {
-  if (/^\d+$/.test(text)) return undefined;
+function firstStepWith(text: string, steps: readonly string[]): number {
+  if (/^\d+$/.test(text)) return 0;
   const at = steps.findIndex((step) => {
     const place = step.indexOf(text);
     return place >= 0 && !/[\p{L}\d]/u.test(`${step[place - 1] ?? ""}${step[place + text.length] ?? ""}`);
   });
-  return at < 0 ? undefined : at + 1;
+  return at + 1;
 }
 
 /** A value that refers to its parts by number. */

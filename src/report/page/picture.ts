@@ -1,4 +1,5 @@
 /** The data of the page of a run. A browser reads it without the model and Node, so this file imports only types. */
+import type { Event } from "../../define/event.ts";
 import type { ParameterValue } from "../../define/parameters.ts";
 
 /** Steps are numbered from 1; 0 is the initial state. */
@@ -44,7 +45,7 @@ export type Phrase = { readonly text: string; readonly step?: number };
 export type Part = { readonly name: string; readonly kind: "node" | "variable" | "observer" | "budget" };
 
 export interface PictureStep {
-  readonly kind: "deliver" | "lose" | "duplicate" | "timeout" | "act" | "restart" | "destroy" | "action";
+  readonly kind: Event["kind"];
   /** The node; absent for an action of the system. */
   readonly lane?: number | undefined;
   readonly who: string;

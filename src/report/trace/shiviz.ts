@@ -7,7 +7,7 @@ import type { System } from "../../define/system.ts";
 import { describeEvent, distinctNames } from "../../trace/describe.ts";
 import { printable } from "../../trace/printable.ts";
 import type { Replay } from "../../trace/replay.ts";
-import { Flights } from "../../trace/sent.ts";
+import { flightsOf } from "../../trace/sent.ts";
 
 /** The number of events of each host that a host knows of. */
 type Clock = ReadonlyMap<string, number>;
@@ -37,10 +37,10 @@ export function shivizOf({ components, states, steps }: Replay & Pick<System<unk
   };
   for (const name of names) if (name !== NETWORK) happen(name, "initial state", undefined);
   const initial = new Map(clocks);
-  const flights = new Flights(components, states[0] ?? []);
+  const { copies } = flightsOf(components, { states, steps });
   const clockOfStep: Clock[] = [];
   for (const [index, { event }] of steps.entries()) {
-    const { copy } = flights.step(event, states[index + 1] ?? []);
+    const copy = copies[index];
     const sentIn = copy?.sentIn ?? 0;
     const isCall = "connection" in event;
     const before = isCall ? clocks.get(event.from) : clockOfStep[sentIn - 1];
