@@ -7,7 +7,7 @@ import { SynodError } from "../../errors.ts";
 import type { Here, Outlook } from "../../report/page/exploring.ts";
 import { judgementsOf } from "../../report/page/judgements.ts";
 import type { Picture } from "../../report/page/picture.ts";
-import { pictureOf, Stage, shownIn } from "../../report/page/picture-of.ts";
+import { partsOf, pictureOf, shownIn } from "../../report/page/picture-of.ts";
 import { traceOf } from "../../report/trace/trace-of.ts";
 import { changesBy } from "../../trace/change-text.ts";
 import { eventWords, showValue } from "../../trace/describe.ts";
@@ -106,7 +106,7 @@ export class Explorer<State> {
   /** The parts of the state with their values, as conditions name them. */
   state(path: Path): readonly (readonly [name: string, value: string])[] {
     const { system } = this.model;
-    const { parts } = new Stage(system.components);
+    const parts = partsOf(system.components);
     const end = this.endOf(path);
     return parts.map(({ name, component }) => [name, showValue(shownIn(system, component, end[component]))]);
   }

@@ -5,7 +5,7 @@ import type { Value } from "../../define/value.ts";
 import { SynodError } from "../../errors.ts";
 import { type Clause, conditionIn, type Place } from "../../report/page/condition.ts";
 import type { Part } from "../../report/page/picture.ts";
-import { Stage, shownIn } from "../../report/page/picture-of.ts";
+import { partsOf, shownIn } from "../../report/page/picture-of.ts";
 import { showValue } from "../../trace/describe.ts";
 import { stateOf, type Values } from "../../trace/interpret.ts";
 import { printable } from "../../trace/printable.ts";
@@ -19,7 +19,7 @@ type Way = readonly (string | number)[];
  * that is no condition, and SYN030 for a condition that properties cannot read.
  */
 export function propertySource<State>(system: System<State>, text: string, run: readonly Values[]): string {
-  const { parts } = new Stage(system.components);
+  const parts = partsOf(system.components);
   const condition = conditionIn(text, parts);
   if (condition === undefined) throw new SynodError("unknownProperty", `${text} is not a condition on a field`);
   const { places, readings } = condition;

@@ -14,7 +14,7 @@ import { Search } from "../../engine/search.ts";
 import { SynodError } from "../../errors.ts";
 import { conditionIn, fieldIn, isMet } from "../../report/page/condition.ts";
 import type { Outlook } from "../../report/page/exploring.ts";
-import { Stage, shownIn } from "../../report/page/picture-of.ts";
+import { partsOf, shownIn } from "../../report/page/picture-of.ts";
 import { showValue } from "../../trace/describe.ts";
 import type { Enabled, Values } from "../../trace/interpret.ts";
 import { plural } from "../../trace/numbers.ts";
@@ -149,7 +149,7 @@ export async function nearest<State>(whole: Checkable<State>, from: Values, text
 
 /** Throws SYN002 for a text that is not a condition. */
 function conditionAim<State>({ system, properties: own }: Checkable<State>, text: string): Aim<unknown> {
-  const { parts } = new Stage(system.components);
+  const parts = partsOf(system.components);
   const condition = conditionIn(text, parts);
   if (condition === undefined) {
     const names = own.map(({ name }) => name);
