@@ -34,47 +34,41 @@ const STYLE = `
     .mark, .paper { fill: #0d1117; }
   }`;
 
-interface Scale {
-  readonly ticks: readonly { readonly value: number; readonly label: string }[];
-  /** The position of a value on its axis, from 0 to 1. */
-  shareOf(value: number): number;
-}
+/** Returns the ticks of an axis for its values. The first and the last one are its ends. */
+type Scale = (values: readonly number[]) => number[];
 
-/** Makes the scale of each axis for its values. */
-export type Scaling = Readonly<Record<"x" | "y", (values: readonly number[]) => Scale>>;
-
-/** Between powers of ten. */
-function logarithmic(values: readonly number[]): Scale {
-  const low = Math.floor(Math.log10(Math.min(...values)));
-  const high = Math.max(low + 1, Math.ceil(Math.log10(Math.max(...values))));
-  const powers = Array.from({ length: high - low + 1 }, (_, at) => low + at);
-  return {
-    ticks: powers.map((power) => ({ value: 10 ** power, label: `10<tspan dy="-5" font-size="9">${power}</tspan>` })),
-    shareOf: (value) => (Math.log10(value) - low) / (high - low),
-  };
+/** Whole powers of ten; the values are exponents. */
+function powers(values: readonly number[]): number[] {
+  const low = Math.floor(Math.min(...values));
+  const high = Math.max(low + 1, Math.ceil(Math.max(...values)));
+  return Array.from({ length: high - low + 1 }, (_, at) => low + at);
 }
 
 /** From zero, with at most five round steps. */
-function linear(values: readonly number[]): Scale {
+function linear(values: readonly number[]): number[] {
   const most = Math.max(1, ...values);
   const power = 10 ** Math.floor(Math.log10(most / 5));
   const step = [1, 2, 5, 10].map((each) => Math.max(1, each * power)).find((each) => most / each <= 5) ?? most;
-  const steps = Math.ceil(most / step);
-  const marks = Array.from({ length: steps + 1 }, (_, at) => at * step);
-  return { ticks: marks.map(tickOf), shareOf: (value) => value / (steps * step) };
+  return Array.from({ length: Math.ceil(most / step) + 1 }, (_, at) => at * step);
 }
 
-/** With a tick for each value. */
-function sizes(values: readonly number[]): Scale {
-  const all = [...new Set(values)].sort((a, b) => a - b);
-  const [least = 0, most = 0] = [all[0], all.at(-1)];
-  return { ticks: all.map(tickOf), shareOf: (value) => (most === least ? 0.5 : (value - least) / (most - least)) };
+type Scaling = { readonly x: Scale; readonly y: Scale };
+
+const LOGARITHMIC: Scaling = { x: powers, y: powers };
+export const BY_SIZE: Scaling = { x: (sizes) => [...new Set(sizes)].sort((a, b) => a - b), y: linear };
+
+/** Returns the ticks of an axis between two pixels, and the pixel of a value. */
+function axisOf(scale: Scale, values: readonly number[], from: number, to: number) {
+  const measure = (value: number) => (scale === powers ? Math.log10(value) : value);
+  const labelOf = (tick: number) => (scale === powers ? `10<tspan dy="-5" font-size="9">${tick}</tspan>` : tick);
+  const ticks = scale(values.map(measure));
+  const [low = 0, high = 0] = [ticks[0], ticks.at(-1)];
+  const pixelOf = (at: number) => rounded(from + (high === low ? 0.5 : (at - low) / (high - low)) * (to - from));
+  return {
+    ticks: ticks.map((tick) => ({ at: pixelOf(tick), label: labelOf(tick) })),
+    at: (value: number) => pixelOf(measure(value)),
+  };
 }
-
-const tickOf = (value: number) => ({ value, label: String(value) });
-
-const LOGARITHMIC: Scaling = { x: logarithmic, y: logarithmic };
-export const BY_SIZE: Scaling = { x: sizes, y: linear };
 
 export function svg(xTitle: string, panels: readonly Panel[], scaling: Scaling = LOGARITHMIC): string {
   const width = WIDTH * panels.length;
@@ -102,21 +96,18 @@ ${legend.join("\n")}
 
 function panelSvg({ title, series }: Panel, xTitle: string, offset: number, scaling: Scaling): string {
   const points = series.flatMap((each) => each.points);
-  const [x, y] = [scaling.x(points.map((point) => point.x)), scaling.y(points.map((point) => point.y))];
-  const xAt = (value: number) => rounded(LEFT + x.shareOf(value) * (WIDTH - RIGHT - LEFT));
-  const yAt = (value: number) => rounded(HEIGHT - BOTTOM - y.shareOf(value) * (HEIGHT - BOTTOM - TOP));
-  const columns = x.ticks.map(({ value, label }) => {
-    const at = xAt(value);
+  const [xs, ys] = [points.map((point) => point.x), points.map((point) => point.y)];
+  const [x, y] = [axisOf(scaling.x, xs, LEFT, WIDTH - RIGHT), axisOf(scaling.y, ys, HEIGHT - BOTTOM, TOP)];
+  const columns = x.ticks.map(({ at, label }) => {
     return `<line class="grid" x1="${at}" x2="${at}" y1="${TOP}" y2="${HEIGHT - BOTTOM}"/>
 <text text-anchor="middle" x="${at}" y="${HEIGHT - BOTTOM + 18}">${label}</text>`;
   });
-  const rows = y.ticks.map(({ value, label }) => {
-    const at = yAt(value);
+  const rows = y.ticks.map(({ at, label }) => {
     return `<line class="grid" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${at}" y2="${at}"/>
 <text text-anchor="end" x="${LEFT - 8}" y="${at + 4}">${label}</text>`;
   });
   const lines = series.map((each, at) => {
-    const places = each.points.map((point) => ({ x: xAt(point.x), y: yAt(point.y) }));
+    const places = each.points.map((point) => ({ x: x.at(point.x), y: y.at(point.y) }));
     return `<polyline class="line s${at}" points="${places.map((place) => `${place.x},${place.y}`).join(" ")}"/>
 ${places.map((place) => mark(place, at)).join("\n")}`;
   });
