@@ -6,9 +6,9 @@ import { reasonOf } from "../errors.ts";
 import type { Shrunk } from "../shrink/shrink.ts";
 import { typicalOf } from "../simulate/goal-times.ts";
 import type { SimulatedProperty, SimulationResult } from "../simulate/result.ts";
-import { decoded, replacer } from "../trace/encoding.ts";
+import { decoded, replacer, withTypes } from "../trace/encoding.ts";
 import type { Replayed } from "./parts/failure.ts";
-import type { Checked, CommandRun, Report, Setting, Simulated } from "./run.ts";
+import type { AnyOutcome, CommandRun, Report, Setting } from "./run.ts";
 import { goneIn, isFound, isOfRuns, TOOL, verdictOn } from "./run.ts";
 
 const REPORT_VERSION = 1;
@@ -22,10 +22,7 @@ export function jsonReporter(run: CommandRun, { isAlone }: Setting): Report {
     exitCode,
     seconds,
     error,
-    models: outcomes.map((outcome) => {
-      if (!isFound(outcome)) return { name: outcome.name, verdict: "error", asExpected: false, error: outcome.error };
-      return resultData(outcome);
-    }),
+    models: outcomes.map(resultData),
     [command === "check" ? "notChecked" : "notSimulated"]: left,
   });
   return isAlone ? { print: text } : { files: { [`${command}.json`]: text } };
@@ -33,11 +30,6 @@ export function jsonReporter(run: CommandRun, { isAlone }: Setting): Report {
 
 /** Undefined fields are left out. A bigint, Map or Set is written as in traces: an object with a key for its type. */
 export function documentText(contents: object): string {
-  const withTypes = (_key: string, item: unknown) => {
-    if (typeof item === "bigint") return { "#bigint": String(item) };
-    if (item instanceof Map) return { "#map": [...item] };
-    return item instanceof Set ? { "#set": [...item] } : item;
-  };
   return `${JSON.stringify({ reportVersion: REPORT_VERSION, tool: TOOL, ...contents }, withTypes, 2)}\n`;
 }
 
@@ -46,7 +38,8 @@ type OwnFields = Partial<Pick<CheckResult, "stages"> & Pick<SimulationResult, "f
 /** Fields of results that are not in the document, or have another form there. */
 const LEFT_OUT = ["definedAt", "changed", "covered", "enabled", "neverEnabled", "delays", "rounds", "seconds", "rate"];
 
-function resultData(outcome: Checked | Simulated): object {
+function resultData(outcome: AnyOutcome): object {
+  if (!isFound(outcome)) return { name: outcome.name, verdict: "error", asExpected: false, error: outcome.error };
   const { result, traces } = outcome;
   const { properties, witnesses, seconds, rate, warnings } = result;
   const gone = goneIn(outcome);

@@ -3,7 +3,7 @@
  * another machine without the models. Format version 2 begins with commit 511fa53 and stays readable.
  */
 import { statSync } from "node:fs";
-import { isAbsolute, relative, resolve } from "node:path";
+import { relative, resolve } from "node:path";
 import { textIn } from "../define/text-in.ts";
 import { isObject } from "../define/value.ts";
 import { errorFrom, SynodError } from "../errors.ts";
@@ -90,7 +90,7 @@ export function readShard(path: string, folder: string): ShardFile {
   const text = JSON.stringify(contents);
   // A damaged file must not become a verdict.
   if (digest !== sha256(text)) throw notOne(absolute, "it was changed after it was written");
-  const fromFolder = (file: string) => (isAbsolute(file) ? file : resolve(folder, file));
+  const fromFolder = (file: string) => resolve(folder, file);
   const shard = decoded(JSON.parse(text, (key, value) => moved(key, value, fromFolder))) as ShardFile;
   if (shard.found.some((each) => "result" in each && FIELDS[shard.command].some((name) => !(name in each.result))))
     throw ofAnother(`${path} is the shard of an earlier version of Synod`);

@@ -3,7 +3,7 @@
  * one record stand together, as in `vote: epoch 1 → 2, value a → b`.
  */
 import type { Event } from "../define/event.ts";
-import { canonicalText, type Value } from "../define/value.ts";
+import { canonicalText, sameValue, type Value } from "../define/value.ts";
 import { showValue } from "./describe.ts";
 import { type Change, itemsOf, turnoverOf } from "./difference.ts";
 import { printable } from "./printable.ts";
@@ -95,11 +95,8 @@ function itemTexts(place: string, before: Value, after: Value): string[] | undef
 function entryTexts(place: string, before: Value, after: Value): string[] {
   const [old, now] = [itemsOf(before), itemsOf(after)];
   const keys = new Set([...(old?.keys() ?? []), ...(now?.keys() ?? [])]);
-  return [...keys].flatMap((key) => changeAt(`${place}[${key}]`, old?.get(key), now?.get(key)));
-}
-
-function changeAt(place: string, before: Value, after: Value): string[] {
-  return canonicalText(before) === canonicalText(after) ? [] : partsOf(place, { before, after });
+  const changed = [...keys].filter((key) => !sameValue(old?.get(key), now?.get(key)));
+  return changed.flatMap((key) => partsOf(`${place}[${key}]`, { before: old?.get(key), after: now?.get(key) }));
 }
 
 function memberTexts(place: string, verb: string, of: ReadonlySet<Value>, but: ReadonlySet<Value>): string[] {

@@ -5,18 +5,22 @@
 import { isObject } from "../define/value.ts";
 import { reasonOf } from "../errors.ts";
 
-/** A replacer for `JSON.stringify`. It leaves out undefined fields, which count as absent. */
-export function replacer(this: unknown, _key: string, value: unknown): unknown {
+/** A replacer for `JSON.stringify` that encodes only a bigint, Map or Set. */
+export function withTypes(_key: string, value: unknown): unknown {
   if (typeof value === "bigint") return { "#bigint": String(value) };
   if (value instanceof Map) return { "#map": [...value] };
-  if (value instanceof Set) return { "#set": [...value] };
+  return value instanceof Set ? { "#set": [...value] } : value;
+}
+
+/** A replacer for `JSON.stringify`. It leaves out undefined fields, which count as absent. */
+export function replacer(this: unknown, key: string, value: unknown): unknown {
   if (value === undefined) return Array.isArray(this) ? { "#undefined": true } : undefined;
   if (typeof value === "number" && (!Number.isFinite(value) || Object.is(value, -0)))
     return { "#number": Object.is(value, -0) ? "-0" : String(value) };
   // A record of the model may have such a key.
   if (isObject(value) && Object.keys(value).some((key) => key.startsWith("#")))
     return { "#record": Object.entries(value).filter(([, item]) => item !== undefined) };
-  return value;
+  return withTypes(key, value);
 }
 
 /** Decodes the result of `JSON.parse`. Throws for a bad bigint, Map or record. */

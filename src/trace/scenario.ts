@@ -12,7 +12,7 @@ import { SynodError } from "../errors.ts";
 import { changesBy } from "./change-text.ts";
 import { describeEvent, eventWords } from "./describe.ts";
 import { differences } from "./difference.ts";
-import { choicesIn, type Enabled, startOf, stateOf, type Values } from "./interpret.ts";
+import { choicesIn, type Enabled, startOf, stateOf, stepsWith, type Values } from "./interpret.ts";
 import { printable } from "./printable.ts";
 import { enabledHint, type ReplayedStep, replay, type TraceStep } from "./replay.ts";
 import { textOfEvents } from "./retrace.ts";
@@ -182,14 +182,10 @@ export function scenarioSource<State>(
 
 /** A line for each step, with its changes if there are several steps with the same event. */
 function scenarioLines(system: System<unknown>, initial: number, steps: readonly TraceStep[]): string[] {
-  let values = startOf(system, initial);
-  return steps.map(({ event, choice }, index) => {
-    const same = outcomesIn(system, values).filter((each) => sameEvent(each.event, event));
-    const taken = same[choice];
-    if (taken === undefined) throw new SynodError("stepNotEnabled", `step ${index + 1} is not possible`);
-    values = taken.after;
-    const { who, what, details } = eventWords(taken.shown);
-    const changes = same.length === 1 ? "" : taken.changes.join("; ");
+  const run = replay(system, initial, steps);
+  return run.steps.map(({ event, shown, changes: own }, at) => {
+    const { who, what, details } = eventWords(shown);
+    const changes = stepsWith(system, run.states[at] ?? [], event).length === 1 ? "" : changesBy(shown, own).join("; ");
     return [who, `${what} ${details}`.trim(), changes].filter((part) => part !== "").join("  ");
   });
 }

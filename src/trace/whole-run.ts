@@ -15,7 +15,7 @@ import { enabledIn, stateOf, type Values } from "./interpret.ts";
 import { plural } from "./numbers.ts";
 
 /** The default limit on states: some seconds. */
-export const MOST_STATES = 100_000;
+const MOST_STATES = 100_000;
 
 /**
  * Returns evidence that no run leads to the goal or to an excuse. Throws SYN025 if more states than `mostStates` can
@@ -98,9 +98,6 @@ export interface Endless {
   readonly loop: number;
 }
 
-/** Events by their text. */
-type Events = ReadonlyMap<string, Event>;
-
 /** The maximum number of events to name that never happen. */
 const UNDONE = 4;
 
@@ -111,7 +108,7 @@ export function brokenPromise<State>(
   { states, steps, loop }: Endless,
 ): Evidence | string {
   const end = states.at(-1) ?? [];
-  if (!isSame(states[loop] ?? [], end)) return "its last state is not the one in which the loop begins";
+  if (!sameValue(states[loop] ?? [], end)) return "its last state is not the one in which the loop begins";
   const isMet = (values: Values) => {
     const state = stateOf(system, values);
     return isGoal(property, state) || isExcused(property, state);
@@ -124,8 +121,7 @@ export function brokenPromise<State>(
       : states.slice(met + 1).some((values) => isPromised(property, stateOf(system, values)));
   if (!isOpen) return "every promise is kept";
   const enabled = states.slice(loop).map((values) => enabledEvents(system, values));
-  const isStep = (at: number) => !isSame(states[at] ?? [], states[at + 1] ?? []);
-  const real = steps.filter((_, at) => at >= loop && isStep(at));
+  const real = steps.filter((_, at) => at >= loop && !sameValue(states[at], states[at + 1]));
   const taken = new Set(real.map(({ event }) => canonicalText(withoutAlternative(event))));
   const undone = [...(enabled[0] ?? [])].filter(
     ([text]) => !taken.has(text) && enabled.every((events) => events.has(text)),
@@ -149,9 +145,9 @@ export function brokenPromise<State>(
   };
 }
 
-/** Events of steps that change something, and of steps that a bound cuts off. */
-function enabledEvents(system: System<unknown>, values: Values): Events {
-  const steps = enabledIn(system, values).filter(({ after }) => !isSame(after, values));
+/** Events of steps that change something, and of steps that a bound cuts off, by their text. */
+function enabledEvents(system: System<unknown>, values: Values): ReadonlyMap<string, Event> {
+  const steps = enabledIn(system, values).filter(({ after }) => !sameValue(after, values));
   const events = [...steps, ...cutOffsIn(system, values)].map(({ event }) => withoutAlternative(event));
   return new Map(events.map((event) => [canonicalText(event), event]));
 }
@@ -161,8 +157,4 @@ function endingText(loopLength: number, neverDone: number): string {
   if (loopLength > 0) return "this repeats for ever, and the goal is never reached";
   const last = neverDone === 0 ? "nothing can happen any more" : "nothing more has to happen";
   return `${last}, and the goal is not reached`;
-}
-
-function isSame(a: Values, b: Values): boolean {
-  return a.length === b.length && a.every((value, at) => value === b[at] || sameValue(value, b[at]));
 }

@@ -2,14 +2,10 @@
 import { type Event, numberOf, roleOf } from "../../define/event.ts";
 import { eventWords } from "../../trace/describe.ts";
 import { printable } from "../../trace/printable.ts";
-import type { TraceStep } from "../../trace/replay.ts";
+import type { Replay, TraceStep } from "../../trace/replay.ts";
 
-export interface Diagram {
-  /** The initial state, if there are several. */
-  readonly start?: string | undefined;
+export interface Diagram extends Pick<Replay, "start" | "loop"> {
   readonly steps: readonly Pick<TraceStep, "event">[];
-  /** As in a replay. */
-  readonly loop?: number | undefined;
   /** A sentence below the last step. */
   readonly ending: string | undefined;
 }
