@@ -2,7 +2,6 @@
  * The states of a search that is over, by number, and the steps between them. The search has kept no steps, so they are
  * computed again. Stuttering steps are left out.
  */
-import { NO_PROPERTIES } from "../engine/affected-parts.ts";
 import { Batch } from "../engine/batch.ts";
 import type { Search } from "../engine/search.ts";
 import { Steps, type Visit } from "../engine/steps.ts";
@@ -49,7 +48,7 @@ export function graphOf<State>(search: Search<State>) {
     /** Throws SYN013 if a complete search has not found a successor. */
     successorsOf(state: number): readonly number[] {
       batch.size = 0;
-      const count = space.expand(visited.rows, state, batch, 0, 0, 0, NO_PROPERTIES);
+      const count = space.expand(visited.rows, state, state + 1, batch, search.judge.readSets);
       const isExpanded = count >= 0 && reduction?.replace(batch, 0) !== false;
       const { rows } = reduction?.keptOf(batch) ?? batch;
       const successors = Array.from({ length: batch.size }, (_, each) => visited.find(rows, each * batch.words));

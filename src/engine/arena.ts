@@ -13,7 +13,7 @@ export interface Arena {
   /** The group of the step that first led to each state, plus 1; 0 if it is not known. */
   readonly via: Uint8Array;
   /**
-   * The index (row-index.ts): numbers of rows plus 1, with a tag in the bits above. Only this thread sees it until
+   * The index (visited.ts): numbers of rows plus 1, with a tag in the bits above. Only this thread sees it until
    * `shareTable` is called.
    */
   table: Int32Array;
@@ -48,7 +48,7 @@ export function arenaOn({ rows, parents, via, table }: Buffers): Arena {
 const LINE = 64;
 const PREFIX = 16;
 
-/** A table whose buckets (row-index.ts) are cache lines: a bucket across two lines would cost two cache misses. */
+/** A table whose buckets (visited.ts) are cache lines: a bucket across two lines would cost two cache misses. */
 function tableOn(buffer: ArrayBuffer | SharedArrayBuffer): Int32Array {
   return new Int32Array(buffer, LINE - PREFIX, (buffer.byteLength - LINE) / 4);
 }

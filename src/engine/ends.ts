@@ -5,8 +5,8 @@
 import type { Ending } from "../define/progress.ts";
 import { sometimes } from "../define/property.ts";
 import { cutOffsIn } from "../define/system.ts";
+import type { JudgedProperty } from "./judge/judge.ts";
 import { Judge } from "./judge/judge.ts";
-import type { JudgedProperty } from "./judge/property-parts.ts";
 import type { Space } from "./space.ts";
 
 export class Ends<State> {
@@ -93,6 +93,6 @@ class JudgedEnding<State> {
   }
 
   isFine(rows: Int32Array, base: number): boolean {
-    return this.judge.satisfies(this.judged, rows, base);
+    return this.judge.fails(this.judged, rows, base);
   }
 }

@@ -2,8 +2,13 @@
  * The blocks of a group (transitions.ts), by the ids of the components that it reads. A hash table has every
  * combination of ids that has occurred, with the number of its block and the offset of its packed form. Offsets depend
  * on the layout of rows: they are cleared with it and entered again on demand. The search looks up every group in every
- * state, so a direct table, indexed by the ids themselves, comes first if it is small enough.
+ * state, so a group of one or two components also has a direct table, indexed by their ids, if that is small enough.
  */
+import type { Layout } from "./layout.ts";
+
+/** The offset of a block that is not known, and that of all blocks without steps. */
+export const UNKNOWN = 0;
+export const EMPTY_BLOCK = 1;
 
 /** The most places of the direct table, in all and for each known combination. */
 const MOST_PLACES = 1 << 20;
@@ -13,80 +18,102 @@ const PLACES_EACH = 64;
 const OFFSET = 1;
 const IDS = 2;
 
-/** A dimension of the direct table: a component, the number of its ids with a place, and the distance between these. */
-export interface Axis {
-  readonly component: number;
-  readonly places: number;
-  readonly distance: number;
+/** For each of a run of states, a list of the offsets of its blocks that have steps. */
+export interface BlockLists {
+  readonly offsets: Int32Array;
+  /** By state: the end of its list in `offsets`, and 1 if a block is missing there because it is not known. */
+  readonly ends: Int32Array;
+  readonly isOpen: Uint8Array;
 }
 
 export class GroupTable {
-  private readonly reads: Int32Array;
-  private readonly stride: number;
-  private slots: Int32Array;
   /** The number of known combinations of ids. */
   count = 0;
-  /** By position in `reads`: the number of ids so far. */
-  private readonly sizes: number[];
-  direct: Int32Array = outside(1);
+  private readonly reads: Int32Array;
+  /** By component read: the number of its ids so far, and room for one id. */
+  private readonly sizes: Int32Array;
+  private readonly ids: Int32Array;
+  private readonly stride: number;
+  private slots: Int32Array;
+  /** The number of slots, minus 1. */
+  private mask = 7;
   /**
-   * The first three components read, those with more ids first, so that neighbouring places are used together; the
-   * number of their ids with a place; and the distance between these. A group that reads fewer components repeats one
-   * of them, at distance 0.
+   * The direct table has a column for each id of `across` and a line for each id of `down`. If the group reads one
+   * component only, both are that one, and all lines are the same.
    */
-  private one = 0;
-  private two = 0;
-  private three = 0;
-  private onesPlaces = 0;
-  private twosPlaces = 0;
-  private threesPlaces = 0;
-  private twosDistance = 0;
-  private threesDistance = 0;
+  private direct = new Int32Array(0);
+  private across = 0;
+  private down = 0;
+  private columns = 0;
+  private lines = 0;
+  private lineLength = 0;
 
   constructor(reads: readonly number[]) {
     this.reads = Int32Array.from(reads);
+    this.sizes = new Int32Array(1 + Math.max(0, ...reads));
+    this.ids = this.sizes.slice();
     this.stride = IDS + reads.length;
-    this.slots = new Int32Array(8 * this.stride);
-    this.sizes = reads.map(() => 1);
+    this.slots = new Int32Array((this.mask + 1) * this.stride);
   }
 
-  /** The offset of the block for the given ids; 0 if it is not known. */
+  /** Returns the offset of the block for the given ids, or UNKNOWN. */
   find(ids: Int32Array): number {
-    const one = ids[this.one]!;
-    const two = ids[this.two]!;
-    const three = ids[this.three]!;
-    if (one < this.onesPlaces && two < this.twosPlaces && three < this.threesPlaces)
-      return this.direct[one + Math.imul(two, this.twosDistance) + Math.imul(three, this.threesDistance)]!;
+    const place = this.placeOf(ids);
+    return place >= 0 ? this.direct[place]! : this.slots[this.slotOf(ids) + OFFSET]!;
+  }
+
+  /**
+   * Adds the blocks of this group to the lists of `count` states, whose rows begin at `start`. A loop over states keeps
+   * all that describes the group at hand. It has no branch that is hard to predict, and `| 0` saves checks of overflow.
+   */
+  findAll(layout: Layout, rows: Int32Array, start: number, count: number, { offsets, ends, isOpen }: BlockLists): void {
+    const { words, word, shift, mask } = layout;
+    const { direct, across, down, columns, lines, lineLength } = this;
+    const columnWord = word[across]!;
+    const columnShift = shift[across]!;
+    const columnMask = mask[across]!;
+    const lineWord = word[down]!;
+    const lineShift = shift[down]!;
+    const lineMask = mask[down]!;
+    for (let nth = 0, base = start; nth < count; nth++, base += words) {
+      const column = (rows[base + columnWord]! >> columnShift) & columnMask;
+      const line = (rows[base + lineWord]! >> lineShift) & lineMask;
+      const offset =
+        column < columns && line < lines
+          ? direct[(column + Math.imul(line, lineLength)) | 0]!
+          : this.findHashed(layout, rows, base);
+      // The offset is always written after the list, which grows over it only if the block has steps.
+      const end = ends[nth]!;
+      offsets[end] = offset;
+      ends[nth] = end + ((EMPTY_BLOCK - offset) >>> 31);
+      if (offset === UNKNOWN) isOpen[nth] = 1;
+    }
+  }
+
+  private findHashed({ word, shift, mask }: Layout, rows: Int32Array, base: number): number {
+    const { ids, reads } = this;
+    for (let position = 0; position < reads.length; position++) {
+      const component = reads[position]!;
+      ids[component] = (rows[base + word[component]!]! >> shift[component]!) & mask[component]!;
+    }
     return this.slots[this.slotOf(ids) + OFFSET]!;
   }
 
-  /** The dimensions of the direct table; empty if there is none. */
-  get axes(): readonly Axis[] {
-    if (this.onesPlaces === 0) return [];
-    const axes = [
-      { component: this.one, places: this.onesPlaces, distance: 1 },
-      { component: this.two, places: this.twosPlaces, distance: this.twosDistance },
-      { component: this.three, places: this.threesPlaces, distance: this.threesDistance },
-    ];
-    return axes.slice(0, this.reads.length);
-  }
-
-  /** The number of the block for the given ids; -1 if there is none. */
+  /** Returns the number of the block for the given ids; -1 if there is none. */
   blockOf(ids: Int32Array): number {
     return this.slots[this.slotOf(ids)]! - 1;
   }
 
-  /** Remembers the block of a new combination of ids. */
+  /** Records the block of a new combination of ids. */
   add(ids: Int32Array, block: number): void {
-    this.slots[this.enter(ids)] = block + 1;
-    this.count++;
-    this.reads.forEach((component, position) => {
-      this.sizes[position] = Math.max(this.sizes[position]!, ids[component]! + 1);
-    });
-    if (2 * this.count * this.stride > this.slots.length) this.grow(2 * this.slots.length);
+    const { reads, sizes } = this;
+    this.enter(ids, block);
+    for (const component of reads) sizes[component] = Math.max(sizes[component]!, ids[component]! + 1);
+    if (2 * ++this.count > this.mask + 1) this.rebuild(2 * (this.mask + 1));
+    else if (this.count === 1 || (this.columns > 0 && this.placeOf(ids) < 0)) this.rebuild(this.mask + 1);
   }
 
-  /** Enters the offset of the block for the given ids, which must have been added. */
+  /** Records the offset of the block for the given ids, which must have been added. */
   put(ids: Int32Array, offset: number): void {
     this.slots[this.slotOf(ids) + OFFSET] = offset;
     const place = this.placeOf(ids);
@@ -95,51 +122,24 @@ export class GroupTable {
 
   /** Clears all offsets. */
   forget(): void {
-    for (let slot = 0; slot < this.slots.length; slot += this.stride) this.slots[slot + OFFSET] = 0;
-    this.layOut();
+    for (let slot = 0; slot < this.slots.length; slot += this.stride) this.slots[slot + OFFSET] = UNKNOWN;
+    this.direct.fill(UNKNOWN);
   }
 
+  /** Returns the place of the given ids in the direct table; -1 if they have none. */
   private placeOf(ids: Int32Array): number {
-    const one = ids[this.one]!;
-    const two = ids[this.two]!;
-    const three = ids[this.three]!;
-    if (one >= this.onesPlaces || two >= this.twosPlaces || three >= this.threesPlaces) return -1;
-    return one + two * this.twosDistance + three * this.threesDistance;
+    const column = ids[this.across]!;
+    const line = ids[this.down]!;
+    return column < this.columns && line < this.lines ? column + line * this.lineLength : -1;
   }
 
-  /** Enlarges the direct table if an id has no place in it. */
-  fit(): void {
-    if (this.axes.every(({ component, places }) => places >= this.sizes[this.reads.indexOf(component)]!)) return;
-    this.grow(this.slots.length);
-  }
-
-  /** Makes an empty direct table, with places for all ids so far and for some more. */
-  private layOut(): void {
-    const order = [...this.sizes.keys()].sort((a, b) => this.sizes[b]! - this.sizes[a]!);
-    const places = order.map((position) => 2 + Math.ceil(1.25 * this.sizes[position]!));
-    const all = places.reduce((product, each) => product * each, 1);
-    const isDirect = order.length <= 3 && all <= Math.min(MOST_PLACES, PLACES_EACH * (this.count + 16));
-    const [one = 0, two = one, three = one] = order.map((position) => this.reads[position]!);
-    const [ones = 1, twos, threes] = places;
-    this.one = one;
-    this.two = two;
-    this.three = three;
-    this.onesPlaces = isDirect ? ones : 0;
-    this.twosPlaces = twos ?? ones;
-    this.threesPlaces = threes ?? ones;
-    this.twosDistance = twos === undefined ? 0 : ones;
-    this.threesDistance = threes === undefined ? 0 : ones * (twos as number);
-    this.direct = outside(isDirect ? all : 1);
-  }
-
-  /** The slot with the given ids, or the free one where they belong. */
+  /** Returns the slot with the given ids, or the free one where they belong. */
   private slotOf(ids: Int32Array): number {
-    const { slots, reads, stride } = this;
+    const { slots, reads, stride, mask } = this;
     let hash = 0;
     // With `+` optimised code would treat the hash as a floating-point number once it has overflowed.
     for (let position = 0; position < reads.length; position++)
       hash = Math.imul(hash ^ ids[reads[position]!]!, 0x9e3779b1) ^ (hash >>> 15);
-    const mask = slots.length / stride - 1;
     for (let number = (hash ^ (hash >>> 16)) & mask; ; number = (number + 1) & mask) {
       const slot = number * stride;
       if (slots[slot] === 0) return slot;
@@ -149,31 +149,31 @@ export class GroupTable {
     }
   }
 
-  private enter(ids: Int32Array): number {
+  private enter(ids: Int32Array, block: number): void {
+    const { slots, reads } = this;
     const slot = this.slotOf(ids);
-    for (let position = 0; position < this.reads.length; position++)
-      this.slots[slot + IDS + position] = ids[this.reads[position]!]!;
-    return slot;
+    slots[slot] = block + 1;
+    for (let position = 0; position < reads.length; position++) slots[slot + IDS + position] = ids[reads[position]!]!;
   }
 
-  private grow(length: number): void {
-    const { slots: old, stride, reads } = this;
-    this.slots = new Int32Array(length);
-    const ids = new Int32Array(1 + Math.max(0, ...reads));
-    this.layOut();
+  /** Moves all entries to a hash table of `length` slots, and to a direct table with room for some more ids. */
+  private rebuild(length: number): void {
+    const { slots: old, stride, reads, sizes, ids } = this;
+    this.slots = new Int32Array(length * stride);
+    this.mask = length - 1;
+    // The component with more ids goes across, so that neighbouring places are used together.
+    const [across = 0, down = across] = reads.toSorted((a, b) => sizes[b]! - sizes[a]!);
+    const [columns = 0, lines = 0] = [across, down].map((component) => 2 + Math.ceil(1.25 * sizes[component]!));
+    const lineLength = across === down ? 0 : columns;
+    const places = columns + (lines - 1) * lineLength;
+    const isDirect = [1, 2].includes(reads.length) && places <= Math.min(MOST_PLACES, PLACES_EACH * (this.count + 16));
+    Object.assign(this, { across, down, columns: isDirect ? columns : 0, lines, lineLength });
+    this.direct = new Int32Array(isDirect ? places : 0);
     for (let slot = 0; slot < old.length; slot += stride) {
       if (old[slot] === 0) continue;
       for (let position = 0; position < reads.length; position++) ids[reads[position]!] = old[slot + IDS + position]!;
-      this.slots[this.enter(ids)] = old[slot]!;
+      this.enter(ids, old[slot]! - 1);
       this.put(ids, old[slot + OFFSET]!);
     }
   }
-}
-
-/**
- * An array whose elements are outside the heap, even if they are few: only then does optimised code contain their
- * address (transition-cache.ts).
- */
-export function outside(length: number): Int32Array {
-  return new Int32Array(new ArrayBuffer(4 * length));
 }

@@ -4,17 +4,7 @@
  * little. Equality is exact: no hash decides it.
  */
 import { freeze } from "../define/purity/freeze.ts";
-import {
-  definedKeys,
-  into,
-  keyName,
-  type Path,
-  pathFrom,
-  primitiveText,
-  type Shape,
-  shapeOf,
-  type Value,
-} from "../define/value.ts";
+import { definedKeys, into, keyName, type Path, pathFrom, type Shape, shapeOf, type Value } from "../define/value.ts";
 import { grown } from "./batch.ts";
 
 /** Kinds of composites: the first number of each tuple. */
@@ -26,22 +16,33 @@ const SET = 3;
 export class Interner {
   /** The canonical value of each number. */
   readonly values: Value[] = [];
-  private readonly primitives = new Map<string, number>();
   /** A tuple for each composite value: its kind, and the numbers of its parts. */
   private readonly tuples = new Tuples();
   /** By number of a tuple: the number of the value. */
   private readonly composites: number[] = [];
-  /** The numbers of canonical objects, which are recognised by identity. */
-  private readonly canonical = new Map<object, number>();
+  /** The numbers of primitives and of canonical objects, which are recognised by identity. */
+  private readonly canonical = new Map<Value, number>();
   private readonly aliases = new WeakMap<object, number>();
   private readonly shapes = new Shapes();
 
   /** The number of a value. Throws SYN012, naming the path, if it cannot be part of a state. */
   intern(value: Value, path: Path = pathFrom("value")): number {
+    return this.canonical.get(value) ?? this.other(value, path);
+  }
+
+  /** Returns the number of a part of a value. Most are canonical, and need no path. */
+  private part(value: Value, path: Path, key: string | number): number {
+    return this.canonical.get(value) ?? this.other(value, into(path, key));
+  }
+
+  private other(value: Value, path: Path): number {
     const shape = shapeOf(value, path);
-    if (shape === "primitive") return this.primitive(value);
+    if (shape === "primitive") {
+      this.canonical.set(value, this.values.length);
+      return this.values.push(value) - 1;
+    }
     const object = value as object;
-    const known = this.canonical.get(object) ?? this.aliases.get(object);
+    const known = this.aliases.get(object);
     if (known !== undefined) return known;
     const number = this.composite(object, shape, path);
     // A frozen object cannot change, so it can be recognised by identity.
@@ -64,14 +65,14 @@ export class Interner {
 
   private array(items: readonly Value[], path: Path): number {
     const list = [ARRAY];
-    for (let at = 0; at < items.length; at++) list.push(this.intern(items[at], into(path, at)));
+    for (let at = 0; at < items.length; at++) list.push(this.part(items[at], path, at));
     return this.known(list) ?? this.keep(list.slice(1).map((part) => this.values[part]));
   }
 
   private record(fields: Readonly<Record<string, Value>>, path: Path): number {
     const { keys, number } = this.shapes.of(fields);
     const list = [RECORD, number];
-    for (const name of keys) list.push(this.intern(fields[name], into(path, name)));
+    for (const name of keys) list.push(this.part(fields[name], path, name));
     return this.known(list) ?? this.keep(this.canonicalRecord(fields, keys, list.slice(2)));
   }
 
@@ -84,7 +85,7 @@ export class Interner {
   private map(entries: ReadonlyMap<Value, Value>, path: Path): number {
     const parts = new Map<number, number>();
     for (const [name, item] of entries) {
-      parts.set(this.intern(name, into(path, "(key)")), this.intern(item, into(path, keyName(name))));
+      parts.set(this.part(name, path, "(key)"), this.part(item, path, keyName(name)));
     }
     const sorted = [...parts].sort(([a], [b]) => a - b);
     return (
@@ -94,7 +95,7 @@ export class Interner {
   }
 
   private set(items: ReadonlySet<Value>, path: Path): number {
-    const parts = new Set([...items].map((item) => this.intern(item, into(path, "(item)"))));
+    const parts = new Set([...items].map((item) => this.part(item, path, "(item)")));
     const sorted = [...parts].sort((a, b) => a - b);
     return this.known([SET, ...sorted]) ?? this.keep(new Set(sorted.map((part) => this.values[part])));
   }
@@ -102,14 +103,6 @@ export class Interner {
   /** The number of the value with these parts; undefined if it is new, and then `keep` must follow. */
   private known(list: readonly number[]): number | undefined {
     return this.composites[this.tuples.numberOf(list)];
-  }
-
-  private primitive(value: Value): number {
-    const text = primitiveText(value);
-    const known = this.primitives.get(text);
-    if (known !== undefined) return known;
-    this.primitives.set(text, this.values.length);
-    return this.values.push(value) - 1;
   }
 
   private keep(value: object): number {

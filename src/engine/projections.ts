@@ -6,26 +6,37 @@
 import type { Projection } from "../define/system.ts";
 import { grown } from "./batch.ts";
 import { Domain, type Interner } from "./interner.ts";
+import type { Layout } from "./layout.ts";
 
 export interface Place {
   readonly component: number;
   readonly projection: Projection | undefined;
   readonly domain: Domain;
-  /** By component id: the id of the projected value plus 1, or 0 if not known yet. Unused for whole components. */
-  table: Int32Array;
 }
+
+/** The fields of a place: the position of its component in a row, and the start and length of its table. */
+const WORD = 0;
+const SHIFT = 1;
+const MASK = 2;
+const START = 3;
+const LENGTH = 4;
+const FIELDS = 5;
 
 export class Projections {
   readonly places: Place[] = [];
   private readonly numbers: Map<Projection | undefined, number>[];
   private readonly interner: Interner;
   private readonly domains: readonly Domain[];
-  private readonly names: readonly string[];
+  private layout: Layout;
+  private fields = new Int32Array(0);
+  /** The tables of all places. By id of the component: the id of the place plus 1, or 0 if it is not known yet. */
+  private tables = new Int32Array(0);
+  private end = 0;
 
-  constructor(interner: Interner, domains: readonly Domain[], names: readonly string[]) {
+  constructor(interner: Interner, domains: readonly Domain[], layout: Layout) {
     this.interner = interner;
     this.domains = domains;
-    this.names = names;
+    this.layout = layout;
     this.numbers = domains.map(() => new Map());
   }
 
@@ -33,26 +44,54 @@ export class Projections {
     const numbers = this.numbers[component]!;
     const known = numbers.get(projection);
     if (known !== undefined) return known;
-    const domain =
-      projection === undefined
-        ? this.domains[component]!
-        : new Domain(this.interner, `${projection.name} of ${this.names[component]}`);
-    const number = this.places.push({ component, projection, domain, table: new Int32Array(16) }) - 1;
+    const whole = this.domains[component]!;
+    const domain = projection === undefined ? whole : new Domain(this.interner, `${projection.name} of ${whole.name}`);
+    const number = this.places.push({ component, projection, domain }) - 1;
     numbers.set(projection, number);
+    if (FIELDS * number === this.fields.length) this.fields = grown(this.fields, 2 * FIELDS * (number + 1));
+    this.locate(number);
     return number;
   }
 
-  /** The id that a place has when its component has the given id. */
-  idAt(place: Place, id: number): number {
-    if (place.projection === undefined) return id;
-    const known = id < place.table.length ? place.table[id]! : 0;
-    return known !== 0 ? known - 1 : this.learn(place, place.projection, id);
+  relayout(layout: Layout): void {
+    this.layout = layout;
+    for (const place of this.places.keys()) this.locate(place);
   }
 
-  private learn(place: Place, projection: Projection, id: number): number {
-    const projected = place.domain.idOf(projection.of(this.domains[place.component]!.values[id]));
-    if (id >= place.table.length) place.table = grown(place.table, 2 ** Math.ceil(Math.log2(id + 1)));
-    place.table[id] = projected + 1;
+  private locate(place: number): void {
+    const { word, shift, mask } = this.layout;
+    const { component } = this.places[place]!;
+    this.fields.set([word[component]!, shift[component]!, mask[component]!], FIELDS * place + WORD);
+  }
+
+  /** Returns the id that a place has in a row. */
+  idIn(place: number, rows: Int32Array, base: number): number {
+    const { fields } = this;
+    const at = FIELDS * place;
+    return this.idAt(place, (rows[base + fields[at + WORD]!]! >> fields[at + SHIFT]!) & fields[at + MASK]!);
+  }
+
+  /** Returns the id that a place has if its component has the given id. */
+  idAt(place: number, id: number): number {
+    const { fields } = this;
+    const at = FIELDS * place;
+    const known = id < fields[at + LENGTH]! ? this.tables[fields[at + START]! + id]! : 0;
+    return known !== 0 ? known - 1 : this.learn(place, id);
+  }
+
+  private learn(place: number, id: number): number {
+    const { component, projection, domain } = this.places[place]!;
+    const projected = projection === undefined ? id : domain.idOf(projection.of(this.domains[component]!.values[id]));
+    const { fields } = this;
+    const at = FIELDS * place;
+    if (id >= fields[at + LENGTH]!) {
+      const length = 2 * (id + 8);
+      if (this.end + length > this.tables.length) this.tables = grown(this.tables, 2 * (this.end + length));
+      this.tables.copyWithin(this.end, fields[at + START]!, fields[at + START]! + fields[at + LENGTH]!);
+      fields.set([this.end, length], at + START);
+      this.end += length;
+    }
+    this.tables[fields[at + START]! + id] = projected + 1;
     return projected;
   }
 }

@@ -37,16 +37,10 @@ export class SleepSets {
   }
 
   /**
-   * The components that another step must neither write nor update in an order-dependent way if it is to commute with
-   * the step of `group` that changed the components `changed`. All components that the group may update count, because
-   * an update that changed nothing might change something after the other step.
+   * Returns the components that another step must not change if it is to commute with a step of the group. All that
+   * the group may update count, because an update that changed nothing might change something after the other step.
    */
-  againstWrites(group: number, changed: number): number {
-    return this.reads[group]! | this.updates[group]! | changed;
-  }
-
-  /** The components that another step must not change even by a commuting update. */
-  againstUpdates(group: number): number {
+  footprintOf(group: number): number {
     return this.reads[group]! | this.updates[group]!;
   }
 }

@@ -7,27 +7,32 @@
  * that state and returns TOO_NARROW, the caller repacks its rows (`relayout`), and expands the state again: a state is
  * expanded whole or not at all.
  */
-import type { Effect, Group, Projection, System } from "../define/system.ts";
+import type { Effect, Group, System } from "../define/system.ts";
 import type { Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
-import { NO_PROPERTIES, type PropertyReads } from "./affected-parts.ts";
 import { FinalAudit, UndefinedFieldCheck } from "./audit.ts";
 import type { Batch } from "./batch.ts";
 import { Covered } from "./covered.ts";
-import { GroupTable } from "./group-table.ts";
+import { type BlockLists, EMPTY_BLOCK, GroupTable, UNKNOWN } from "./group-table.ts";
 import { Domain, Interner } from "./interner.ts";
+import type { ReadSets } from "./judge/read-sets.ts";
 import { bitOf, Layout, MAX_WIDTH } from "./layout.ts";
-import { CHANGES, COMMUTING, EMPTY_BLOCK, PackedTransitions, STEP_PARTS, UNKNOWN } from "./packed-transitions.ts";
 import { Projections } from "./projections.ts";
-import { SleepSets } from "./sleep-sets.ts";
-import { TransitionCache } from "./transition-cache.ts";
-import { Operations, Transitions } from "./transitions.ts";
+import { MAX_VIA, SleepSets } from "./sleep-sets.ts";
+import {
+  CHANGES,
+  COMMUTING,
+  GROUP,
+  HEADER,
+  KEPT,
+  Operations,
+  PackedTransitions,
+  STEP_PARTS,
+  Transitions,
+} from "./transitions.ts";
 
-/**
- * States expanded by the loop over groups before that loop is generated as code, which takes some hundredths of a
- * second each time.
- */
-const WORTH_GENERATING = 1 << 17;
+/** The most states whose blocks are looked up together. */
+const TOGETHER = 128;
 
 /** Returned for a state whose successors need a wider layout of rows. */
 export const TOO_NARROW = -1;
@@ -52,7 +57,9 @@ export class Space<State> {
   readonly covered: Covered;
   /** Called with each new block of effects and the ids of the state at hand. */
   onLearned: ((effects: readonly Effect[], ids: ArrayLike<number>, group: number) => void) | undefined;
-  private readonly cache: TransitionCache;
+  layout: Layout;
+  /** By group. */
+  private readonly tables: readonly GroupTable[];
   private readonly sleepSets: SleepSets;
   private readonly undefinedFields: UndefinedFieldCheck;
   readonly audit: FinalAudit;
@@ -60,47 +67,39 @@ export class Space<State> {
   readonly operations: Operations;
   private readonly transitions: Transitions;
   private readonly packed: PackedTransitions;
-  /** The property parts for which the packed transitions were made, and their generation. */
-  private propertyReads: PropertyReads = NO_PROPERTIES;
-  private generation = NO_PROPERTIES.generation;
-  private overflowing = false;
-  /** The number of states expanded by the loop over groups since the space last changed. */
-  private settled = 0;
-  private readonly long: number;
+  /** The read sets for which transitions were packed, and their generation. */
+  private readSets: ReadSets | undefined;
+  private generation = 0;
+  /** The blocks of the states from `listedFrom` to before `listedTo`. */
+  private readonly lists: BlockLists;
+  private listedFrom = 0;
+  private listedTo = 0;
 
-  /** `long` is the number of states after which the loop over groups is generated as code; it changes the time only. */
-  constructor(system: System<State>, long = WORTH_GENERATING) {
+  constructor(system: System<State>) {
     this.system = system;
     this.audit = new FinalAudit(system);
-    this.long = long;
     this.domains = system.components.map(({ name }) => new Domain(this.interner, name));
     this.covered = new Covered(system, this.domains, this.exercised);
     this.operations = new Operations(this.domains);
-    this.projections = new Projections(
-      this.interner,
-      this.domains,
-      system.components.map(({ name }) => name),
-    );
     for (const values of system.initial) this.idsOf(values);
     this.transitions = new Transitions(this.domains, this.operations);
     this.packed = new PackedTransitions(this.transitions, this.operations, system.components.length);
     this.sleepSets = new SleepSets(system.groups);
     this.undefinedFields = new UndefinedFieldCheck(system.groups);
-    const tables = system.groups.map(({ reads }) => new GroupTable(reads));
-    this.cache = new TransitionCache(this.fittingLayout(), tables, this.sleepSets, this.packed, this.operations);
-    this.ids = this.cache.ids;
-  }
-
-  get layout(): Layout {
-    return this.cache.layout;
+    this.tables = system.groups.map(({ reads }) => new GroupTable(reads));
+    this.layout = this.fittingLayout();
+    this.projections = new Projections(this.interner, this.domains, this.layout);
+    this.ids = new Int32Array(this.domains.length);
+    const offsets = new Int32Array(TOGETHER * system.groups.length);
+    this.lists = { offsets, ends: new Int32Array(TOGETHER), isOpen: new Uint8Array(TOGETHER) };
   }
 
   /** Figures for reports. */
   get learned(): Learned {
-    const counts = this.cache.groups.map(({ count }) => count);
+    const counts = this.tables.map(({ count }) => count);
     const most = Math.max(0, ...counts);
     const busiest = { group: this.system.groups[counts.indexOf(most)]?.name ?? "", blocks: most };
-    return { blocks: this.transitions.count, busiest, effects: this.transitions.effects };
+    return { blocks: this.transitions.starts.length, busiest, effects: this.transitions.effects };
   }
 
   idsOf(values: readonly Value[]): Int32Array {
@@ -116,105 +115,142 @@ export class Space<State> {
   }
 
   /**
-   * Adds the successors of a state to the batch, without those known to be old (`TransitionCache.choose`). Returns
-   * their number, or TOO_NARROW if rows need another layout; then it has added none.
+   * Adds the successors of a state to the batch. Returns their number, or TOO_NARROW if rows need another layout; then
+   * it has added none. `end` is the state after the last one that is expanded next, in order.
+   *
+   * Successors that are known to be old are counted and not built: their steps commute with the step of group `via` - 1
+   * that first led to the state, from the parent's row, where the groups in the mask `productive` led to new states.
+   * With `via` 0 all are built; and so are steps that a property must judge, unless it judged the same step of the
+   * parent.
    */
   expand(
     rows: Int32Array,
     state: number,
+    end: number,
     batch: Batch,
-    parentBase: number,
-    via: number,
-    productive: number,
-    propertyReads: PropertyReads,
+    readSets: ReadSets,
+    parentBase = 0,
+    via = 0,
+    productive = -1,
   ): number {
-    const { cache } = this;
-    const base = state * cache.layout.words;
+    const { layout, sleepSets, lists } = this;
+    const base = state * layout.words;
+    if (readSets !== this.readSets || readSets.generation !== this.generation) this.attend(readSets);
+    if (state < this.listedFrom || state >= this.listedTo) this.list(rows, state, Math.min(end, state + TOGETHER));
+    const changed = via === 0 ? 0 : layout.difference(rows, base, rows, parentBase);
+    const footprint = via === 0 ? 0 : sleepSets.footprintOf(via - 1);
+    const againstWrites = footprint | changed;
+    const againstUpdates = footprint | (changed & readSets.readBySteps);
+    // The parts that may judge a step differently than in the parent. Most states have no step that needs them.
+    let touched = (changed & readSets.readBySteps) === 0 ? 0 : undefined;
+    const nth = state - this.listedFrom;
+    if (lists.isOpen[nth] === 1 && !this.learnAll(rows, base, nth, readSets)) return TOO_NARROW;
+    const code = this.packed.items;
     const before = batch.size;
-    if (
-      propertyReads !== NO_PROPERTIES &&
-      (propertyReads !== this.propertyReads || propertyReads.generation !== this.generation)
-    )
-      this.attend(propertyReads);
-    let count = cache.choose(rows, base, parentBase, via, productive, propertyReads);
-    if (count === UNKNOWN) {
-      count = this.chooseAndLearn(rows, base);
-      this.generate();
-    }
-    if (this.overflowing || !cache.build(rows, state, batch, propertyReads)) return this.abandon(batch, before);
-    return count;
-  }
-
-  /**
-   * Chooses the groups to build for a state, as `TransitionCache.choose` does, and learns unknown transitions. Returns
-   * the number of successors.
-   */
-  private chooseAndLearn(rows: Int32Array, base: number): number {
-    const { ids, sleepSets } = this;
-    const { groups, choice, question } = this.cache;
-    const { via, productive, changed, againstWrites, againstUpdates, touched } = question;
     let count = 0;
-    choice.end = 0;
-    this.layout.unpack(rows, base, ids);
-    for (let number = 0; number < groups.length; number++) {
-      const group = groups[number]!;
-      const at = group.find(ids) || this.packedFor(group, number);
-      if (this.overflowing) return 0;
-      if (at === EMPTY_BLOCK) continue;
-      const packed = this.packed.items;
-      count += packed[at]!;
-      if (
-        (number + 1 < via || (productive & bitOf(number)) === 0) &&
-        (sleepSets.reads[number]! & changed) === 0 &&
-        (packed[at + CHANGES]! & againstWrites) === 0 &&
-        (packed[at + COMMUTING]! & againstUpdates) === 0 &&
-        (packed[at + STEP_PARTS]! & touched) === 0
-      )
-        continue;
-      choice.items[choice.end++] = at;
-      choice.items[choice.end++] = number;
+    for (let at = nth * this.tables.length, last = lists.ends[nth]!; at < last; at++) {
+      const block = lists.offsets[at]!;
+      const group = code[block + GROUP]!;
+      count += code[block]!;
+      // All bits are set if the group does not come before that of the step to this state.
+      const isLater = (via - 2 - group) >> 31;
+      const mayBeNew =
+        (isLater & productive & bitOf(group)) |
+        (sleepSets.reads[group]! & changed) |
+        (code[block + CHANGES]! & againstWrites) |
+        (code[block + COMMUTING]! & againstUpdates);
+      if (mayBeNew === 0) {
+        const parts = code[block + STEP_PARTS]!;
+        if (parts === 0) continue;
+        touched ??= readSets.touchedBy(layout, rows, base, parentBase);
+        if ((parts & touched) === 0) continue;
+      }
+      if (!this.build(block, rows, state, batch, readSets)) return this.abandon(batch, before);
     }
     return count;
   }
 
-  /** Generates the loop of `chooseAndLearn` as code once the space has been stable for long enough. */
-  private generate(): void {
-    if (++this.settled < this.long) return;
-    this.settled = 0;
-    for (const group of this.cache.groups) group.fit();
-    this.cache.generate();
+  /** Looks up the blocks of all groups for a run of states. */
+  private list(rows: Int32Array, from: number, to: number): void {
+    const { layout, tables, lists } = this;
+    for (let nth = 0; nth < to - from; nth++) {
+      lists.ends[nth] = nth * tables.length;
+      lists.isOpen[nth] = 0;
+    }
+    for (const table of tables) table.findAll(layout, rows, from * layout.words, to - from, lists);
+    this.listedFrom = from;
+    this.listedTo = to;
+  }
+
+  /** Lists the blocks of a state again, and learns and packs those that are unknown. False if rows are too narrow. */
+  private learnAll(rows: Int32Array, base: number, nth: number, readSets: ReadSets): boolean {
+    const { ids, tables, lists, layout } = this;
+    let end = nth * tables.length;
+    layout.unpack(rows, base, ids);
+    for (let number = 0; number < tables.length; number++) {
+      const table = tables[number]!;
+      let offset = table.find(ids);
+      if (offset === UNKNOWN) {
+        const group = this.system.groups[number]!;
+        let block = table.blockOf(ids);
+        if (block < 0) {
+          block = this.learn(table, group, number);
+          if (!this.fitsAll) return false;
+        }
+        offset = this.packed.encode(block, number, group.reads, ids, layout, readSets);
+        table.put(ids, offset);
+      }
+      if (offset !== EMPTY_BLOCK) lists.offsets[end++] = offset;
+    }
+    lists.ends[nth] = end;
+    return true;
+  }
+
+  /** Adds the steps of a packed block to the batch. Returns false if the layout has no room for an id. */
+  private build(block: number, rows: Int32Array, state: number, batch: Batch, readSets: ReadSets): boolean {
+    const { layout, operations } = this;
+    const { words, word, shift, mask } = layout;
+    const code = this.packed.items;
+    const base = state * words;
+    const group = code[block + GROUP]!;
+    const end = batch.size + code[block + KEPT]!;
+    batch.reserve(end - batch.size);
+    const { rows: out, parents, via, affected } = batch;
+    for (let each = batch.size, at = block + HEADER; each < end; each++) {
+      const target = each * words;
+      for (let offset = 0; offset < words; offset++) out[target + offset] = rows[base + offset]! + code[at++]!;
+      let parts = code[at++]!;
+      for (let left = code[at++]!; left > 0; left--) {
+        const operation = code[at++]!;
+        const component = operations.component[operation]!;
+        const place = word[component]!;
+        const id = (rows[base + place]! >> shift[component]!) & mask[component]!;
+        const next = operations.resultOf(operation, id);
+        if (next > mask[component]!) return false;
+        out[target + place] = out[target + place]! + ((next - id) << shift[component]!);
+        if ((readSets.read & bitOf(component)) !== 0)
+          parts = readSets.sets.union(parts, readSets.affectedBy(component, id, next));
+      }
+      affected[each] = parts;
+      via[each] = group < MAX_VIA ? group + 1 : 0;
+      parents[each] = state;
+    }
+    batch.size = end;
+    return true;
   }
 
   /**
    * Packed transitions name the property parts that each step affects, so other parts, or other read sets, void them.
    */
-  private attend(propertyReads: PropertyReads): void {
-    this.propertyReads = propertyReads;
-    this.generation = propertyReads.generation;
+  private attend(readSets: ReadSets): void {
+    this.readSets = readSets;
+    this.generation = readSets.generation;
     this.forgetPacked();
-  }
-
-  /** Packs the transitions of a group in the present state, and learns them if they are new. */
-  private packedFor(table: GroupTable, number: number): number {
-    const group = this.system.groups[number]!;
-    const { direct } = table;
-    const { items } = this.packed;
-    let block = table.blockOf(this.ids);
-    if (block < 0) {
-      block = this.learn(table, group, number);
-      this.overflowing = !this.fitsAll;
-      if (this.overflowing) return EMPTY_BLOCK;
-    }
-    const offset = this.packed.encode(block, group.reads, this.ids, this.layout, this.propertyReads);
-    table.put(this.ids, offset);
-    if (table.direct !== direct || this.packed.items !== items) this.unsettle();
-    return offset;
   }
 
   /** Discards the successors beyond the first `size`, for which the layout has no room. */
   abandon(batch: Batch, size: number): typeof TOO_NARROW {
     batch.size = size;
-    this.overflowing = false;
     return TOO_NARROW;
   }
 
@@ -239,7 +275,8 @@ export class Space<State> {
 
   /** Changes the layout; rows in the old one must be repacked. */
   relayout(layout: Layout): void {
-    this.cache.layout = layout;
+    this.layout = layout;
+    this.projections.relayout(layout);
     this.forgetPacked();
   }
 
@@ -252,21 +289,10 @@ export class Space<State> {
     return new Layout(sizes);
   }
 
-  /** Discards generated code. */
-  private unsettle(): void {
-    this.settled = 0;
-    this.cache.discardGenerated();
-  }
-
   /** Discards packed transitions; they are packed again on demand. */
   private forgetPacked(): void {
-    this.unsettle();
+    this.listedTo = 0;
     this.packed.clear();
-    for (const group of this.cache.groups) group.forget();
-  }
-
-  /** The number of the place that a property reads: a component or a projection of it. */
-  project(component: number, projection?: Projection): number {
-    return this.projections.numberOf(component, projection);
+    for (const table of this.tables) table.forget();
   }
 }

@@ -71,10 +71,7 @@ export class Steps<State> {
     for (let left = code[at++]!; left > 0; left--) {
       const operation = code[at++]!;
       const component = operations.component[operation]!;
-      const id = ids[component]!;
-      const table = operations.table[operation]!;
-      const next = id < table.length ? table[id]! : 0;
-      ids[component] = (next || operations.learn(operation, id)) - 1;
+      ids[component] = operations.resultOf(operation, ids[component]!);
     }
   }
 

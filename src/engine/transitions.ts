@@ -1,35 +1,45 @@
 /**
- * The transitions of groups, in integers: for each combination of ids that a group has read, a block of steps. A step
- * is the number of its writes, for each of them the component and the change of its id, then the number of its
- * operations, and these. Nothing here depends on the layout of rows (packed-transitions.ts).
+ * The steps of groups, in integers: for each combination of ids that a group has read, a block of steps. Blocks are
+ * learned once, and packed for the search whenever the layout of rows or the read sets have changed.
  */
 import type { Effect, Group, Update } from "../define/system.ts";
 import { canonicalText, sameValue, type Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import { grown } from "./batch.ts";
+import { EMPTY_BLOCK } from "./group-table.ts";
 import { type Domain, Tuples } from "./interner.ts";
+import type { ReadSets } from "./judge/read-sets.ts";
+import { bitOf, type Layout } from "./layout.ts";
 
+/** An effect as integers: `own` are its operations on components that the group reads, and `blind` those on others. */
+interface EncodedEffect {
+  readonly reads: readonly number[];
+  /** Components and ids in turn. */
+  readonly writes: readonly number[];
+  readonly own: readonly number[];
+  readonly blind: readonly number[];
+}
+
+/**
+ * Blocks as they are learned. A step is the number of its writes, for each of them the component and the change of its
+ * id, then the number of its blind operations, and these.
+ */
 export class Transitions {
   /** The blocks, one after the other. Each has the number of its steps, the number of those kept, and these. */
   items: Int32Array = new Int32Array(1 << 12);
   /** The start of each block in `items`. */
   readonly starts: number[] = [];
+  /** The number of distinct effects. */
+  effects = 0;
   private end = 0;
-  private readonly encodedEffects: EncodedEffects;
+  /** A definition may return the same object for the same effect, such as one message in one local state. */
+  private readonly encoded = new WeakMap<Effect, EncodedEffect>();
+  private readonly domains: readonly Domain[];
   private readonly operations: Operations;
 
   constructor(domains: readonly Domain[], operations: Operations) {
+    this.domains = domains;
     this.operations = operations;
-    this.encodedEffects = new EncodedEffects(domains, operations);
-  }
-
-  get count(): number {
-    return this.starts.length;
-  }
-
-  /** The number of distinct effects. */
-  get effects(): number {
-    return this.encodedEffects.count;
   }
 
   /**
@@ -44,7 +54,7 @@ export class Transitions {
     const known = effects.length > 1 ? new Map<number, number>() : undefined;
     for (const effect of effects) {
       const start = this.end;
-      if (this.putStep(this.encodedEffects.of(effect, reads), ids) && !this.isRepeated(start, known))
+      if (this.putStep(this.encode(effect, reads), ids) && !this.isRepeated(start, known))
         this.items[steps] = this.items[steps]! + 1;
       else this.end = start;
     }
@@ -70,8 +80,25 @@ export class Transitions {
     return true;
   }
 
+  /** Returns the encoding of an effect. The effect is frozen, because it is recognised by identity later. */
+  private encode(effect: Effect, reads: readonly number[]): EncodedEffect {
+    const known = this.encoded.get(effect);
+    if (known?.reads === reads) return known;
+    const writes: number[] = [];
+    const own: number[] = [];
+    const blind: number[] = [];
+    for (const [component, update] of composed(effect.updates))
+      (reads.includes(component) ? own : blind).push(this.operations.numberOf(component, update));
+    for (const [component, value] of effect.writes) writes.push(component, this.domains[component]!.idOf(value));
+    for (const changes of [effect.writes, effect.updates]) Object.freeze(changes).forEach(Object.freeze);
+    const encoded = { reads, writes, own, blind };
+    this.encoded.set(Object.freeze(effect), encoded);
+    this.effects++;
+    return encoded;
+  }
+
   /** Adds a step. Returns false if it changes nothing. */
-  private putStep({ writes, own, operations }: EncodedEffect, ids: Int32Array): boolean {
+  private putStep({ writes, own, blind }: EncodedEffect, ids: Int32Array): boolean {
     const start = this.end;
     this.put(0);
     for (let at = 0; at < writes.length; at += 2)
@@ -81,8 +108,8 @@ export class Transitions {
       const id = ids[component]!;
       this.putChange(start, component, this.operations.after(operation, id) - id);
     }
-    this.put(operations.length);
-    for (const operation of operations) this.put(operation);
+    this.put(blind.length);
+    for (const operation of blind) this.put(operation);
     return this.end > start + 2;
   }
 
@@ -99,73 +126,101 @@ export class Transitions {
   }
 }
 
-/**
- * Effects as integers, each encoded once: a definition may return the same object for the same effect, such as the
- * delivery of one message in one local state.
- */
-
-/**
- * The ids that an effect writes, and its operations: `own` on components that the group reads, `operations` on others.
- */
-export interface EncodedEffect {
-  /** Components and ids in turn. */
-  readonly writes: readonly number[];
-  readonly own: readonly number[];
-  readonly operations: readonly number[];
-}
-
-interface Known {
-  readonly reads: readonly number[];
-  readonly encoded: EncodedEffect;
-}
-
-export class EncodedEffects {
-  count = 0;
-  private readonly known = new WeakMap<Effect, Known>();
-  private readonly domains: readonly Domain[];
-  private readonly operations: Operations;
-
-  constructor(domains: readonly Domain[], operations: Operations) {
-    this.domains = domains;
-    this.operations = operations;
-  }
-
-  /**
-   * The encoding of an effect, given the components that its group reads. The effect is frozen, because it is
-   * recognised by identity later.
-   */
-  of(effect: Effect, reads: readonly number[]): EncodedEffect {
-    const known = this.known.get(effect);
-    if (known?.reads === reads) return known.encoded;
-    this.count++;
-    const encoded = this.encode(composed(effect), reads);
-    for (const changes of [effect.writes, effect.updates]) Object.freeze(changes).forEach(Object.freeze);
-    this.known.set(Object.freeze(effect), { reads, encoded });
-    return encoded;
-  }
-
-  private encode({ writes, updates }: Effect, reads: readonly number[]): EncodedEffect {
-    const idOf = (component: number, value: Value) => this.domains[component]!.idOf(value);
-    const operations = updates.map(([component, update]) => this.operations.numberOf(component, update));
-    const isOwn = (operation: number) => reads.includes(this.operations.component[operation]!);
-    return {
-      writes: writes.flatMap(([component, value]) => [component, idOf(component, value)]),
-      own: operations.filter(isOwn),
-      operations: operations.filter((operation) => !isOwn(operation)),
-    };
-  }
-}
-
 /** Several updates of one component in one step become one, so that each component changes at most once. */
-function composed(effect: Effect): Effect {
-  const components = effect.updates.map(([component]) => component);
-  if (new Set(components).size === components.length) return effect;
-  const merged = [...new Set(components)].map((component) => {
-    const updates = effect.updates.filter(([each]) => each === component).map(([, update]) => update);
-    const apply = (old: Value) => updates.reduce((value, update) => update.apply(value), old);
-    return [component, { key: ["then", ...updates.map(({ key }) => key)], apply }] as const;
+function composed(updates: Effect["updates"]): Effect["updates"] {
+  if (updates.length < 2) return updates;
+  const components = new Set(updates.map(([component]) => component));
+  if (components.size === updates.length) return updates;
+  return [...components].map((component) => {
+    const parts = updates.filter(([each]) => each === component).map(([, update]) => update);
+    const apply = (old: Value) => parts.reduce((value, update) => update.apply(value), old);
+    return [component, { key: ["then", ...parts.map(({ key }) => key)], apply }];
   });
-  return { ...effect, updates: merged };
+}
+
+/** The positions in the header of a packed block, and its length. */
+export const KEPT = 1;
+export const CHANGES = 2;
+export const COMMUTING = 3;
+export const STEP_PARTS = 4;
+export const GROUP = 5;
+export const HEADER = 6;
+
+/**
+ * Blocks as the search uses them: steps are differences of words, which are added to a row. Equal blocks, which are
+ * most, are packed once, so they stay in the processor's cache.
+ *
+ * The header has the number of steps and of those kept; the components that they change, and those that they change by
+ * commuting updates, as masks; the property parts that may have to judge any of them, as a mask; and the group. For
+ * each step follow one difference a word, the set of parts that its writes affect, the number of its blind operations,
+ * and these.
+ */
+export class PackedTransitions {
+  private readonly transitions: Transitions;
+  private readonly operations: Operations;
+  private tuples = new Tuples();
+  /** By component, the ids before and after the step that is being packed; -1 if they depend on the state. */
+  private readonly before: Int32Array;
+  private readonly after: Int32Array;
+
+  constructor(transitions: Transitions, operations: Operations, components: number) {
+    this.transitions = transitions;
+    this.operations = operations;
+    this.before = new Int32Array(components);
+    this.after = new Int32Array(components);
+    this.clear();
+  }
+
+  /** All packed blocks. */
+  get items(): Int32Array {
+    return this.tuples.items;
+  }
+
+  clear(): void {
+    this.tuples = new Tuples();
+    // These are the offsets UNKNOWN and EMPTY_BLOCK, at which no other block may begin.
+    this.tuples.numberOf([0]);
+    this.tuples.numberOf([0, 0]);
+  }
+
+  /** Packs a block of a group and returns its offset, given the ids that the group reads. */
+  encode(block: number, group: number, reads: readonly number[], ids: Int32Array, layout: Layout, readSets: ReadSets) {
+    const { operations, before, after } = this;
+    const { words, word, shift } = layout;
+    const { items, starts } = this.transitions;
+    let at = starts[block]!;
+    if (items[at] === 0) return EMPTY_BLOCK;
+    before.fill(-1);
+    for (const component of reads) before[component] = ids[component]!;
+    const packed = [items[at++]!, items[at++]!, 0, 0, 0, group];
+    for (let steps = packed[KEPT]!; steps > 0; steps--) {
+      const step = packed.length;
+      for (let each = 0; each <= words; each++) packed.push(0);
+      after.set(before);
+      let affected = 0;
+      for (let left = items[at++]!; left > 0; left--) {
+        const component = items[at++]!;
+        const change = items[at++]!;
+        after[component]! += change;
+        packed[CHANGES]! |= bitOf(component);
+        packed[step + word[component]!] = (packed[step + word[component]!]! + (change << shift[component]!)) | 0;
+        const id = before[component]!;
+        affected = readSets.sets.union(affected, readSets.affectedBy(component, id, id + change));
+      }
+      packed.push(items[at]!);
+      // The result of a blind operation depends on the state, so all parts that read its component may be affected.
+      for (let left = items[at++]!; left > 0; left--) {
+        const operation = items[at++]!;
+        const component = operations.component[operation]!;
+        packed[operations.commutes[operation] ? COMMUTING : CHANGES]! |= bitOf(component);
+        packed[STEP_PARTS]! |= readSets.stepParts[component]!;
+        packed.push(operation);
+      }
+      packed[step + words] = readSets.undecidedIn(affected, before, after);
+      packed[STEP_PARTS]! |= readSets.sets.maskOfSteps(packed[step + words]!);
+    }
+    return this.tuples.startOf(this.tuples.numberOf(packed));
+  }
 }
 
 /**
@@ -176,7 +231,7 @@ export class Operations {
   /** The component that each operation changes. */
   readonly component: number[] = [];
   /** By operation and id before: the id after, plus 1; 0 if unknown. */
-  readonly table: Int32Array[] = [];
+  private readonly table: Int32Array[] = [];
   /** By operation, whether it commutes with the others of its component for which this is true. */
   readonly commutes: boolean[] = [];
   private readonly updates: Update[] = [];
@@ -254,12 +309,18 @@ export class Operations {
     else this.uncompared[operation] = [...(this.uncompared[operation] ?? []), update];
   }
 
+  /** Returns the id after an operation. */
+  resultOf(operation: number, id: number): number {
+    const table = this.table[operation]!;
+    return ((id < table.length && table[id]!) || this.learn(operation, id)) - 1;
+  }
+
   /** Applies an operation to an id for the first time. Returns the table's new entry: the id after, plus 1. */
-  learn(operation: number, id: number): number {
+  private learn(operation: number, id: number): number {
     const after = this.apply(operation, id);
     if (this.commutes[operation]) this.requireCommuting(operation, id);
     let table = this.table[operation]!;
-    if (id >= table.length) this.table[operation] = table = grown(table, 2 ** Math.ceil(Math.log2(id + 1)));
+    if (id >= table.length) this.table[operation] = table = grown(table, 2 * id);
     table[id] = after + 1;
     this.onLearned?.(operation, id, after);
     return after + 1;
@@ -293,16 +354,15 @@ export class Operations {
   }
 }
 
+/** The first `FIRST` tests of claims are all run, and one in `ONE_OF` of the later ones. */
+const FIRST = 1024;
+const ONE_OF = 64;
+
 /**
  * Tests of two claims about updates on which the search relies: that two of them commute (sleep-sets.ts), and that
  * updates with equal keys do the same. A false claim would lose states. Claims are tested on values that the component
  * has had. A false one mostly fails early, so only a sample of the later tests is run.
  */
-
-/** The first `FIRST` tests are all run, and one in `ONE_OF` of the later ones. */
-const FIRST = 1024;
-const ONE_OF = 64;
-
 class Claims {
   private count = 0;
 

@@ -3,12 +3,25 @@
  * is at once the set's storage, the breadth-first queue (rows are in order of discovery) and, with one parent each, the
  * tree from which counterexamples are read. All memory is reserved at once and committed by the operating system as it
  * is touched, so the arena grows without being copied.
+ *
+ * Rows are found by an open-addressing table of their numbers. The bits of an entry that a number does not need hold a
+ * tag, more bits of the row's hash, so most different rows are distinguished without reading them. A search begins at
+ * the first slot of a bucket, which is a cache line, and goes on in the next bucket if that one is full. The lowest
+ * bits of a tag are those that distinguish buckets in a larger table, so the table grows in one pass that moves entries
+ * and reads hardly any row.
  */
 
 import { type Arena, leaveArena, shared } from "./arena.ts";
 import type { Successors } from "./batch.ts";
 import { bitOf, type Layout, Translation } from "./layout.ts";
-import { addressOf, RowIndex, TOGETHER } from "./row-index.ts";
+
+/** Slots in a bucket. */
+const BUCKET_BITS = 4;
+const BUCKET = 1 << BUCKET_BITS;
+const FIRST_SLOTS = 1 << 12;
+
+/** Rows that are looked up or entered together. */
+const TOGETHER = 512;
 
 /** The table grows when more than this share of its slots is taken. */
 const MAX_LOAD = 0.7;
@@ -45,26 +58,19 @@ export class Visited {
   private hasLeft = false;
   /** Whether the number of states is expected to grow many times. */
   private isSoaring = false;
-  private readonly index: RowIndex;
-  /**
-   * The successors of the batch that are not known to be old, their hashes, and the slot at which the search for each
-   * goes on.
-   */
-  private readonly pending = new Int32Array(TOGETHER);
+  /** 32-bit words a row, and the slots of the table, a power of two. */
+  private words: number;
+  slots = FIRST_SLOTS;
+  /** The hashes of the rows that are looked up together, and the entries in their first slots. */
   private readonly hashes = new Int32Array(TOGETHER);
-  private readonly slots = new Int32Array(TOGETHER);
+  private readonly entries = new Int32Array(TOGETHER);
   /** The state whose successors were taken in last, and the size of the set before them. */
   private lastParent = NO_PARENT;
   private sizeBefore = 0;
 
   constructor(words: number, arena: Arena) {
     this.arena = arena;
-    this.index = new RowIndex(words, arena);
-  }
-
-  /** 32-bit words a row. */
-  private get words(): number {
-    return this.index.words;
+    this.words = words;
   }
 
   get rows(): Int32Array {
@@ -80,21 +86,15 @@ export class Visited {
   }
 
   get extent(): Extent {
-    const { size, words, isSoaring, index, productive } = this;
-    return { size, slots: index.slots, words, isSoaring, productive };
-  }
-
-  /** Follows another set over the same arena, which goes on growing. */
-  follow(size: number, slots: number): void {
-    this.size = size;
-    this.index.slots = slots;
+    const { size, words, slots, isSoaring, productive } = this;
+    return { size, slots, words, isSoaring, productive };
   }
 
   /** Takes over from another set over the same arena, which is at rest. */
   resume({ size, slots, words, isSoaring, productive }: Extent): void {
     this.size = size;
-    this.index.slots = slots;
-    this.index.words = words;
+    this.slots = slots;
+    this.words = words;
     this.isSoaring = isSoaring;
     Object.assign(this.productive, productive);
   }
@@ -103,13 +103,13 @@ export class Visited {
   leave(given: number): void {
     if (this.hasLeft || this.bytes > LITTLE) return;
     this.hasLeft = true;
-    this.index.clear();
+    this.arena.table.fill(0, 0, this.slots);
     leaveArena(this.arena, given);
   }
 
   /** Bytes in use, without those that are only reserved. */
   get bytes(): number {
-    return this.size * (4 * this.words + 5) + 4 * this.index.slots;
+    return this.size * (4 * this.words + 5) + 4 * this.slots;
   }
 
   /** Bytes that would be in use after taking in `more` states. */
@@ -126,13 +126,8 @@ export class Visited {
     this.productive.nextLevel(from, this.size);
   }
 
-  private makeRoomFor(more: number): void {
-    const slots = this.slotsFor(this.size + more);
-    if (slots > this.index.slots) this.index.enlarge(slots);
-  }
-
   private slotsFor(size: number): number {
-    let { slots } = this.index;
+    let { slots } = this;
     while (size > slots * MAX_LOAD) slots *= this.isSoaring ? 4 : 2;
     return Math.min(slots, this.arena.table.length);
   }
@@ -148,57 +143,97 @@ export class Visited {
   /** Takes in successors in order. The first entries of `affected` are afterwards those of the new states. */
   take(batch: Successors): void {
     const before = this.size;
-    this.makeRoomFor(batch.size);
+    const slots = this.slotsFor(before + batch.size);
+    if (slots > this.slots) this.enlarge(slots);
     for (let from = 0; from < batch.size; from += TOGETHER)
-      this.takeTogether(batch, from, Math.min(TOGETHER, batch.size - from), before);
+      this.takeTogether(batch, from, Math.min(from + TOGETHER, batch.size), before);
   }
 
-  /**
-   * Works in passes, so that the cache misses of one pass overlap: hash all rows; read all slots; compare the rows they
-   * point to; insert what is left.
-   */
-  private takeTogether(batch: Successors, from: number, count: number, before: number): void {
-    const { index, hashes, pending, slots, words, productive } = this;
-    for (let each = 0, base = from * words; each < count; each++, base += words) {
-      hashes[each] = addressOf(batch.rows, base, words);
-      pending[each] = from + each;
-    }
-    // Rows that the same parent has found in an earlier batch count as new to it.
-    const left = index.dropKnown(this.sizeBefore, batch.rows, pending, hashes, slots, count);
-    for (let next = 0; next < left; next++) {
-      const each = pending[next]!;
-      const parent = batch.parents[each]!;
-      const via = batch.via[each]!;
+  private takeTogether({ rows: found, parents, via, affected }: Successors, from: number, to: number, before: number) {
+    const { hashes, words, productive, arena } = this;
+    const { table, rows } = arena;
+    const mask = this.slots - 1;
+    this.prefetch(found, from, to);
+    for (let each = from; each < to; each++) {
+      const hash = hashes[each - from]!;
+      const parent = parents[each]!;
       if (parent !== this.lastParent) {
         this.lastParent = parent;
         this.sizeBefore = this.size;
       }
-      const { size } = this;
-      const state = this.insert(batch.rows, each * words, hashes[next]!, slots[next]!, parent, via);
-      if (state === size) batch.affected[size - before] = batch.affected[each]!;
-      if (state >= this.sizeBefore && parent !== NO_PARENT) productive.note(parent, via);
+      const slot = seek(table, mask, rows, words, found, each * words, hash);
+      const entry = table[slot]!;
+      if (entry === 0) {
+        const state = this.size++;
+        for (let word = 0; word < words; word++) rows[state * words + word] = found[each * words + word]!;
+        arena.parents[state] = parent;
+        arena.via[state] = via[each]!;
+        table[slot] = (hash & ~mask) | (state + 1);
+        affected[state - before] = affected[each]!;
+      } else if ((entry & mask) <= this.sizeBefore) continue;
+      // A row that the same parent has found before counts as new to it.
+      if (parent !== NO_PARENT) productive.note(parent, via[each]!);
     }
   }
 
-  /** Adds a row unless an equal one came earlier in the batch. Returns the number of its state. */
-  private insert(found: Int32Array, target: number, hash: number, from: number, parent: number, via: number): number {
-    const { index, words, rows } = this;
-    const slot = index.seek(found, target, hash, from);
-    const known = index.at(slot);
-    if (known >= 0) return known;
-    const state = this.size++;
-    const base = state * words;
-    for (let word = 0; word < words; word++) rows[base + word] = found[target + word]!;
-    this.parents[state] = parent;
-    this.via[state] = via;
-    index.put(slot, hash, state);
-    return state;
+  /** Hashes a run of rows, and reads their buckets in a loop of its own, so that these cache misses overlap. */
+  private prefetch(rows: Int32Array, from: number, to: number): void {
+    const { hashes, entries, words } = this;
+    const { table } = this.arena;
+    const mask = this.slots - 1;
+    for (let row = from; row < to; row++) hashes[row - from] = addressOf(rows, row * words, words);
+    for (let nth = 0; nth < to - from; nth++) entries[nth] = table[hashes[nth]! & mask]!;
   }
 
-  /** The number of the state with this row, or -1. */
+  /** Returns the number of the state with this row, or -1. */
   find(found: Int32Array, target: number): number {
-    const { index, words } = this;
-    return index.at(index.seek(found, target, addressOf(found, target, words)));
+    const { words } = this;
+    const { table, rows } = this.arena;
+    const mask = this.slots - 1;
+    return (table[seek(table, mask, rows, words, found, target, addressOf(found, target, words))]! & mask) - 1;
+  }
+
+  /**
+   * Grows the table to `slots` slots and moves every entry to its bucket. Only after a full bucket can there be entries
+   * that belong to an earlier one.
+   */
+  private enlarge(slots: number): void {
+    const { words, slots: before } = this;
+    const { table, rows } = this.arena;
+    const more = slots - before;
+    const strays: number[] = [];
+    let isBehindFull = table[before - 1] !== 0;
+    table.fill(0, before, slots);
+    for (let bucket = 0; bucket < before; bucket += BUCKET) {
+      const isFull = table[bucket + BUCKET - 1] !== 0;
+      for (let at = bucket; at < bucket + BUCKET && table[at] !== 0; at++) {
+        const entry = table[at]!;
+        const row = (entry & (before - 1)) - 1;
+        table[at] = 0;
+        if (isBehindFull && (addressOf(rows, row * words, words) & (before - 1)) !== bucket) strays.push(row);
+        else {
+          let slot = bucket + (entry & more);
+          while (table[slot] !== 0) slot++;
+          table[slot] = entry & ~more;
+        }
+      }
+      isBehindFull = isFull;
+    }
+    this.slots = slots;
+    for (const row of strays) this.enter(row, row + 1);
+  }
+
+  /** Enters a run of rows into the table, which must all be different. */
+  private enter(from: number, to: number): void {
+    const { table, rows } = this.arena;
+    const mask = this.slots - 1;
+    this.prefetch(rows, from, to);
+    for (let row = from; row < to; row++) {
+      const hash = this.hashes[row - from]!;
+      let slot = hash & mask;
+      while (table[slot] !== 0) slot = (slot + 1) & mask;
+      table[slot] = (hash & ~mask) | (row + 1);
+    }
   }
 
   /**
@@ -213,8 +248,56 @@ export class Visited {
       const state = isLonger ? last - count : count;
       translation.apply(this.rows, state * from.words, state * to.words);
     }
-    this.index.renew(this.size, to.words);
+    this.words = to.words;
+    this.arena.table.fill(0, 0, this.slots);
+    for (let row = 0; row < this.size; row += TOGETHER) this.enter(row, Math.min(row + TOGETHER, this.size));
   }
+}
+
+/** Returns the slot of an equal row, or the free one for it. */
+function seek(
+  table: Int32Array,
+  mask: number,
+  rows: Int32Array,
+  words: number,
+  found: Int32Array,
+  target: number,
+  hash: number,
+): number {
+  for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+    const entry = table[slot]!;
+    if (entry === 0) return slot;
+    if (((entry ^ hash) & ~mask) !== 0) continue;
+    const base = ((entry & mask) - 1) * words;
+    let word = 0;
+    while (word < words && rows[base + word] === found[target + word]) word++;
+    if (word === words) return slot;
+  }
+}
+
+/** The hash of a row, shifted so that its lowest bits are the first slot of a bucket. */
+function addressOf(rows: Int32Array, base: number, words: number): number {
+  return hashRow(rows, base, words) << BUCKET_BITS;
+}
+
+/**
+ * A hash of packed rows: multiply and fold a word at a time, then mix. It only spreads rows over the table; equality is
+ * decided by the rows.
+ */
+export function hashRow(rows: Int32Array, base: number, words: number): number {
+  let hash = 0;
+  for (let word = 0; word < words; word++) {
+    hash = Math.imul(hash ^ rows[base + word]!, 0x9e3779b1);
+    hash ^= hash >>> 15;
+  }
+  hash = Math.imul(hash, 0x85ebca6b);
+  return hash ^ (hash >>> 13);
+}
+
+interface Level {
+  /** The number of its first state. */
+  from: number;
+  masks: Int32Array;
 }
 
 /**
@@ -224,12 +307,6 @@ export class Visited {
  *
  * Groups are bits of a mask of 32; groups 32 apart share a bit, and count as productive if one of them is.
  */
-interface Level {
-  /** The number of its first state. */
-  from: number;
-  masks: Int32Array;
-}
-
 export class ProductiveGroups {
   private parents: Level = { from: 0, masks: new Int32Array(0) };
   private present: Level = { from: 0, masks: new Int32Array(0) };

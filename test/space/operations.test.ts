@@ -4,6 +4,7 @@ import type { Update } from "synod";
 import { expect, test } from "vitest";
 import type { Projection } from "../../src/define/system.ts";
 import { Domain, Interner } from "../../src/engine/interner.ts";
+import { Layout } from "../../src/engine/layout.ts";
 import { Projections } from "../../src/engine/projections.ts";
 import { Operations } from "../../src/engine/transitions.ts";
 
@@ -35,13 +36,12 @@ test("what an operation does is remembered for each id, however many there are",
   const [domain] = all as readonly [Domain];
   for (let value = 0; value < 100; value++) domain.idOf(value);
   const operations = new Operations(all);
-  const number = operations.numberOf(0, adding(10));
-  for (const id of [0, 15, 16, 31, 32, 99, 95]) {
-    const after = operations.learn(number, id);
-    expect(domain.values[after - 1]).toBe(id + 10);
-    expect(operations.table[number]?.[id]).toBe(after);
-  }
-  expect(operations.table[number]?.[17]).toBe(0);
+  const { key, apply } = adding(10);
+  const applied: unknown[] = [];
+  const number = operations.numberOf(0, { key, apply: (old) => applied.push(old) && apply(old) });
+  const ids = [0, 15, 16, 31, 32, 99, 95];
+  for (const id of [...ids, ...ids]) expect(domain.values[operations.resultOf(number, id)]).toBe(id + 10);
+  expect(applied).toEqual(ids);
 });
 
 test("a domain numbers the values of its own component, from 0", () => {
@@ -56,18 +56,17 @@ test("values with equal projections have one id there", () => {
   const { interner, all } = domains(1);
   const [domain] = all as readonly [Domain];
   const tens: Projection = { name: "tens", of: (value) => ({ tens: Math.floor((value as number) / 10) }) };
-  const projections = new Projections(interner, all, ["counter"]);
-  const place = projections.places[projections.numberOf(0, tens)];
-  if (place === undefined) throw new Error("no place");
+  const projections = new Projections(interner, all, new Layout([1]));
+  const place = projections.numberOf(0, tens);
   const ids = Array.from({ length: 100 }, (_, value) => projections.idAt(place, domain.idOf(value)));
   expect(new Set(ids).size).toBe(10);
-  expect(place.domain.values[projections.idAt(place, domain.idOf(57))]).toEqual({ tens: 5 });
-  expect(place.domain.size).toBe(10);
+  expect(projections.places[place]?.domain.values[projections.idAt(place, domain.idOf(57))]).toEqual({ tens: 5 });
+  expect(projections.places[place]?.domain.size).toBe(10);
 });
 
 test("each projection of each component is a place of its own, and the whole component is one too", () => {
   const { interner, all } = domains(2);
-  const projections = new Projections(interner, all, ["a", "b"]);
+  const projections = new Projections(interner, all, new Layout([1, 1]));
   const part: Projection = { name: "part", of: () => 0 };
   const numbers = [projections.numberOf(0, part), projections.numberOf(1, part), projections.numberOf(0, undefined)];
   expect(new Set(numbers).size).toBe(3);
@@ -78,8 +77,8 @@ test("each projection of each component is a place of its own, and the whole com
 test("what cannot be part of a state is refused where it turns up, with the name of the place", () => {
   const { interner, all } = domains(1);
   expect(() => all[0]?.idOf({ at: new Date(0) })).toThrow("component 0.at is an instance of Date");
-  const projections = new Projections(interner, all, ["counter"]);
-  const place = projections.places[projections.numberOf(0, { name: "clock", of: () => new Date(0) })];
+  const projections = new Projections(interner, all, new Layout([1]));
+  const place = projections.numberOf(0, { name: "clock", of: () => new Date(0) });
   all[0]?.idOf(1);
-  expect(() => place && projections.idAt(place, 0)).toThrow("clock of counter is an instance of Date");
+  expect(() => projections.idAt(place, 0)).toThrow("clock of component 0 is an instance of Date");
 });

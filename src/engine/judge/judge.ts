@@ -7,16 +7,40 @@ import { performance } from "node:perf_hooks";
 import { decides, isEmptyIn, type Span, spansOf, type Views } from "../../define/evaluate.ts";
 import { evidenceMade } from "../../define/evidence.ts";
 import type { Judged } from "../../define/property.ts";
-import { mirrored, notDeterministic } from "../../define/purity/audit.ts";
 import type { Projection, Read } from "../../define/system.ts";
 import type { Value } from "../../define/value.ts";
 import { frozen, requireNoViewInTheMaking } from "../../define/views.ts";
 import { SynodError } from "../../errors.ts";
-import { stateOf, viewsOf } from "../../trace/interpret.ts";
+import { stateOf } from "../../trace/interpret.ts";
+import { grown } from "../batch.ts";
+import { bitsFor } from "../layout.ts";
+import type { Projections } from "../projections.ts";
 import type { Space } from "../space.ts";
-import { type JudgedProperty, type Part, PropertyParts } from "./property-parts.ts";
-import { NO_PARTS, type ReadSets } from "./read-sets.ts";
-import { AFTER, FAILS, HOLDS, PlaceIds, UNKNOWN } from "./verdict-tree.ts";
+import { type Audited, PropertyAudit } from "./property-audit.ts";
+import { NO_PARTS, ReadSets } from "./read-sets.ts";
+
+/** The progress of a property in a search. */
+export interface JudgedProperty<State> extends Audited<State> {
+  /** Whether the property is about the members of a list that has been empty so far. */
+  isEmpty: boolean;
+  /** Evaluations that made evidence and returned none. */
+  withheld: number;
+  /** Milliseconds spent in evaluations. */
+  elapsed: number;
+  /**
+   * The state in which it was first violated, or first reached; for a step the one that the step leaves. -1 while there
+   * is none.
+   */
+  decidedAt: number;
+  /** The ids of the state that a violating step leads to. */
+  stepTo: Int32Array | undefined;
+}
+
+/** A unit that is judged separately: a whole property, or its verdict on one member of a list. */
+interface Part<State> {
+  readonly judged: JudgedProperty<State>;
+  readonly span: Span;
+}
 
 /** A row in some array of rows. */
 interface RowAt {
@@ -30,7 +54,6 @@ export class Judge<State> {
   /** The rows that the property being evaluated reads; for a state both are the same. */
   private readonly before: RowAt = { rows: new Int32Array(0), base: 0 };
   private readonly after: RowAt = { rows: new Int32Array(0), base: 0 };
-  private readonly ids: PlaceIds;
   private readonly readers: readonly [before: Read, after: Read];
   private readonly views: Views<State>;
   /** Whether the step being judged changes anything that the property has read for the present member. */
@@ -40,14 +63,19 @@ export class Judge<State> {
   /** The number of evaluations, and what the present one has read, in order. */
   private evaluation = 0;
   private readonly reads: [place: number, id: number][] = [];
-  private readonly propertyParts: PropertyParts<State>;
+  /** Those that judge states, then those that judge steps. */
+  private readonly parts: readonly Part<State>[];
+  private readonly firstOfSteps: number;
+  private readonly trees: VerdictTrees;
+  readonly readSets: ReadSets;
   private readonly audit: PropertyAudit<State>;
+  /** Whether any undecided property judges steps. */
+  judgesSteps = false;
   /** The set of all parts, which an initial state affects. */
   readonly allParts: number;
 
   constructor(space: Space<State>, properties: readonly Judged<State>[]) {
     this.space = space;
-    this.ids = new PlaceIds(space.projections);
     this.readers = [this.reader(this.before, this.after, 0), this.reader(this.after, this.before, AFTER)];
     this.views = {
       before: frozen(space.system.state(this.readers[0])),
@@ -57,7 +85,7 @@ export class Judge<State> {
       },
       hasChanged: () => this.lookAtBothEnds(),
     };
-    this.audit = new PropertyAudit(space, FIRST / properties.length);
+    this.audit = new PropertyAudit(space, properties.length);
     const initial = frozen(stateOf(space.system, space.system.initial[0] ?? []));
     this.properties = properties.map((property) => ({
       property,
@@ -70,10 +98,21 @@ export class Judge<State> {
       decidedAt: -1,
       stepTo: undefined,
     }));
-    this.propertyParts = new PropertyParts(space, this.properties, (part, before, after) =>
-      this.foresees(part, before, after),
-    );
-    this.allParts = this.propertyParts.allParts;
+    const partsOf = (isOfSteps: boolean) =>
+      this.properties
+        .filter(({ property }) => (property.kind === "step") === isOfSteps)
+        .flatMap((judged) => judged.spans.map((span) => ({ judged, span })));
+    this.parts = [...partsOf(false), ...partsOf(true)];
+    this.firstOfSteps = partsOf(false).length;
+    this.trees = new VerdictTrees(space.projections, this.parts.length);
+    this.readSets = new ReadSets(space.projections, space.domains.length, this.firstOfSteps, {
+      isDecided: (part) => this.parts[part]!.judged.decidedAt >= 0,
+      foresees: (part, before, after) =>
+        this.trees.foresee(part, after, after) === HOLDS &&
+        (part < this.firstOfSteps || this.trees.foresee(part, before, after) === HOLDS),
+    });
+    this.allParts = this.readSets.sets.numberOf([...this.parts.keys()]);
+    this.noteDecided();
   }
 
   /** Marks all properties as undecided, to judge another run. Memoised verdicts are kept. */
@@ -82,30 +121,19 @@ export class Judge<State> {
       judged.decidedAt = -1;
       judged.stepTo = undefined;
     }
-    this.propertyParts.reset();
+    this.noteDecided();
   }
 
-  get judgesSteps(): boolean {
-    return this.propertyParts.judgesSteps;
-  }
-
-  /** The read sets of all parts. */
-  get propertyReads(): ReadSets {
-    return this.propertyParts.readSets;
+  /** A decided property is not judged again. */
+  private noteDecided(): void {
+    this.judgesSteps = this.properties.some(({ property, decidedAt }) => property.kind === "step" && decidedAt < 0);
+    this.readSets.recomputeAll();
   }
 
   /** The set of parts that the difference between two rows affects; all parts if the second base is negative. */
   affectedBy(rows: Int32Array, base: number, others: Int32Array, otherBase: number): number {
     if (otherBase < 0) return this.allParts;
-    return this.propertyParts.readSets.compare(this.space.layout, rows, base, others, otherBase);
-  }
-
-  /**
-   * Begins to judge the steps out of a state, given its parent: a step that looks the same from both need not be judged
-   * again.
-   */
-  enter(rows: Int32Array, base: number, parentBase: number): void {
-    if (this.judgesSteps) this.propertyParts.readSets.enter(this.space.layout, rows, base, rows, parentBase);
+    return this.readSets.compare(this.space.layout, rows, base, others, otherBase);
   }
 
   /**
@@ -117,7 +145,7 @@ export class Judge<State> {
    */
   judgeState(state: number, rows: Int32Array, base: number, affected: number): boolean {
     if (affected === NO_PARTS) return false;
-    const { sets } = this.propertyParts.readSets;
+    const { sets } = this.readSets;
     const parts = sets.in(affected);
     const ofStates = sets.ofStates(affected);
     const violated = this.look(parts, 0, ofStates, state, rows, base, rows, base);
@@ -137,7 +165,7 @@ export class Judge<State> {
     nextBase: number,
     affected: number,
   ): boolean {
-    const { sets } = this.propertyParts.readSets;
+    const { sets } = this.readSets;
     if (sets.maskOfSteps(affected) === 0) return false;
     const parts = sets.in(affected);
     return this.look(parts, sets.ofStates(affected), parts.length, from, rows, base, nextRows, nextBase);
@@ -157,69 +185,35 @@ export class Judge<State> {
     nextRows: Int32Array,
     nextBase: number,
   ): boolean {
-    const { propertyParts, ids } = this;
     let violated = false;
-    ids.fit(this.space.layout);
     for (let at = from; at < to; at++) {
-      const part = propertyParts.parts[list[at]!]!;
-      let verdict = part.tree.find(ids, rows, base, nextRows, nextBase);
-      if (verdict === HOLDS || propertyParts.isDecided(part.number)) continue;
-      if (verdict === UNKNOWN) verdict = this.evaluate(part, rows, base, nextRows, nextBase);
+      const part = list[at]!;
+      const verdict = this.trees.find(part, rows, base, nextRows, nextBase);
       if (verdict === HOLDS) continue;
-      part.judged.decidedAt = state;
-      propertyParts.markDecided(part.judged);
-      if (part.judged.property.kind !== "sometimes") violated = true;
+      const { judged } = this.parts[part]!;
+      if (judged.decidedAt >= 0 || (verdict || this.evaluate(part, rows, base, nextRows, nextBase)) === HOLDS) continue;
+      judged.decidedAt = state;
+      this.noteDecided();
+      if (judged.property.kind !== "sometimes") violated = true;
     }
     return violated;
   }
 
-  /**
-   * Whether a part is known to hold in a step, and in the state after it, given the known ids before and after; -1
-   * stands for any.
-   */
-  private foresees(number: number, before: Int32Array, after: Int32Array): boolean {
-    const { propertyParts, ids } = this;
-    const part = propertyParts.parts[number]!;
-    if (part.tree.foresee(ids, after, after) !== HOLDS) return false;
-    return !propertyParts.isOfSteps(part) || part.tree.foresee(ids, before, after) === HOLDS;
-  }
-
   /** Whether a property fails, or a witness is reached, in a state or in a step, even if it is decided already. */
   fails(judged: JudgedProperty<State>, rows: Int32Array, base: number, next = rows, nextBase = base): boolean {
-    this.ids.fit(this.space.layout);
-    for (const part of this.propertyParts.parts) {
-      if (part.judged !== judged) continue;
-      let verdict = part.tree.find(this.ids, rows, base, next, nextBase);
-      if (verdict === UNKNOWN) verdict = this.evaluate(part, rows, base, next, nextBase);
-      if (verdict === FAILS) return true;
+    for (let part = 0; part < this.parts.length; part++) {
+      if (this.parts[part]!.judged !== judged) continue;
+      const verdict = this.trees.find(part, rows, base, next, nextBase);
+      if ((verdict || this.evaluate(part, rows, base, next, nextBase)) === FAILS) return true;
     }
     return false;
   }
 
-  /**
-   * Throws SYN013 if a property of states depends on the order of keys or members, given the states found. Its verdicts
-   * are memoised by what it reads in one order; if it reads more in the reverse order, the first states are compared
-   * one by one.
-   */
+  /** Throws SYN013 if a property of states depends on the order of keys or members, given the states found. */
   auditOrder(rows: Int32Array, states: number): void {
-    const { space, audit } = this;
-    for (const judged of this.properties) {
-      const { kind, name } = judged.property;
-      if (kind === "step" || judged.decidedAt >= 0 || !audit.readsMore(judged)) continue;
-      for (let state = 0; state < Math.min(states, COMPARED); state++) {
-        const base = state * space.layout.words;
-        if (audit.fails(judged, space.valuesOf(this.idsIn({ rows, base }))) !== this.fails(judged, rows, base))
-          throw notDeterministic(
-            `property ${name}`,
-            "on an equal state in another order, it returns a different result",
-          );
-      }
-    }
-  }
-
-  /** Whether a state satisfies a witness, even if it is reached already. */
-  satisfies(witness: JudgedProperty<State>, rows: Int32Array, base: number): boolean {
-    return this.fails(witness, rows, base);
+    for (const judged of this.properties)
+      if (judged.property.kind !== "step" && judged.decidedAt < 0)
+        this.audit.requireSameInReverse(judged, rows, states, (base) => this.fails(judged, rows, base));
   }
 
   /** Records the state that a step leads to, for the step properties just violated in `from`. */
@@ -252,27 +246,20 @@ export class Judge<State> {
     const readIn: number[] = [];
     return (component: number, projection?: Projection): Value => {
       requireNoViewInTheMaking();
-      const number = this.space.project(component, projection);
-      const place = this.space.projections.places[number]!;
-      this.ids.fit(this.space.layout);
-      const id = this.ids.idAt(number, row.rows, row.base);
-      if (this.isStep && !this.hasChanged) this.hasChanged = id !== this.ids.idAt(number, other.rows, other.base);
+      const { projections } = this.space;
+      const number = projections.numberOf(component, projection);
+      const id = projections.idIn(number, row.rows, row.base);
+      if (this.isStep && !this.hasChanged) this.hasChanged = id !== projections.idIn(number, other.rows, other.base);
       if (readIn[number] !== this.evaluation) {
         readIn[number] = this.evaluation;
         this.reads.push([number + offset, id]);
       }
-      return place.domain.values[id];
+      return projections.places[number]!.domain.values[id];
     };
   }
 
-  private evaluate(
-    part: Part<State>,
-    rows: Int32Array,
-    base: number,
-    nextRows: Int32Array,
-    nextBase: number,
-  ): typeof HOLDS | typeof FAILS {
-    const { number, judged, span, tree } = part;
+  private evaluate(part: number, rows: Int32Array, base: number, nextRows: Int32Array, nextBase: number): Verdict {
+    const { judged, span } = this.parts[part]!;
     this.before.rows = rows;
     this.before.base = base;
     this.after.rows = nextRows;
@@ -291,12 +278,12 @@ export class Judge<State> {
     judged.elapsed += performance.now() - startedAt;
     const when = !this.isStep || this.couldStutter() ? "always" : "in a step";
     for (const [place] of this.reads) {
-      this.propertyParts.readSets.note(number, place % AFTER, when);
+      this.readSets.note(part, place % AFTER, when);
       judged.reads.add(place % AFTER);
     }
     const ends = this.isStep ? [this.before, this.after] : [this.after];
     this.audit.note(judged, span, verdict === FAILS, () => ends.map((end) => this.idsIn(end)));
-    if (tree.add(this.reads, verdict)) return verdict;
+    if (this.trees.add(part, this.reads, verdict)) return verdict;
     throw new SynodError("impure", `property ${judged.property.name} is not deterministic: it reads different fields`, {
       hint: "A property must depend on the state only.",
     });
@@ -326,73 +313,89 @@ export class Judge<State> {
   }
 }
 
-/**
- * The audit of properties. Their verdicts are memoised by what they read, so they must depend on nothing else, and not
- * on the order of keys or members. At the end of a run they are evaluated again on mirror images: equal values in the
- * reverse order.
- */
+/** Codes in a tree, besides the offsets of nodes. A witness holds until it is reached, and fails in that state. */
+const UNKNOWN = 0;
+const HOLDS = 1;
+const FAILS = 2;
+const ROOTS = 3;
+
+type Verdict = typeof HOLDS | typeof FAILS;
+
+/** A node is the place that it reads, the number of ids it has room for, and for each id the code that it leads to. */
+const HEADER = 2;
+/** Places of the row after a step are numbered from here. */
+const AFTER = 1 << 20;
 
 /**
- * The verdicts that are audited: the first `FIRST`, divided among the properties; one in `ONE_OF` of the later ones;
- * and all violations.
+ * The verdicts of each part, by what it read: a decision tree. The property reads its first place; depending on the id
+ * there, its second; and so on; the leaves are verdicts. All trees are in one array, which begins with their roots.
  */
-const FIRST = 2048;
-const ONE_OF = 64;
-/** The most states that are compared with their mirror images. */
-const COMPARED = 1024;
+class VerdictTrees {
+  private readonly projections: Projections;
+  private pool: Int32Array;
+  private end: number;
 
-export class PropertyAudit<State> {
-  private readonly space: Space<State>;
-  /** The ends of the step, or a state twice. */
-  private readonly before: Value[] = [];
-  private readonly after: Value[] = [];
-  /** Views of these two, which all properties share. */
-  private readonly views: Views<State>;
-  /** By property: the components that it reads in the mirror image of a state. */
-  private readonly reads = new Map<JudgedProperty<State>, Set<number>>();
-  private reading = new Set<number>();
-  /** The number of first verdicts of each property that are audited. */
-  private readonly first: number;
-
-  constructor(space: Space<State>, first: number) {
-    this.space = space;
-    this.first = first;
-    this.views = viewsOf(space.system, this.before, this.after, (value, component) => {
-      this.reading.add(component);
-      return mirrored(value);
-    });
+  constructor(projections: Projections, parts: number) {
+    this.projections = projections;
+    this.end = ROOTS + parts;
+    this.pool = new Int32Array(this.end);
   }
 
-  /** Records a verdict, given the ids of the state, or of the ends of the step. */
-  note(judged: JudgedProperty<State>, span: Span, hasDecided: boolean, idsOfEnds: () => Int32Array[]): void {
-    const { property, evaluations } = judged;
-    if (!hasDecided && evaluations > this.first && evaluations % ONE_OF !== 0) return;
-    const { space } = this;
-    const [first = [], last = first] = idsOfEnds().map((ids) => space.valuesOf(ids));
-    const isSame = () => this.decides(judged, span, first, last) === hasDecided;
-    space.audit.note({ what: `property ${property.name}`, isSame });
-  }
-
-  private decides(judged: JudgedProperty<State>, span: Span, first: readonly Value[], last: readonly Value[]): boolean {
-    const { before, after, reads } = this;
-    for (let component = 0; component < first.length; component++) {
-      before[component] = first[component];
-      after[component] = last[component];
+  /** Returns the verdict for a state, if both rows are the same, or for the step between two; or UNKNOWN. */
+  find(part: number, rows: Int32Array, base: number, nextRows: Int32Array, nextBase: number): number {
+    const { pool, projections } = this;
+    let code = pool[ROOTS + part]!;
+    while (code > FAILS) {
+      const place = pool[code]!;
+      const isAfter = place >= AFTER;
+      const id = projections.idIn(place & (AFTER - 1), isAfter ? nextRows : rows, isAfter ? nextBase : base);
+      code = id < pool[code + 1]! ? pool[code + HEADER + id]! : UNKNOWN;
     }
-    this.reading = reads.get(judged) ?? new Set();
-    reads.set(judged, this.reading);
-    return decides(judged.property, span, this.views);
+    return code;
   }
 
-  /** Whether the mirror image of a state has made a property read a component that it has not read otherwise. */
-  readsMore(judged: JudgedProperty<State>): boolean {
-    const { places } = this.space.projections;
-    const known = new Set([...judged.reads].map((place) => places[place]?.component));
-    return [...(this.reads.get(judged) ?? [])].some((component) => !known.has(component));
+  /** Returns the same if only some ids of components are known; -1 stands for an unknown one. */
+  foresee(part: number, before: Int32Array, after: Int32Array): number {
+    const { pool, projections } = this;
+    let code = pool[ROOTS + part]!;
+    while (code > FAILS) {
+      const place = pool[code]! % AFTER;
+      const known = (pool[code]! < AFTER ? before : after)[projections.places[place]!.component]!;
+      if (known < 0) return UNKNOWN;
+      const id = projections.idAt(place, known);
+      code = id < pool[code + 1]! ? pool[code + HEADER + id]! : UNKNOWN;
+    }
+    return code;
   }
 
-  /** Whether a property fails in the mirror image of a state. */
-  fails(judged: JudgedProperty<State>, values: readonly Value[]): boolean {
-    return judged.spans.some((span) => this.decides(judged, span, values, values));
+  /**
+   * Adds a verdict, given the reads in order, each place once. Returns false if the property is not deterministic:
+   * after the same reads it has read another place before, or returned a verdict.
+   */
+  add(part: number, reads: readonly (readonly [place: number, id: number])[], verdict: Verdict): boolean {
+    let slot = ROOTS + part;
+    for (const [place, id] of reads) {
+      const code = this.pool[slot]!;
+      if (code !== UNKNOWN && (code <= FAILS || this.pool[code] !== place)) return false;
+      slot = this.nodeAt(slot, place, id) + HEADER + id;
+    }
+    const isNew = this.pool[slot] === UNKNOWN;
+    this.pool[slot] = verdict;
+    return isNew;
+  }
+
+  /** Returns the node that a slot leads to, created or moved so that it has room for the id. */
+  private nodeAt(slot: number, place: number, id: number): number {
+    const old = this.pool[slot]!;
+    const room = old === UNKNOWN ? 0 : this.pool[old + 1]!;
+    if (id < room) return old;
+    const node = this.end;
+    this.end += HEADER + (1 << bitsFor(id + 1));
+    if (this.end > this.pool.length) this.pool = grown(this.pool, 2 * this.end);
+    this.pool.copyWithin(node + HEADER, old + HEADER, old + HEADER + room);
+    this.pool[node] = place;
+    this.pool[node + 1] = this.end - node - HEADER;
+    this.pool[slot] = node;
+    return node;
   }
 }

@@ -79,7 +79,8 @@ export class SharedStore {
     Atomics.wait(answer, 0, 0, this.patience);
     const size = Atomics.load(answer, 0);
     if (size === 0 || size === FAILED) throw new Error("the thread that keeps the states has failed");
-    visited.follow(size, answer[1]!);
+    visited.size = size;
+    visited.slots = answer[1]!;
     this.underWay.shift();
     this.spare.push(batch);
     return batch;

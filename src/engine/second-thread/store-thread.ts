@@ -13,7 +13,7 @@ parentPort?.on("message", ({ successors, resume, answer }: Insertion) => {
     if (resume?.arena !== undefined) visited = new Visited(resume.extent.words, arenaOn(resume.arena));
     if (resume !== undefined) visited.resume(resume.extent);
     visited.take(successors);
-    answer[1] = visited.extent.slots;
+    answer[1] = visited.slots;
     size = visited.size;
   } finally {
     Atomics.store(answer, 0, size);

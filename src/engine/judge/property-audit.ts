@@ -1,0 +1,94 @@
+/**
+ * The audit of properties. Their verdicts are memoised by what they read, so they must depend on nothing else, and not
+ * on the order of keys or members. At the end of a run they are evaluated again on mirror images: equal values in the
+ * reverse order.
+ */
+import { decides, type Span, type Views } from "../../define/evaluate.ts";
+import type { Judged } from "../../define/property.ts";
+import { mirrored, notDeterministic } from "../../define/purity/audit.ts";
+import type { Value } from "../../define/value.ts";
+import { viewsOf } from "../../trace/interpret.ts";
+import type { Space } from "../space.ts";
+
+/** The progress of a property, as far as it is audited. */
+export interface Audited<State> {
+  readonly property: Judged<State>;
+  /** The parts in which it is judged: the whole, or each member. */
+  readonly spans: readonly Span[];
+  /** The number of evaluations. */
+  evaluations: number;
+  /** The numbers of all places that it has read. */
+  readonly reads: Set<number>;
+}
+
+/**
+ * The verdicts that are audited: the first `FIRST`, divided among the properties; one in `ONE_OF` of the later ones;
+ * and all violations.
+ */
+const FIRST = 2048;
+const ONE_OF = 64;
+/** The most states that are compared with their mirror images. */
+const COMPARED = 1024;
+
+export class PropertyAudit<State> {
+  private readonly space: Space<State>;
+  /** The ends of the step, or a state twice. */
+  private readonly before: Value[] = [];
+  private readonly after: Value[] = [];
+  /** Views of these two, which all properties share. */
+  private readonly views: Views<State>;
+  /** By property: the components that it reads in the mirror image of a state. */
+  private readonly reads = new Map<Audited<State>, Set<number>>();
+  private reading = new Set<number>();
+  /** The number of first verdicts of each property that are audited. */
+  private readonly first: number;
+
+  constructor(space: Space<State>, properties: number) {
+    this.space = space;
+    this.first = FIRST / properties;
+    this.views = viewsOf(space.system, this.before, this.after, (value, component) => {
+      this.reading.add(component);
+      return mirrored(value);
+    });
+  }
+
+  /** Records a verdict, given the ids of the state, or of the ends of the step. */
+  note(judged: Audited<State>, span: Span, hasDecided: boolean, idsOfEnds: () => Int32Array[]): void {
+    const { property, evaluations } = judged;
+    if (!hasDecided && evaluations > this.first && evaluations % ONE_OF !== 0) return;
+    const { space } = this;
+    const [first = [], last = first] = idsOfEnds().map((ids) => space.valuesOf(ids));
+    const isSame = () => this.decides(judged, span, first, last) === hasDecided;
+    space.audit.note({ what: `property ${property.name}`, isSame });
+  }
+
+  private decides(judged: Audited<State>, span: Span, first: readonly Value[], last: readonly Value[]): boolean {
+    const { before, after, reads } = this;
+    for (let component = 0; component < first.length; component++) {
+      before[component] = first[component];
+      after[component] = last[component];
+    }
+    this.reading = reads.get(judged) ?? new Set();
+    reads.set(judged, this.reading);
+    return decides(judged.property, span, this.views);
+  }
+
+  /**
+   * Throws SYN013 if a property of states depends on the order of keys or members. Its verdicts are memoised by what it
+   * reads in one order; if it has read more in the reverse order, the first states are compared one by one. `fails`
+   * returns the memoised verdict on the row at an offset.
+   */
+  requireSameInReverse(judged: Audited<State>, rows: Int32Array, states: number, fails: (base: number) => boolean) {
+    const { projections, layout } = this.space;
+    const known = new Set([...judged.reads].map((place) => projections.places[place]?.component));
+    if ([...(this.reads.get(judged) ?? [])].every((component) => known.has(component))) return;
+    for (let base = 0; base < Math.min(states, COMPARED) * layout.words; base += layout.words) {
+      const values = this.space.valuesOf(layout.unpack(rows, base));
+      if (judged.spans.some((span) => this.decides(judged, span, values, values)) !== fails(base))
+        throw notDeterministic(
+          `property ${judged.property.name}`,
+          "on an equal state in another order, it returns a different result",
+        );
+    }
+  }
+}
