@@ -48,7 +48,7 @@ export function graphOf<State>(search: Search<State>) {
     /** Throws SYN013 if a complete search has not found a successor. */
     successorsOf(state: number): readonly number[] {
       batch.size = 0;
-      const count = space.expand(visited.rows, state, state + 1, batch, search.judge.readSets);
+      const count = space.expand(visited.rows, state, batch, search.judge.readSets);
       const isExpanded = count >= 0 && reduction?.replace(batch, 0) !== false;
       const { rows } = reduction?.keptOf(batch) ?? batch;
       const successors = Array.from({ length: batch.size }, (_, each) => visited.find(rows, each * batch.words));

@@ -4,7 +4,6 @@
  * on the layout of rows: they are cleared with it and entered again on demand. The search looks up every group in every
  * state, so a group of one or two components also has a direct table, indexed by their ids, if that is small enough.
  */
-import type { Layout } from "./layout.ts";
 
 /** The offset of a block that is not known, and that of all blocks without steps. */
 export const UNKNOWN = 0;
@@ -18,40 +17,36 @@ const PLACES_EACH = 64;
 const OFFSET = 1;
 const IDS = 2;
 
-/** For each of a run of states, a list of the offsets of its blocks that have steps. */
-export interface BlockLists {
+/**
+ * A direct table has a column for each id of the component `across` and a line for each id of `down`. If the group
+ * reads one component only, both are that one, and all lines are the same. Without columns there is no table.
+ */
+interface Direct {
+  readonly across: number;
+  readonly down: number;
+  readonly columns: number;
+  readonly lines: number;
+  readonly lineLength: number;
   readonly offsets: Int32Array;
-  /** By state: the end of its list in `offsets`, and 1 if a block is missing there because it is not known. */
-  readonly ends: Int32Array;
-  readonly isOpen: Uint8Array;
 }
+
+const NO_TABLE: Direct = { across: 0, down: 0, columns: 0, lines: 0, lineLength: 0, offsets: new Int32Array(0) };
 
 export class GroupTable {
   /** The number of known combinations of ids. */
   count = 0;
+  direct = NO_TABLE;
   private readonly reads: Int32Array;
-  /** By component read: the number of its ids so far, and room for one id. */
+  /** By component read: the number of its ids so far. */
   private readonly sizes: Int32Array;
-  private readonly ids: Int32Array;
   private readonly stride: number;
   private slots: Int32Array;
   /** The number of slots, minus 1. */
   private mask = 7;
-  /**
-   * The direct table has a column for each id of `across` and a line for each id of `down`. If the group reads one
-   * component only, both are that one, and all lines are the same.
-   */
-  private direct = new Int32Array(0);
-  private across = 0;
-  private down = 0;
-  private columns = 0;
-  private lines = 0;
-  private lineLength = 0;
 
   constructor(reads: readonly number[]) {
     this.reads = Int32Array.from(reads);
     this.sizes = new Int32Array(1 + Math.max(0, ...reads));
-    this.ids = this.sizes.slice();
     this.stride = IDS + reads.length;
     this.slots = new Int32Array((this.mask + 1) * this.stride);
   }
@@ -59,44 +54,7 @@ export class GroupTable {
   /** Returns the offset of the block for the given ids, or UNKNOWN. */
   find(ids: Int32Array): number {
     const place = this.placeOf(ids);
-    return place >= 0 ? this.direct[place]! : this.slots[this.slotOf(ids) + OFFSET]!;
-  }
-
-  /**
-   * Adds the blocks of this group to the lists of `count` states, whose rows begin at `start`. A loop over states keeps
-   * all that describes the group at hand. It has no branch that is hard to predict, and `| 0` saves checks of overflow.
-   */
-  findAll(layout: Layout, rows: Int32Array, start: number, count: number, { offsets, ends, isOpen }: BlockLists): void {
-    const { words, word, shift, mask } = layout;
-    const { direct, across, down, columns, lines, lineLength } = this;
-    const columnWord = word[across]!;
-    const columnShift = shift[across]!;
-    const columnMask = mask[across]!;
-    const lineWord = word[down]!;
-    const lineShift = shift[down]!;
-    const lineMask = mask[down]!;
-    for (let nth = 0, base = start; nth < count; nth++, base += words) {
-      const column = (rows[base + columnWord]! >> columnShift) & columnMask;
-      const line = (rows[base + lineWord]! >> lineShift) & lineMask;
-      const offset =
-        column < columns && line < lines
-          ? direct[(column + Math.imul(line, lineLength)) | 0]!
-          : this.findHashed(layout, rows, base);
-      // The offset is always written after the list, which grows over it only if the block has steps.
-      const end = ends[nth]!;
-      offsets[end] = offset;
-      ends[nth] = end + ((EMPTY_BLOCK - offset) >>> 31);
-      if (offset === UNKNOWN) isOpen[nth] = 1;
-    }
-  }
-
-  private findHashed({ word, shift, mask }: Layout, rows: Int32Array, base: number): number {
-    const { ids, reads } = this;
-    for (let position = 0; position < reads.length; position++) {
-      const component = reads[position]!;
-      ids[component] = (rows[base + word[component]!]! >> shift[component]!) & mask[component]!;
-    }
-    return this.slots[this.slotOf(ids) + OFFSET]!;
+    return place >= 0 ? this.direct.offsets[place]! : this.slots[this.slotOf(ids) + OFFSET]!;
   }
 
   /** Returns the number of the block for the given ids; -1 if there is none. */
@@ -110,27 +68,26 @@ export class GroupTable {
     this.enter(ids, block);
     for (const component of reads) sizes[component] = Math.max(sizes[component]!, ids[component]! + 1);
     if (2 * ++this.count > this.mask + 1) this.rebuild(2 * (this.mask + 1));
-    else if (this.count === 1 || (this.columns > 0 && this.placeOf(ids) < 0)) this.rebuild(this.mask + 1);
+    else if (this.count === 1 || (this.direct !== NO_TABLE && this.placeOf(ids) < 0)) this.rebuild(this.mask + 1);
   }
 
   /** Records the offset of the block for the given ids, which must have been added. */
   put(ids: Int32Array, offset: number): void {
     this.slots[this.slotOf(ids) + OFFSET] = offset;
     const place = this.placeOf(ids);
-    if (place >= 0) this.direct[place] = offset;
+    if (place >= 0) this.direct.offsets[place] = offset;
   }
 
   /** Clears all offsets. */
   forget(): void {
     for (let slot = 0; slot < this.slots.length; slot += this.stride) this.slots[slot + OFFSET] = UNKNOWN;
-    this.direct.fill(UNKNOWN);
+    this.direct.offsets.fill(UNKNOWN);
   }
 
   /** Returns the place of the given ids in the direct table; -1 if they have none. */
   private placeOf(ids: Int32Array): number {
-    const column = ids[this.across]!;
-    const line = ids[this.down]!;
-    return column < this.columns && line < this.lines ? column + line * this.lineLength : -1;
+    const { across, down, columns, lines, lineLength } = this.direct;
+    return ids[across]! < columns && ids[down]! < lines ? ids[across]! + ids[down]! * lineLength : -1;
   }
 
   /** Returns the slot with the given ids, or the free one where they belong. */
@@ -158,7 +115,8 @@ export class GroupTable {
 
   /** Moves all entries to a hash table of `length` slots, and to a direct table with room for some more ids. */
   private rebuild(length: number): void {
-    const { slots: old, stride, reads, sizes, ids } = this;
+    const { slots: old, stride, reads, sizes } = this;
+    const ids = sizes.slice();
     this.slots = new Int32Array(length * stride);
     this.mask = length - 1;
     // The component with more ids goes across, so that neighbouring places are used together.
@@ -167,8 +125,7 @@ export class GroupTable {
     const lineLength = across === down ? 0 : columns;
     const places = columns + (lines - 1) * lineLength;
     const isDirect = [1, 2].includes(reads.length) && places <= Math.min(MOST_PLACES, PLACES_EACH * (this.count + 16));
-    Object.assign(this, { across, down, columns: isDirect ? columns : 0, lines, lineLength });
-    this.direct = new Int32Array(isDirect ? places : 0);
+    this.direct = isDirect ? { across, down, columns, lines, lineLength, offsets: outside(places) } : NO_TABLE;
     for (let slot = 0; slot < old.length; slot += stride) {
       if (old[slot] === 0) continue;
       for (let position = 0; position < reads.length; position++) ids[reads[position]!] = old[slot + IDS + position]!;
@@ -176,4 +133,12 @@ export class GroupTable {
       this.put(ids, old[slot + OFFSET]!);
     }
   }
+}
+
+/**
+ * Returns an array whose elements are outside the heap, even if they are few: only then does optimised code contain
+ * their address (generated-look-up.ts).
+ */
+export function outside(length: number): Int32Array {
+  return new Int32Array(new ArrayBuffer(4 * length));
 }

@@ -65,7 +65,7 @@ export class Search<State> {
     this.isPart = isPart;
     this.reduction = reduction;
     this.guard = new Guard(options.limits);
-    this.space = reduction?.space ?? new Space(system);
+    this.space = reduction?.space ?? new Space(system, options.long);
     this.visited = new Visited(this.space.layout.words, takeArena(options.limits.maxMemory));
     this.judge = new Judge(this.space, properties.filter(isJudged));
     const endings = properties.filter(isEnding);
@@ -211,7 +211,7 @@ export class Search<State> {
     const via = this.options.buildAll ? 0 : visited.via[state]!;
     const productive = via === 0 ? -1 : visited.productive.of(visited.parents[state]!);
     const before = batch.size;
-    const count = space.expand(rows, state, this.levelEnd, batch, judge.readSets, parent, via, productive);
+    const count = space.expand(rows, state, batch, judge.readSets, parent, via, productive);
     const hasRoom = count === TOO_NARROW || this.reduction === undefined || this.reduction.replace(batch, before);
     return hasRoom ? count : space.abandon(batch, before);
   }
@@ -323,7 +323,7 @@ export class Search<State> {
   }
 }
 
-/** The options of a search. The last two are for tests: they change its time and never its result. */
+/** The options of a search. The last three are for tests: they change its time and never its result. */
 export interface SearchOptions<State = unknown> {
   readonly limits: Limits;
   /** The reduction by which states stand for others. */
@@ -335,6 +335,8 @@ export interface SearchOptions<State = unknown> {
   readonly batch?: number;
   /** Builds also the successors that sleep sets leave out, because they are known to be old. */
   readonly buildAll?: boolean;
+  /** The number of look-ups after which code is generated for them (generated-look-up.ts). */
+  readonly long?: number;
 }
 
 /** From this number of states on, moving them is expensive: a new layout has room for one more id of each component. */

@@ -13,7 +13,8 @@ import { SynodError } from "../errors.ts";
 import { FinalAudit, UndefinedFieldCheck } from "./audit.ts";
 import type { Batch } from "./batch.ts";
 import { Covered } from "./covered.ts";
-import { type BlockLists, EMPTY_BLOCK, GroupTable, UNKNOWN } from "./group-table.ts";
+import { generatedLookUp, type LookUp } from "./generated-look-up.ts";
+import { EMPTY_BLOCK, GroupTable, outside, UNKNOWN } from "./group-table.ts";
 import { Domain, Interner } from "./interner.ts";
 import type { ReadSets } from "./judge/read-sets.ts";
 import { bitOf, Layout, MAX_WIDTH } from "./layout.ts";
@@ -31,8 +32,8 @@ import {
   Transitions,
 } from "./transitions.ts";
 
-/** The most states whose blocks are looked up together. */
-const TOGETHER = 128;
+/** Look-ups by the loop after which code is generated for them, which takes about as long. */
+const WORTH_GENERATING = 1 << 16;
 
 /** Returned for a state whose successors need a wider layout of rows. */
 export const TOO_NARROW = -1;
@@ -70,12 +71,15 @@ export class Space<State> {
   /** The read sets for which transitions were packed, and their generation. */
   private readSets: ReadSets | undefined;
   private generation = 0;
-  /** The blocks of the states from `listedFrom` to before `listedTo`. */
-  private readonly lists: BlockLists;
-  private listedFrom = 0;
-  private listedTo = 0;
+  /** The offsets of the blocks with steps of the state being expanded. */
+  private readonly blocks: Int32Array;
+  private generated: LookUp | undefined;
+  /** Look-ups by the loop since code was generated or discarded, and their number at which it is generated. */
+  private slow = 0;
+  private readonly long: number;
 
-  constructor(system: System<State>) {
+  constructor(system: System<State>, long = WORTH_GENERATING) {
+    this.long = long;
     this.system = system;
     this.audit = new FinalAudit(system);
     this.domains = system.components.map(({ name }) => new Domain(this.interner, name));
@@ -89,9 +93,8 @@ export class Space<State> {
     this.tables = system.groups.map(({ reads }) => new GroupTable(reads));
     this.layout = this.fittingLayout();
     this.projections = new Projections(this.interner, this.domains, this.layout);
-    this.ids = new Int32Array(this.domains.length);
-    const offsets = new Int32Array(TOGETHER * system.groups.length);
-    this.lists = { offsets, ends: new Int32Array(TOGETHER), isOpen: new Uint8Array(TOGETHER) };
+    this.ids = outside(this.domains.length);
+    this.blocks = outside(system.groups.length);
   }
 
   /** Figures for reports. */
@@ -116,7 +119,7 @@ export class Space<State> {
 
   /**
    * Adds the successors of a state to the batch. Returns their number, or TOO_NARROW if rows need another layout; then
-   * it has added none. `end` is the state after the last one that is expanded next, in order.
+   * it has added none.
    *
    * Successors that are known to be old are counted and not built: their steps commute with the step of group `via` - 1
    * that first led to the state, from the parent's row, where the groups in the mask `productive` led to new states.
@@ -126,32 +129,32 @@ export class Space<State> {
   expand(
     rows: Int32Array,
     state: number,
-    end: number,
     batch: Batch,
     readSets: ReadSets,
     parentBase = 0,
     via = 0,
     productive = -1,
   ): number {
-    const { layout, sleepSets, lists } = this;
+    const { layout, sleepSets, blocks } = this;
     const base = state * layout.words;
     if (readSets !== this.readSets || readSets.generation !== this.generation) this.attend(readSets);
-    if (state < this.listedFrom || state >= this.listedTo) this.list(rows, state, Math.min(end, state + TOGETHER));
     const changed = via === 0 ? 0 : layout.difference(rows, base, rows, parentBase);
     const footprint = via === 0 ? 0 : sleepSets.footprintOf(via - 1);
     const againstWrites = footprint | changed;
     const againstUpdates = footprint | (changed & readSets.readBySteps);
     // The parts that may judge a step differently than in the parent. Most states have no step that needs them.
     let touched = (changed & readSets.readBySteps) === 0 ? 0 : undefined;
-    const nth = state - this.listedFrom;
-    if (lists.isOpen[nth] === 1 && !this.learnAll(rows, base, nth, readSets)) return TOO_NARROW;
+    let enabled = this.generated?.(rows, base) ?? -1;
+    if (enabled < 0) enabled = this.lookUp(rows, base, readSets);
+    if (enabled === TOO_NARROW) return TOO_NARROW;
     const code = this.packed.items;
     const before = batch.size;
     let count = 0;
-    for (let at = nth * this.tables.length, last = lists.ends[nth]!; at < last; at++) {
-      const block = lists.offsets[at]!;
+    for (let at = 0; at < enabled; at++) {
+      const block = blocks[at]!;
       const group = code[block + GROUP]!;
       count += code[block]!;
+      if (code[block + KEPT] === 0) continue;
       // All bits are set if the group does not come before that of the step to this state.
       const isLater = (via - 2 - group) >> 31;
       const mayBeNew =
@@ -170,22 +173,10 @@ export class Space<State> {
     return count;
   }
 
-  /** Looks up the blocks of all groups for a run of states. */
-  private list(rows: Int32Array, from: number, to: number): void {
-    const { layout, tables, lists } = this;
-    for (let nth = 0; nth < to - from; nth++) {
-      lists.ends[nth] = nth * tables.length;
-      lists.isOpen[nth] = 0;
-    }
-    for (const table of tables) table.findAll(layout, rows, from * layout.words, to - from, lists);
-    this.listedFrom = from;
-    this.listedTo = to;
-  }
-
-  /** Lists the blocks of a state again, and learns and packs those that are unknown. False if rows are too narrow. */
-  private learnAll(rows: Int32Array, base: number, nth: number, readSets: ReadSets): boolean {
-    const { ids, tables, lists, layout } = this;
-    let end = nth * tables.length;
+  /** Lists the blocks with steps of a row, learned and packed if they are unknown. Returns their number, or TOO_NARROW. */
+  private lookUp(rows: Int32Array, base: number, readSets: ReadSets): number {
+    const { ids, tables, blocks, layout } = this;
+    let enabled = 0;
     layout.unpack(rows, base, ids);
     for (let number = 0; number < tables.length; number++) {
       const table = tables[number]!;
@@ -195,15 +186,16 @@ export class Space<State> {
         let block = table.blockOf(ids);
         if (block < 0) {
           block = this.learn(table, group, number);
-          if (!this.fitsAll) return false;
+          if (!this.fitsAll) return TOO_NARROW;
         }
         offset = this.packed.encode(block, number, group.reads, ids, layout, readSets);
         table.put(ids, offset);
       }
-      if (offset !== EMPTY_BLOCK) lists.offsets[end++] = offset;
+      if (offset !== EMPTY_BLOCK) blocks[enabled++] = offset;
     }
-    lists.ends[nth] = end;
-    return true;
+    // Code that is generated again has the tables that have grown since.
+    if (++this.slow % this.long === 0) this.generated = generatedLookUp(layout, tables, blocks, ids);
+    return enabled;
   }
 
   /** Adds the steps of a packed block to the batch. Returns false if the layout has no room for an id. */
@@ -291,7 +283,8 @@ export class Space<State> {
 
   /** Discards packed transitions; they are packed again on demand. */
   private forgetPacked(): void {
-    this.listedTo = 0;
+    this.generated = undefined;
+    this.slow = 0;
     this.packed.clear();
     for (const table of this.tables) table.forget();
   }

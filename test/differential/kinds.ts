@@ -22,6 +22,7 @@ const allPlans = fc.oneof(plansOfActors, plansOfTwins, plansOfSystems).map(({ of
 const hows: fc.Arbitrary<How> = fc.record({
   batch: fc.constantFrom(512, 1, 2, 7),
   buildAll: fc.boolean(),
+  long: fc.constantFrom(Number.POSITIVE_INFINITY, 1, 20),
 });
 
 export const kinds = {

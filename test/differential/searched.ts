@@ -16,7 +16,7 @@ import {
 import { about, type Plan, type Subject } from "./subjects.ts";
 
 /** What changes the time and nothing else. */
-export interface How extends Pick<SearchOptions, "batch" | "buildAll"> {
+export interface How extends Pick<SearchOptions, "batch" | "buildAll" | "long"> {
   /** A second thread keeps the states from the beginning. */
   readonly isKept?: boolean;
 }
@@ -42,11 +42,11 @@ export function keptAlike(plan: Plan, how: How): Promise<void> {
 }
 
 /** However the search goes about it, it finds the same states in the same order, and how it came to them. */
-export async function foundInOrder(plan: Plan, { buildAll = false }: How): Promise<void> {
+export async function foundInOrder(plan: Plan, { buildAll = false, long = 1 }: How): Promise<void> {
   await about(plan, async ({ system, properties }) => {
     const found = (how: Parameters<typeof run>[2]) => run(system(), properties(), { ...how, maxDepth: 5 });
-    const all = found({ buildAll: true });
-    const some = found({ buildAll });
+    const all = found({ buildAll: true, long: Number.POSITIVE_INFINITY });
+    const some = found({ buildAll, long });
     assert.deepEqual(some.found, all.found);
     assert.ok(some.built <= all.built);
   });

@@ -10,7 +10,7 @@ const LITTLE = 2 ** 21;
 const MUCH = 2 ** 31;
 
 /** Options of a search: how it proceeds, and how deep. */
-interface How extends Pick<SearchOptions, "buildAll"> {
+interface How extends Pick<SearchOptions, "buildAll" | "long"> {
   readonly maxDepth?: number;
 }
 

@@ -150,7 +150,7 @@ test.each(isFull ? moments : [30])(
   },
 );
 
-test("more successors at a time than a chunk holds", async () => {
+test("more successors at a time than the set takes together", async () => {
   await compare(() => twoPhaseCommit({ rms: 5 }), { batch: 20_000 });
 });
 
@@ -167,9 +167,9 @@ test.each<[string, Property<Components>]>([
       totalOf(before) === 30 && totalOf(after) === 31 ? violation("it did") : undefined,
     ),
   ],
-])("%s that violates a property is found behind states that the keeper has expanded", async (_, property) => {
+])("%s that violates a property is found among states that the keeper has inserted", async (_, property) => {
   const checked = { system, properties: [property] };
-  const [one, two] = [alone(checked, {}), await kept(checked, {})];
+  const [one, two] = [alone(checked, {}), await kept(checked, { batch: 7 })];
   const stepsIn = (search: Search<Components>) =>
     search.judge.properties.map(({ decidedAt }) => stepsTo(search, decidedAt));
   expect(two.isViolated).toBe(true);

@@ -10,8 +10,7 @@ import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
 import { memoryOfGroups, reserveArena } from "../../src/engine/arena.ts";
 import { Batch } from "../../src/engine/batch.ts";
 import { Layout } from "../../src/engine/layout.ts";
-import { hashRow } from "../../src/engine/visited.ts";
-import { Visited } from "../../src/engine/visited.ts";
+import { hashRow, Visited } from "../../src/engine/visited.ts";
 import { pack, unpack } from "../space/packing.ts";
 import { explored, resultOf } from "./fast.ts";
 

@@ -1,0 +1,26 @@
+// Of a long search the look-up of blocks is generated. It finds the same states, in the same order, with the same
+// parents, and builds the same successors: in models, and in random definitions (test/differential).
+
+import type { Property, System } from "synod";
+import { expect, test } from "vitest";
+import lamportPaxos from "../../models/lamport-paxos/index.ts";
+import { multiPaxos } from "../../models/multi-paxos/index.ts";
+import { counters } from "./counters.ts";
+import { run } from "./runs.ts";
+
+function expectAlike<State>(system: () => System<State>, properties: readonly Property<State>[], long: number) {
+  const never = run(system(), properties, { long: Number.POSITIVE_INFINITY });
+  expect(run(system(), properties, { long })).toEqual(never);
+}
+
+test("Lamport's Paxos and a duel of Multi-Paxos, with all their properties", () => {
+  expectAlike(() => lamportPaxos({ ballots: 2 }).system, lamportPaxos({ ballots: 2 }).properties, 50);
+  const duel = multiPaxos.configured("one-request");
+  expectAlike(() => duel.system.fresh(), duel.properties, 50);
+});
+
+test("more groups than a mask has bits, where those far apart share one", () => {
+  const ends = Array.from({ length: 70 }, (_, at) => (at % 9 === 0 || at === 32 ? 1 : 0));
+  expectAlike(() => counters(ends), [], 20);
+  expect(run(counters(ends), [], { long: 20 }).built).toBeLessThan(run(counters(ends), [], { buildAll: true }).built);
+});
