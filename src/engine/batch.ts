@@ -31,7 +31,7 @@ export class Batch {
   parents: Int32Array;
   /** The group of the step that leads to each, plus 1; 0 if it is not kept. */
   via: Uint8Array;
-  /** The set of property parts that the step to each affects (affected-parts.ts). */
+  /** The set of property parts that the step to each affects (judge/read-sets.ts). */
   affected: Int32Array;
   size = 0;
   words: number;

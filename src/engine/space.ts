@@ -173,7 +173,7 @@ export class Space<State> {
     return count;
   }
 
-  /** Lists the blocks with steps of a row, learned and packed if they are unknown. Returns their number, or TOO_NARROW. */
+  /** Lists the blocks with steps of a row, and learns unknown ones. Returns their number, or TOO_NARROW. */
   private lookUp(rows: Int32Array, base: number, readSets: ReadSets): number {
     const { ids, tables, blocks, layout } = this;
     let enabled = 0;

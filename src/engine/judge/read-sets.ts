@@ -69,7 +69,7 @@ export class ReadSets {
     return this.ofChanges(layout, rows, base, others, otherBase, AFFECTED);
   }
 
-  /** Returns the mask of parts that may judge a step out of a state differently from the same step out of its parent. */
+  /** Returns the mask of parts that may judge the same step differently in a state and in its parent. */
   touchedBy(layout: Layout, rows: Int32Array, base: number, parentBase: number): number {
     return this.ofChanges(layout, rows, base, rows, parentBase, READERS);
   }
