@@ -76,9 +76,16 @@ export type MutantInput = { readonly folder: string; readonly words: readonly st
 export async function chosenMutants(folder: string, words: readonly string[]): Promise<readonly Mutant[]> {
   const entries = await entriesFor(folder, words);
   const all = modelsIn(entries).flatMap(mutantsOf);
-  const names = entries.filter(({ configuration }) => configuration !== undefined).map(nameOf);
-  const named = all.filter(({ name }) => names.includes(name));
-  const mutants = named.length > 0 ? named : all;
+  const names = new Set(
+    entries.flatMap((entry) => {
+      const own = modelsIn([entry])
+        .flatMap(mutantsOf)
+        .map(({ name }) => name);
+      // A configuration that is no mutant stands for its model.
+      return entry.configuration !== undefined && own.includes(nameOf(entry)) ? [nameOf(entry)] : own;
+    }),
+  );
+  const mutants = all.filter(({ name }) => names.has(name));
   if (mutants.length > 0) return mutants;
   throw new SynodError("noModels", `there are no seeded bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, {
     hint: "They are configurations that expect a violation; `synod list` shows all.",
