@@ -228,7 +228,9 @@ export class Search<State> {
    */
   private takeBatch(): boolean {
     const { visited, batch, store } = this;
-    if (!visited.hasRoomFor(batch.size + (store?.pending ?? 0))) this.stoppedBy ??= "memory";
+    // Successors under way may be old, and then take no room.
+    if (store !== undefined && !visited.hasRoomFor(batch.size + store.pending)) this.receive(true);
+    if (!visited.hasRoomFor(batch.size)) this.stoppedBy ??= "memory";
     if (this.isDone || batch.expanded === 0) return !this.isDone;
     this.judgeSteps(batch);
     // A level of less than a batch is not worth a message.
