@@ -1,9 +1,9 @@
 /** The traits of events, whatever the protocol: those that strategies choose by, and fairness. */
 import { type Event, withoutAlternative } from "../define/event.ts";
+import { memoised } from "../define/memo.ts";
 import type { Fairness } from "../define/progress.ts";
 import type { System } from "../define/system.ts";
 import { canonicalText, type Value } from "../define/value.ts";
-import { Memo } from "./memo.ts";
 
 /** An event with its traits. Equal events are one object. */
 export interface KnownEvent {
@@ -24,10 +24,10 @@ export interface KnownEvent {
 
 export function eventTable(system: Pick<System<unknown>, "fairness">) {
   const all: KnownEvent[] = [];
-  const byText = new Memo<string, KnownEvent>();
-  const nodes = new Memo<string, number>();
-  const numberOf = (node: string) => nodes.of(node, () => nodes.size);
-  const of = (event: Event): KnownEvent => byText.of(canonicalText(event), () => added(event));
+  const byText = new Map<string, KnownEvent>();
+  const nodes = new Map<string, number>();
+  const numberOf = (node: string) => memoised(nodes, node, () => nodes.size);
+  const of = (event: Event): KnownEvent => memoised(byText, canonicalText(event), () => added(event));
 
   function added(event: Event): KnownEvent {
     const plain = withoutAlternative(event);

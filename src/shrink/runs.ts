@@ -3,12 +3,12 @@
  * an event its consequences disappear too. A run ends when it violates the property.
  */
 import type { Event } from "../define/event.ts";
+import { memoised } from "../define/memo.ts";
 import { isJudged, type Judged } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { canonicalText, type Value } from "../define/value.ts";
 import { isRecord } from "../define/views.ts";
 import { Judge } from "../engine/judge/judge.ts";
-import { Memo } from "../engine/memo.ts";
 import { RunProgress, type RunProperty } from "../simulate/run-progress.ts";
 import { Walk } from "../simulate/walk.ts";
 import type { TraceStep } from "../trace/replay.ts";
@@ -26,8 +26,8 @@ export class Runs<State> {
   /** The number of schedules that were run. */
   tries = 0;
   /** By event, a text that similar events share. */
-  private readonly kinds = new Memo<Event, string>();
-  private readonly steps = new Memo<string, Step>();
+  private readonly kinds = new Map<Event, string>();
+  private readonly steps = new Map<string, Step>();
   /** Returns how the walk violates the property in its present state. */
   readonly failure: () => Omit<Run, "steps"> | undefined;
 
@@ -84,7 +84,7 @@ export class Runs<State> {
     const known = events[position]!;
     const choice = events.filter((other, at) => at < position && other === known).length;
     // Steps of one effect are one object: the causal order, and so the name of a saved failure, depends on it.
-    return this.steps.of(`${enabled[position]} ${choice}`, () => ({ event: known.event, choice }));
+    return memoised(this.steps, `${enabled[position]} ${choice}`, () => ({ event: known.event, choice }));
   }
 
   private positionOf({ event, choice }: Step, matching: "exact" | "similar"): number {
@@ -92,10 +92,10 @@ export class Runs<State> {
     let left = choice;
     let nearest = events.findIndex((other) => other.event === event && left-- === 0);
     if (nearest >= 0 || matching === "exact") return nearest;
-    const kind = this.kinds.of(event, kindOf);
+    const kind = memoised(this.kinds, event, kindOf);
     let least = Number.POSITIVE_INFINITY;
     events.forEach(({ event: other }, at) => {
-      if (this.kinds.of(other, kindOf) !== kind) return;
+      if (memoised(this.kinds, other, kindOf) !== kind) return;
       const far = "message" in other && "message" in event ? distance(other.message, event.message) : 0;
       if (far < least) [nearest, least] = [at, far];
     });

@@ -3,10 +3,11 @@
  * its rounds, and one adds them up. Ids differ from thread to thread, so states are identified by fingerprints. No
  * verdict depends on these.
  */
+
+import { memoised } from "../define/memo.ts";
 import { nodesByComponent } from "../define/system.ts";
 import { canonicalText } from "../define/value.ts";
 import { Phases } from "../engine/covered.ts";
-import { Memo } from "../engine/memo.ts";
 import { sha256 } from "../trace/encoding.ts";
 import type { Walk } from "./walk.ts";
 
@@ -39,7 +40,7 @@ export function coverageOf<State>(walk: Walk<State>) {
   const fingerprints: readonly number[][] = domains.map(() => []);
   const phases = new Phases(system, domains);
   /** By phase and sort of step. */
-  const times = new Memo<string, Map<string, number>>();
+  const times = new Map<string, Map<string, number>>();
   /** The states of the present run. */
   const present = new Set<number>();
   const runs: Float64Array[] = [];
@@ -61,7 +62,7 @@ export function coverageOf<State>(walk: Walk<State>) {
       present.add(state);
       if (last === undefined) return;
       const { event, sort } = last;
-      const sorts = times.of(event.kind === "action" ? "" : phases.of(event.node, idsBefore), () => new Map());
+      const sorts = memoised(times, event.kind === "action" ? "" : phases.of(event.node, idsBefore), () => new Map());
       sorts.set(sort, (sorts.get(sort) ?? 0) + 1);
     },
 

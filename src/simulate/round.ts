@@ -6,11 +6,11 @@ import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
 import { threadId } from "node:worker_threads";
 import { warningsOn } from "../check/findings.ts";
+import { memoised } from "../define/memo.ts";
 import type { Checkable } from "../define/model.ts";
 import { isPromise } from "../define/property.ts";
 import { isAskedToEnd, lookingAt } from "../define/running.ts";
 import { heapIsFull, nowAndThen } from "../engine/limits.ts";
-import { Memo } from "../engine/memo.ts";
 import { givenData } from "../threads/thread.ts";
 import { joinPool } from "../threads/worker-pool.ts";
 import type { Part, Round } from "./conclusion.ts";
@@ -71,18 +71,18 @@ export function roundMaker<State>(model: Checkable<State>, plan: Plan, isOver: (
   const promises = progress.monitors.filter(({ property }) => isPromise(property));
   /** By promise, the waits in earlier rounds and in each run of this one. */
   const times = new Map(promises.map(({ property }) => [property.name, [together([])]]));
-  const reached = new Memo<string, number>();
-  const enabled = new Memo<string, number>();
+  const reached = new Map<string, number>();
+  const enabled = new Map<string, number>();
 
   /** Records the findings of a run, which is complete. */
   function count(run: number): void {
     for (const monitor of promises) times.get(monitor.property.name)!.push(timesOf(monitor));
     for (const { property, decidedAt } of judge.properties)
-      if (property.kind === "sometimes" && decidedAt >= 0) reached.of(property.name, () => run + 1);
+      if (property.kind === "sometimes" && decidedAt >= 0) memoised(reached, property.name, () => run + 1);
   }
 
   function partAfter(round: number): Part {
-    for (const action of walk.steps.exercised) enabled.of(action, () => round);
+    for (const action of walk.steps.exercised) memoised(enabled, action, () => round);
     const goalTimes = new Map([...times].map(([name, all]) => [name, together(all)]));
     for (const [name, sum] of goalTimes) times.set(name, [sum]);
     const evaluations = new Map(judge.properties.map(({ property, evaluations }) => [property.name, evaluations]));

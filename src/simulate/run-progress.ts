@@ -4,10 +4,10 @@
  * proves that a promise holds.
  */
 import { GoalJudge } from "../check/progress/open-states.ts";
+import { memoised } from "../define/memo.ts";
 import { type Ending, type Eventual, type Fairness, owedIn } from "../define/progress.ts";
 import { isEnding, isPromise, type Property } from "../define/property.ts";
 import { cutOffsIn } from "../define/system.ts";
-import { Memo } from "../engine/memo.ts";
 import type { KnownEvent } from "../engine/traits.ts";
 import type { GoalTimes } from "./goal-times.ts";
 import type { Walk } from "./walk.ts";
@@ -30,7 +30,7 @@ interface Monitor<State> {
   readonly property: RunProperty<State>;
   readonly judge: GoalJudge<State>;
   /** The wait for a promised goal: the depth at which it began, and by state the first depth at which it was there. */
-  wait?: { readonly since: number; readonly visits: Memo<string, number> } | undefined;
+  wait?: { readonly since: number; readonly visits: Map<string, number> } | undefined;
   /** The lengths of the waits that the goal has ended. */
   met: number[];
 }
@@ -75,7 +75,7 @@ export class RunProgress<State> {
     const { property, judge } = monitor;
     const { depth, row, events } = this.walk;
     if (!isPromise<State>(property)) return events.length === 0 && judge.kindOf(row, 0) === "open";
-    const begun = () => ({ since: depth, visits: new Memo<string, number>() });
+    const begun = () => ({ since: depth, visits: new Map<string, number>() });
     if (depth === 0) {
       monitor.met = [];
       monitor.wait = property.from === undefined ? begun() : undefined;
@@ -93,7 +93,7 @@ export class RunProgress<State> {
     // If a bound of the model cuts off an event, this is no real end.
     if (wait === undefined) return cutOffsIn(space.system, space.valuesOf(ids)).length === 0 ? { property } : undefined;
     if (this.enabled[depth]!.size === 0) return { property, loop: depth };
-    const loop = wait.visits.of(ids.join(), () => depth);
+    const loop = memoised(wait.visits, ids.join(), () => depth);
     const isFair = loop < depth && !owedIn(this.enabled.slice(loop, depth), new Set(this.taken.slice(loop, depth)));
     return isFair ? { property, loop } : undefined;
   }

@@ -3,7 +3,7 @@
  * late, which a uniform choice rarely offers. First come the strategies of the literature, then those for common causes
  * of bugs in protocols, such as slow and cut-off nodes, late messages, and faults at the wrong moment.
  */
-import { Memo } from "../engine/memo.ts";
+import { memoised } from "../define/memo.ts";
 import type { KnownEvent } from "../engine/traits.ts";
 import { SynodError } from "../errors.ts";
 import type { Random } from "./random.ts";
@@ -85,12 +85,12 @@ const pct: Strategy = {
   name: "pct",
   about: "nodes have priorities; at a few moments the first becomes the last",
   scheduler: () => (random) => {
-    const priorities = new Memo<number, number>();
+    const priorities = new Map<number, number>();
     const changes = changePoints(random);
     const draw = () => random.below(PRIORITIES);
     let lowest = 0;
     return ({ events, depth }) => {
-      const first = () => events[highest(events, ({ actor }) => priorities.of(actor, draw))]!.actor;
+      const first = () => events[highest(events, ({ actor }) => memoised(priorities, actor, draw))]!.actor;
       if (changes.includes(depth)) priorities.set(first(), --lowest);
       const acting = first();
       return uniformAmong(events, random, ({ actor }) => actor === acting);
@@ -106,7 +106,7 @@ const pctChains: Strategy = {
   name: "pct-messages",
   about: "chains of messages have priorities; at a few moments the first becomes the last",
   scheduler: () => (random) => {
-    const chains = new Memo<KnownEvent, { priority: number }>();
+    const chains = new Map<KnownEvent, { priority: number }>();
     const changes = changePoints(random);
     let lowest = 0;
     /** The chain of the latest step, until a step continues it. */
@@ -117,7 +117,7 @@ const pctChains: Strategy = {
       return chain;
     };
     return ({ events, depth }) => {
-      const first = () => highest(events, (event) => chains.of(event, newStep).priority);
+      const first = () => highest(events, (event) => memoised(chains, event, newStep).priority);
       if (changes.includes(depth)) chains.get(events[first()]!)!.priority = --lowest;
       const chosen = first();
       const event = events[chosen]!;
@@ -138,10 +138,10 @@ const pos: Strategy = {
   name: "pos",
   about: "steps have priorities, drawn anew by those that race with the step taken",
   scheduler: () => (random) => {
-    const priorities = new Memo<KnownEvent, number>();
+    const priorities = new Map<KnownEvent, number>();
     const draw = () => random.below(PRIORITIES);
     return ({ events }) => {
-      const chosen = highest(events, (event) => priorities.of(event, draw));
+      const chosen = highest(events, (event) => memoised(priorities, event, draw));
       for (const event of events) if (event.actor === events[chosen]!.actor) priorities.delete(event);
       return chosen;
     };
@@ -159,12 +159,12 @@ const delays: Strategy = {
   name: "delays",
   about: "what has waited longest, but for a few steps that are sent to the end of the queue",
   scheduler: () => (random) => {
-    const arrivals = new Memo<KnownEvent, number>();
+    const arrivals = new Map<KnownEvent, number>();
     const changes = changePoints(random);
     let arrived = SHUFFLED;
     return ({ events, depth }) => {
       const arrive = () => (depth === 0 ? random.below(SHUFFLED) : arrived++);
-      const oldest = () => highest(events, (event) => -arrivals.of(event, arrive));
+      const oldest = () => highest(events, (event) => -memoised(arrivals, event, arrive));
       if (changes.includes(depth)) arrivals.set(events[oldest()]!, arrived++);
       const chosen = oldest();
       arrivals.delete(events[chosen]!);
@@ -187,12 +187,14 @@ const swarm: Strategy = {
   name: "swarm",
   about: "sorts of steps and nodes are fast or slow for a whole run, or left out of it",
   scheduler: () => (random) => {
-    const ofSort = new Memo<string, number>();
-    const ofActor = new Memo<number, number>();
+    const ofSort = new Map<string, number>();
+    const ofActor = new Map<number, number>();
     const draw = () => 1 << (2 * random.below(WEIGHTS));
     const drawOrOmit = () => (random.oneIn(OMITTED) ? 0 : draw());
     return ({ events }) => {
-      const weights = events.map(({ sort, actor }) => ofSort.of(sort, drawOrOmit) * ofActor.of(actor, draw));
+      const weights = events.map(
+        ({ sort, actor }) => memoised(ofSort, sort, drawOrOmit) * memoised(ofActor, actor, draw),
+      );
       const total = weights.reduce((sum, weight) => sum + weight, 0);
       if (total === 0) return random.below(events.length);
       let left = random.below(total);
@@ -323,13 +325,13 @@ const hold: Strategy = {
   about: "one to three messages are held back for long",
   scheduler: () => (random) => {
     /** By event, the depth until which it is held back. */
-    const until = new Memo<KnownEvent, number>();
+    const until = new Map<KnownEvent, number>();
     let appeared = 0;
     const held = Array.from({ length: 1 + random.below(MOST_HELD) }, () => random.magnitude(APPEARS));
     return ({ events, depth }) => {
       const appear = () => (held.includes(++appeared) ? depth + random.magnitude(HELD) : 0);
-      for (const event of events) until.of(event, appear);
-      return uniformAmong(events, random, (event) => until.of(event, appear) <= depth);
+      for (const event of events) memoised(until, event, appear);
+      return uniformAmong(events, random, (event) => memoised(until, event, appear) <= depth);
     };
   },
 };
@@ -346,8 +348,8 @@ const few: Strategy = {
   about: "of each sort of time-out, fault and action at most two nodes take it",
   scheduler: () => (random) => {
     /** By sort of spontaneous step, the nodes that have taken one. */
-    const actors = new Memo<string, Set<number>>();
-    const actorsOf = ({ sort }: KnownEvent) => actors.of(sort, () => new Set());
+    const actors = new Map<string, Set<number>>();
+    const actorsOf = ({ sort }: KnownEvent) => memoised(actors, sort, () => new Set());
     const isAdmitted = (event: KnownEvent) =>
       isAnswer(event) || actorsOf(event).size < ENOUGH_ACTORS || actorsOf(event).has(event.actor);
     const rarity = 1 + random.below(8);

@@ -2,7 +2,7 @@
  * The counterexample to a promise, a lasso: a run to a state (the stem) and a loop from there back to it, which repeats
  * for ever; or, without a loop, a run that ends. Stem and loop together are to be short, so several starts are tried.
  */
-import { Memo } from "../../engine/memo.ts";
+import { memoised } from "../../define/memo.ts";
 import type { KnownEvent } from "../../engine/traits.ts";
 import { numberIn, type StateGraph } from "../state-graph.ts";
 import { type Components, componentsOf } from "./components.ts";
@@ -63,11 +63,11 @@ const MOST_PATHS = 5_000;
  */
 function loopFrom<State>(graph: StateGraph<State>, components: Components, start: number, most: number) {
   if (graph.dueIn(start) === undefined) return [];
-  const known = new Memo<number, { readonly events: Set<KnownEvent>; readonly steps: Step[] }>();
+  const known = new Map<number, { readonly events: Set<KnownEvent>; readonly steps: Step[] }>();
 
   /** Returns the fair events that are enabled in a state, and the steps that stay in its component. */
   const enabledIn = (state: number) =>
-    known.of(state, () => {
+    memoised(known, state, () => {
       const [events, steps] = [new Set<KnownEvent>(), [] as Step[]];
       graph.some(state, (event, after) => {
         if (event.fairness !== undefined) events.add(event);

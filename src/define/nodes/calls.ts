@@ -2,13 +2,15 @@
  * Calls of sequential code: one node handles a request, and the other receives the answer, in the same step. No
  * behaviour is lost: an answer affects only the next step of the caller, so its time of arrival makes no difference.
  */
+
 import { SynodError } from "../../errors.ts";
 import type { Event } from "../event.ts";
+import { memoised } from "../memo.ts";
 import { suggestion } from "../names.ts";
 import type { Effect, Group } from "../system.ts";
 import { canonicalText, type Value } from "../value.ts";
 import type { Call } from "./node.ts";
-import { groupOf, type NodeSteps, once, type Request, type Response, type Result } from "./node-steps.ts";
+import { groupOf, type NodeSteps, type Request, type Response, type Result } from "./node-steps.ts";
 
 /** Returns a group of steps for each node with sequential code and each node that it may call. */
 export function callsAmong(steps: readonly NodeSteps[]): Group[] {
@@ -40,8 +42,8 @@ function callsOf(caller: NodeSteps, server: NodeSteps): Group {
         call: { connection, choose },
         run: (draft, context) => handle(draft, message, context),
       });
-    const known = once(served, other as object, () => new Map());
-    return once(known, canonicalText([connection, message]), () => forAllChoices(respond));
+    const known = memoised(served, other as object, () => new Map());
+    return memoised(known, canonicalText([connection, message]), () => forAllChoices(respond));
   }
 
   function resultOf(call: Event, self: Value, { key, message }: Request, { reaction, updates }: Response): Result {
@@ -52,8 +54,8 @@ function callsOf(caller: NodeSteps, server: NodeSteps): Group {
     const effect: Effect = { event, action: `${role}: ${message.type}`, writes: [handled], updates };
     if ("waits" in answer) return { event, effect: isNoop ? undefined : effect, bounds };
     const before = caller === server ? local : self;
-    const known = once(resumed, before as object, () => new Map());
-    const next = once(known, canonicalText([key, answer]), () => caller.resumed(before, key, answer));
+    const known = memoised(resumed, before as object, () => new Map());
+    const next = memoised(known, canonicalText([key, answer]), () => caller.resumed(before, key, answer));
     const own = [caller.node.local, next.reaction.local] as const;
     const writes = caller === server ? [own] : [handled, own];
     return {

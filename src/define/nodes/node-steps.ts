@@ -4,6 +4,7 @@
  */
 import { SynodError } from "../../errors.ts";
 import type { Address, Answer, Event, Message } from "../event.ts";
+import { memoised } from "../memo.ts";
 import { audits } from "../purity/audit.ts";
 import { callUserCode, requireFinished } from "../purity/call.ts";
 import type { Asked, AuditMode, Effect, Group, Update } from "../system.ts";
@@ -136,7 +137,7 @@ export class NodeSteps {
 
   deliveries(local: Value, inbox: Inbox, asked?: Asked): Result[] {
     const results: Result[] = [];
-    for (const envelope of once(this.deliverables, inbox, () => this.shared.network.deliverable(inbox)))
+    for (const envelope of memoised(this.deliverables, inbox, () => this.shared.network.deliverable(inbox)))
       if (asked === undefined || asked(this.arrivalOf(envelope).event))
         results.push(this.resultOnce(local, envelope, () => this.delivery(local, envelope)));
     return results;
@@ -197,9 +198,10 @@ export class NodeSteps {
     const reaction = reactInFull(this.node, local, stimulus, mode);
     for (const bound of reaction.reached) findings.reached.add(bound);
     for (const warning of reaction.warnings) findings.warnings.set(warning, warning);
-    if (reaction.isAsync) once(findings.warnings, "async", () => `${stimulus.what} is async, but a step cannot wait`);
+    if (reaction.isAsync)
+      memoised(findings.warnings, "async", () => `${stimulus.what} is async, but a step cannot wait`);
     const envelopesTo = new Map<Address, Envelope[]>();
-    for (const { to, message } of reaction.sent) once(envelopesTo, to, () => []).push(this.envelopeOf(message));
+    for (const { to, message } of reaction.sent) memoised(envelopesTo, to, () => []).push(this.envelopeOf(message));
     const sends = [...envelopesTo].map(
       ([to, envelopes]) => [this.inboxOf(to, `${address} sends to`), this.sendOf(envelopes)] as const,
     );
@@ -217,7 +219,7 @@ export class NodeSteps {
     const { sequential } = definition;
     if (sequential === undefined) return NOTHING;
     const node = identity.address;
-    return once(this.waiting, local as object, () => {
+    return memoised(this.waiting, local as object, () => {
       const calls: Request[] = [];
       const steps: OwnStep[] = [];
       for (const each of sequential.pending(local as object)) {
@@ -254,7 +256,7 @@ export class NodeSteps {
   }
 
   private arrivalOf(envelope: Envelope): Arrival {
-    return once(this.arrivals, envelope, () => ({
+    return memoised(this.arrivals, envelope, () => ({
       // Frozen, so that its text is made once: a replay compares it in each state.
       event: Object.freeze({ kind: "deliver", node: this.node.identity.address, ...envelope }),
       take: {
@@ -266,8 +268,8 @@ export class NodeSteps {
 
   /** Returns a memoised result: it depends only on the local state and the cause, not on the rest of the inbox. */
   private resultOnce(local: Value, cause: object, result: () => Result): Result {
-    return once(
-      once(this.results, local as object, () => new Map()),
+    return memoised(
+      memoised(this.results, local as object, () => new Map()),
       cause,
       result,
     );
@@ -332,7 +334,7 @@ export class NodeSteps {
 
   private envelopeOf(message: Message): Envelope {
     const from = this.node.identity.address;
-    return once(this.envelopes, canonicalText(message), () => Object.freeze({ from, message }));
+    return memoised(this.envelopes, canonicalText(message), () => Object.freeze({ from, message }));
   }
 
   /** Returns the update that adds messages to an inbox. */
@@ -345,7 +347,7 @@ export class NodeSteps {
       commutes: network.kind !== "fifo",
     });
     const [first] = envelopes;
-    return envelopes.length === 1 && first !== undefined ? once(this.sends, first, newSend) : newSend();
+    return envelopes.length === 1 && first !== undefined ? memoised(this.sends, first, newSend) : newSend();
   }
 
   private observation(name: string, observer: AnyObserver, recorded: readonly Value[]): Update {
@@ -379,24 +381,9 @@ export function stepNames(nodes: readonly Pick<Node, "role" | "definition">[]): 
   const takenBy = new Map<string, Kind>();
   for (const [kind, field] of STEPS)
     for (const { role, definition } of nodes)
-      for (const name of Object.keys(definition[field] ?? {})) once(takenBy, `${role}: ${name}`, () => kind);
+      for (const name of Object.keys(definition[field] ?? {})) memoised(takenBy, `${role}: ${name}`, () => kind);
   return (role, kind, name) => {
     const plain = `${role}: ${name}`;
     return (takenBy.get(plain) ?? kind) === kind ? plain : `${plain} (${kind})`;
   };
-}
-
-/** Returns the value of a key, which is made on first use. */
-export function once<K extends object, V>(map: WeakMap<K, V>, key: K, make: () => V): V;
-export function once<K, V>(map: Map<K, V>, key: K, make: () => V): V;
-export function once<K, V>(
-  map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
-  key: K,
-  make: () => V,
-): V {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const made = make();
-  map.set(key, made);
-  return made;
 }
