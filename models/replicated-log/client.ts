@@ -30,7 +30,7 @@ export function client({ outstanding, commandOf }: ClientOptions) {
       const number = self.sent + 1;
       const command = commandOf(index, number);
       const first = Math.min(...self.waiting.keys()); // Infinity if it has all replies
-      if (command === undefined || number >= first + outstanding) return;
+      if (command === undefined || first <= number - outstanding) return;
       self.sent = number;
       self.waiting.set(number, command);
       broadcast("server", { type: "request", number, command });

@@ -1,7 +1,6 @@
 /**
- * A server of Multi-Paxos, from top to bottom in the order of the slides. Each handler stands below the rules that make
- * it safe, and calls them through `rules`, so that a seeded bug can replace one. "Otherwise" in a comment says what
- * would happen without the line below it.
+ * A server of Multi-Paxos, from top to bottom in the order of the slides. `rules.x` is the `x` above its use, unless a
+ * seeded bug has replaced it. "Otherwise" in a comment says what would happen without the line below it.
  */
 import { type Address, type Context, type Delivery, defineNode } from "synod";
 import { type Epoch, NO_EPOCH, nextEpochOf } from "../basic-paxos/epoch.ts";
@@ -56,7 +55,10 @@ type On<Type> = (
   options: ServerOptions,
 ) => void;
 
-/** A leader handles its own copy in the same step, so it has promised and voted before any other server does. */
+/**
+ * Sends a message to the server itself and to the others. Its own copy is handled right after the present handler, so a
+ * leader has promised, voted or learned before any other server does.
+ */
 function toAll(message: Message, { self: me, send, broadcast }: ServerContext): void {
   send(me, message);
   broadcast("server", message);
@@ -73,13 +75,14 @@ export function isWaiting({ leadership }: Server): boolean {
   return leadership?.phase !== "leading" || leadership.open.size > 0;
 }
 
-/** S6: epochs belong to the servers in turn. A server takes its first one after the one that it has promised. */
+/** S6: of three servers, server 0 owns the epochs 0, 3, 6, …. Each takes its first one after what it has promised. */
 const nextEpoch = nextEpochOf;
 
 /** Phase 1a, once for all slots that the server has not executed, including unused ones (S8). */
 export function takeOver(self: Server, context: ServerContext, { servers, rules }: ServerOptions): void {
   const epoch = rules.nextEpoch(context.index, servers, self.promised);
   self.leadership = { phase: "preparing", promisers: new Set(), reported: new Map() };
+  // Its own prepare sets `promised` to this epoch.
   toAll({ type: "prepare", epoch, slot: self.executed }, context);
 }
 
@@ -92,7 +95,7 @@ function promise(self: Server, epoch: Epoch): void {
 
 /** Returns every vote, chosen or not: the leader may hear of only one of the votes that chose a value. */
 const report = ({ votes }: Server, from: Slot): [Slot, Vote][] =>
-  // Otherwise it would say more than the leader needs. Sorted, since nothing may depend on the order of a map.
+  // Only from `from` on; otherwise promises would grow with the log. Sorted, since a map has no reliable order.
   [...votes].filter(([slot]) => slot >= from).sort(([a], [b]) => a - b);
 
 /** Phase 1b. A leader that promises another server's epoch steps down. */
@@ -175,25 +178,17 @@ export const onAccepted: On<"accepted"> = (self, { epoch, slot, value }, context
   // Otherwise votes of an earlier epoch might make up a quorum.
   if (self.leadership?.phase !== "leading" || epoch !== self.promised) return;
   const proposal = self.leadership.open.get(slot);
-  if (proposal === undefined) return; // It is chosen already.
+  if (proposal === undefined) return; // It is chosen already: the leader's own `learn` has closed it.
   proposal.voters.add(context.from);
   if (rules.isQuorum(proposal.voters, servers)) toAll({ type: "learn", slot, value }, context);
 };
 
 // ---- S12: crashes
 
-/** Others count on its promise and its votes, so these survive a crash. The rest it learns again when it leads. */
+/** Others count on its promise and its votes, so these survive a crash. It learns and executes the rest again. */
 const onDisk: readonly (keyof Server)[] = ["promised", "votes"];
 
-// ---- S14 to S17: the leader gives a request one slot, however often it arrives
-
-/** The reply cache of a client. */
-export interface Session {
-  /** The client has the replies to all requests up to this number. */
-  acknowledged: number;
-  /** The replies to later requests, by their numbers. */
-  replies: Map<number, string>;
-}
+// ---- S14 to S17: the leader recognises copies of a request
 
 /**
  * Returns the slot of a request that is proposed and not executed. The slides remember only the last request of each
@@ -201,9 +196,9 @@ export interface Session {
  */
 export function slotOf(self: Server, { open, next }: Leading, client: Address, number: number): Slot | undefined {
   for (let slot = self.executed; slot < next; slot++) {
-    // Also the chosen slots: otherwise a request that waits for an earlier slot would be missed.
+    // A chosen request may still wait for an earlier slot; otherwise it would be missed.
     const value = open.get(slot)?.value ?? self.chosen.get(slot);
-    // Otherwise the request would get a second slot.
+    // Otherwise every copy would count as new.
     if (value !== NOOP && value?.client === client && value.number === number) return slot;
   }
   return undefined;
@@ -239,14 +234,24 @@ export const onLearn: On<"learn"> = (self, { slot, value }, context, options) =>
 };
 
 /**
+ * The reply cache of a client. S19: with 2 requests outstanding, a client sends number 5 only after it has the replies
+ * to all up to 3. So request 5 acknowledges these without saying so, and their replies can go.
+ */
+export interface Session {
+  /** All requests up to this number are executed, and their replies forgotten. */
+  acknowledged: number;
+  /** The replies to later requests, by their numbers. */
+  replies: Map<number, string>;
+}
+
+/**
  * S18: a request may be chosen in two slots, because two leaders have proposed it, or because a late copy came when
  * its reply was forgotten. Otherwise both slots would execute it.
  */
 const isNew = ({ acknowledged, replies }: Session, number: number) => number > acknowledged && !replies.has(number);
 
-/** S19: a client sends request n only after it has the replies to all up to n - outstanding. So those can go. */
 function remember(session: Session, { number }: Request, reply: string, outstanding: number): Session {
-  // Otherwise it would fall when an earlier request is executed late, and copies of forgotten ones would be new.
+  // `acknowledged` never decreases; otherwise copies of forgotten requests would be new again.
   const acknowledged = Math.max(session.acknowledged, number - outstanding);
   const replies = [...session.replies, [number, reply] as const];
   return { acknowledged, replies: new Map(replies.filter(([each]) => each > acknowledged)) };
