@@ -9,8 +9,8 @@ import { type Always, always, isPromise, type Property, type Sometimes, violatio
 import type { System } from "../define/system.ts";
 import type { Judge } from "../engine/judge/judge.ts";
 import type { Search } from "../engine/search.ts";
+import { sameIds } from "../engine/single-steps.ts";
 import type { Space } from "../engine/space.ts";
-import { sameIds } from "../engine/steps.ts";
 import { IMPURE, reasonOf, SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
 import { enabledIn, stateOf } from "../trace/interpret.ts";
@@ -87,6 +87,7 @@ export function reproduced<State>(
   throw new SynodError("notReproduced", `the counterexample to ${property.name} does not reproduce: ${reason}`, IMPURE);
 }
 
+/** Returns the evidence at the end of a run. A `possible` with too many following states is a dead end. */
 function evidenceOf<State>(system: System<State>, property: Property<State>, run: Replay): Evidence | undefined {
   try {
     return evidenceAtEnd(system, property, run, FOLLOWING);

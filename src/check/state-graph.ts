@@ -4,7 +4,7 @@
  */
 import { Batch } from "../engine/batch.ts";
 import type { Search } from "../engine/search.ts";
-import { Steps, type Visit } from "../engine/steps.ts";
+import { Steps, type Visit } from "../engine/single-steps.ts";
 import type { KnownEvent } from "../engine/traits.ts";
 import { NO_PARENT } from "../engine/visited.ts";
 import { IMPURE, SynodError } from "../errors.ts";

@@ -62,7 +62,7 @@ function searchesOf(terminal: Terminal, options: Options, all: readonly Chosen[]
   };
 }
 
-/** Replays saved failures, then searches. */
+/** Returns the result of a search with the saved failures that still fail, and the others as `gone`. */
 export async function searchOne(chosen: Chosen, { folder, options, saved }: SearchInput, more: CheckOptions) {
   const model = chosen.build();
   lookingAt(model.name, options.limits.time);

@@ -81,6 +81,7 @@ function siteOf(frame: string): Site | undefined {
   return file === undefined ? undefined : originOf({ file, line: Number(line), column: Number(column) });
 }
 
+/** Returns the path of an absolute path or a file URL, without its query; nothing for other places. */
 function pathOf(where: string): string | undefined {
   const plain = where.replace(/\?.*$/, "");
   if (/^(\/|[A-Za-z]:[\\/])/.test(plain)) return plain;

@@ -269,7 +269,7 @@ export function asKept<T extends Value>(value: T): T {
   return (Array.isArray(copy) || copy instanceof Map || copy instanceof Set ? copy : withoutOpenFields(copy)) as T;
 }
 
-/** Returns whether a value has its stored form. */
+/** Returns whether a value has no gaps in arrays and no undefined fields, so that `asKept` would not change it. */
 export function isKept(value: Value): boolean {
   if (typeof value !== "object" || value === null || stored.has(value)) return true;
   if (!arePartsKept(value)) return false;

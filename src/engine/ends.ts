@@ -22,7 +22,10 @@ export class Ends<State> {
     this.all = isPart ? [] : properties.map((property) => new JudgedEnding(space, property));
   }
 
-  /** Judges a state without successors. Returns whether it is the first violation of any property. */
+  /**
+   * Records the verdicts on a state without successors, which stay open if a bound cuts off a step there. Returns
+   * whether it is the first violation of any property.
+   */
   judgeEnd(state: number, rows: Int32Array, base: number): boolean {
     const failing = this.all.filter((each) => each.decidedAt < 0 && !each.isFine(rows, base));
     if (failing.length === 0) return false;

@@ -172,7 +172,7 @@ class Shapes {
     return node.shape;
   }
 
-  /** Records with the same keys in another order have the same shape. */
+  /** Returns the shape of keys that are in canonical order, which all their orders share. */
   private canonical(keys: readonly string[]): RecordShape {
     const node = keys.reduce(follow, this.root);
     node.shape ??= { keys, number: this.count++ };

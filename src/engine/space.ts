@@ -10,9 +10,9 @@
 import type { Effect, Group, System } from "../define/system.ts";
 import type { Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
-import { FinalAudit, UndefinedFieldCheck } from "./audit.ts";
 import type { Batch } from "./batch.ts";
 import { Covered } from "./covered.ts";
+import { FinalAudit, UndefinedFieldCheck } from "./final-audit.ts";
 import { generatedLookUp, type LookUp } from "./generated-look-up.ts";
 import { EMPTY_BLOCK, GroupTable, outside, UNKNOWN } from "./group-table.ts";
 import { Domain, Interner } from "./interner.ts";

@@ -366,13 +366,14 @@ const ONE_OF = 64;
 class Claims {
   private count = 0;
 
-  private isTried(): boolean {
+  /** Counts a test, and returns whether it belongs to the sample that is run. */
+  private isSampled(): boolean {
     return ++this.count <= FIRST || this.count % ONE_OF === 0;
   }
 
   /** Throws SYN006 if two updates that say they commute do not, on a value to which both were applied. */
   requireCommuting(component: string, one: Update, other: Update, value: Value): void {
-    if (!this.isTried() || sameValue(one.apply(other.apply(value)), other.apply(one.apply(value)))) return;
+    if (!this.isSampled() || sameValue(one.apply(other.apply(value)), other.apply(one.apply(value)))) return;
     throw new SynodError(
       "badDefinition",
       `two updates of ${component} are declared to commute, but their order matters`,
@@ -384,7 +385,7 @@ class Claims {
 
   /** Throws SYN006 if an update of a value has another result than one with the same key. */
   requireSame(component: string, update: Update, before: Value, after: Value): void {
-    if (!this.isTried() || sameValue(update.apply(before), after)) return;
+    if (!this.isSampled() || sameValue(update.apply(before), after)) return;
     throw new SynodError("badDefinition", `two updates of ${component} have the same key, but different results`, {
       hint: `The key must contain all that the update depends on. It is ${keyOf(update)}.`,
     });

@@ -173,7 +173,7 @@ class Host {
     (this.options.log ?? byDefault)?.(`${this.options.self} ${what}`);
   }
 
-  /** Ends the process, or at least this node: after a failure, the content of the disk is unknown. */
+  /** Ends the node, whose disk is in doubt now, and the process too unless it handles uncaught exceptions. */
   private fail(thrown: unknown): never {
     this.hasFailed = true;
     clearTimeout(this.later);

@@ -12,7 +12,7 @@ export function withTypes(_key: string, value: unknown): unknown {
   return value instanceof Set ? { "#set": [...value] } : value;
 }
 
-/** A replacer for `JSON.stringify`. It leaves out undefined fields, which count as absent. */
+/** A replacer for `JSON.stringify`. It tags values that JSON lacks, and leaves out undefined fields. */
 export function replacer(this: unknown, key: string, value: unknown): unknown {
   if (value === undefined) return Array.isArray(this) ? { "#undefined": true } : undefined;
   if (typeof value === "number" && (!Number.isFinite(value) || Object.is(value, -0)))

@@ -57,11 +57,11 @@ export class Flights {
     // Actions of the system send nothing: a message that looks new is an old one after a tick of its clock.
     this.follow(after, event.kind === "action");
     const sent = this.all.slice(before);
-    return { copy: "connection" in event ? this.called(event) : copy, sent };
+    return { copy: "connection" in event ? this.addCall(event) : copy, sent };
   }
 
-  /** The request of a call is never in an inbox. */
-  private called({ node: to, from, message }: Extract<Event, { kind: "deliver" }>): Copy {
+  /** Records the request of a call as sent and received in this step: it is never in an inbox. */
+  private addCall({ node: to, from, message }: Extract<Event, { kind: "deliver" }>): Copy {
     const copy = { from, to, message, sentIn: this.steps, isReceived: true, goneIn: this.steps };
     this.all.push(copy);
     return copy;

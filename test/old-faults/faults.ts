@@ -241,7 +241,7 @@ export const oldFaults: readonly OldFault[] = [
   },
   {
     what: "random runs no longer looked at a promise once a timer had fired as often as it may",
-    file: "src/engine/steps.ts",
+    file: "src/engine/single-steps.ts",
     right: "of this.cutsOf(group, ids)) if (visit",
     wrong: "of this.cutsOf(group, ids).slice(0, 0)) if (visit",
     test: "test/explore/beyond-bounds.test.ts",

@@ -110,11 +110,11 @@ export class OpenStates<State> {
     if (kind === "open") {
       this.marks[state] = LIVE;
       this.left++;
-    } else if (this.property.kind === "possible") this.reach(parents[state]!);
+    } else if (this.property.kind === "possible") this.dischargePathTo(parents[state]!);
   }
 
   /** Discharges a state from which a run reaches the goal, and those on the path to it. */
-  reach(state: number): void {
+  dischargePathTo(state: number): void {
     const { parents } = this.graph.search.visited;
     for (let at = state; at !== NO_PARENT && this.isLive(at); at = parents[at]!) this.discharge(at);
   }

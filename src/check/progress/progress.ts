@@ -105,7 +105,7 @@ function discharge<State>(graph: StateGraph<State>, open: readonly OpenStates<St
   for (const each of open) {
     if (!each.isLive(state)) continue;
     if (each.property.kind === "possible") {
-      if (!next.every(each.isLive)) each.reach(state);
+      if (!next.every(each.isLive)) each.dischargePathTo(state);
     } else if (!next.some(each.isLive)) {
       // Every fair run leaves the live states here, if some event must happen.
       due ??= graph.dueIn(state);

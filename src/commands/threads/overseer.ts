@@ -74,7 +74,7 @@ export function startCommand() {
 
   /** Returns the exit code, or what ended the thread early. Throws an error of loading. */
   const run = (): Promise<number | Lost> => {
-    const overdueCall = watchOf(memory);
+    const overdueCall = overdueCallsIn(memory);
     let end: number | Lost | undefined;
     const lose = (by: LostBy, subject = whatRuns(memory)[0]?.subject ?? "") => {
       end ??= { ...by, subject };
@@ -169,8 +169,11 @@ interface Call extends Running {
   readonly idleSince: number;
 }
 
-/** Returns a function that finds a call or import of user code that lasts too long. It must be called regularly. */
-function watchOf(memory: SharedArrayBuffer): (isEnding: boolean) => Call | undefined {
+/**
+ * Returns a function that finds a call or import of user code that goes on after its time limit, or after a signal
+ * (`isEnding`). It must be called regularly.
+ */
+function overdueCallsIn(memory: SharedArrayBuffer): (isEnding: boolean) => Call | undefined {
   let calls: readonly (Call | undefined)[] = [];
   let used = process.cpuUsage();
   return (isEnding) => {

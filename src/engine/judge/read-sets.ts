@@ -134,8 +134,8 @@ export class ReadSets {
       this.readers = grown(this.readers, 2 * (place + 1));
       this.dependents = grown(this.dependents, 2 * (place + 1));
     }
-    const isNew = this.join(this.readers, place, part);
-    const isNewlyConcerned = when === "always" && this.join(this.dependents, place, part);
+    const isNew = this.addPart(this.readers, place, part);
+    const isNewlyConcerned = when === "always" && this.addPart(this.dependents, place, part);
     if (!isNew && !isNewlyConcerned) return;
     const { component } = this.projections.places[place]!;
     const places = this.places[component]!;
@@ -170,7 +170,8 @@ export class ReadSets {
     return this.remaining[set];
   }
 
-  private join(ofPlace: Int32Array, place: number, part: number): boolean {
+  /** Adds a part to the set of a place. Returns whether it is new there. */
+  private addPart(ofPlace: Int32Array, place: number, part: number): boolean {
     const known = ofPlace[place]!;
     ofPlace[place] = this.sets.with(known, part);
     return known !== ofPlace[place];

@@ -43,7 +43,7 @@ export function followJournals(
   };
   const refused = ({ node, next }: Member, fault: Fault): Followed => {
     const { n = 0, event } = next ?? {};
-    const about = explained + members.reduce((sum, each) => sum + each.left(), 0);
+    const about = explained + members.reduce((sum, each) => sum + each.skipRest(), 0);
     const { model, run, possible } = last.shown();
     const line = { line: n, node: node.identity.address, ...(event && { event }), differences: [] };
     return { model, run, verdict: "not explained", explained, about, unexplained: { ...line, ...fault, possible } };
@@ -122,8 +122,8 @@ class Member {
     return this.next;
   }
 
-  /** Returns the number of lines that are left. */
-  left(): number {
+  /** Skips the remaining lines, and returns their number. */
+  skipRest(): number {
     let count = 0;
     for (; this.peek() !== undefined; this.next = undefined) count++;
     return count;
