@@ -18,9 +18,6 @@ setTimeout(() => {
   // is less, and the code is as fast.
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=500");
 }, LONG).unref();
-// After some seconds the code that all searches share is compiled. The functions of one of many models run too briefly
-// to be optimised as early.
-setTimeout(() => process.getBuiltinModule("node:v8").setFlagsFromString("--interrupt-budget=400000"), 4 * LONG).unref();
 
 // Node's own exit code for an exception would mean that a property is violated.
 process.on("uncaughtException", ({ message }) => {
