@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { apart } from "./test/apart.ts";
 import { LongestFirst } from "./test/longest-first.ts";
@@ -16,8 +17,10 @@ export default defineConfig(({ mode }) => ({
     reporters: ["default"],
     // The long explorations run only where a test asks for SYNOD_FULL: `npm run test:full`, or the variable itself.
     env: mode === "full" ? { SYNOD_FULL: "1" } : {},
-    // Vitest would leave one core idle, which on two cores is half of them.
-    maxWorkers: "100%",
+    // Tests of servers and browsers mostly wait, so with one worker for each core some would be idle.
+    maxWorkers: availableParallelism() + 1,
+    // Most code runs too briefly in a test to repay inlining, and most objects die young.
+    execArgv: ["--no-turbo-inlining", "--min-semi-space-size=32"],
     testTimeout: 60_000,
     hookTimeout: 60_000,
   },
