@@ -2,9 +2,8 @@
 import type { Evidence } from "../define/evidence.ts";
 import type { SetTo } from "../define/parameters.ts";
 import type { Site } from "../define/site.ts";
-import type { Coverage } from "../engine/batch.ts";
 import type { CoveredStep } from "../engine/covered.ts";
-import type { LimitKind } from "../engine/limits.ts";
+import type { Coverage, LimitKind } from "../engine/limits.ts";
 import type { ReductionResult } from "../engine/reduce/reduction.ts";
 import type { Learned } from "../engine/space.ts";
 import type { Replay } from "../trace/replay.ts";

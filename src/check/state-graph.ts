@@ -2,11 +2,11 @@
  * The states of a search that is over, by number, and the steps between them. The search has kept no steps, so they are
  * computed again. Stuttering steps are left out.
  */
-import { Batch } from "../engine/batch.ts";
+
 import type { Search } from "../engine/search.ts";
 import { Steps, type Visit } from "../engine/single-steps.ts";
 import type { KnownEvent } from "../engine/traits.ts";
-import { NO_PARENT } from "../engine/visited.ts";
+import { Batch, NO_PARENT } from "../engine/visited.ts";
 import { IMPURE, SynodError } from "../errors.ts";
 
 export function idsIn<State>({ space, visited }: Search<State>, state: number): Int32Array {

@@ -84,7 +84,7 @@ export function canonicalText(value: Value, path: Path = pathFrom("value")): str
   return text;
 }
 
-export function primitiveText(value: Value): string {
+function primitiveText(value: Value): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "bigint") return `${value}n`;
   return Object.is(value, -0) ? "0" : String(value);

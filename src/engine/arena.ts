@@ -150,3 +150,18 @@ let hasReserved = false;
 export function shared(length: number): Int32Array {
   return new Int32Array(new SharedArrayBuffer(4 * Math.min(Math.floor(length), 2 ** 31 - 1)));
 }
+
+/**
+ * Returns an array whose elements are outside the heap, even if they are few: only then does optimised code contain
+ * their address (generated-look-up.ts).
+ */
+export function outside(length: number): Int32Array {
+  return new Int32Array(new ArrayBuffer(4 * length));
+}
+
+/** A longer copy of an array, zero beyond its old end. */
+export function grown(array: Int32Array, length: number): Int32Array<ArrayBuffer> {
+  const longer = new Int32Array(length);
+  longer.set(array);
+  return longer;
+}

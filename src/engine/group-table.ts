@@ -4,6 +4,7 @@
  * on the layout of rows: they are cleared with it and entered again on demand. The search looks up every group in every
  * state, so a group of one or two components also has a direct table, indexed by their ids, if that is small enough.
  */
+import { outside } from "./arena.ts";
 
 /** The offset of a block that is not known, and that of all blocks without steps. */
 export const UNKNOWN = 0;
@@ -133,12 +134,4 @@ export class GroupTable {
       this.put(ids, old[slot + OFFSET]!);
     }
   }
-}
-
-/**
- * Returns an array whose elements are outside the heap, even if they are few: only then does optimised code contain
- * their address (generated-look-up.ts).
- */
-export function outside(length: number): Int32Array {
-  return new Int32Array(new ArrayBuffer(4 * length));
 }

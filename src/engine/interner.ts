@@ -5,7 +5,7 @@
  */
 import { freeze } from "../define/purity/freeze.ts";
 import { definedKeys, into, keyName, type Path, pathFrom, type Shape, shapeOf, type Value } from "../define/value.ts";
-import { grown } from "./batch.ts";
+import { grown } from "./arena.ts";
 
 /** Kinds of composites: the first number of each tuple. */
 const ARRAY = 0;

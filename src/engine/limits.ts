@@ -1,5 +1,5 @@
 /**
- * The limits of a search. A search that ends at one of them is inconclusive, whatever it has found.
+ * The extent of a search, and its limits. A search that ends at one of them is inconclusive, whatever it has found.
  */
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
@@ -18,6 +18,19 @@ export interface Limits {
 }
 
 export type LimitKind = "states" | "depth" | "time" | "memory" | "interrupted";
+
+/** The figures of a search at any moment. */
+export interface Coverage {
+  readonly distinct: number;
+  /** Initial states and successors, duplicates included. */
+  readonly generated: number;
+  /** States on the longest of the shortest paths; an initial state has depth 1. */
+  readonly depth: number;
+  /** States found but not expanded; 0 when the search is complete. */
+  readonly frontier: number;
+  /** States without a successor. */
+  readonly terminal: number;
+}
 
 /**
  * Returns the given limits, with defaults for the others. Memory is always limited, by default to three quarters of

@@ -4,7 +4,7 @@
  * the same to a property are recognised.
  */
 import type { Projection } from "../define/system.ts";
-import { grown } from "./batch.ts";
+import { grown } from "./arena.ts";
 import { Domain, type Interner } from "./interner.ts";
 import type { Layout } from "./layout.ts";
 

@@ -7,15 +7,14 @@ import type { Eventual, Possible } from "../define/progress.ts";
 import { isEnding, isJudged, isPromise, type Property } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { takeArena } from "./arena.ts";
-import { Batch, type Coverage } from "./batch.ts";
 import { Ends } from "./ends.ts";
 import { Judge } from "./judge/judge.ts";
 import { UNSURE } from "./judge/read-sets.ts";
-import { Guard, type LimitKind, type Limits } from "./limits.ts";
+import { type Coverage, Guard, type LimitKind, type Limits } from "./limits.ts";
 import type { Reduction } from "./reduce/reduction.ts";
 import type { SharedStore } from "./second-thread/shared-store.ts";
 import { Space, TOO_NARROW } from "./space.ts";
-import { NO_PARENT, Visited } from "./visited.ts";
+import { Batch, NO_PARENT, Visited } from "./visited.ts";
 
 /** Successors in a batch. */
 const BATCH = 512;

@@ -7,7 +7,7 @@
  * place, which is the same for each occurrence of an effect.
  */
 import type { CutOff, Effect } from "../define/system.ts";
-import { grown } from "./batch.ts";
+import { grown } from "./arena.ts";
 import { GroupTable } from "./group-table.ts";
 import type { Space } from "./space.ts";
 import { eventTable, type KnownEvent } from "./traits.ts";

@@ -10,11 +10,11 @@
 import type { Effect, Group, System } from "../define/system.ts";
 import type { Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
-import type { Batch } from "./batch.ts";
+import { outside } from "./arena.ts";
 import { Covered } from "./covered.ts";
 import { FinalAudit, UndefinedFieldCheck } from "./final-audit.ts";
 import { generatedLookUp, type LookUp } from "./generated-look-up.ts";
-import { EMPTY_BLOCK, GroupTable, outside, UNKNOWN } from "./group-table.ts";
+import { EMPTY_BLOCK, GroupTable, UNKNOWN } from "./group-table.ts";
 import { Domain, Interner } from "./interner.ts";
 import type { ReadSets } from "./judge/read-sets.ts";
 import { bitOf, Layout, MAX_WIDTH } from "./layout.ts";
@@ -31,6 +31,7 @@ import {
   STEP_PARTS,
   Transitions,
 } from "./transitions.ts";
+import type { Batch } from "./visited.ts";
 
 /** Look-ups by the loop after which code is generated for them, which takes about as long. */
 const WORTH_GENERATING = 1 << 16;

@@ -5,7 +5,7 @@
 import type { Effect, Group, Update } from "../define/system.ts";
 import { canonicalText, sameValue, type Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
-import { grown } from "./batch.ts";
+import { grown } from "./arena.ts";
 import { EMPTY_BLOCK } from "./group-table.ts";
 import { type Domain, Tuples } from "./interner.ts";
 import type { ReadSets } from "./judge/read-sets.ts";

@@ -33,7 +33,8 @@ class Prints {
   add(name: string, value: unknown): void {
     // Printed every time: a property that looks at less the second time is refused.
     const text = inspect(value, { breakLength: Number.POSITIVE_INFINITY, depth: 5 });
-    if (!this.first.has(name)) this.first.set(name, text);
+    // Node 26 marks proxies.
+    if (!this.first.has(name)) this.first.set(name, text.replace(/^Proxy\((.*)\)$/, "$1"));
   }
 
   get all(): Record<string, string> {

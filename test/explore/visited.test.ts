@@ -8,9 +8,8 @@ import fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
 import { memoryOfGroups, reserveArena } from "../../src/engine/arena.ts";
-import { Batch } from "../../src/engine/batch.ts";
 import { Layout } from "../../src/engine/layout.ts";
-import { hashRow, Visited } from "../../src/engine/visited.ts";
+import { Batch, hashRow, Visited } from "../../src/engine/visited.ts";
 import { pack, unpack } from "../space/packing.ts";
 import { explored, resultOf } from "./fast.ts";
 

@@ -12,7 +12,7 @@ import type { Value } from "../../define/value.ts";
 import { frozen, requireNoViewInTheMaking } from "../../define/views.ts";
 import { SynodError } from "../../errors.ts";
 import { stateOf } from "../../trace/interpret.ts";
-import { grown } from "../batch.ts";
+import { grown } from "../arena.ts";
 import { bitsFor } from "../layout.ts";
 import type { Projections } from "../projections.ts";
 import type { Space } from "../space.ts";

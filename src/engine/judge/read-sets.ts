@@ -7,7 +7,7 @@
  * that the part reads in a stuttering step. Two sets are kept for each place: the parts affected by its change, and
  * those that have read it in any step. Most parts read one node first, and others only if that one has changed.
  */
-import { grown } from "../batch.ts";
+import { grown } from "../arena.ts";
 import { Tuples } from "../interner.ts";
 import { bitOf, type Layout, WORD } from "../layout.ts";
 import type { Projections } from "../projections.ts";

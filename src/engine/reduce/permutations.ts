@@ -2,7 +2,7 @@
  * All permutations of symmetric nodes. Each is a number; a table gives the component that it takes to a place, and the
  * image of each value. The canonical form of a state is the least of its images.
  */
-import { grown } from "../batch.ts";
+import { grown } from "../arena.ts";
 import type { Automorphism } from "./automorphism.ts";
 
 /** A state, a step or a run, given by the ids of its states. */

@@ -4,10 +4,10 @@
  * are discarded, and the next round uses what was learned (check.ts).
  */
 import type { Checkable } from "../../define/model.ts";
-import { type Batch, grown, type Successors } from "../batch.ts";
+import { grown } from "../arena.ts";
 import { UNSURE } from "../judge/read-sets.ts";
 import { Space } from "../space.ts";
-import type { Visited } from "../visited.ts";
+import type { Batch, Successors, Visited } from "../visited.ts";
 import { InertMessages } from "./inert-messages.ts";
 import { type NodeSymmetry, symmetryOf } from "./node-symmetry.ts";
 import { reactionsIn } from "./reactions.ts";

@@ -5,8 +5,7 @@
  */
 import { Thread, threadFile } from "../../threads/thread.ts";
 import { type Buffers, buffersOf, shared, shareTable } from "../arena.ts";
-import { Batch, type Successors } from "../batch.ts";
-import type { Extent, Visited } from "../visited.ts";
+import { Batch, type Extent, type Successors, type Visited } from "../visited.ts";
 
 /** Successors in a batch: so many that a message and the waking of a thread cost little beside them. */
 const BATCH = 1 << 13;
