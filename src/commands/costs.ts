@@ -45,8 +45,8 @@ async function* sheetsFor(folder: string, options: Options): AsyncGenerator<Shee
   const entries = await entriesFor(folder, words);
   const models = modelsIn(entries);
   const isOwn = Object.keys(set).length > 0 || from !== undefined || to.length > 0;
-  const [entry] = entries;
-  const isOne = entry !== undefined && entries.length === 1;
+  const entry = entries.find(({ model }) => model === models[0]);
+  const isOne = entry !== undefined && models.length === 1 && words.length <= 1;
   if (isOne && (isOwn || entry.configuration !== undefined || entry.model.costs.length === 0))
     return yield ownSheet(entry, options);
   if (isOwn)

@@ -74,7 +74,7 @@ export function acceptedIn(model: string, parameters: Parameters, given: Setting
     if (parameter === undefined) throw unknownParameter(model, name, Object.keys(parameters));
     // A default may lie outside of the limits: traces have it, too.
     const accepted = String(value) === String(parameter.default) ? parameter.default : parameter.parse(String(value));
-    if (accepted !== undefined) return [name, accepted];
+    if (accepted !== undefined) return [name, value === undefined ? parameter.default : accepted];
     throw new SynodError("badParameter", `${model}: ${name} cannot be ${JSON.stringify(value)}`, {
       hint: `${name} accepts ${parameter.accepts}.`,
     });

@@ -83,3 +83,8 @@ test("a model without parameters says so", () => {
     expect.objectContaining({ code: "SYN003", hint: "plain has no parameters." }),
   );
 });
+
+test("a parameter that is given as undefined has its default, even if it accepts any text", () => {
+  const text = { default: "a", about: "", accepts: "any text", parse: (given: string) => given };
+  expect(resolveParameters("plain", { text }, { text: undefined as never })).toEqual({ text: "a" });
+});
