@@ -317,10 +317,12 @@ export class Judge<State> {
 const UNKNOWN = 0;
 const HOLDS = 1;
 const FAILS = 2;
-const ROOTS = 3;
 
 type Verdict = typeof HOLDS | typeof FAILS;
 
+/** The slot of the root, and the first offset that is no other code. */
+const ROOT = 0;
+const FIRST_NODE = 3;
 /** A node is the place that it reads, the number of ids it has room for, and for each id the code that it leads to. */
 const HEADER = 2;
 /** Places of the row after a step are numbered from here. */
@@ -328,24 +330,26 @@ const AFTER = 1 << 20;
 
 /**
  * The verdicts of each part, by what it read: a decision tree. The property reads its first place; depending on the id
- * there, its second; and so on; the leaves are verdicts. All trees are in one array, which begins with their roots.
+ * there, its second; and so on; the leaves are verdicts. Each tree is one array.
  */
 class VerdictTrees {
   private readonly projections: Projections;
-  private pool: Int32Array;
-  private end: number;
+  /** By part: its tree, and the end of the last node in it. */
+  private readonly pools: Int32Array[];
+  private readonly ends: number[];
 
   constructor(projections: Projections, parts: number) {
     this.projections = projections;
-    this.end = ROOTS + parts;
-    this.pool = new Int32Array(this.end);
+    this.pools = Array.from({ length: parts }, () => new Int32Array(FIRST_NODE));
+    this.ends = this.pools.map(() => FIRST_NODE);
   }
 
   /** Returns the verdict for a state, if both rows are the same, or for the step between two; or UNKNOWN. */
   find(part: number, rows: Int32Array, base: number, nextRows: Int32Array, nextBase: number): number {
-    const { pool, projections } = this;
-    let code = pool[ROOTS + part]!;
-    while (code > FAILS) {
+    const { projections } = this;
+    const pool = this.pools[part]!;
+    let code = pool[ROOT]!;
+    while (code >= FIRST_NODE) {
       const place = pool[code]!;
       const isAfter = place >= AFTER;
       const id = projections.idIn(place & (AFTER - 1), isAfter ? nextRows : rows, isAfter ? nextBase : base);
@@ -356,9 +360,10 @@ class VerdictTrees {
 
   /** Returns the same if only some ids of components are known; -1 stands for an unknown one. */
   foresee(part: number, before: Int32Array, after: Int32Array): number {
-    const { pool, projections } = this;
-    let code = pool[ROOTS + part]!;
-    while (code > FAILS) {
+    const { projections } = this;
+    const pool = this.pools[part]!;
+    let code = pool[ROOT]!;
+    while (code >= FIRST_NODE) {
       const place = pool[code]! % AFTER;
       const known = (pool[code]! < AFTER ? before : after)[projections.places[place]!.component]!;
       if (known < 0) return UNKNOWN;
@@ -373,29 +378,34 @@ class VerdictTrees {
    * after the same reads it has read another place before, or returned a verdict.
    */
   add(part: number, reads: readonly (readonly [place: number, id: number])[], verdict: Verdict): boolean {
-    let slot = ROOTS + part;
+    const { pools } = this;
+    let slot = ROOT;
     for (const [place, id] of reads) {
-      const code = this.pool[slot]!;
-      if (code !== UNKNOWN && (code <= FAILS || this.pool[code] !== place)) return false;
-      slot = this.nodeAt(slot, place, id) + HEADER + id;
+      const code = pools[part]![slot]!;
+      if (code !== UNKNOWN && (code < FIRST_NODE || pools[part]![code] !== place)) return false;
+      slot = this.nodeAt(part, slot, place, id) + HEADER + id;
     }
-    const isNew = this.pool[slot] === UNKNOWN;
-    this.pool[slot] = verdict;
+    const isNew = pools[part]![slot] === UNKNOWN;
+    pools[part]![slot] = verdict;
     return isNew;
   }
 
   /** Returns the node that a slot leads to, created or moved so that it has room for the id. */
-  private nodeAt(slot: number, place: number, id: number): number {
-    const old = this.pool[slot]!;
-    const room = old === UNKNOWN ? 0 : this.pool[old + 1]!;
+  private nodeAt(part: number, slot: number, place: number, id: number): number {
+    let pool = this.pools[part]!;
+    const old = pool[slot]!;
+    const room = old === UNKNOWN ? 0 : pool[old + 1]!;
     if (id < room) return old;
-    const node = this.end;
-    this.end += HEADER + (1 << bitsFor(id + 1));
-    if (this.end > this.pool.length) this.pool = grown(this.pool, 2 * this.end);
-    this.pool.copyWithin(node + HEADER, old + HEADER, old + HEADER + room);
-    this.pool[node] = place;
-    this.pool[node + 1] = this.end - node - HEADER;
-    this.pool[slot] = node;
+    const node = this.ends[part]!;
+    const end = node + HEADER + 2 ** bitsFor(id + 1);
+    // Offsets are positive 32-bit integers.
+    if (end >= 2 ** 31) throw new SynodError("tooLarge", "the verdicts of a property take more than 8 GB");
+    if (end > pool.length) this.pools[part] = pool = grown(pool, 2 * end);
+    this.ends[part] = end;
+    pool.copyWithin(node + HEADER, old + HEADER, old + HEADER + room);
+    pool[node] = place;
+    pool[node + 1] = end - node - HEADER;
+    pool[slot] = node;
     return node;
   }
 }
