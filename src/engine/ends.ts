@@ -5,8 +5,7 @@
 import type { Ending } from "../define/progress.ts";
 import { sometimes } from "../define/property.ts";
 import { cutOffsIn } from "../define/system.ts";
-import type { JudgedProperty } from "./judge/judge.ts";
-import { Judge } from "./judge/judge.ts";
+import { Judge, type JudgedProperty } from "./judge/judge.ts";
 import type { Space } from "./space.ts";
 
 export class Ends<State> {
@@ -58,8 +57,8 @@ class JudgedEnding<State> {
   /** The first state that is an end and not fine; -1 while there is none. */
   decidedAt = -1;
   firstOpen: LeftOpen | undefined;
-  /** All such states. With two threads a state may be expanded twice, and out of order. */
-  private readonly open: number[] = [];
+  /** The number of undecided ends. */
+  openEnds = 0;
   private readonly judge: Judge<State>;
 
   constructor(space: Space<State>, property: Ending<State>) {
@@ -71,15 +70,8 @@ class JudgedEnding<State> {
   leaveOpen(state: number, bounds: ReadonlySet<string>): void {
     const others = [...bounds].filter((bound) => !this.property.upTo.includes(bound));
     if (others.length === 0) return;
-    if (this.firstOpen === undefined || state < this.firstOpen.state) this.firstOpen = { state, bounds: others };
-    this.open.push(state);
-  }
-
-  /** The number of undecided ends. */
-  get openEnds(): number {
-    return Int32Array.from(this.open)
-      .sort()
-      .reduce((count, state, at, all) => (state === all[at - 1] ? count : count + 1), 0);
+    this.firstOpen ??= { state, bounds: others };
+    this.openEnds++;
   }
 
   private get judged(): JudgedProperty<State> {

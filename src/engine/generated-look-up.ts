@@ -1,5 +1,5 @@
 /**
- * The look-up of all blocks of a state as generated code: without a loop or a branch, and with shifts, masks and tables
+ * The look-up of all blocks of a state as generated code: one line for each group, with shifts, masks and direct tables
  * as constants. It takes a third of the time of the loop in `Space.lookUp`, which takes over at anything unknown. Only
  * numbers are inserted into the code.
  */

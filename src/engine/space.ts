@@ -33,7 +33,7 @@ import {
 } from "./transitions.ts";
 import type { Batch } from "./visited.ts";
 
-/** Look-ups by the loop after which code is generated for them, which takes about as long. */
+/** Look-ups by the loop after which code is generated. To optimise that code takes about as long as they do. */
 const WORTH_GENERATING = 1 << 16;
 
 /** Returned for a state whose successors need a wider layout of rows. */
@@ -72,10 +72,12 @@ export class Space<State> {
   /** The read sets for which transitions were packed, and their generation. */
   private readSets: ReadSets | undefined;
   private generation = 0;
+  /** Whether a block has an id without room in the layout. Packed, it would change a neighbouring component. */
+  private isNarrow = false;
   /** The offsets of the blocks with steps of the state being expanded. */
   private readonly blocks: Int32Array;
   private generated: LookUp | undefined;
-  /** Look-ups by the loop since code was generated or discarded, and their number at which it is generated. */
+  /** Look-ups by the loop since code was discarded; after each `long` of them it is generated. */
   private slow = 0;
   private readonly long: number;
 
@@ -187,8 +189,9 @@ export class Space<State> {
         let block = table.blockOf(ids);
         if (block < 0) {
           block = this.learn(table, group, number);
-          if (!this.fitsAll) return TOO_NARROW;
+          this.isNarrow = !this.fitsAll;
         }
+        if (this.isNarrow) return TOO_NARROW;
         offset = this.packed.encode(block, number, group.reads, ids, layout, readSets);
         table.put(ids, offset);
       }
@@ -269,6 +272,7 @@ export class Space<State> {
   /** Changes the layout; rows in the old one must be repacked. */
   relayout(layout: Layout): void {
     this.layout = layout;
+    this.isNarrow = false;
     this.projections.relayout(layout);
     this.forgetPacked();
   }

@@ -101,3 +101,18 @@ test("in a part of a space that is too large, distances from the initial state a
     expect([ahead.isComplete, ahead.from(lamps.initial[0] ?? [])]).toEqual([false, [3]]);
   }
 });
+
+test("a value for which rows have no room leads to no other state", () => {
+  // 32 components of one bit fill a word, and the third value of x would carry into y.
+  const padding = Object.fromEntries(Array.from({ length: 29 }, (_, at) => [`unused ${at}`, 0]));
+  const state = (x: number, y: number, z: number) => ({ x, y, z, ...padding });
+  const system = transitionSystem({
+    initial: [state(0, 0, 0), state(1, 0, 0), state(1, 0, 1), state(0, 1, 1)],
+    actions: [{ name: "up", reads: ["x"], next: ({ x }) => (x === 1 ? { x: 5 } : undefined) }],
+  });
+  const search = new Search(system, [], { limits: limitsFrom({ maxDepth: 0 }) });
+  const ahead = new DistanceMap(search, [sometimes<{ y: number }>("y", ({ y }) => y === 1)]);
+  for (const _ of ahead.prepare());
+  expect(system.initial.map((values) => ahead.from(values)?.[0] === 1)).toEqual([false, false, false, false]);
+  expect(ahead.from(system.initial[3] ?? [])).toEqual([0]);
+});

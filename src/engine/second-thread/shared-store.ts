@@ -45,11 +45,12 @@ export class SharedStore {
     return this.thread.state;
   }
 
-  /** The number of successors under way. The visited set must not be changed while a batch is. */
+  /** The number of successors under way. */
   get pending(): number {
     return this.underWay.reduce((sum, { batch }) => sum + batch.size, 0);
   }
 
+  /** Whether batches are under way. The visited set must not be changed meanwhile. */
   get isBusy(): boolean {
     return this.underWay.length > 0;
   }
