@@ -38,7 +38,8 @@ export function keptAlike(plan: Plan, how: How): Promise<void> {
   const isViolated = ({ kind }: PropertyPlan, number: number) =>
     /always|step/.test(kind) && Object.keys(hits).some((name) => name.endsWith(` ${number}`));
   const properties = plan.properties.filter((each, number) => !isViolated(each, number));
-  return searchedAlike({ ...plan, properties }, { ...how, isKept: true });
+  // Only full batches go to the second thread.
+  return searchedAlike({ ...plan, properties }, { ...how, batch: 1, isKept: true });
 }
 
 /** However the search goes about it, it finds the same states in the same order, and how it came to them. */

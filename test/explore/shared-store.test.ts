@@ -35,6 +35,7 @@ interface Checked<State> {
 }
 
 interface Setting {
+  /** Only full batches go to the second thread, so they are small here. */
   readonly batch?: number;
   readonly maxStates?: number;
   readonly maxDepth?: number;
@@ -43,7 +44,7 @@ interface Setting {
   readonly after?: number;
 }
 
-function searchOf<State>({ system, properties }: Checked<State>, { batch = 512, ...limits }: Setting) {
+function searchOf<State>({ system, properties }: Checked<State>, { batch = 4, ...limits }: Setting) {
   return new Search(system, properties, { limits: limitsFrom({ maxMemory: 2 ** 31, ...limits }), batch });
 }
 
@@ -116,15 +117,10 @@ async function compare<State>(build: () => Checked<State>, setting: Setting = {}
 }
 
 test.runIf(isFull)("random transition systems", async () => {
-  const alike = fc.asyncProperty(
-    systemPlans(),
-    propertyPlans,
-    fc.constantFrom(1, 7, 512),
-    (plan, properties, batch) => {
-      const plans = properties.filter(({ kind }) => kind !== "possible");
-      return compare(() => ({ system: systemOf(plan), properties: propertiesOf(plans, looksAt(plan)) }), { batch });
-    },
-  );
+  const alike = fc.asyncProperty(systemPlans(), propertyPlans, fc.constantFrom(1, 7), (plan, properties, batch) => {
+    const plans = properties.filter(({ kind }) => kind !== "possible");
+    return compare(() => ({ system: systemOf(plan), properties: propertiesOf(plans, looksAt(plan)) }), { batch });
+  });
   await fc.assert(alike, random);
 });
 
@@ -151,7 +147,7 @@ test.each(isFull ? moments : [30])(
 );
 
 test("more successors at a time than the set takes together", async () => {
-  await compare(() => twoPhaseCommit({ rms: 5 }), { batch: 20_000 });
+  await compare(() => twoPhaseCommit({ rms: 5 }), { batch: 70 });
 });
 
 /** 10,000 states, 37 deep. */
@@ -169,7 +165,7 @@ test.each<[string, Property<Components>]>([
   ],
 ])("%s that violates a property is found among states that the keeper has inserted", async (_, property) => {
   const checked = { system, properties: [property] };
-  const [one, two] = [alone(checked, {}), await kept(checked, { batch: 7 })];
+  const [one, two] = [alone(checked, {}), await kept(checked, {})];
   const stepsIn = (search: Search<Components>) =>
     search.judge.properties.map(({ decidedAt }) => stepsTo(search, decidedAt));
   expect(two.isViolated).toBe(true);

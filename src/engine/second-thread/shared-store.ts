@@ -7,8 +7,8 @@ import { Thread, threadFile } from "../../threads/thread.ts";
 import { type Buffers, buffersOf, shared, shareTable } from "../arena.ts";
 import { Batch, type Extent, type Successors, type Visited } from "../visited.ts";
 
-/** Successors in a batch: so many that a message and the waking of a thread cost little beside them. */
-const BATCH = 1 << 13;
+/** Batches become N times as large, so that a message and the waking of a thread cost little beside them. */
+const LARGER = 16;
 /** The most batches under way. */
 const UNDER_WAY = 8;
 /**
@@ -33,7 +33,8 @@ export class SharedStore {
   private readonly patience: number;
   private readonly underWay: { readonly batch: Batch; readonly answer: Int32Array }[] = [];
   private readonly spare: Batch[] = [];
-  private hasArena = false;
+  /** The size of batches; undefined until the first one is sent, and with it the arena. */
+  private target: number | undefined;
 
   /** Starts the thread. If that fails before it is ready, the search goes on alone. */
   constructor(patience = PATIENCE) {
@@ -58,14 +59,15 @@ export class SharedStore {
   /** Sends a batch to the thread. Returns another one for the next successors. */
   send(batch: Batch, visited: Visited): Batch {
     const { arena, extent } = visited;
-    if (!this.hasArena) shareTable(arena, extent.slots);
-    const resume = this.isBusy ? undefined : { arena: this.hasArena ? undefined : buffersOf(arena), extent };
+    const isFirst = this.target === undefined;
+    this.target ??= LARGER * batch.target;
+    if (isFirst) shareTable(arena, extent.slots);
+    const resume = this.isBusy ? undefined : { arena: isFirst ? buffersOf(arena) : undefined, extent };
     const answer = shared(2);
     this.thread.postMessage({ successors: batch, resume, answer } satisfies Insertion);
-    this.hasArena = true;
     this.underWay.push({ batch, answer });
     const next = this.spare.pop();
-    return next?.words === batch.words && next.target === BATCH ? next : new Batch(BATCH, batch.words);
+    return next?.words === batch.words && next.target === this.target ? next : new Batch(this.target, batch.words);
   }
 
   /**
