@@ -182,7 +182,12 @@ export class NodeSymmetry<State> {
   private judgeUnseen(what: string, ends: Ends, judge: (ids: Ends) => void): void {
     const { judged, permutations } = this;
     const { places } = this.space.projections;
-    const keyOf = (each: Ends) => each.map((ids) => this.seen.map((component) => ids[component]).join()).join(";");
+    const keyOf = (each: Ends) => {
+      // Two characters for each id: to join numbers took a fifth of a reduced search.
+      const codes: number[] = [];
+      for (const ids of each) for (const at of this.seen) codes.push(ids[at]! >>> 16, ids[at]! & 0xffff);
+      return String.fromCharCode(...codes);
+    };
     // If a property reads more places meanwhile, more images may look different.
     do {
       if (this.places < places.length) {
