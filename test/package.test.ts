@@ -381,9 +381,9 @@ export const model = defineModel({ name: "size-${size}", about: "", parameters: 
 
   test("what keeps it from being loaded is named", async () => {
     expect(await check(write("what now?", "module", 1))).toContain("from a path with a question mark");
-    // Newer versions of Node read such a file.
-    expect(await check(write("marked", "module", 1, "\ufeff"))).toMatch(
-      /marked.package\.json begins with a byte-order mark: save it without one|size-1 {2}held/,
-    );
+    const marked = await check(write("marked", "module", 1, "\ufeff"));
+    const refusal = `${join("marked", "package.json")} begins with a byte-order mark: save it without one`;
+    // Later versions of Node read such a file.
+    expect(marked).toContain(process.versions.node.startsWith("20.") ? refusal : "size-1  held");
   });
 });

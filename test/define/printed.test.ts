@@ -26,6 +26,9 @@ interface Shelf {
 
 const started = { books: 1, labels: [{ text: "new" }], lent: new Map([["Ann", { days: 2 }]]), read: new Set(["Ann"]) };
 
+/** Node 26 prints a proxy as `Proxy(…)`. */
+const marksProxies = inspect(new Proxy([], {})).startsWith("Proxy(");
+
 /** What was printed first under each name. */
 class Prints {
   private readonly first = new Map<string, string>();
@@ -33,8 +36,7 @@ class Prints {
   add(name: string, value: unknown): void {
     // Printed every time: a property that looks at less the second time is refused.
     const text = inspect(value, { breakLength: Number.POSITIVE_INFINITY, depth: 5 });
-    // Node 26 marks proxies.
-    if (!this.first.has(name)) this.first.set(name, text.replace(/^Proxy\((.*)\)$/, "$1"));
+    if (!this.first.has(name)) this.first.set(name, marksProxies ? text.replace(/^Proxy\((.*)\)$/, "$1") : text);
   }
 
   get all(): Record<string, string> {

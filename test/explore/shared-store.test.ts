@@ -1,5 +1,5 @@
-// With a second thread that keeps the states, a search finds the same ones, in the same order,
-// with the same parents and verdicts.
+// With a second thread that keeps the states, a search finds the same ones, in the same order, with
+// the same parents and verdicts.
 import fc from "fast-check";
 import { actorSystem, always, canonicalText, endsOnlyWhen, type Property, type System, step, violation } from "synod";
 import { expect, test, vi } from "vitest";
@@ -48,14 +48,19 @@ function searchOf<State>({ system, properties }: Checked<State>, { batch = 4, ..
   return new Search(system, properties, { limits: limitsFrom({ maxMemory: 2 ** 31, ...limits }), batch });
 }
 
+/** Batches that the last search has sent to its second thread. */
+let sent = 0;
+
 async function kept<State>(checked: Checked<State>, setting: Setting): Promise<Search<State>> {
   const search = searchOf(checked, setting);
   if (setting.after !== undefined) search.run(setting.after);
   const keeper = new SharedStore();
   while (keeper.state === "loading") await new Promise((resolve) => setTimeout(resolve, 1));
   expect(keeper.state).toBe("ready");
+  const send = vi.spyOn(keeper, "send");
   search.hand(keeper);
   while (!search.isDone) search.run(1000);
+  sent = send.mock.calls.length;
   await keeper.dismiss();
   return search;
 }
@@ -133,6 +138,7 @@ test.runIf(isFull)("random actor systems on every network, with every fault", as
 
 test.each(moments)("models, from %i ms on", async (after) => {
   await compare(() => twoPhaseCommit({ rms: 5 }), { after });
+  if (after === 0) expect(sent).toBeGreaterThan(100);
   await compare(() => lamportPaxos({ ballots: 2 }), { after, batch: 7 });
   if (isFull) await compare(() => multiPaxos.configured("one-request"), { after });
 });
