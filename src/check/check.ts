@@ -20,7 +20,7 @@ import { type Find, searchInStages } from "./stages.ts";
 const SLICE = 50;
 /** Seconds that a search must last before a second thread is started, which takes some tenths of a second. */
 const SECONDS_ALONE = 0.7;
-/** States that a search must find before a second thread helps: until then nearly all transitions are new. */
+/** States that a search must find before a second thread helps: a smaller visited set is quick to search. */
 const STATES_ALONE = 1 << 17;
 
 /** Whether a search is reduced: with `nodes` only by symmetry. */

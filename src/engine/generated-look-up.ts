@@ -1,7 +1,6 @@
 /**
  * The look-up of all blocks of a state as generated code: one line for each group, with shifts, masks and direct tables
- * as constants. It takes a third of the time of the loop in `Space.lookUp`, which takes over at anything unknown. Only
- * numbers are inserted into the code.
+ * as constants. The loop in `Space.lookUp` takes over at anything unknown. Only numbers are inserted into the code.
  */
 import { EMPTY_BLOCK, type GroupTable } from "./group-table.ts";
 import type { Layout } from "./layout.ts";

@@ -136,8 +136,8 @@ export class Search<State> {
   }
 
   /**
-   * Goes on with a second thread. If a property is violated from now on, another search must find the shortest
-   * violation (check.ts).
+   * Goes on with a second thread. If a property is violated from now on, a search with one thread must decide which
+   * violation comes first (check.ts).
    */
   hand(store: SharedStore): void {
     this.store = store;

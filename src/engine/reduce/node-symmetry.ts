@@ -183,7 +183,7 @@ export class NodeSymmetry<State> {
     const { judged, permutations } = this;
     const { places } = this.space.projections;
     const keyOf = (each: Ends) => {
-      // Two characters for each id: to join numbers took a fifth of a reduced search.
+      // Two characters for each id: this runs for every image, and to join numbers is slow.
       const codes: number[] = [];
       for (const ids of each) for (const at of this.seen) codes.push(ids[at]! >>> 16, ids[at]! & 0xffff);
       return String.fromCharCode(...codes);
