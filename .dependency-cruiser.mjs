@@ -60,9 +60,12 @@ export default {
     rule("shipped-without-tests", "", { path: shipped }, { path: "^(?:test|bench)/" }),
     rule(
       "shipped-without-dev-dependencies",
-      "a user does not install them; vitest and fast-check are the user's own",
+      "a user does not install them; vitest and fast-check are the user's own, and the others are bundled",
       { path: shipped },
-      { dependencyTypes: ["npm-dev"], pathNot: "^node_modules/(?:vitest|fast-check)/" },
+      {
+        dependencyTypes: ["npm-dev"],
+        pathNot: "^node_modules/(?:vitest|fast-check|fastest-levenshtein|picocolors|pure-rand)/",
+      },
     ),
 
     // A model is written as a user would write it: through the package's own name.

@@ -4,7 +4,7 @@ import { BenchFailure } from "../failure.ts";
 import { ROOT } from "../root.ts";
 import type { Checker, Command, Counts, Job } from "./checker.ts";
 
-export const BUILT = join(ROOT, "dist", "cli.js");
+export const BUILT = join(ROOT, "dist", "cli.cjs");
 
 export const synod: Checker = {
   name: "synod",

@@ -37,4 +37,4 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 
-process.exitCode = await command.exitCode;
+void command.exitCode.then((code) => (process.exitCode = code));

@@ -2,6 +2,7 @@
 import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
 import { padded, wrapped } from "../report/parts/layout.ts";
+import { checkCommand } from "./check.ts";
 import { COMMAND_NAMES, type CommandName, type Option, type Options, optionsOf } from "./options.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -41,7 +42,7 @@ even if the search ends before it; the others are reported as fixed.
 Ctrl-C ends the search and shows what it covered.
 Exit codes: 0 held, 1 violated, 2 usage or internal error,
             3 inconclusive or vacuous, 130 interrupted, 143 SIGTERM`,
-    load: async () => (await import("./check.ts")).checkCommand,
+    load: async () => checkCommand,
   },
   simulate: {
     takes: "[model…]",

@@ -187,7 +187,9 @@ function misreadByTsx(path: string): string | undefined {
  */
 async function shareThisCopy(): Promise<void> {
   const entry = require.resolve("synod");
-  const imported = [...textIn(entry).matchAll(/ from "(\.[^"]+)"/g)].map(([, name = ""]) => join(dirname(entry), name));
+  const imported = [...textIn(entry).matchAll(/\bfrom ?"(\.[^"]+)"/g)].map(([, name = ""]) =>
+    join(dirname(entry), name),
+  );
   for (const filename of [entry, ...imported]) {
     const exports = await import(pathToFileURL(filename).href);
     require.cache[filename] = Object.assign(new Module(filename), { filename, exports, loaded: true });

@@ -11,7 +11,6 @@ import { accountOf, shortestText } from "../report/account.ts";
 import { printable, wrapped } from "../report/parts/layout.ts";
 import { type Answer, type Broken, type CommandRun, errorData, isOfRuns, resultsIn, TOOL } from "../report/run.ts";
 import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../report/trace/trace-of.ts";
-import { keepFailure } from "../shrink/keep.ts";
 import { ModelError } from "../trace/exception.ts";
 import { count } from "../trace/numbers.ts";
 import type { ReplayedStep } from "../trace/replay.ts";
@@ -56,6 +55,8 @@ export async function runSession(job: Job): Promise<number> {
   const own = await reportersFor(command, folder, options);
   const reporters = [...shardReporter(command, terminal, options, all, chosen), ...own];
   const printer = printerFor(terminal, options, chosen, command);
+  const kept = options.save ? await import("../shrink/keep.ts") : undefined;
+  terminal.onLoaded?.();
   const startedAt = performance.now();
   const outcomes: Outcome[] = [];
   let failure: unknown;
@@ -85,7 +86,7 @@ export async function runSession(job: Job): Promise<number> {
         writeTrace(resolve(folder, path), trace);
         files.trace = path;
         files.replay = replayLine(terminal.replay, files.trace, file);
-        if (options.save && isKept) keepFailure(resolve(folder, KEPT), build(), trace);
+        if (isKept) kept?.keepFailure(resolve(folder, KEPT), build(), trace);
         files.picture = drawn && savePage(folder, files.trace, { ...drawn, replay: files.replay, ...check });
       }
     } catch (thrown) {

@@ -26,6 +26,8 @@ export interface Terminal {
   readonly previous?: PreviousResults;
   /** Has another thread check the configurations that a change of these files concerns. */
   readonly watch?: (watched: Watched) => void;
+  /** Called when the models are loaded. */
+  readonly onLoaded?: () => void;
   /** Typed lines; absent without a keyboard. */
   readonly lines?: () => AsyncIterable<string>;
   /** Sends the output of models to stderr, if a program reads stdout (reserved-stdout.ts). */

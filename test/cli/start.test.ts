@@ -5,9 +5,12 @@ import { expect, test } from "vitest";
 
 const dist = join(import.meta.dirname, "../../dist");
 
+/** An import, or a constant for a module of Node. */
+const IMPORT = /(?:\bimport|\}from|\}=process\.getBuiltinModule\()["`]([^"`]+)["`]/g;
+
 /** What a file imports before it runs, and what that imports. */
 function loadedWith(file: string, known = new Set<string>()): Set<string> {
-  const imports = readFileSync(file, "utf8").matchAll(/^(?:import|export) (?:[^"']* from )?"([^"]+)";/gm);
+  const imports = readFileSync(file, "utf8").matchAll(IMPORT);
   for (const [, name = ""] of imports) {
     if (known.has(name)) continue;
     known.add(name);
@@ -18,15 +21,19 @@ function loadedWith(file: string, known = new Set<string>()): Set<string> {
 
 test("a command loads neither a server, nor digests, nor fast-check, until it needs them", () => {
   const loaded = loadedWith(join(dist, "command-thread.js"));
-  expect(loaded).toContain("immer");
+  expect([...loaded]).toEqual(expect.arrayContaining(["immer", "node:fs"]));
   for (const name of ["node:http", "node:crypto", "fast-check"]) expect(loaded).not.toContain(name);
 });
 
-// It only hears signals and writes, and what it loads is loaded before anything can begin.
-test("the first thread loads neither the commands nor the harness", () => {
-  const chunksOf = (name: string) =>
-    [...loadedWith(join(dist, name))].flatMap((file) => /^\.\/(.+)-[\w-]{8}\.js$/.exec(file)?.[1] ?? []);
-  expect(chunksOf("command-thread.js")).toEqual(expect.arrayContaining(["commands", "harness"]));
-  expect(chunksOf("cli.js")).toEqual(["threads"]);
-  for (const name of ["node:v8", "node:perf_hooks"]) expect(loadedWith(join(dist, "cli.js"))).not.toContain(name);
+test("a check loads neither random runs nor the other commands", () => {
+  const names = [...loadedWith(join(dist, "command-thread.js"))];
+  const chunks = names.flatMap((file) => /^\.\/(.+)-[\w-]{8}\.js$/.exec(file)?.[1] ?? []);
+  expect(chunks.sort()).toEqual(["commands", "harness", "rolldown-runtime"]);
+});
+
+// It only handles signals and writes, and what it loads is loaded before anything can begin.
+test("the first thread loads a few modules of Node, and no other file", () => {
+  const required = readFileSync(join(dist, "cli.cjs"), "utf8").matchAll(/\brequire\(["`](?:node:)?([^"`]+)/g);
+  const names = new Set([...required].map(([, name]) => name));
+  expect([...names].sort()).toEqual(["fs", "path", "timers", "timers/promises", "url", "worker_threads"]);
 });

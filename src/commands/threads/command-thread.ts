@@ -1,4 +1,5 @@
 /** The thread that runs a command. It ends with it, even if timers and connections of a model are still open. */
+import { setFlagsFromString } from "node:v8";
 import { type MessagePort, parentPort } from "node:worker_threads";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { givenData, tellReady } from "../../threads/thread.ts";
@@ -63,6 +64,14 @@ function lateFailure(thrown: unknown): SynodError {
   });
 }
 
+/**
+ * Node 20 optimises a function after about a millisecond in it, which a small check never repays. Flags invalidate the
+ * code that Node has cached for its own modules, so these must have loaded.
+ */
+function optimiseLater(): void {
+  if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=400000");
+}
+
 const streamTo = (to: "stdout" | "stderr"): Stream => ({
   write: (text) => say({ kind: "print", to, text }),
   ...input.windows[to],
@@ -90,6 +99,7 @@ const exitCode = await main(process.argv.slice(2), {
   late: lateFailures(),
   watch: (watched) => say({ kind: "watch", watched }),
   reserveStdout,
+  onLoaded: optimiseLater,
   ...(process.argv.includes("--text") && {
     // Most commands need no keyboard, and do not load this module.
     lines: () => process.getBuiltinModule("node:readline").createInterface({ input: process.stdin }),
@@ -99,5 +109,6 @@ const exitCode = await main(process.argv.slice(2), {
 process.off("exit", onExit);
 say({ kind: "ended", exitCode });
 // The output of models goes through these streams, and may still be on its way.
-for (const stream of [process.stdout, process.stderr]) await new Promise((resolve) => stream.write("", resolve));
+for (const stream of [process.stdout, process.stderr])
+  if (stream.writableLength > 0) await new Promise((resolve) => stream.write("", resolve));
 process.exit();

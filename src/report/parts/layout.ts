@@ -3,8 +3,8 @@ import picocolors from "picocolors";
 
 export { printable } from "../../trace/printable.ts";
 
-export type Style = ReturnType<typeof picocolors.createColors>;
 export type Paint = (text: string) => string;
+export type Style = Readonly<Record<"reset" | "bold" | "dim" | "red" | "green" | "yellow" | "cyan", Paint>>;
 
 export interface Layout {
   readonly style: Style;
