@@ -1,7 +1,6 @@
 /** Completions of a condition: fields of the state, and then the values that they have in the run. */
 import { roleOf } from "../src/define/event.ts";
-import { isLane } from "../src/report/page/condition.ts";
-import type { Part, Picture } from "../src/report/page/picture.ts";
+import { isLane, type Part, type Picture } from "../src/report/page/picture.ts";
 import { fieldsOf } from "./fields.ts";
 import type { Values } from "./values.ts";
 

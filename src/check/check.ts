@@ -202,11 +202,8 @@ async function run<State>(
     try {
       work.run(SLICE);
     } catch (thrown) {
-      const story = thrownIn(
-        search,
-        "all" in work ? work.all.map(({ judge }) => judge) : [search.judge, ...search.ends.all],
-        thrown,
-      );
+      const judges = ("all" in work ? work.all : [search, ...search.ends]).map(({ judge }) => judge);
+      const story = thrownIn(search, judges, thrown);
       search.leave();
       throw story;
     }

@@ -3,7 +3,7 @@
  * so that none depends on results that the engine has memoised.
  */
 import { isReached } from "../define/evaluate.ts";
-import { askingFor, type Event, sameEvent } from "../define/event.ts";
+import { askingFor, type Event } from "../define/event.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { type Always, always, isPromise, type Property, type Sometimes, violation } from "../define/property.ts";
 import type { System } from "../define/system.ts";
@@ -13,8 +13,8 @@ import { sameIds } from "../engine/single-steps.ts";
 import type { Space } from "../engine/space.ts";
 import { IMPURE, reasonOf, SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
-import { enabledIn, stateOf } from "../trace/interpret.ts";
-import { evidenceAtEnd, type Replay, replay, type TraceStep } from "../trace/replay.ts";
+import { enabledIn, stateOf, stepAt } from "../trace/interpret.ts";
+import { evidenceAtEnd, type Replay, replay } from "../trace/replay.ts";
 import type { Events } from "../trace/retrace.ts";
 import { brokenPromise, deadEnd } from "../trace/whole-run.ts";
 import type { Lasso } from "./progress/open-states.ts";
@@ -149,14 +149,9 @@ function stepsAlong<State>(
     const steps = stepsFrom(space, path[at]!);
     const wanted = wantedAt?.(at);
     const found = steps.findIndex(({ event, ids }) => sameIds(ids, after) && (!wanted || askingFor(event)(wanted)));
-    return found < 0 ? noSuchStep() : stepAt(steps, found);
+    const { event, choice } = found < 0 ? noSuchStep() : stepAt(steps, found);
+    return { event, choice };
   });
-}
-
-/** Returns one of the enabled steps in the form of a trace. `choice` is its number among those with an equal event. */
-export function stepAt(enabled: readonly { readonly event: Event }[], at: number): TraceStep {
-  const { event } = enabled[at]!;
-  return { event, choice: enabled.slice(0, at).filter((each) => sameEvent(each.event, event)).length };
 }
 
 function noSuchStep(): never {

@@ -39,7 +39,6 @@ export function findingsOf<State>(search: Search<State>, progress?: ProgressChec
     judge.auditOrder(search.visited.rows, coverage.distinct);
   }
   const properties = propertyResults(search, progress);
-  const valuesOf = (component: number) => space.domains[component]?.values ?? [];
   const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   const isFine = search.isComplete && !search.isPart && properties.every(({ status }) => status === "held");
   return {
@@ -50,8 +49,8 @@ export function findingsOf<State>(search: Search<State>, progress?: ProgressChec
     properties,
     witnesses: witnessResults(search),
     stages: [],
-    bounds: space.system.bounds.map(({ name, limit, reached }) => ({ name, limit, reached: reached(valuesOf) })),
-    exercised: space.exercised,
+    bounds: space.system.bounds.map(({ name, limit, reached }) => ({ name, limit, reached: reached(space.valuesHad) })),
+    exercised: space.covered.actions,
     covered: space.covered.steps,
     vacuous: progress?.vacuous ?? [],
     warnings: [...warningsOn(space, judge, isFine), ...(search.isComplete ? uselessBounds(search, open) : [])],
@@ -70,7 +69,7 @@ type Outcome = Pick<PropertyResult, "status" | "counterexample" | "restsOn" | "c
 
 /** Returns the results of all properties but witnesses: of states and steps, of progress, and of where runs end. */
 function propertyResults<State>(search: Search<State>, progress?: ProgressCheck<State>): PropertyResult[] {
-  const { space, judge, goals, promises, ends } = search;
+  const { space, judge, goals, promises, endings } = search;
   const resultOf = (property: Property<State>, evaluations = 0, outcome: Outcome) => {
     const { name, about, source, definedAt } = property;
     const kind = property.kind as PropertyResult["kind"];
@@ -98,7 +97,7 @@ function propertyResults<State>(search: Search<State>, progress?: ProgressCheck<
             : counterexampleOf(search, { property, decidedAt: outcome.lostIn });
         return resultOf(property, evaluations, { status: "violated", counterexample });
       }),
-      ...ends.properties.map((property) => resultOf(property, ...endOutcome(search, property))),
+      ...endings.map((property) => resultOf(property, ...endOutcome(search, property))),
     ];
   } catch (thrown) {
     // If a counterexample does not reproduce, the cause is mostly an impure function, which the audit names.
@@ -109,13 +108,14 @@ function propertyResults<State>(search: Search<State>, progress?: ProgressCheck<
 
 /** Properties of where runs end are not judged in a staged search. */
 function endOutcome<State>(search: Search<State>, property: Ending<State>): [evaluations: number, Outcome] {
-  const judged = search.ends.all.find((each) => each.property === property);
+  const judged = search.ends.find((each) => each.property === property);
   if (judged === undefined) return [0, { status: "unknown" }];
+  const { evaluations } = judged.judge;
   const open = search.isComplete ? judged.firstOpen : undefined;
   const outcome = outcomeOf(search, judged, search.isComplete && open === undefined);
-  if (open === undefined || outcome.status !== "unknown") return [judged.evaluations, outcome];
+  if (open === undefined || outcome.status !== "unknown") return [evaluations, outcome];
   const cutOff = { bounds: open.bounds, steps: stepsTo(search, open.state), ends: judged.openEnds };
-  return [judged.evaluations, { ...outcome, cutOff }];
+  return [evaluations, { ...outcome, cutOff }];
 }
 
 function outcomeOf<State>(search: Search<State>, found: Found<State>, hasSeenAll: boolean): Outcome {
@@ -147,10 +147,9 @@ function slowestIn<State>(properties: readonly JudgedProperty<State>[]): Pick<De
  * seen, only those that are certain are reported.
  */
 export function warningsOn<State>(space: Space<State>, judge: Judge<State>, hasSeenAll: boolean): readonly string[] {
-  const valuesOf = (component: number) => space.domains[component]?.values ?? [];
   return [
     ...(space.system.oversights ?? []),
-    ...(space.system.warnings?.(valuesOf, hasSeenAll) ?? []),
+    ...(space.system.warnings?.(space.valuesHad, hasSeenAll) ?? []),
     ...absentFields(space, hasSeenAll),
     ...withheldEvidence(judge),
     ...(hasSeenAll ? unchangedFields(space, judge) : []),
@@ -160,12 +159,12 @@ export function warningsOn<State>(space: Space<State>, judge: Judge<State>, hasS
 /**
  * Returns a warning for each bound in `upTo` of an open property that cuts off no run: probably another bound is meant.
  */
-function uselessBounds<State>({ space, promises, ends }: Search<State>, open: readonly string[]): string[] {
+function uselessBounds<State>({ space, promises, endings }: Search<State>, open: readonly string[]): string[] {
   const { bounds, reported } = space.system;
   const declared = bounds.filter(({ isFault }) => !isFault).map(({ name }) => name);
   const known = [...new Set([...declared, ...(reported?.() ?? [])])];
   if (known.length === 0) return [];
-  return [...promises, ...ends.properties].flatMap(({ name, upTo }) =>
+  return [...promises, ...endings].flatMap(({ name, upTo }) =>
     (open.includes(name) ? upTo.filter((bound) => !known.includes(bound)) : []).map(
       (bound) => `\`upTo\` of ${name} names ${bound}, which ends no run; bounds that can: ${known.join(", ")}`,
     ),

@@ -30,9 +30,8 @@ type Grown = Omit<Growth, "advice">;
 
 /** Returns undefined if no part of the state took many values. */
 export function growthIn<State>({ space, reduction, promises, ends }: Search<State>): Growth | undefined {
-  const { system, domains, learned } = space;
+  const { system, valuesHad: valuesOf, learned } = space;
   const { components } = system;
-  const valuesOf = (component: number) => domains[component]?.values ?? [];
   const most = (growthsOf: (component: Component, values: readonly Value[]) => readonly Grown[]) =>
     components
       .flatMap((component, at) => growthsOf(component, valuesOf(at)))
@@ -45,7 +44,7 @@ export function growthIn<State>({ space, reduction, promises, ends }: Search<Sta
   const message = components[at]?.inboxOf === undefined ? undefined : commonest(valuesOf(at) as readonly Inbox[]);
   const growth = { ...found, ...(message !== undefined && { message }) };
   const hasNodes = components.some(({ inboxOf }) => inboxOf !== undefined);
-  const canReduce = reduction === undefined && promises.length + ends.all.length === 0;
+  const canReduce = reduction === undefined && promises.length + ends.length === 0;
   const advice = [
     ...(canReduce && transpositionsOf(system).permutations > 1 ? [REDUCE] : []),
     hasNodes ? inNodes(growth, components, valuesOf(at).at(-1)) : inVariables(growth),

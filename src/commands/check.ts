@@ -40,7 +40,6 @@ function searchesOf(terminal: Terminal, options: Options, all: readonly Chosen[]
   // With a limit on the memory of the process, the result of a search would depend on concurrent ones.
   const searches = sideBySide(signal, limits.maxMemory === undefined ? workers : 1, {
     pieces: chosen.length,
-    thread: "check-worker",
     data,
     make(at, onProgress, isAlone) {
       const keeper = workers === undefined ? "if it takes long" : "at once";

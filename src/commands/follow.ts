@@ -1,9 +1,7 @@
 /** `synod follow`: reports how many lines of a log are steps of a model, and why the next one is not. */
-import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { textIn } from "../define/text-in.ts";
-import { isObject } from "../define/value.ts";
-import { reasonOf, SynodError } from "../errors.ts";
+import { SynodError } from "../errors.ts";
 import { type Followed, follow, type LogDefinition, type Unexplained } from "../follow/follow.ts";
 import { followJournals } from "../host/follow-journals.ts";
 import type { HostedSystem } from "../host/hosted-node.ts";
@@ -17,7 +15,7 @@ import { parsed } from "../trace/encoding.ts";
 import { plural } from "../trace/numbers.ts";
 import { fileName, writeWhole } from "../trace/trace-file.ts";
 import { awaitSignal, EXIT, exitBy } from "./exit.ts";
-import { loadModule } from "./models.ts";
+import { exportsOf, withMethods } from "./models.ts";
 import type { Options } from "./options.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 
@@ -51,7 +49,6 @@ export function exitCodeOf(findings: readonly Finding[], { aborted, reason }: Ab
 
 export async function followCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, signal, stdout } = terminal;
-  const isText = options.reporters.includes("text");
   const isModule = (word: string) => /\.[mc]?[jt]s$/.test(word);
   const [definition, ...others] = options.words.filter(isModule);
   const files = options.words.filter((word) => !isModule(word));
@@ -59,15 +56,18 @@ export async function followCommand(terminal: Terminal, options: Options): Promi
     throw new SynodError("unknownOption", "follow takes the file of a log definition, and one log or more", {
       hint: "As in: synod follow two-phase.log.ts trace.ndjson",
     });
-  const [path, hint] = [resolve(folder, definition), "Export the result of defineLog({ model, tells })."];
-  const log = await exportWith<AnyLog>([["model", "tells"], ["nodeOf"]], path, definition, {
-    problem: `${definition} exports no log definition`,
-    hint,
-  });
+  const exports = await exportsOf(resolve(folder, definition), definition);
+  const log = (exports.find(withMethods("model", "tells")) ?? exports.find(withMethods("nodeOf"))) as
+    | AnyLog
+    | undefined;
+  if (log === undefined)
+    throw new SynodError("noModels", `${definition} exports no log definition`, {
+      hint: "Export the result of defineLog({ model, tells }).",
+    });
   const results = await followLogs(terminal, options, log, files);
   const findings = results.map(({ finding }) => finding);
   const exitCode = signal.aborted ? exitBy(signal.reason) : exitCodeOf(findings, signal);
-  if (!isText) stdout.write(documentText({ command: "follow", exitCode, logs: results.map(dataOf) }));
+  if (!options.isText) stdout.write(documentText({ command: "follow", exitCode, logs: results.map(dataOf) }));
   return exitCode;
 }
 
@@ -86,31 +86,12 @@ export async function followLogs(
     const result = { ...followed, finding, page };
     writeWhole(resolve(folder, page), pageFor(result));
     await awaitSignal(signal);
-    if (options.reporters.includes("text") && !(options.quiet && result.verdict === "explained"))
+    if (options.isText && !(options.quiet && result.verdict === "explained"))
       stdout.write(textOf(result, layoutOf(terminal, options)));
     results.push(result);
     if (signal.aborted) break;
   }
   return results;
-}
-
-/** Returns an export of a module that has all functions of the first list, or else of the next. Throws SYN005. */
-export async function exportWith<Export>(
-  lists: readonly (readonly string[])[],
-  path: string,
-  word: string,
-  { problem, hint }: { readonly problem: string; readonly hint: string },
-): Promise<Export> {
-  if (!existsSync(path)) throw new SynodError("noModels", `there is no file ${path}`);
-  const module = await loadModule(path).catch((failure: unknown) => {
-    if (failure instanceof SynodError) throw failure;
-    throw new SynodError("noModels", `cannot load ${word}: ${reasonOf(failure)}`, { cause: failure });
-  });
-  const hasAll = (functions: readonly string[]) => (value: unknown) =>
-    isObject(value) && functions.every((each) => typeof value[each] === "function");
-  const [found] = lists.flatMap((functions) => Object.values(module).filter(hasAll(functions)));
-  if (found === undefined) throw new SynodError("noModels", problem, { hint });
-  return found as Export;
 }
 
 /** Follows one log after the other. The journals of all nodes are one log. */

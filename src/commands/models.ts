@@ -6,7 +6,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import Module, { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Model } from "../define/model.ts";
+import { isModel, type Model } from "../define/model.ts";
 import { nameGivenTwice, nearest, suggestion } from "../define/names.ts";
 import { whileLoading } from "../define/running.ts";
 import { PACKAGE } from "../define/site.ts";
@@ -102,16 +102,11 @@ function locationOf({ path, models }: Manifest): string {
 
 /** The models that a module exports, by name or in arrays, each once. `subject` and `origin` are for messages. */
 async function exportedModels(path: string, subject: string, origin: string): Promise<Model[]> {
-  if (!existsSync(path)) throw new SynodError("noModels", `there is no file ${path}${origin}`);
-  if (statSync(path).isDirectory())
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory())
     throw new SynodError("noModels", `${path} is a folder${origin}`, {
       hint: "Name the file in it that exports the models.",
     });
-  const module = await loadModule(path).catch((failure: unknown) => {
-    if (failure instanceof SynodError) throw failure;
-    throw new SynodError("noModels", `cannot load ${path}: ${reasonOf(failure)}`, { cause: failure });
-  });
-  const models = [...new Set(Object.values(module).flat().filter(isModel))];
+  const models = [...new Set((await exportsOf(path, path, origin)).flat().filter(isModel))];
   if (models.length === 0)
     throw new SynodError("noModels", `${subject} exports no models`, { hint: "Export what defineModel returns." });
   const twice = nameGivenTwice(models.map(({ modelName }) => modelName));
@@ -121,9 +116,20 @@ async function exportedModels(path: string, subject: string, origin: string): Pr
   });
 }
 
-function isModel(value: unknown): value is Model {
-  return typeof value === "function" && "modelName" in value && "configured" in value;
+/** Returns what a module exports. Throws SYN005; `name` and `origin` are for its messages. */
+export async function exportsOf(path: string, name: string, origin = ""): Promise<unknown[]> {
+  if (!existsSync(path)) throw new SynodError("noModels", `there is no file ${path}${origin}`);
+  return await loadModule(path).then(Object.values, (failure: unknown) => {
+    if (failure instanceof SynodError) throw failure;
+    throw new SynodError("noModels", `cannot load ${name}: ${reasonOf(failure)}`, { cause: failure });
+  });
 }
+
+/** Returns a test of whether a value has some methods. */
+export const withMethods =
+  (...names: readonly string[]) =>
+  (value: unknown): boolean =>
+    isObject(value) && names.every((name) => typeof value[name] === "function");
 
 const require = createRequire(import.meta.url);
 

@@ -40,7 +40,7 @@ export async function mutantsCommand(terminal: Terminal, options: Options): Prom
   const status = new StatusLine(terminal, quiet);
   const data: MutantInput = { folder, words, effort };
   const make = (at: number, onProgress: OnProgress) => madeRow(mutants[at] as Mutant, effort, { signal, onProgress });
-  const work = sideBySide(signal, workers, { pieces: mutants.length, thread: "mutants-worker", data, make });
+  const work = sideBySide(signal, workers, { pieces: mutants.length, data, make });
   try {
     for (const [at, { name }] of mutants.entries()) {
       const { row, properties: looked } = await work.piece(at, (...news) => status.cover(name, ...news));

@@ -48,7 +48,7 @@ export async function simulateCommand(terminal: Terminal, options: Options): Pro
         const model = each.build();
         const retried = retriedOn(model, savedOf(saved, folder, each));
         const data: RunsInput = { folder, options, name: each.name, file: each.file };
-        const crew = { members, entry: threadFile("simulation-worker"), data, atOnce };
+        const crew = { members, entry: threadFile("worker"), data, atOnce };
         const settings = { ...limits, crew, ...(shard && { shard }), seed, signal, onProgress };
         return { result: withSavedRuns(await simulate(model, settings), retried), retried };
       },

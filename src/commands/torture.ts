@@ -1,4 +1,5 @@
 /** `synod torture`: starts the servers of a module, injects faults, and checks replies and journals. */
+
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { reasonOf, SynodError } from "../errors.ts";
@@ -10,7 +11,8 @@ import { SEEDS } from "../simulate/random.ts";
 import { type Tortured, torture } from "../torture/torture.ts";
 import { plural, seconds } from "../trace/numbers.ts";
 import { EXIT } from "./exit.ts";
-import { dataOf, exitCodeOf, exportWith, type Finding, followLogs, JUDGED } from "./follow.ts";
+import { dataOf, exitCodeOf, type Finding, followLogs, JUDGED } from "./follow.ts";
+import { exportsOf, withMethods } from "./models.ts";
 import type { Options } from "./options.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 
@@ -40,7 +42,7 @@ export async function tortureCommand(terminal: Terminal, options: Options): Prom
   const exitCode = exitCodeOf(findings, signal);
   const isKept = exitCode === EXIT.violated || exitCode === EXIT.inconclusive;
   if (!isKept) rmSync(resolve(folder, place), { recursive: true, force: true });
-  if (options.reporters.includes("text")) {
+  if (options.isText) {
     const title = `seed ${seed}: ${faultsIn(tortured)} in ${seconds(tortured.seconds)}`;
     const next = isKept ? [againWith(seed, word, options), `synod follow ${word} ${place}/*/journal.ndjson`] : [];
     stdout.write(textOf(word, title, findings, next, layoutOf(terminal, options)));
@@ -58,11 +60,12 @@ function againWith(seed: number, word: string, { servers, clients, limits: { tim
 }
 
 /** Throws SYN005 if a module exports nothing to torture. */
-export const torturableIn = (path: string, word = path): Promise<Torturable> =>
-  exportWith([["serve", "nodeOf"]], path, word, {
-    problem: `${word} exports no \`torturable\``,
-    hint: "Export the result of torturable(log, { call }).",
-  });
+export async function torturableIn(path: string, word = path): Promise<Torturable> {
+  const found = (await exportsOf(path, word)).find(withMethods("serve", "nodeOf"));
+  if (found !== undefined) return found as Torturable;
+  const hint = "Export the result of torturable(log, { call }).";
+  throw new SynodError("noModels", `${word} exports no \`torturable\``, { hint });
+}
 
 function findingsOn({ used, failure, faults }: Tortured): Finding[] {
   const findings: Finding[] = failure === undefined ? [] : [{ verdict: "violated", message: failure }];

@@ -220,6 +220,10 @@ export function propertyNamed<State>(
   throw new SynodError("unknownProperty", `${model} has no property ${wanted}`, { hint: suggestion(wanted, names) });
 }
 
+export function isModel(value: unknown): value is Model {
+  return typeof value === "function" && "modelName" in value && "configured" in value;
+}
+
 export function isSystem(value: unknown): value is System<unknown> {
   return isObject(value) && "components" in value && "groups" in value;
 }

@@ -1,8 +1,10 @@
 /** Places of definitions: the file and line where `always` or `defineModel` was called, taken from the stack. */
+
 import { readFileSync } from "node:fs";
 import { SourceMap } from "node:module";
 import { join, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { memoised } from "./memo.ts";
 import { textIn } from "./text-in.ts";
 
 export interface Site {
@@ -104,8 +106,7 @@ const maps = new Map<string, KnownMap | undefined>();
 /** Returns the place in the source of a place in compiled code; the place itself if no map has it. */
 function originOf(place: Site): Site {
   const { file, line, column } = place;
-  if (!maps.has(file)) maps.set(file, mapOf(file));
-  const known = maps.get(file);
+  const known = memoised(maps, file, mapOf);
   // Maps count from 0.
   const entry = known?.map.findEntry(line - 1, column - 1);
   if (known === undefined || entry === undefined || !("originalSource" in entry)) return place;

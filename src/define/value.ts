@@ -84,6 +84,12 @@ export function canonicalText(value: Value, path: Path = pathFrom("value")): str
   return text;
 }
 
+/** Returns the canonical text for a message, in which it has at most 100 characters. */
+export function shortText(value: Value): string {
+  const text = canonicalText(value);
+  return text.length > 100 ? `${text.slice(0, 100)}…` : text;
+}
+
 function primitiveText(value: Value): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "bigint") return `${value}n`;

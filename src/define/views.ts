@@ -2,8 +2,10 @@
  * Views that properties share: most of the cost of a small property is otherwise the construction of its view. Records
  * in them are read field by field, so that a property depends on the fields that it reads.
  */
+
 import { types } from "node:util";
 import { SynodError } from "../errors.ts";
+import { memoised } from "./memo.ts";
 import { freeze } from "./purity/freeze.ts";
 import { PRINTED, printedAsRead } from "./shown.ts";
 import type { Projection, Read } from "./system.ts";
@@ -50,13 +52,9 @@ export function requireNoViewInTheMaking(): void {
 /** By name, the projections from a record to its fields. */
 const fields = new Map<string, Projection>();
 
-function fieldNamed(field: string): Projection {
-  let projection = fields.get(field);
-  if (projection === undefined) {
-    projection = { name: `local state.${field}`, field, of: (value) => (value as Record<string, Value>)[field] };
-    fields.set(field, projection);
-  }
-  return projection;
+function projectionTo(field: string): Projection {
+  const of = (value: Value) => (value as Record<string, Value>)[field];
+  return { name: `local state.${field}`, field, of };
 }
 
 /** Returns a proxy for a component that is a record. It reads single fields, and the whole record only to list them. */
@@ -66,7 +64,8 @@ export function trackedRecord(read: Read, component: number): object {
   return new Proxy(
     { [PRINTED]: all },
     {
-      get: (_, name) => (isField(name) ? read(component, fieldNamed(name as string)) : Reflect.get(all(), name)),
+      get: (_, name) =>
+        isField(name) ? read(component, memoised(fields, name as string, projectionTo)) : Reflect.get(all(), name),
       has: (_, name) => Reflect.has(all(), name),
       ownKeys: () => Reflect.ownKeys(all()),
       getOwnPropertyDescriptor: (_, name) =>

@@ -2,7 +2,9 @@
  * The sorts of steps that nodes took, by phase. If a message never arrives in some phase, or is always ignored there,
  * its effect there was not checked.
  */
+
 import { roleOf } from "../define/event.ts";
+import { memoised } from "../define/memo.ts";
 import type { Effect, System } from "../define/system.ts";
 import type { Domain } from "./interner.ts";
 import { phaseOf, sortOf } from "./traits.ts";
@@ -14,42 +16,29 @@ export interface CoveredStep {
   readonly phase: string;
 }
 
-/** The phases of nodes, memoised by the ids of their local states. */
-export class Phases {
-  private readonly domains: readonly Domain[];
-  private readonly componentOf: ReadonlyMap<string, number>;
-  /** By component and id. */
-  private readonly known: readonly string[][];
-
-  constructor({ components }: Pick<System<unknown>, "components">, domains: readonly Domain[]) {
-    this.domains = domains;
-    this.componentOf = new Map(components.map(({ name }, component) => [name, component]));
-    this.known = components.map(() => []);
-  }
-
-  /** Returns the phase of a node in a state, given by its ids. */
-  of(node: string, ids: ArrayLike<number>): string {
-    const component = this.componentOf.get(node);
+/** Returns a function for the phase of a node in a state, given by its ids. It is memoised by local state. */
+export function phasesIn({ components }: Pick<System<unknown>, "components">, domains: readonly Domain[]) {
+  const componentOf = new Map(components.map(({ name }, component) => [name, component]));
+  const phases = components.map((): string[] => []);
+  return (node: string, ids: ArrayLike<number>): string => {
+    const component = componentOf.get(node);
     if (component === undefined) return node;
-    const known = this.known[component]!;
-    const id = ids[component]!;
-    known[id] ??= phaseOf(roleOf(node), this.domains[component]?.values[id]);
+    const [known, id] = [phases[component]!, ids[component]!];
+    known[id] ??= phaseOf(roleOf(node), domains[component]?.values[id]);
     return known[id];
-  }
+  };
 }
 
 export class Covered {
-  /** The names of all actions taken. */
-  private readonly actions: Set<string>;
-  private readonly phases: Phases;
+  /** The names of all actions that some reachable state enables. */
+  readonly actions = new Set<string>();
+  private readonly phaseOf: ReturnType<typeof phasesIn>;
   /** Sorts of steps by phase. */
   private readonly seen = new Map<string, Set<string>>();
-
   private effects = 0;
 
-  constructor(system: Pick<System<unknown>, "components">, domains: readonly Domain[], actions: Set<string>) {
-    this.actions = actions;
-    this.phases = new Phases(system, domains);
+  constructor(system: Pick<System<unknown>, "components">, domains: readonly Domain[]) {
+    this.phaseOf = phasesIn(system, domains);
   }
 
   /**
@@ -64,9 +53,7 @@ export class Covered {
       this.actions.add(action);
       // Actions of plain systems and faults of the network are not steps of a node.
       if (event.kind === "action" || event.kind === "lose" || event.kind === "duplicate") continue;
-      const phase = this.phases.of(event.node, ids);
-      const sorts = this.seen.get(phase) ?? new Set<string>();
-      this.seen.set(phase, sorts.add(sortOf(event)));
+      memoised(this.seen, this.phaseOf(event.node, ids), () => new Set()).add(sortOf(event));
     }
   }
 

@@ -3,6 +3,7 @@
  * that depends on more than its arguments mostly returns different results if it is called twice in a row. If it reads
  * a variable that other functions change, the difference shows only later and in another order.
  */
+import { memoised } from "../define/memo.ts";
 import { elsewhere, notDeterministic, setNextRandom } from "../define/purity/audit.ts";
 import { type Effect, type Group, type System, sameEffects } from "../define/system.ts";
 import { isKept, type Value } from "../define/value.ts";
@@ -77,44 +78,24 @@ function inAnotherOrder<T>(items: readonly T[], pass: number): T[] {
  * Finds steps that depend on fields that are undefined. Such a field counts as absent, and of two states that differ
  * only in that, the search keeps the first. But `"x" in state` distinguishes them. So if a step writes such a value,
  * the steps that read it next are also computed for the value with the field; definitions audit them on the value
- * without it.
+ * without it. Returns a function of some effects and the state before them, which throws SYN013.
  */
-export class UndefinedFieldCheck {
-  private readonly groups: readonly Group[];
+export function undefinedFieldCheck(groups: readonly Group[]) {
   /** By effect, the components to which it writes a value with an undefined field. */
-  private readonly open = new WeakMap<Effect, readonly number[]>();
-
-  constructor(groups: readonly Group[]) {
-    this.groups = groups;
-  }
-
-  /**
-   * Throws SYN013 if a step after one of the effects depends on an undefined field. `before` returns the state before
-   * them.
-   */
-  require(effects: readonly Effect[], before: () => readonly Value[]): void {
+  const known = new WeakMap<Effect, readonly number[]>();
+  const openIn = ({ writes }: Effect) => writes.flatMap(([component, value]) => (hasOpenField(value) ? component : []));
+  return (effects: readonly Effect[], before: () => Value[]): void => {
     for (const effect of effects) {
-      const open = this.openIn(effect);
-      if (open.length > 0) this.tryOut(effect, open, [...before()]);
+      const open = memoised(known, effect, openIn);
+      if (open.length === 0) continue;
+      const state = before();
+      for (const [component, value] of effect.writes) state[component] = value;
+      for (const [component, update] of effect.updates) state[component] = update.apply(state[component]);
+      for (const { reads, expand } of groups)
+        if (reads.some((component) => open.includes(component)))
+          blamingOnly(() => expand(reads.map((component) => state[component])));
     }
-  }
-
-  private openIn(effect: Effect): readonly number[] {
-    let open = this.open.get(effect);
-    if (open === undefined) {
-      open = effect.writes.flatMap(([component, value]) => (hasOpenField(value) ? [component] : []));
-      this.open.set(effect, open);
-    }
-    return open;
-  }
-
-  private tryOut({ writes, updates }: Effect, open: readonly number[], state: Value[]): void {
-    for (const [component, value] of writes) state[component] = value;
-    for (const [component, update] of updates) state[component] = update.apply(state[component]);
-    for (const { reads, expand } of this.groups)
-      if (reads.some((component) => open.includes(component)))
-        blamingOnly(() => expand(reads.map((component) => state[component])));
-  }
+  };
 }
 
 /** Other errors are reported when the search reaches that state. */

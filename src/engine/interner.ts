@@ -3,6 +3,7 @@
  * a composite value is found from the numbers of its parts, so interning a large state of which little changed costs
  * little. Equality is exact: no hash decides it.
  */
+import { memoised } from "../define/memo.ts";
 import { freeze } from "../define/purity/freeze.ts";
 import { definedKeys, into, keyName, type Path, pathFrom, type Shape, shapeOf, type Value } from "../define/value.ts";
 import { grown } from "./arena.ts";
@@ -51,16 +52,9 @@ export class Interner {
   }
 
   private composite(object: object, shape: Exclude<Shape, "primitive">, path: Path): number {
-    switch (shape) {
-      case "array":
-        return this.array(object as readonly Value[], path);
-      case "object":
-        return this.record(object as Readonly<Record<string, Value>>, path);
-      case "map":
-        return this.map(object as ReadonlyMap<Value, Value>, path);
-      case "set":
-        return this.set(object as ReadonlySet<Value>, path);
-    }
+    if (shape === "array") return this.array(object as readonly Value[], path);
+    if (shape === "object") return this.record(object as Readonly<Record<string, Value>>, path);
+    return object instanceof Map ? this.map(object, path) : this.set(object as ReadonlySet<Value>, path);
   }
 
   private array(items: readonly Value[], path: Path): number {
@@ -122,6 +116,7 @@ export class Domain {
   readonly name: string;
   private readonly interner: Interner;
   private readonly path: Path;
+  private readonly add = (number: number) => this.values.push(this.interner.values[number]) - 1;
 
   constructor(interner: Interner, name: string) {
     this.name = name;
@@ -135,12 +130,7 @@ export class Domain {
 
   idOf(value: Value): number {
     const number = this.interner.intern(value, this.path);
-    const known = this.dense.get(number);
-    if (known !== undefined) return known;
-    const id = this.values.length;
-    this.dense.set(number, id);
-    this.values.push(this.interner.values[number]);
-    return id;
+    return memoised(this.dense, number, this.add);
   }
 }
 
@@ -159,7 +149,7 @@ interface Node {
 }
 
 class Shapes {
-  private readonly root: Node = { next: new Map(), shape: undefined };
+  private readonly root = newNode();
   private count = 0;
 
   /** A property that is undefined counts as absent. */
@@ -180,14 +170,8 @@ class Shapes {
   }
 }
 
-function follow(node: Node, name: string): Node {
-  let next = node.next.get(name);
-  if (next === undefined) {
-    next = { next: new Map(), shape: undefined };
-    node.next.set(name, next);
-  }
-  return next;
-}
+const newNode = (): Node => ({ next: new Map(), shape: undefined });
+const follow = (node: Node, name: string): Node => memoised(node.next, name, newNode);
 
 /** Interns lists of integers, numbered from 0 in the order of their discovery, in one array and without strings. */
 export class Tuples {

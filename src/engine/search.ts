@@ -3,11 +3,11 @@
  * order of their discovery, so the first violation found is one of the shortest.
  */
 import { performance } from "node:perf_hooks";
-import type { Eventual, Possible } from "../define/progress.ts";
+import type { Ending, Eventual, Possible } from "../define/progress.ts";
 import { isEnding, isJudged, isPromise, type Property } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { takeArena } from "./arena.ts";
-import { Ends } from "./ends.ts";
+import { JudgedEnding } from "./ends.ts";
 import { Judge } from "./judge/judge.ts";
 import { UNSURE } from "./judge/read-sets.ts";
 import { type Coverage, Guard, type LimitKind, type Limits } from "./limits.ts";
@@ -20,6 +20,8 @@ import { Batch, NO_PARENT, Visited } from "./visited.ts";
 const BATCH = 512;
 /** The most states that are expected until memory is measured again. */
 const AHEAD = 1 << 17;
+/** From this number of states on, moving them is expensive: a new layout has room for one more id of each component. */
+const MANY_ROWS = 1 << 16;
 
 export class Search<State> {
   readonly space: Space<State>;
@@ -28,12 +30,15 @@ export class Search<State> {
   /** Properties that are decided when the search is complete (check/progress/progress.ts). */
   readonly goals: readonly Possible<State>[];
   readonly promises: readonly Eventual<State>[];
-  readonly ends: Ends<State>;
+  /** Properties of where runs end. A stage of a staged search judges none: its runs may go on in the whole model. */
+  readonly endings: readonly Ending<State>[];
+  readonly ends: readonly JudgedEnding<State>[];
   /** The limit that ended the search early, if one did. */
   stoppedBy: LimitKind | undefined;
   /** The number of successors built; the others were known to be old (sleep-sets.ts). */
   built = 0;
-  readonly relayouts = new Relayouts();
+  /** Changes of the layout of rows: their number and their time. */
+  readonly relayouts = { count: 0, seconds: 0 };
   /** The reduction by which states stand for others, if there is one. */
   readonly reduction: Reduction<State> | undefined;
   private readonly options: SearchOptions<State>;
@@ -67,8 +72,8 @@ export class Search<State> {
     this.space = reduction?.space ?? new Space(system, options.long);
     this.visited = new Visited(this.space.layout.words, takeArena(options.limits.maxMemory));
     this.judge = new Judge(this.space, properties.filter(isJudged));
-    const endings = properties.filter(isEnding);
-    this.ends = new Ends(this.space, endings, isPart);
+    this.endings = properties.filter(isEnding);
+    this.ends = isPart ? [] : this.endings.map((property) => new JudgedEnding(this.space, property));
     reduction?.nodes?.attend(this.judge);
     this.goals = properties.filter((property) => property.kind === "possible");
     this.promises = properties.filter(isPromise);
@@ -123,11 +128,6 @@ export class Search<State> {
   /** Ends the use of the search. Its memory is left to the next search, unless another thread has had it. */
   leave(): void {
     if (this.threads === 1) this.visited.leave(this.options.limits.maxMemory);
-  }
-
-  /** Names of properties that must all be violated before the search ends. */
-  get until(): readonly string[] | undefined {
-    return this.options.until;
   }
 
   /** The number of threads that search. */
@@ -198,9 +198,13 @@ export class Search<State> {
       return;
     }
     this.batch.count(count);
-    if (count === 0 && this.ends.judgeEnd(this.cursor, this.visited.rows, this.cursor * this.batch.words))
-      this.noteViolation();
+    if (count === 0) this.judgeEnd(this.cursor);
     this.cursor++;
+  }
+
+  private judgeEnd(state: number): void {
+    const violated = this.ends.filter((each) => each.judgeEnd(state, this.visited.rows, state * this.batch.words));
+    if (violated.length > 0) this.noteViolation();
   }
 
   private successors(state: number): number {
@@ -217,7 +221,15 @@ export class Search<State> {
 
   /** Changes to a layout with room for all ids, if memory allows. */
   private repack(): void {
-    if (!this.relayouts.repack(this.space, this.visited)) this.stoppedBy ??= "memory";
+    const { space, visited, relayouts } = this;
+    const [from, to] = [space.layout, space.fittingLayout(visited.size < MANY_ROWS ? 0 : 1)];
+    if (visited.hasRoomFor(0, to.words)) {
+      const startedAt = performance.now();
+      space.relayout(to);
+      visited.repack(from, to);
+      relayouts.count++;
+      relayouts.seconds += (performance.now() - startedAt) / 1000;
+    } else this.stoppedBy ??= "memory";
     this.batch = new Batch(this.batch.target, this.space.layout.words);
   }
 
@@ -312,7 +324,9 @@ export class Search<State> {
   /** The search ends at the first violation or, with `until`, when all properties named there are violated. */
   private noteViolation(): void {
     const { until } = this.options;
-    const isViolated = (name: string) => this.judge.isViolated(name) || this.ends.isViolated(name);
+    const violated = [...this.judge.properties, ...this.ends].filter(({ decidedAt }) => decidedAt >= 0);
+    const isViolated = (name: string) =>
+      violated.some(({ property }) => property.name === name && property.kind !== "sometimes");
     this.isViolated = until === undefined || until.every(isViolated);
   }
 
@@ -338,26 +352,4 @@ export interface SearchOptions<State = unknown> {
   readonly buildAll?: boolean;
   /** The number of look-ups after which code is generated for them (generated-look-up.ts). */
   readonly long?: number;
-}
-
-/** From this number of states on, moving them is expensive: a new layout has room for one more id of each component. */
-const MANY_ROWS = 1 << 16;
-
-/** Changes of the layout of rows, made when there are more ids than it has room for: their number and their time. */
-class Relayouts {
-  count = 0;
-  seconds = 0;
-
-  /** Moves all states to a layout with room for all ids. False if they do not fit. */
-  repack<State>(space: Space<State>, visited: Visited): boolean {
-    const from = space.layout;
-    const to = space.fittingLayout(visited.size < MANY_ROWS ? 0 : 1);
-    if (!visited.hasRoomFor(0, to.words)) return false;
-    const startedAt = performance.now();
-    space.relayout(to);
-    visited.repack(from, to);
-    this.count++;
-    this.seconds += (performance.now() - startedAt) / 1000;
-    return true;
-  }
 }

@@ -6,6 +6,7 @@
  * components, and for each its number and new id; the number of updates, and their numbers). A step is known by its
  * place, which is the same for each occurrence of an effect.
  */
+import { memoised } from "../define/memo.ts";
 import type { CutOff, Effect } from "../define/system.ts";
 import { grown } from "./arena.ts";
 import { GroupTable } from "./group-table.ts";
@@ -99,15 +100,11 @@ export class Steps<State> {
 
   /** Returns the events of a group that bounds cut off in a state. */
   cutsOf(group: number, ids: Int32Array) {
-    const { cutOffs } = this.space.system.groups[group]!;
+    const { reads, cutOffs } = this.space.system.groups[group]!;
     if (cutOffs === undefined) return [];
     const block = this.blockOf(group, ids);
-    let cuts = this.cuts.get(block);
-    if (cuts === undefined) {
-      cuts = cutOffs(this.valuesRead(group, ids)).map((cut) => ({ ...cut, known: this.events.of(cut.event) }));
-      this.cuts.set(block, cuts);
-    }
-    return cuts;
+    const withEvent = (cut: CutOff) => ({ ...cut, known: this.events.of(cut.event) });
+    return memoised(this.cuts, block, () => cutOffs(this.space.valuesAt(reads, ids)).map(withEvent));
   }
 
   private blockOf(group: number, ids: Int32Array): number {
@@ -115,17 +112,13 @@ export class Steps<State> {
   }
 
   private learn(group: number, ids: Int32Array): number {
-    const effects = this.space.system.groups[group]!.expand(this.valuesRead(group, ids));
+    const { system } = this.space;
+    const effects = system.groups[group]!.expand(this.space.valuesAt(system.groups[group]!.reads, ids));
     for (const { action } of effects) if (action !== null) this.exercised.add(action);
     const block = this.put([effects.length, ...effects.map((effect) => this.known.get(effect) ?? this.add(effect))]);
     this.tables[group]!.add(ids, block);
     this.tables[group]!.put(ids, block);
     return block;
-  }
-
-  private valuesRead(group: number, ids: Int32Array) {
-    const { system, domains } = this.space;
-    return system.groups[group]!.reads.map((component) => domains[component]!.values[ids[component]!]);
   }
 
   private add(effect: Effect): number {

@@ -12,7 +12,7 @@ import type { Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import { outside } from "./arena.ts";
 import { Covered } from "./covered.ts";
-import { FinalAudit, UndefinedFieldCheck } from "./final-audit.ts";
+import { FinalAudit, undefinedFieldCheck } from "./final-audit.ts";
 import { generatedLookUp, type LookUp } from "./generated-look-up.ts";
 import { EMPTY_BLOCK, GroupTable, UNKNOWN } from "./group-table.ts";
 import { Domain, Interner } from "./interner.ts";
@@ -54,8 +54,6 @@ export class Space<State> {
   readonly projections: Projections;
   /** The ids of the state being expanded. */
   readonly ids: Int32Array;
-  /** Actions that some reachable state enables. */
-  readonly exercised = new Set<string>();
   readonly covered: Covered;
   /** Called with each new block of effects and the ids of the state at hand. */
   onLearned: ((effects: readonly Effect[], ids: ArrayLike<number>, group: number) => void) | undefined;
@@ -63,7 +61,7 @@ export class Space<State> {
   /** By group. */
   private readonly tables: readonly GroupTable[];
   private readonly sleepSets: SleepSets;
-  private readonly undefinedFields: UndefinedFieldCheck;
+  private readonly requireDefinedFields: ReturnType<typeof undefinedFieldCheck>;
   readonly audit: FinalAudit;
   readonly interner = new Interner();
   readonly operations: Operations;
@@ -86,13 +84,13 @@ export class Space<State> {
     this.system = system;
     this.audit = new FinalAudit(system);
     this.domains = system.components.map(({ name }) => new Domain(this.interner, name));
-    this.covered = new Covered(system, this.domains, this.exercised);
+    this.covered = new Covered(system, this.domains);
     this.operations = new Operations(this.domains);
     for (const values of system.initial) this.idsOf(values);
     this.transitions = new Transitions(this.domains, this.operations);
     this.packed = new PackedTransitions(this.transitions, this.operations, system.components.length);
     this.sleepSets = new SleepSets(system.groups);
-    this.undefinedFields = new UndefinedFieldCheck(system.groups);
+    this.requireDefinedFields = undefinedFieldCheck(system.groups);
     this.tables = system.groups.map(({ reads }) => new GroupTable(reads));
     this.layout = this.fittingLayout();
     this.projections = new Projections(this.interner, this.domains, this.layout);
@@ -116,7 +114,11 @@ export class Space<State> {
     return this.domains.map((domain, component) => domain.values[ids[component]!]);
   }
 
-  private valuesAt(components: readonly number[], ids: ArrayLike<number>): Value[] {
+  /** Returns all values that a component has had. */
+  readonly valuesHad = (component: number): readonly Value[] => this.domains[component]?.values ?? [];
+
+  /** Returns the values of some components in a state. */
+  valuesAt(components: readonly number[], ids: ArrayLike<number>): Value[] {
     return components.map((component) => this.domains[component]!.values[ids[component]!]);
   }
 
@@ -255,7 +257,7 @@ export class Space<State> {
     const values = this.valuesAt(group.reads, this.ids);
     const effects = group.expand(values);
     this.audit.noteSteps(number, values, effects);
-    this.undefinedFields.require(effects, () => this.valuesOf(this.ids));
+    this.requireDefinedFields(effects, () => this.valuesOf(this.ids));
     this.sleepSets.learn(number, effects);
     this.onLearned?.(effects, this.ids, number);
     const block = this.transitions.add(effects, group, this.ids);

@@ -2,8 +2,9 @@
  * The steps of groups, in integers: for each combination of ids that a group has read, a block of steps. Blocks are
  * learned once, and packed for the search whenever the layout of rows or the read sets have changed.
  */
+import { memoised } from "../define/memo.ts";
 import type { Effect, Group, Update } from "../define/system.ts";
-import { canonicalText, sameValue, type Value } from "../define/value.ts";
+import { canonicalText, sameValue, shortText, type Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import { grown } from "./arena.ts";
 import { EMPTY_BLOCK } from "./group-table.ts";
@@ -223,9 +224,16 @@ export class PackedTransitions {
   }
 }
 
+/** The first `FIRST` tests of claims are run, and one in `ONE_OF` of the later ones: a false claim mostly fails early. */
+const FIRST = 1024;
+const ONE_OF = 64;
+
 /**
  * Blind updates, memoised: for each distinct update of a component a table from the component's id before to its id
  * after. "Add these two messages to the inbox of acceptor 1" is computed once for each inbox.
+ *
+ * The search relies on two claims about updates: that some commute (sleep-sets.ts), and that those with equal keys do
+ * the same. A false claim would lose states, so both are tested on values that the component has had.
  */
 export class Operations {
   /** The component that each operation changes. */
@@ -244,15 +252,16 @@ export class Operations {
   private readonly seen: readonly WeakMap<Update, number>[];
   private readonly numbers: Map<string, number>[];
   private readonly domains: readonly Domain[];
-  private readonly claims = new Claims();
+  /** The number of claims met. */
+  private claims = 0;
   /**
    * By operation: one known pair of ids before and after it; and updates with the same key that must still be compared
    * with it.
    */
   private readonly examples: { readonly before: number; readonly after: number }[] = [];
   private readonly uncompared: Update[][] = [];
-  /** By component and id: the operations applied to it that claim to commute. */
-  private readonly commuting: Map<number, number[]>[];
+  /** By component and id: the updates applied to it that claim to commute. */
+  private readonly commuting: Map<number, Update[]>[];
 
   constructor(domains: readonly Domain[]) {
     this.domains = domains;
@@ -263,12 +272,7 @@ export class Operations {
 
   /** The number of an update; updates of one component with equal keys are one operation. */
   numberOf(component: number, update: Update): number {
-    const seen = this.seen[component]!;
-    const same = seen.get(update);
-    if (same !== undefined) return same;
-    const number = this.numberByKey(component, update);
-    seen.set(update, number);
-    return number;
+    return memoised(this.seen[component]!, update, () => this.numberByKey(component, update));
   }
 
   private numberByKey(component: number, update: Update): number {
@@ -298,15 +302,20 @@ export class Operations {
     return this.results[number]!;
   }
 
-  /**
-   * Compares an update with the operation that has its key. If no result of the operation is known yet, that is done
-   * later.
-   */
+  /** Throws SYN006 if an update differs from the operation with its key; later, if that has no result yet. */
   private requireSame(operation: number, update: Update): void {
     const { name, values } = this.domainOf(operation);
     const example = this.examples[operation];
-    if (example !== undefined) this.claims.requireSame(name, update, values[example.before], values[example.after]);
-    else this.uncompared[operation] = [...(this.uncompared[operation] ?? []), update];
+    if (example === undefined) this.uncompared[operation] = [...(this.uncompared[operation] ?? []), update];
+    else if (this.isTested() && !sameValue(update.apply(values[example.before]), values[example.after]))
+      throw new SynodError("badDefinition", `two updates of ${name} have the same key, but different results`, {
+        hint: `The key must contain all that the update depends on. It is ${shortText(update.key)}.`,
+      });
+  }
+
+  /** Counts a claim, and returns whether it belongs to the sample that is tested. */
+  private isTested(): boolean {
+    return ++this.claims <= FIRST || this.claims % ONE_OF === 0;
   }
 
   /** Returns the id after an operation. */
@@ -326,16 +335,21 @@ export class Operations {
     return after + 1;
   }
 
+  /** Throws SYN006 if an operation does not commute with those that were applied to the same id. */
   private requireCommuting(operation: number, id: number): void {
     const { name, values } = this.domainOf(operation);
-    const commuting = this.commuting[this.component[operation]!]!;
-    const others = commuting.get(id);
-    if (others === undefined) commuting.set(id, [operation]);
-    else {
-      const update = this.updates[operation]!;
-      for (const other of others) this.claims.requireCommuting(name, update, this.updates[other]!, values[id]);
-      others.push(operation);
-    }
+    const [one, value] = [this.updates[operation]!, values[id]];
+    const others = memoised(this.commuting[this.component[operation]!]!, id, () => []);
+    for (const other of others)
+      if (this.isTested() && !sameValue(one.apply(other.apply(value)), other.apply(one.apply(value))))
+        throw new SynodError(
+          "badDefinition",
+          `two updates of ${name} are declared to commute, but their order matters`,
+          {
+            hint: `Leave out \`commutes\`. Their keys are ${shortText(one.key)} and ${shortText(other.key)}.`,
+          },
+        );
+    others.push(one);
   }
 
   private apply(operation: number, id: number): number {
@@ -352,47 +366,4 @@ export class Operations {
   private domainOf(operation: number): Domain {
     return this.domains[this.component[operation]!]!;
   }
-}
-
-/** The first `FIRST` tests of claims are all run, and one in `ONE_OF` of the later ones. */
-const FIRST = 1024;
-const ONE_OF = 64;
-
-/**
- * Tests of two claims about updates on which the search relies: that two of them commute (sleep-sets.ts), and that
- * updates with equal keys do the same. A false claim would lose states. Claims are tested on values that the component
- * has had. A false one mostly fails early, so only a sample of the later tests is run.
- */
-class Claims {
-  private count = 0;
-
-  /** Counts a test, and returns whether it belongs to the sample that is run. */
-  private isSampled(): boolean {
-    return ++this.count <= FIRST || this.count % ONE_OF === 0;
-  }
-
-  /** Throws SYN006 if two updates that say they commute do not, on a value to which both were applied. */
-  requireCommuting(component: string, one: Update, other: Update, value: Value): void {
-    if (!this.isSampled() || sameValue(one.apply(other.apply(value)), other.apply(one.apply(value)))) return;
-    throw new SynodError(
-      "badDefinition",
-      `two updates of ${component} are declared to commute, but their order matters`,
-      {
-        hint: `Leave out \`commutes\`. Their keys are ${keyOf(one)} and ${keyOf(other)}.`,
-      },
-    );
-  }
-
-  /** Throws SYN006 if an update of a value has another result than one with the same key. */
-  requireSame(component: string, update: Update, before: Value, after: Value): void {
-    if (!this.isSampled() || sameValue(update.apply(before), after)) return;
-    throw new SynodError("badDefinition", `two updates of ${component} have the same key, but different results`, {
-      hint: `The key must contain all that the update depends on. It is ${keyOf(update)}.`,
-    });
-  }
-}
-
-function keyOf({ key }: Update): string {
-  const text = canonicalText(key);
-  return text.length > 100 ? `${text.slice(0, 100)}…` : text;
 }

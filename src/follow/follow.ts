@@ -4,14 +4,14 @@
  * explained" only if no run of the model explains the log.
  */
 import { performance } from "node:perf_hooks";
-import { type Address, type Event, sameEvent } from "../define/event.ts";
+import type { Address, Event } from "../define/event.ts";
 import type { Checkable } from "../define/model.ts";
 import { isAskedToEnd } from "../define/running.ts";
 import { begunAt, type System } from "../define/system.ts";
 import { canonicalText, isObject, sameValue, type Value } from "../define/value.ts";
 import { exceededSince, limitsFrom } from "../engine/limits.ts";
 import { describeEvent } from "../trace/describe.ts";
-import { enabledIn, startOf, stateOf, stepsWith, type Values } from "../trace/interpret.ts";
+import { enabledIn, startOf, stateOf, stepAt, stepsWith, type Values } from "../trace/interpret.ts";
 import { plural } from "../trace/numbers.ts";
 import { type Replay, replay, type TraceStep } from "../trace/replay.ts";
 
@@ -193,9 +193,7 @@ export function follow<State, Line>(
     // The name of the result of an action is known only after the step.
     const mayBeWanted = (event: Event) => event.kind === "action" || isWanted(event);
     const enabled = enabledIn(system, values, mayBeWanted).filter(({ event }) => isWanted(event));
-    return enabled.map(({ event, after }, at) => {
-      return { event, after, choice: enabled.slice(0, at).filter((each) => sameEvent(each.event, event)).length };
-    });
+    return enabled.map((_, at) => stepAt(enabled, at));
   }
 
   function result(point: Point, verdict: Followed["verdict"], reason?: string): Followed {

@@ -1,7 +1,6 @@
 /** The content of every report on a search or on random runs: verdict, properties, failures and gaps. */
 import type { CheckResult, Counterexample, CutOffRun, Growth, PropertyResult } from "../check/result.ts";
-import { typicalOf } from "../simulate/goal-times.ts";
-import type { SimulatedProperty } from "../simulate/result.ts";
+import { type SimulatedProperty, typicalOf } from "../simulate/result.ts";
 import type { Chance } from "../trace/exception.ts";
 import { count, plural } from "../trace/numbers.ts";
 import { present, printable } from "./parts/layout.ts";

@@ -2,7 +2,7 @@
 import type { Cost, Row, Sheet, Spent } from "../measure/costs.ts";
 import { count } from "../trace/numbers.ts";
 import { columnsOf, fitted, indented, type Layout, padded, printable, widest, wrapped } from "./parts/layout.ts";
-import { plainText, table } from "./parts/markdown.ts";
+import { plainText, table } from "./parts/markup.ts";
 import { BY_SIZE, type Panel, type Point, svg } from "./parts/plot.ts";
 
 /** Returns the page, and its pictures by the name of their file beside it. */

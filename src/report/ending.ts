@@ -1,6 +1,6 @@
 /** The last lines of a command with several configurations, and the line of a model in an overview. */
 import { stripVTControlCharacters } from "node:util";
-import { count, plural, seconds } from "../trace/numbers.ts";
+import { count, plural, seconds, sum } from "../trace/numbers.ts";
 import { columnsOf, flowed, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import { type AnyOutcome, type CommandRun, isFound, isOfRuns, PAST, type Result, resultsIn, statusOf } from "./run.ts";
 
@@ -70,8 +70,6 @@ function figuresOf({ outcomes, seconds: elapsed, isOverview = false }: Ending): 
 function statesIn(results: readonly Result[]): string {
   return plural(sum(results.map((result) => (isOfRuns(result) ? 0 : result.distinct))), "state");
 }
-
-const sum = (figures: readonly number[]): number => figures.reduce((total, each) => total + each, 0);
 
 /** Columns of usual values, such as "123 held, 45 bugs caught", "12,345,678 states" and "12 min 34 s". */
 const COUNTS = 24;

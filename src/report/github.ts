@@ -4,7 +4,7 @@ import type { Site } from "../define/site.ts";
 import { count, plural, seconds } from "../trace/numbers.ts";
 import { printable } from "../trace/printable.ts";
 import { accountOf } from "./account.ts";
-import { fenced, plainText } from "./parts/markdown.ts";
+import { fenced, plainText } from "./parts/markup.ts";
 import type { AnyOutcome, CommandRun, Report, Result, Setting } from "./run.ts";
 import { isFound, isInterrupted, isOfRuns, PAST, verdictOn } from "./run.ts";
 import { mermaidOf } from "./trace/mermaid.ts";

@@ -2,7 +2,7 @@
 import { type Catches, isAsItShould, type Kill, type MatrixRow } from "../measure/mutants.ts";
 import { count, plural } from "../trace/numbers.ts";
 import { flowed, indented, type Layout, padded, printable, widest, wrapped } from "./parts/layout.ts";
-import { table } from "./parts/markdown.ts";
+import { table } from "./parts/markup.ts";
 
 export type Matrix = { readonly rows: readonly MatrixRow[]; readonly catches: readonly Catches[] };
 

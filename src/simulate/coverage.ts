@@ -7,7 +7,7 @@
 import { memoised } from "../define/memo.ts";
 import { nodesByComponent } from "../define/system.ts";
 import { canonicalText } from "../define/value.ts";
-import { Phases } from "../engine/covered.ts";
+import { phasesIn } from "../engine/covered.ts";
 import { sha256 } from "../trace/encoding.ts";
 import type { Walk } from "./walk.ts";
 
@@ -38,7 +38,7 @@ export function coverageOf<State>(walk: Walk<State>) {
   const reported = new Map([...nodes.keys()].filter(isLocal).map((component) => [component, 0]));
   /** By component and id. */
   const fingerprints: readonly number[][] = domains.map(() => []);
-  const phases = new Phases(system, domains);
+  const phaseOf = phasesIn(system, domains);
   /** By phase and sort of step. */
   const times = new Map<string, Map<string, number>>();
   /** The states of the present run. */
@@ -62,7 +62,7 @@ export function coverageOf<State>(walk: Walk<State>) {
       present.add(state);
       if (last === undefined) return;
       const { event, sort } = last;
-      const sorts = memoised(times, event.kind === "action" ? "" : phases.of(event.node, idsBefore), () => new Map());
+      const sorts = memoised(times, event.kind === "action" ? "" : phaseOf(event.node, idsBefore), () => new Map());
       sorts.set(sort, (sorts.get(sort) ?? 0) + 1);
     },
 

@@ -9,7 +9,7 @@ import { type Ending, type Eventual, type Fairness, owedIn } from "../define/pro
 import { isEnding, isPromise, type Property } from "../define/property.ts";
 import { cutOffsIn } from "../define/system.ts";
 import type { KnownEvent } from "../engine/traits.ts";
-import type { GoalTimes } from "./goal-times.ts";
+import type { GoalTimes } from "./result.ts";
 import type { Walk } from "./walk.ts";
 
 /** A property of whole runs. */

@@ -1,7 +1,7 @@
 /** The matchers as Vitest calls them: each searches, and explains the result if it is not the expected one. */
 import { never } from "../check/counterexample.ts";
 import type { CheckResult } from "../check/result.ts";
-import { type Checkable, isSystem, type Model, propertyNamed } from "../define/model.ts";
+import { type Checkable, isModel, isSystem, type Model, propertyNamed } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import { isJudged, type Property, sometimes } from "../define/property.ts";
 import type { System } from "../define/system.ts";
@@ -154,7 +154,7 @@ function asWitness(result: CheckResult): CheckResult {
  */
 function checkableFrom(matcher: string, subject: unknown, limits: object, more: readonly string[] = []): Checkable {
   requireNames(`${matcher} has no option`, limits, [...more, ...OPTIONS], PASSED_ON);
-  if (typeof subject === "function" && "modelName" in subject && "configured" in subject) return (subject as Model)();
+  if (isModel(subject)) return subject();
   if (typeof subject === "object" && subject !== null && "system" in subject && "properties" in subject) {
     const { expect: _, ...rest } = subject as Checkable;
     return rest;

@@ -1,8 +1,8 @@
 /**
  * Matchers for Vitest: `import "synod/vitest"` in a test, or once in `setupFiles`.
  *
- * ```ts test("agreement", () => expect(multiPaxos({ replicas: 3 })).toHold(agreement)); test("the bug is caught", () =>
- * expect(multiPaxos({ bug: "accept-no-bump" })).toViolate("agreement", { within: 9 })); ```
+ *     test("agreement", () => expect(multiPaxos({ replicas: 3 })).toHold(agreement));
+ *     test("a bug", () => expect(multiPaxos({ bug: "accept-no-bump" })).toViolate("agreement", { within: 9 }));
  *
  * Every matcher searches, so it returns a promise: return it from the test, or await it. Otherwise it is awaited at the
  * end of the test. A failure reads as on the terminal; its trace is saved under `reports/traces/` and attached to the

@@ -27,12 +27,15 @@ export function enabledIn({ groups }: System<unknown>, values: Values, asked?: A
   );
 }
 
-/** The enabled steps, each with its choice: the number of those before it with the same event. */
-export function choicesIn(system: System<unknown>, values: Values): (Enabled & { readonly choice: number })[] {
-  return enabledIn(system, values).map((each, at, all) => {
-    const choice = all.slice(0, at).filter(({ event }) => sameEvent(event, each.event)).length;
-    return { ...each, choice };
-  });
+/** Returns one of the enabled steps with its choice: the number of those before it with the same event. */
+export function stepAt<Step extends { readonly event: Event }>(enabled: readonly Step[], at: number) {
+  const step = enabled[at] as Step;
+  return { ...step, choice: enabled.slice(0, at).filter(({ event }) => sameEvent(event, step.event)).length };
+}
+
+/** The enabled steps, each with its choice. */
+export function choicesIn(system: System<unknown>, values: Values) {
+  return enabledIn(system, values).map((_, at, all) => stepAt(all, at));
 }
 
 /** The enabled steps with this event; the index of each is its choice. */

@@ -7,6 +7,8 @@ export function count(value: number): string {
   return String(whole).replace(/\B(?=(?:\d{3})+$)/g, ",");
 }
 
+export const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0);
+
 /** "1 state", "2 states". */
 export const plural = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
 

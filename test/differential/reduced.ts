@@ -98,7 +98,7 @@ function ended<View>(search: Search<View>): Search<View> {
 function foundBy<View>(search: Search<View>, isWhole: boolean) {
   const { space } = search;
   return {
-    exercised: [...space.exercised].sort(),
+    exercised: [...space.covered.actions].sort(),
     bounds: space.system.bounds.filter(({ reached }) => reached(() => [])).map(({ name }) => name),
     violated: Object.fromEntries([...decidedBy(search), ...(isWhole ? lostIn(search) : [])]),
   };

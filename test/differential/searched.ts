@@ -98,7 +98,7 @@ function toldBy<View>(search: Search<View>): ReturnType<typeof toldOf> {
   return {
     counts,
     isComplete: search.isComplete,
-    exercised: [...search.space.exercised].sort(),
+    exercised: [...search.space.covered.actions].sort(),
     hits: Object.fromEntries([...decidedBy(search), ...lostIn(search)]),
   };
 }

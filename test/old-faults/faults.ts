@@ -199,8 +199,8 @@ export const oldFaults: readonly OldFault[] = [
   {
     what: "updates that say that they commute were believed",
     file: "src/engine/transitions.ts",
-    right: "return ++this.count <= FIRST ||",
-    wrong: "return ++this.count < 0 &&",
+    right: "return ++this.claims <= FIRST ||",
+    wrong: "return ++this.claims < 0 &&",
     test: "test/space/claims.test.ts",
   },
   {

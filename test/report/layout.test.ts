@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { columnsOf, fitted, flowed, padded, wrapped } from "../../src/report/parts/layout.ts";
-import { fenced, plainText } from "../../src/report/parts/markdown.ts";
+import { fenced, plainText } from "../../src/report/parts/markup.ts";
 import { count } from "../../src/trace/numbers.ts";
 
 const text = fc.string({

@@ -23,10 +23,6 @@ export class GoalJudge<State> extends Judge<State> {
 
   readonly kindOf = (rows: Int32Array, base: number): "goal" | "excused" | "open" =>
     this.is("goal", rows, base) ? "goal" : this.is("excused", rows, base) ? "excused" : "open";
-
-  get evaluations(): number {
-    return this.properties.reduce((sum, { evaluations }) => sum + evaluations, 0);
-  }
 }
 
 /** Marks of open states, which are neither goal nor excused; all others have none. */

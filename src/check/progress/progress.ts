@@ -152,11 +152,10 @@ function* outcomeOf<State>(open: OpenStates<State>): Generator<undefined, Outcom
 }
 
 /** Whether a bound may have cut an event off; budgets for faults do not count. */
-function mayCutOff<State>({ system, domains }: Space<State>): boolean {
-  const valuesOf = (component: number) => domains[component]?.values ?? [];
+function mayCutOff<State>({ system, valuesHad }: Space<State>): boolean {
   return (
     (system.reported?.().size ?? 0) > 0 ||
-    system.bounds.some(({ isFault = false, reached }) => !isFault && reached(valuesOf))
+    system.bounds.some(({ isFault = false, reached }) => !isFault && reached(valuesHad))
   );
 }
 

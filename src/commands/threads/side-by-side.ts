@@ -21,18 +21,13 @@ export type News = Parameters<OnProgress>;
 
 interface Work<Made> {
   readonly pieces: number;
-  readonly thread: "check-worker" | "mutants-worker";
   /** The data by which a thread finds the same pieces. */
   readonly data: unknown;
   /** Makes a piece in this thread. `isAlone` says that no other thread works beside it. */
   readonly make: (at: number, onProgress: OnProgress, isAlone: boolean) => Promise<Made>;
 }
 
-export function sideBySide<Made>(
-  signal: AbortSignal,
-  workers: number | undefined,
-  { pieces, thread, data, make }: Work<Made>,
-) {
+export function sideBySide<Made>(signal: AbortSignal, workers: number | undefined, { pieces, data, make }: Work<Made>) {
   let pool: WorkerPool<Made, News> | undefined;
   // The piece that is awaited, and the listener to its progress.
   let awaited = 0;
@@ -40,7 +35,7 @@ export function sideBySide<Made>(
   const start = (first: number) => {
     const members = Math.min(workerCount(workers), pieces - first);
     const onNews = (piece: number, news: News) => piece === awaited && listener(...news);
-    if (members > 1) pool = new WorkerPool({ members, entry: threadFile(thread), data }, pieces, { first, onNews });
+    if (members > 1) pool = new WorkerPool({ members, entry: threadFile("worker"), data }, pieces, { first, onNews });
   };
   const stop = () => pool?.stop();
   signal.addEventListener("abort", stop);

@@ -1,6 +1,8 @@
 /** Actor systems (nodes, a network, faults with budgets, and observers) and their state as properties read it. */
+
 import { SynodError } from "../../errors.ts";
 import type { Address, Message, OfType } from "../event.ts";
+import { memoised } from "../memo.ts";
 import { printedAs, printedAsRead, type Show } from "../shown.ts";
 import type { Projection, Read } from "../system.ts";
 import type { Value } from "../value.ts";
@@ -100,13 +102,10 @@ const read = new Map<string, Projection>();
 const compared = new Map<string, Projection>();
 
 function messagesOf(type: string, known: typeof read): Projection {
-  let projection = known.get(type);
-  if (projection === undefined) {
+  return memoised(known, type, () => {
     const of = (value: Value) => (value as Inbox).filter(({ message }) => message.type === type);
-    projection = { name: `inbox of ${type}`, messages: type, isCompared: known === compared, of };
-    known.set(type, projection);
-  }
-  return projection;
+    return { name: `inbox of ${type}`, messages: type, isCompared: known === compared, of };
+  });
 }
 
 /** By state, the function that reads it; and by network, the messages of a type for a comparison with another state. */

@@ -5,7 +5,7 @@
 import type { Address } from "../event.ts";
 import { insteadOf, nearest } from "../names.ts";
 import type { ValuesOf } from "../system.ts";
-import { canonicalText, sameValue, type Value } from "../value.ts";
+import { sameValue, shortText, type Value } from "../value.ts";
 import type { AnyObserver } from "./actors.ts";
 import { FAULTS, type Faults } from "./faults.ts";
 import type { Inbox } from "./network.ts";
@@ -137,9 +137,6 @@ function blindAmong(observers: Watched, valuesOf: (at: number) => readonly Value
   });
 }
 
-/** Characters of an event in a warning. */
-const LENGTH = 100;
-
 /** Returns nothing if the observer's events belong to another one, as with an observer for each node. */
 function whyBlind(observer: WatchedObserver, all: readonly WatchedObserver[]): string | undefined {
   const [first] = observer.received;
@@ -147,8 +144,7 @@ function whyBlind(observer: WatchedObserver, all: readonly WatchedObserver[]): s
   if (first === undefined)
     return observer.of === undefined ? "no node records anything" : `${observer.of} records nothing`;
   if (observer.received.some((received) => all.some((each) => takes(each, received)))) return undefined;
-  const text = canonicalText(first.event);
-  const event = text.length > LENGTH ? `${text.slice(0, LENGTH)}…` : text;
+  const event = shortText(first.event);
   const missed: string[] = [];
   takes(observer, first, missed);
   return missed.length === 0 ? `it ignores ${event}` : `it reads "${missed[0]}", which is not in ${event}`;

@@ -2,8 +2,10 @@
  * The purity audit: the functions of a model must depend on their arguments alone. Each runs twice, the second time
  * with other clocks and random numbers, and on values whose keys are in reverse order, and both results must be equal.
  */
+
 import { performance } from "node:perf_hooks";
 import { SynodError } from "../../errors.ts";
+import { memoised } from "../memo.ts";
 import type { AuditMode } from "../system.ts";
 import { sameValue, type Value } from "../value.ts";
 import { freeze } from "./freeze.ts";
@@ -134,14 +136,10 @@ const images = new WeakMap<object, object>();
  * absent. A function sees this order, and equal states must not behave differently.
  */
 export function mirrored(value: Value): Value {
-  if (typeof value !== "object" || value === null) return value;
-  let image = images.get(value);
-  if (image === undefined) {
-    image = freeze(reversed(value));
-    images.set(freeze(value, true), image);
-  }
-  return image;
+  return typeof value === "object" && value !== null ? memoised(images, value, imageOf) : value;
 }
+
+const imageOf = (value: object): object => freeze(reversed(freeze(value, true)));
 
 function reversed(value: object): object {
   if (Array.isArray(value)) return Array.from(value, mirrored);

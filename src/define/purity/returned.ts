@@ -1,8 +1,7 @@
 /**
  * States that reducers return: as in Immer and Redux Toolkit, a reducer may return a state instead of changing its
- * draft. Short functions also return other things by accident: `(self, { vote }) => (self.vote = vote)`, `(_, { to }, {
- * send }) => to.map((each) => send(each, …))`, or a message that they were given or have sent. These are recognised by
- * their fields, and ignored.
+ * draft. Short functions also return other things by accident: `(self, { vote }) => (self.vote = vote)`, the result of
+ * a `map`, or a message that they were given or have sent. These are recognised by their fields, and ignored.
  */
 import { inspect, isDeepStrictEqual } from "node:util";
 import { current, isDraft, isDraftable } from "immer";

@@ -115,6 +115,10 @@ export class Judge<State> {
     this.noteDecided();
   }
 
+  get evaluations(): number {
+    return this.properties.reduce((sum, { evaluations }) => sum + evaluations, 0);
+  }
+
   /** Marks all properties as undecided, to judge another run. Memoised verdicts are kept. */
   startAfresh(): void {
     for (const judged of this.properties) {
@@ -230,12 +234,6 @@ export class Judge<State> {
 
   private idsIn({ rows, base }: RowAt): Int32Array {
     return this.space.layout.unpack(rows, base);
-  }
-
-  isViolated(name: string): boolean {
-    return this.properties.some(
-      ({ property, decidedAt }) => property.name === name && property.kind !== "sometimes" && decidedAt >= 0,
-    );
   }
 
   /**

@@ -3,7 +3,9 @@
  * on the order of keys or members. At the end of a run they are evaluated again on mirror images: equal values in the
  * reverse order.
  */
+
 import { decides, type Span, type Views } from "../../define/evaluate.ts";
+import { memoised } from "../../define/memo.ts";
 import type { Judged } from "../../define/property.ts";
 import { mirrored, notDeterministic } from "../../define/purity/audit.ts";
 import type { Value } from "../../define/value.ts";
@@ -68,8 +70,7 @@ export class PropertyAudit<State> {
       before[component] = first[component];
       after[component] = last[component];
     }
-    this.reading = reads.get(judged) ?? new Set();
-    reads.set(judged, this.reading);
+    this.reading = memoised(reads, judged, () => new Set());
     return decides(judged.property, span, this.views);
   }
 

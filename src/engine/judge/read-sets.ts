@@ -7,6 +7,7 @@
  * that the part reads in a stuttering step. Two sets are kept for each place: the parts affected by its change, and
  * those that have read it in any step. Most parts read one node first, and others only if that one has changed.
  */
+import { memoised } from "../../define/memo.ts";
 import { grown } from "../arena.ts";
 import { Tuples } from "../interner.ts";
 import { bitOf, type Layout, WORD } from "../layout.ts";
@@ -265,13 +266,8 @@ class PartSets {
   }
 
   private findUnion(one: number, other: number): number {
-    const pair = one * BEYOND_SETS + other;
-    let union = this.allUnions.get(pair);
-    if (union === undefined) {
-      union = this.numberOf([...new Set([...this.in(one), ...this.in(other)])].sort((a, b) => a - b));
-      this.allUnions.set(pair, union);
-    }
-    return union;
+    const both = () => [...new Set([...this.in(one), ...this.in(other)])].sort((a, b) => a - b);
+    return memoised(this.allUnions, one * BEYOND_SETS + other, () => this.numberOf(both()));
   }
 }
 

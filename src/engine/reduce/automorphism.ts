@@ -8,7 +8,7 @@
  */
 import type { Envelope, Inbox } from "../../define/nodes/network.ts";
 import type { Effect } from "../../define/system.ts";
-import { canonicalText, type Value } from "../../define/value.ts";
+import { shortText, type Value } from "../../define/value.ts";
 import type { Reaction, Reactions, Result } from "./reactions.ts";
 import type { Transposition } from "./transpositions.ts";
 
@@ -50,7 +50,7 @@ export function automorphismOf(transposition: Transposition, reactions: Reaction
   function define(domain: number, id: number, image: number, what = subject): void {
     const [forth, back] = [images[domain]!, images[places[domain]!]!];
     if ((forth[id] ?? image) !== image || (back[image] ?? id) !== id)
-      differ(`${what()}: ${shown(domains[domain]!.values[id])} has two counterparts`);
+      differ(`${what()}: ${shortText(domains[domain]!.values[id])} has two counterparts`);
     forth[id] = image;
     back[image] = id;
   }
@@ -74,7 +74,7 @@ export function automorphismOf(transposition: Transposition, reactions: Reaction
     // A budget does not belong to a node.
     if (components[domain]?.isBudget) return id;
     const value = domains[domain]!.values[id];
-    const { messages, withMessage } = mailboxAt[domain] ?? differ(`${shown(value)} has no counterpart`);
+    const { messages, withMessage } = mailboxAt[domain] ?? differ(`${shortText(value)} has no counterpart`);
     const envelopes = (value as Inbox).map(
       (envelope) => domains[places[messages]!]!.values[imageOf(messages, domains[messages]!.idOf(envelope))],
     ) as Inbox;
@@ -168,9 +168,4 @@ export function automorphismOf(transposition: Transposition, reactions: Reaction
 
   untilDifferent(() => initial.forEach(compareInitial));
   return automorphism;
-}
-
-function shown(value: Value): string {
-  const text = canonicalText(value);
-  return text.length > 100 ? `${text.slice(0, 99)}…` : text;
 }

@@ -4,11 +4,11 @@
  * to have been removed too early; then the search begins again and knows more. Types of messages that a property reads
  * in inboxes are kept, and those that were removed too early several times.
  */
+import { memoised } from "../../define/memo.ts";
 import type { Envelope, Inbox } from "../../define/nodes/network.ts";
 import type { Effect } from "../../define/system.ts";
 import { GroupTable } from "../group-table.ts";
-import type { Mailbox } from "./mailboxes.ts";
-import type { Reactions } from "./reactions.ts";
+import type { Mailbox, Reactions } from "./reactions.ts";
 
 /** Rounds in which a type of messages may be removed too early before it is kept. */
 const PATIENCE = 3;
@@ -84,13 +84,13 @@ export class InertMessages {
    * fault that does more than lose and duplicate messages may revive them; none that comes with Synod does.
    */
   noteRemoval({ inbox: component, faults }: Mailbox, inbox: Inbox, left: Inbox): void {
-    const { exercised, system } = this.reactions.space;
+    const { covered, system } = this.reactions.space;
     for (const { message } of inbox) if (!left.some((each) => each.message === message)) this.removed.add(message.type);
     const valueAt = (each: number) => (each === component ? inbox : system.initial[0]![each]);
     for (const fault of faults) {
       const { reads, expand } = system.groups[fault]!;
       for (const { action, writes } of expand(reads.map(valueAt))) {
-        if (action !== null) exercised.add(action);
+        if (action !== null) covered.actions.add(action);
         const isNew = (envelope: Envelope) => !inbox.includes(envelope);
         if (writes.some(([written, value]) => written === component && (value as Inbox).some(isNew))) this.keepAll();
       }
@@ -153,8 +153,7 @@ type Ignores = (envelope: Envelope, local: number) => boolean;
 function ignoringAt(mailbox: Mailbox, reactions: Reactions): Ignores {
   const answers = new Map<Envelope, boolean[]>();
   return (envelope, local) => {
-    const known = answers.get(envelope) ?? [];
-    answers.set(envelope, known);
+    const known = memoised(answers, envelope, () => []);
     try {
       known[local] ??= reactions.ignores(mailbox, local, envelope);
     } catch {

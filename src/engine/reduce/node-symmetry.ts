@@ -2,6 +2,7 @@
  * Symmetry reduction: a state stands for all that differ from it only by a permutation of symmetric nodes. Properties
  * may tell the nodes apart, so all of these states are judged.
  */
+import { memoised } from "../../define/memo.ts";
 import type { Judge } from "../judge/judge.ts";
 import type { Space } from "../space.ts";
 import { Asymmetry, type Automorphism, automorphismOf } from "./automorphism.ts";
@@ -195,8 +196,7 @@ export class NodeSymmetry<State> {
         this.seen = permutations.orbitsOf(places.map(({ component }) => component));
         judged.clear();
       }
-      const keys = judged.get(what) ?? new Set();
-      judged.set(what, keys);
+      const keys = memoised(judged, what, () => new Set());
       if (keys.size > MOST_KEYS) keys.clear();
       if (keys.has(keyOf(ends))) return;
       for (const each of permutations.imagesOf(ends, keyOf, keys)) if (each !== ends) judge(each);

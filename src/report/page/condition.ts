@@ -1,7 +1,7 @@
 /** Conditions on states and steps, such as `any server.role was leader`. It also runs in browsers. */
 import { roleOf } from "../../define/event.ts";
 import { SynodError } from "../../errors.ts";
-import type { Part } from "./picture.ts";
+import { isLane, type Part } from "./picture.ts";
 
 /** A part of the state, or a field in it. */
 export interface Place {
@@ -74,9 +74,6 @@ export function conditionIn(text: string, parts: readonly Part[]): Condition | u
   const places: Place[] = [];
   return { places, readings: meaningsOf(text, parts).map((names) => clauseIn(text, names, parts, places)) };
 }
-
-/** Returns whether `any` may mean a part: a node, or a variable of a system without nodes. */
-export const isLane = ({ kind }: Part): boolean => kind === "node" || kind === "variable";
 
 /** The indices of parts, by the names that stand for them. */
 type Names = ReadonlyMap<string, number>;

@@ -11,9 +11,8 @@ import type { Replay } from "../../trace/replay.ts";
 import { flightsOf, messageWords } from "../../trace/sent.ts";
 import { explanationOf } from "../explanation.ts";
 import { TOOL } from "../run.ts";
-import { isLane } from "./condition.ts";
 import { causesOf, judgementsOf } from "./judgements.ts";
-import type { Judgement, Part, Phrase, Picture, PooledValue } from "./picture.ts";
+import { isLane, type Judgement, type Part, type Phrase, type Picture, type PooledValue } from "./picture.ts";
 
 interface Drawing<State> extends Partial<Pick<Picture, "notes" | "stages" | "replay">> {
   readonly model: Checkable<State>;

@@ -44,6 +44,9 @@ export type Phrase = { readonly text: string; readonly step?: number };
 
 export type Part = { readonly name: string; readonly kind: "node" | "variable" | "observer" | "budget" };
 
+/** Returns whether a part has a column: a node, or a variable of a system without nodes. */
+export const isLane = ({ kind }: Part): boolean => kind === "node" || kind === "variable";
+
 export interface PictureStep {
   readonly kind: Event["kind"];
   /** The node; absent for an action of the system. */

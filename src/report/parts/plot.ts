@@ -1,5 +1,5 @@
 /** Line plots side by side as one SVG file, light or dark. A library would be the largest dependency of Synod. */
-import { xmlText } from "./xml.ts";
+import { xmlText } from "./markup.ts";
 
 export type Panel = { readonly title: string; readonly series: readonly Series[] };
 

@@ -1,0 +1,26 @@
+/** A worker of a command: finds the same configurations, and makes some of their searches, mutants or random runs. */
+import { type Mutant, madeRow } from "../../measure/mutants.ts";
+import { joinSimulation, type SimulationInput } from "../../simulate/round.ts";
+import { givenData } from "../../threads/thread.ts";
+import { joinPool } from "../../threads/worker-pool.ts";
+import { type SearchInput, searchOne } from "../check.ts";
+import { chosenMutants, type MutantInput } from "../mutants.ts";
+import { choose, sameAmong } from "../selection.ts";
+import type { RunsInput } from "../simulate.ts";
+import type { News } from "./side-by-side.ts";
+
+const input = givenData() as SearchInput | MutantInput | SimulationInput;
+if ("plan" in input) {
+  const { folder, options, ...wanted } = input.model as RunsInput;
+  await joinSimulation(async () => sameAmong(await choose(folder, options, "sound"), wanted).build());
+} else if ("effort" in input) {
+  const mutants = await chosenMutants(input.folder, input.words);
+  joinPool<unknown, News>((at, tell, signal) =>
+    madeRow(mutants[at] as Mutant, input.effort, { signal, onProgress: (...news) => tell(news) }),
+  );
+} else {
+  const chosen = await choose(input.folder, input.options);
+  joinPool<unknown, News>(async (at, tell, signal) =>
+    searchOne(sameAmong(chosen, input.names[at]), input, { signal, onProgress: (...news) => tell(news) }),
+  );
+}
