@@ -105,7 +105,7 @@ const leadsWithAMajority = alwaysEach<Cluster, Seen>(
     const voters = servers.filter((voter) => hasVoted(voter, name, currentTerm));
     return 2 * voters.length > servers.length
       ? undefined
-      : violation(`${name} leads term ${currentTerm} with ${voters.length} votes of ${servers.length}`);
+      : violation(`${name} leads term ${currentTerm} with ${voters.length} of ${servers.length} votes`);
   },
   { about: "Any two majorities share a server, which votes once a term.", source: "Raft, §5.2" },
 );

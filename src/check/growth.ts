@@ -149,5 +149,5 @@ function boundsText(
 function fewerReads({ groups }: System<unknown>, { group, blocks }: Learned["busiest"]): string | undefined {
   const reads = groups.find(({ name }) => name === group)?.reads ?? [];
   if (reads.length < 2 || blocks < NOTABLE_BLOCKS) return undefined;
-  return `read fewer components in actions that read ${group}: ${count(blocks)} combinations`;
+  return `split the actions that read ${group.replaceAll(" × ", " and ")}: they ran for ${count(blocks)} combinations of values`;
 }

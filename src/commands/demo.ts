@@ -1,7 +1,6 @@
 /** `synod demo`: a protocol with a seeded bug, the shortest run that shows it, and the page of that run. */
-import { join, relative } from "node:path";
-import { PACKAGE } from "../define/site.ts";
 import { checkCommand } from "./check.ts";
+import { shippedFile } from "./models.ts";
 import type { Options } from "./options.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -18,7 +17,7 @@ synod init writes a small protocol of your own; synod check searches it.
 export async function demoCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, stdout } = terminal;
   // A project may have models of its own, so this one is named by its file.
-  const model = join(relative(folder, PACKAGE) || ".", "dist/models/raft.js");
+  const model = shippedFile(folder, "raft");
   stdout.write(BEFORE);
   const exitCode = await checkCommand(terminal, { ...options, words: [`${model}/vote-not-durable`] });
   if (exitCode === 0) stdout.write(AFTER);

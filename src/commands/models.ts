@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import Module, { createRequire } from "node:module";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { isModel, type Model } from "../define/model.ts";
 import { nameGivenTwice, nearest, suggestion } from "../define/names.ts";
@@ -36,10 +36,19 @@ export function partsOf(folder: string, word: string): Word {
 export async function loadModels(folder: string, { file, name = "" }: Word): Promise<readonly Model[]> {
   if (file !== undefined) return await exportedModels(resolve(folder, file), file, "");
   const manifest = manifestFor(folder);
-  const single = join(PACKAGE, "dist/models", `${baseOf(name)}.js`);
-  const isSingle = manifest.path === join(PACKAGE, "package.json") && existsSync(single);
+  const single = manifest.path === join(PACKAGE, "package.json") ? shippedFile(folder, name) : undefined;
   const origin = `, named by ${manifest.path}`;
-  return await exportedModels(isSingle ? single : locationOf(manifest), `${manifest.models}${origin},`, origin);
+  return await exportedModels(
+    single ? resolve(folder, single) : locationOf(manifest),
+    `${manifest.models}${origin},`,
+    origin,
+  );
+}
+
+/** Returns the path from a folder to the file of a model that comes with Synod, if there is one of that name. */
+export function shippedFile(folder: string, name: string): string | undefined {
+  const path = join(PACKAGE, "dist/models", `${baseOf(name)}.js`);
+  return existsSync(path) ? relative(folder, path) : undefined;
 }
 
 const OWN_HINT = " These come with Synod. For your own, name the file, as in ./protocols/lease.ts.";
@@ -50,7 +59,10 @@ export function modelNamed(models: readonly Model[], folder: string, { file, nam
   if (model !== undefined) return model;
   const known = models.map(({ modelName }) => modelName);
   const isOwn = file !== undefined || hasModels(folder) || nearest(name, known) !== undefined;
-  const hint = `${suggestion(name, known)} \`synod list\` shows all.${isOwn ? "" : OWN_HINT}`;
+  const usual = `${suggestion(name, known)} \`synod list\` shows all.${isOwn ? "" : OWN_HINT}`;
+  // It must not take the place of a model that the project has lost.
+  const shipped = file === undefined && shippedFile(folder, name);
+  const hint = shipped ? `For the one that comes with Synod, name its file: ${shipped}` : usual;
   throw new SynodError("unknownModel", `there is no model ${name}`, { hint });
 }
 

@@ -224,7 +224,7 @@ export class PackedTransitions {
   }
 }
 
-/** The first `FIRST` tests of claims are run, and one in `ONE_OF` of the later ones: a false claim mostly fails early. */
+/** The first `FIRST` claims are tested, and one in `ONE_OF` of the later ones: a false one mostly fails early. */
 const FIRST = 1024;
 const ONE_OF = 64;
 

@@ -115,7 +115,7 @@ test("actions that read more than one growing component", async () => {
   });
   const system = transitionSystem({ initial: { a: 0, b: 0 }, actions: [up("a"), up("b")] });
   const [, reads] = (await searched(system, 2_000)).growth?.advice ?? [];
-  expect(reads).toMatch(/^read fewer components in actions that read a × b: [\d,]+ combinations$/);
+  expect(reads).toMatch(/^split the actions that read a and b: they ran for [\d,]+ combinations of values$/);
 });
 
 test("a search that goes on is looked at after half a minute, and then ever more seldom", () => {
