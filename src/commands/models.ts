@@ -62,7 +62,7 @@ export function modelNamed(models: readonly Model[], folder: string, { file, nam
   const usual = `${suggestion(name, known)} \`synod list\` shows all.${isOwn ? "" : OWN_HINT}`;
   // It must not take the place of a model that the project has lost.
   const shipped = file === undefined && shippedFile(folder, name);
-  const hint = shipped ? `For the one that comes with Synod, name its file: ${shipped}` : usual;
+  const hint = shipped ? `${usual} For the one that comes with Synod, name its file: ${shipped}` : usual;
   throw new SynodError("unknownModel", `there is no model ${name}`, { hint });
 }
 

@@ -32,3 +32,11 @@ test("it is not said to programs, of models that were named, or of a project tha
   writeFileSync(join(folder, "package.json"), JSON.stringify({ synod: { models: lock } }));
   expect(await beginningOf("check")).toMatch(/^3 not checked /);
 });
+
+test("a project with models of its own learns the file of a model that comes with Synod", async () => {
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ synod: { models: lock } }));
+  const refused = await run(folder, ["list", "raft"]);
+  expect(refused.code).toBe(2);
+  const [file] = /\S+raft\.js/.exec(refused.stderr) ?? [];
+  expect((await run(folder, ["list", file ?? "no file is named"])).stdout).toContain("vote-not-durable");
+});
