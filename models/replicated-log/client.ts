@@ -1,6 +1,6 @@
 /** A client numbers its requests (S14), sends them to all servers, and again until it has the reply (S16). */
 import { type Context, defineNode } from "synod";
-import type { Message } from "./messages.ts";
+import { acknowledgedBy, type Message } from "./messages.ts";
 
 export interface Client {
   sent: number; // of its latest request
@@ -8,7 +8,7 @@ export interface Client {
 }
 
 export interface ClientOptions {
-  readonly outstanding: number; // S19: the most requests under way
+  readonly outstanding: number;
   readonly commandOf: (client: number, number: number) => string | undefined; // undefined after the last one
 }
 
@@ -21,7 +21,7 @@ export function client({ outstanding, commandOf }: ClientOptions) {
       const number = self.sent + 1;
       const command = commandOf(index, number);
       const oldest = Math.min(...self.waiting.keys()); // Infinity if it has all replies
-      if (command === undefined || oldest <= number - outstanding) return;
+      if (command === undefined || oldest <= acknowledgedBy(number, outstanding)) return;
       self.sent = number;
       self.waiting.set(number, command);
       broadcast("server", { type: "request", number, command });
@@ -31,7 +31,7 @@ export function client({ outstanding, commandOf }: ClientOptions) {
   return defineNode<Client, Message, Answered>({
     name: "client",
     initial: () => ({ sent: 0, waiting: new Map() }),
-    // Otherwise it would reuse numbers after a crash.
+    // These survive a crash; otherwise it would reuse numbers.
     durable: ["sent", "waiting"],
     start: requestMore,
     on: {
@@ -43,7 +43,7 @@ export function client({ outstanding, commandOf }: ClientOptions) {
     },
     timers: {
       resend: {
-        // Otherwise it would fire for nothing.
+        // Only while it waits; otherwise the timer would fire for nothing.
         enabled: ({ waiting }) => waiting.size > 0,
         run({ waiting }, { broadcast }) {
           for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))

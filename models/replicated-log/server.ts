@@ -1,22 +1,31 @@
-/** A server of Multi-Paxos, in the order of the slides. `rules.x` is the `x` above it, unless a bug is seeded. */
+/**
+ * A server of Multi-Paxos, in the order of the slides. Small functions such as `mayVote` are the rules that make it
+ * safe. Handlers call them as `rules.mayVote`, so that a seeded bug can replace one.
+ */
 import { type Address, type Context, type Delivery, defineNode } from "synod";
 import { type Epoch, NO_EPOCH, nextEpochOf } from "../basic-paxos/epoch.ts";
 import { majority } from "../basic-paxos/quorum.ts";
-import { type Message, NOOP, type Request, type Slot, type Value, type Vote } from "./messages.ts";
+import { acknowledgedBy, type Message, NOOP, type Request, type Slot, type Value, type Vote } from "./messages.ts";
 
 // ---- S4: a server is acceptor, learner and leader in one
 
 export interface Server {
   // Acceptor
-  promised: Epoch; // also the epoch that it leads, if it does
+  promised: Epoch;
   votes: Map<Slot, Vote>; // the latest in each slot
   // Learner
   chosen: Map<Slot, Value>;
-  executed: Slot; // the next one to execute
+  executed: Slot; // all slots before this one
   state: unknown; // of the program
   sessions: Map<Address, Session>; // by client
-  // Leader
+  // Leader, always in the epoch `promised`: it steps down when another server raises that
   leadership: Preparing | Leading | null;
+}
+
+/** The reply cache of a client. */
+export interface Session {
+  acknowledged: number; // the client has all replies up to this number
+  replies: Map<number, string>; // the later ones
 }
 
 interface Preparing {
@@ -40,7 +49,7 @@ export interface Program {
 export interface ServerOptions {
   readonly servers: number;
   readonly window: number; // S10: the most slots under way
-  readonly outstanding: number; // S19: the most requests of a client under way
+  readonly outstanding: number; // S19: see `acknowledgedBy`
   readonly program: Program;
   readonly rules: Rules;
 }
@@ -50,7 +59,7 @@ export type Voted = Vote & { readonly type: "voted"; readonly slot: Slot };
 
 type ServerContext = Context<Message, Voted>;
 
-/** The handler of a type of message. */
+/** The handler of a message. Its context also has the sender, `from`. */
 type On<Type> = (
   self: Server,
   message: Extract<Message, { type: Type }>,
@@ -58,10 +67,10 @@ type On<Type> = (
   options: ServerOptions,
 ) => void;
 
-/** The server handles its own copy at once: a leader is the first to promise, to vote and to learn. */
+/** The server handles its own copy right after the present handler, before any other server gets one. */
 function toAll(message: Message, context: ServerContext): void {
   context.send(context.self, message);
-  context.broadcast("server", message);
+  context.broadcast("server", message); // to the others
 }
 
 // ---- S5 to S7: a server that waits too long takes over
@@ -72,14 +81,14 @@ export function isWaiting({ leadership }: Server): boolean {
   return leadership?.phase !== "leading" || leadership.open.size > 0;
 }
 
-/** Round robin: of three servers, server 0 owns the epochs 0, 3, 6, … */
+/** The first own epoch after the promised one. Of three servers, server 0 owns 0, 3, 6, … */
 const nextEpoch = nextEpochOf;
 
 /** Phase 1a, for all slots from `executed` on (S8). */
 export function takeOver(self: Server, context: ServerContext, { servers, rules }: ServerOptions): void {
   const epoch = rules.nextEpoch(context.index, servers, self.promised);
   self.leadership = { phase: "preparing", promisers: new Set(), reported: new Map() };
-  toAll({ type: "prepare", epoch, slot: self.executed }, context);
+  toAll({ type: "prepare", epoch, slot: self.executed }, context); // its own copy sets `promised`
 }
 
 // ---- S8, S9: acceptors promise, and report their votes
@@ -109,19 +118,20 @@ const isQuorum = (some: ReadonlySet<Address>, servers: number): boolean => some.
 /** The latest vote counts: after a value is chosen, all later votes are for it. Otherwise an older one might win. */
 const isLater = (vote: Vote, other: Vote | undefined): boolean => other === undefined || vote.epoch > other.epoch;
 
+/** Without a vote nothing was chosen, and a noop fills the gap. */
 const adopt = (latest: Vote | undefined): Value => latest?.value ?? NOOP;
 
 export const onPromise: On<"promise"> = (self, { epoch, votes }, context, { servers, rules }) => {
   if (self.leadership?.phase !== "preparing" || epoch !== self.promised) return;
   const { promisers, reported } = self.leadership;
   promisers.add(context.from);
-  // Otherwise an outdated vote might be adopted.
+  // Keeps the latest vote of each slot; otherwise an outdated one might be adopted.
   for (const [slot, vote] of votes) if (rules.isLater(vote, reported.get(slot))) reported.set(slot, vote);
   if (!rules.isQuorum(promisers, servers)) return;
-  self.leadership = { phase: "leading", next: self.executed, open: new Map() };
+  const leading: Leading = { phase: "leading", next: self.executed, open: new Map() };
+  self.leadership = leading;
   const last = Math.max(-1, ...reported.keys());
-  for (let slot = self.executed; slot <= last; slot++)
-    propose(self.leadership, epoch, rules.adopt(reported.get(slot)), context);
+  while (leading.next <= last) propose(leading, epoch, rules.adopt(reported.get(leading.next)), context);
 };
 
 // ---- S10: votes, in several slots at once
@@ -148,16 +158,17 @@ const onAccept: On<"accept"> = (self, { epoch, slot, value }, context, { rules }
 
 /** A quorum of votes in one epoch chooses the value. */
 export const onAccepted: On<"accepted"> = (self, { epoch, slot, value }, context, { servers, rules }) => {
-  // Otherwise votes of an earlier epoch would count.
+  // Only votes for the present attempt; otherwise those of two epochs would add up.
   if (self.leadership?.phase !== "leading" || epoch !== self.promised) return;
   const proposal = self.leadership.open.get(slot);
-  if (proposal === undefined) return; // chosen already
+  if (proposal === undefined) return; // its own `learn` has closed it
   proposal.voters.add(context.from);
   if (rules.isQuorum(proposal.voters, servers)) toAll({ type: "learn", slot, value }, context);
 };
 
-// ---- S12: a crash loses everything else
+// ---- S12: crashes
 
+/** A server loses the rest. It learns a slot again when a new leader proposes it again. */
 const onDisk: readonly (keyof Server)[] = ["promised", "votes"];
 
 // ---- S14 to S17: the leader recognises copies of a request
@@ -165,9 +176,9 @@ const onDisk: readonly (keyof Server)[] = ["promised", "votes"];
 /** Returns the slot of a request that is proposed and not executed. */
 export function slotOf(self: Server, { open, next }: Leading, client: Address, number: number): Slot | undefined {
   for (let slot = self.executed; slot < next; slot++) {
-    // Otherwise a chosen request behind a gap would be missed.
+    // Open or chosen; otherwise a request that waits behind a gap would be missed.
     const value = open.get(slot)?.value ?? self.chosen.get(slot);
-    // Otherwise every copy would count as new.
+    // The same request; otherwise every copy would count as new.
     if (value !== NOOP && value?.client === client && value.number === number) return slot;
   }
   return undefined;
@@ -181,7 +192,7 @@ export function onRequest(self: Server, request: Request, context: ServerContext
   if (reply !== undefined) return context.send(client, { type: "reply", number, reply });
   // 2. Under way: wait; otherwise every copy would get a slot.
   if (slotOf(self, self.leadership, client, number) !== undefined) return;
-  // 3. New: propose it, or drop it if the window is full; otherwise nothing would limit the slots under way.
+  // 3. New, or so old that `isNew` will skip it: propose it if the window has room; otherwise slots have no limit.
   if (self.leadership.next < self.executed + window) propose(self.leadership, self.promised, request, context);
 }
 
@@ -190,29 +201,23 @@ export function onRequest(self: Server, request: Request, context: ServerContext
 const canExecute = ({ chosen, executed }: Server): boolean => chosen.has(executed);
 
 export const onLearn: On<"learn"> = (self, { slot, value }, context, options) => {
-  // Otherwise the leader would go on waiting for votes.
+  // Closes the proposal; otherwise the leader would go on waiting for votes.
   if (self.leadership?.phase === "leading") self.leadership.open.delete(slot);
   self.chosen.set(slot, value);
   while (options.rules.canExecute(self)) {
-    const next = self.chosen.get(self.executed++);
-    // Otherwise a noop would be executed.
-    if (next !== undefined && next !== NOOP) execute(self, next, context, options);
+    const next = self.chosen.get(self.executed++) ?? NOOP;
+    // Skips noops; otherwise they would count as requests.
+    if (next !== NOOP) execute(self, next, context, options);
   }
 };
-
-/** The reply cache of a client. */
-export interface Session {
-  acknowledged: number; // the client has all replies up to this number
-  replies: Map<number, string>; // the later ones
-}
 
 /** Two leaders may get a request chosen in two slots. Only the first counts; otherwise it would run twice. */
 const isNew = ({ acknowledged, replies }: Session, number: number) => number > acknowledged && !replies.has(number);
 
-/** With 2 outstanding, a client sends request 5 only when it has the replies up to 3. So these can be dropped. */
+/** Adds a reply, and drops those that the request acknowledges. */
 function remember(session: Session, { number }: Request, reply: string, outstanding: number): Session {
   // Never less than before; otherwise old copies would be new again.
-  const acknowledged = Math.max(session.acknowledged, number - outstanding);
+  const acknowledged = Math.max(session.acknowledged, acknowledgedBy(number, outstanding));
   const replies = [...session.replies, [number, reply] as const];
   return { acknowledged, replies: new Map(replies.filter(([each]) => each > acknowledged)) };
 }
@@ -226,7 +231,7 @@ function execute(self: Server, request: Request, context: ServerContext, options
   const { state, reply } = program.apply(self.state, command);
   self.state = state;
   self.sessions.set(client, rules.remember(session, request, reply, outstanding));
-  // Otherwise every server would reply.
+  // Only the leader replies; otherwise there would be a reply from each server.
   if (self.leadership?.phase === "leading") context.send(client, { type: "reply", number, reply });
 }
 
@@ -263,7 +268,7 @@ export function server(options: ServerOptions) {
     durable: options.rules.onDisk,
     toSelf: "at once",
     start(self, context) {
-      // Otherwise all servers would take over at once.
+      // Server 0 begins; otherwise all would take over at once.
       if (context.index === 0) takeOver(self, context, options);
     },
     timers: { timeout: { enabled: isWaiting, run: (self, context) => takeOver(self, context, options) } },

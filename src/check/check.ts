@@ -62,7 +62,7 @@ export async function check<State>(given: Checkable<State>, wanted: CheckOptions
       return limitsFrom({ ...options, time: Math.max(time - seconds(), 0) });
     },
     async onTurn(search) {
-      const growth = options.onProgress && long.growthIn(search, seconds());
+      const growth = options.onProgress && long.growthIfDue(search, seconds());
       options.onProgress?.({ ...search.coverage, ...(growth && { growth }) }, seconds());
       await new Promise(setImmediate);
       return options.signal?.aborted ?? false;
@@ -118,6 +118,7 @@ async function searchWithSecondThread<State>(
   }
 }
 
+/** Searches with one thread: stage by stage if the model has stages, and in rounds if the search is reduced. */
 async function searchAlone<State>(model: Checkable<State>, options: CheckOptions, course: Course): Promise<Findings> {
   const { stages, expect } = model;
   const { until = expect && [expect.violates], reduce = false } = options;

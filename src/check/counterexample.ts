@@ -149,12 +149,12 @@ function stepsAlong<State>(
     const steps = stepsFrom(space, path[at]!);
     const wanted = wantedAt?.(at);
     const found = steps.findIndex(({ event, ids }) => sameIds(ids, after) && (!wanted || askingFor(event)(wanted)));
-    const { event, choice } = found < 0 ? noSuchStep() : stepAt(steps, found);
+    const { event, choice } = found < 0 ? throwUnconnected() : stepAt(steps, found);
     return { event, choice };
   });
 }
 
-function noSuchStep(): never {
+function throwUnconnected(): never {
   throw new SynodError("notReproduced", "no step leads from one state of the counterexample to the next", {
     hint: "A reducer or observer is not deterministic.",
   });
@@ -182,4 +182,4 @@ export function thrownIn<State>(
   return new ThrownAfter(thrown, runs.find(leadsThere) ?? firstOf(runs));
 }
 
-const firstOf = ([run]: Iterable<RunTo>): RunTo => run ?? noSuchStep();
+const firstOf = ([run]: Iterable<RunTo>): RunTo => run ?? throwUnconnected();

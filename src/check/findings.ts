@@ -135,6 +135,7 @@ function witnessResults<State>(search: Search<State>): WitnessResult[] {
 /** Seconds that are worth reporting. */
 const NOTICEABLE = 0.1;
 
+/** Returns the property that took longest to evaluate, if that is worth reporting. */
 function slowestIn<State>(properties: readonly JudgedProperty<State>[]): Pick<Delays, "slowest"> {
   const seconds = Math.max(0, ...properties.map(({ elapsed }) => elapsed)) / 1000;
   const slowest = properties.find(({ elapsed }) => elapsed / 1000 === seconds);

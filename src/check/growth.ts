@@ -70,7 +70,7 @@ function hasEndlessTimers({ covered, system }: Search<unknown>["space"]): boolea
 export class LongSearch {
   private due = FIRST_REPORT;
 
-  growthIn<State>(search: Search<State>, seconds: number): Growth | undefined {
+  growthIfDue<State>(search: Search<State>, seconds: number): Growth | undefined {
     if (seconds < this.due) return undefined;
     this.due = 2 * seconds;
     return growthIn(search);

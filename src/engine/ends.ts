@@ -1,6 +1,6 @@
 /**
- * A property of states without successors. They are judged in the order of their discovery, so the first violation is
- * the nearest. If a bound of the model cuts off a step, the run may go on beyond the model, and the verdict stays open.
+ * Deadlocks and other states without successors, judged in the order of their discovery: the first violation is the
+ * nearest. If a bound of the model cuts off a step, the run may go on beyond the model, and the verdict stays open.
  */
 import type { Ending } from "../define/progress.ts";
 import { sometimes } from "../define/property.ts";

@@ -202,7 +202,7 @@ export class Visited {
     );
   }
 
-  /** Takes in successors in order. The first entries of `affected` are afterwards those of the new states. */
+  /** Adds the new successors of a batch, in order. Moves their entries in `batch.affected` to its front. */
   take(batch: Successors): void {
     const before = this.size;
     const slots = this.slotsFor(before + batch.size);

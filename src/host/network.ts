@@ -97,7 +97,10 @@ export class Network {
     return server;
   }
 
-  /** Returns whether the other end may send messages of a node. */
+  /**
+   * Returns whether the other end may send messages of a node, and refuses it if its certificate is for another host.
+   * Without TLS, or for an address that is no node's, it may.
+   */
   isFrom(socket: Socket, address: string): boolean {
     const endpoint = this.endpoints.get(address);
     if (endpoint === undefined || !(socket instanceof tls.TLSSocket)) return true;
@@ -107,7 +110,7 @@ export class Network {
     return isSo;
   }
 
-  /** Ends a connection, and says why. */
+  /** Ends a connection and logs why, unless there was a recent warning `about` the same node. */
   refuse(socket: Socket, reason: string, about?: string): void {
     const { remoteAddress } = socket;
     this.warn(`refused a connection${remoteAddress ? ` with ${remoteAddress}` : ""}: ${reason}`, about);

@@ -79,7 +79,7 @@ function coverageOf(results: readonly CheckResult[]): CoveredPhases | undefined 
 
 const unique = (names: readonly string[]): string[] => [...new Set(names)];
 
-/** A step is missed in a phase if another phase of the same role takes it. */
+/** Returns x if a step is taken in a phase, m (missed) if only in other phases of the role, and - otherwise. */
 function markOf(taken: readonly string[], phase: string): string {
   if (taken.includes(phase)) return "x";
   const roleIn = (name: string) => name.split(" ")[0];

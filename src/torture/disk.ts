@@ -15,7 +15,7 @@ const JOURNAL = "journal.ndjson";
 /** The journal before a compaction, until its folder is synced. */
 const REPLACED = "replaced";
 
-/** Records how much of each file this process syncs from now on, and calls `then` after each sync. */
+/** Replaces functions of `node:fs`, to record what is written, synced and renamed. Calls `then` after each sync. */
 export function recordSyncs(folder: string, then: (what: "file" | "folder") => void): void {
   fs.mkdirSync(folder, { recursive: true });
   const record = fs.openSync(join(folder, RECORD), "a");

@@ -126,6 +126,6 @@ test("a search that goes on is looked at after half a minute, and then ever more
   const search = new Search(system, [], { limits: limitsFrom({ maxStates: 100 }) });
   while (!search.isDone) search.run(50);
   const long = new LongSearch();
-  const toldAt = [1, 29, 30, 31, 59, 60, 61, 119, 121].filter((seconds) => long.growthIn(search, seconds));
+  const toldAt = [1, 29, 30, 31, 59, 60, 61, 119, 121].filter((seconds) => long.growthIfDue(search, seconds));
   expect(toldAt).toEqual([30, 60, 121]);
 });

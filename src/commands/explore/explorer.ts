@@ -52,6 +52,7 @@ export class Explorer<State> {
     return pictureOf({ model: this.model, run, property, verdict, evidence });
   }
 
+  /** The enabled steps at the end of a path, each with what it may lead to. */
   here(path: Path): Here {
     const { system } = this.model;
     const end = this.endOf(path);

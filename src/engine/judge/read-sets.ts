@@ -214,6 +214,7 @@ class PartSets {
     this.numberOf([]);
   }
 
+  /** Returns the number of a set, given its parts in order. A new set gets the next one. */
   numberOf(parts: readonly number[]): number {
     const number = this.numbers.numberOf(parts);
     if (number < this.parts.length) return number;

@@ -53,6 +53,7 @@ export function transpositionsOf(system: System<unknown>, differences?: Readonly
 const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));
 const permutationsOf = (orbits: readonly number[][]) => orbits.reduce((all, { length }) => all * factorial(length), 1);
 
+/** Returns the exchange of two nodes, given their components; nothing if their roles or groups differ. */
 function transpositionOf(
   { components, groups }: System<unknown>,
   one: number,

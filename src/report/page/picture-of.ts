@@ -22,6 +22,7 @@ interface Drawing<State> extends Partial<Pick<Picture, "notes" | "stages" | "rep
   readonly evidence: Evidence | undefined;
 }
 
+/** Returns all data of the page of a run. */
 export function pictureOf<State>(drawing: Drawing<State>): Picture {
   const { model, run, property, verdict, evidence, notes = [], stages = [], replay } = drawing;
   const { system, properties, name, parameters } = model;
