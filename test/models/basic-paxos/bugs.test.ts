@@ -8,7 +8,6 @@ import { type BugName, bugs } from "../../../models/basic-paxos/bugs.ts";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { soundRules } from "../../../models/basic-paxos/rules.ts";
 import { evidenceAtEnd, replay } from "../../steps.ts";
-import { ROOM } from "../room.ts";
 
 /** Steps of a shortest counterexample. */
 const lengths = {
@@ -44,7 +43,7 @@ const today = Object.entries(lengths).filter(([, length]) => process.env.SYNOD_F
 
 test.each(today)("%s is caught after %i steps, and replays only with the bug", async (name, length) => {
   const broken = basicPaxos.configured(name);
-  const { asExpected, expected, properties } = await check(broken, ROOM);
+  const { asExpected, expected, properties } = await check(broken);
   expect(asExpected).toBe(true);
   const found = properties.find((property) => property.name === expected)?.counterexample;
   const property = broken.properties.find((each) => each.name === expected);
@@ -64,7 +63,7 @@ const needs = Object.entries(bugs).flatMap(([name, bug]) => Object.keys(bug.need
 
 test.each(needs)("$name would not show without its $need", async ({ name, need }) => {
   const usual = { epochs: 2, restarts: 0, learners: 0 }[need] ?? 0;
-  const { properties } = await check(basicPaxos.configured(name, { [need]: usual }), ROOM);
+  const { properties } = await check(basicPaxos.configured(name, { [need]: usual }));
   expect(properties.filter(({ status }) => status === "violated").map((property) => property.name)).not.toContain(
     bugs[name as BugName].violates,
   );
@@ -73,8 +72,7 @@ test.each(needs)("$name would not show without its $need", async ({ name, need }
 test("what is harmless is not flagged", async () => {
   const harmless = Object.entries(bugs).filter(([, { violates }]) => violates === null);
   expect(harmless.map(([name]) => name)).toEqual(["promise-only-once"]);
-  for (const [name] of harmless)
-    expect(await check(basicPaxos.configured(name), ROOM)).toMatchObject({ verdict: "held" });
+  for (const [name] of harmless) expect(await check(basicPaxos.configured(name))).toMatchObject({ verdict: "held" });
 });
 
 test("every bug has its length here", () => {

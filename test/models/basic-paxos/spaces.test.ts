@@ -3,7 +3,6 @@
 import { check } from "synod";
 import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
-import { ROOM } from "../room.ts";
 
 describe("distinct states", () => {
   const large: [string, number][] = [
@@ -15,7 +14,7 @@ describe("distinct states", () => {
   test.each([["", 75_240], ["alone", 279], ["nacks-three-epochs", 14_198], ...(process.env.SYNOD_FULL ? large : [])])(
     "basic-paxos/%s has %i, and everything holds",
     async (name, distinct) => {
-      const result = await check(basicPaxos.configured(name), ROOM);
+      const result = await check(basicPaxos.configured(name));
       expect(result).toMatchObject({ verdict: "held", distinct, notIdle: [] });
     },
   );
@@ -29,7 +28,7 @@ describe("distinct states", () => {
 describe("epochs multiply", () => {
   const distinctOf = async (acceptors: number, proposers: number) => {
     const model = basicPaxos({ acceptors, proposers, epochs: proposers, learning: "broadcast", learners: 0 });
-    return (await check(model, ROOM)).distinct;
+    return (await check(model)).distinct;
   };
 
   test.each([

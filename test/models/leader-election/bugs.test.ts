@@ -5,10 +5,9 @@ import { check } from "synod";
 import { describe, expect, test } from "vitest";
 import { type BugName, bugs } from "../../../models/leader-election/bugs.ts";
 import { leaderElection } from "../../../models/leader-election/index.ts";
-import { ROOM } from "../room.ts";
 
 const caught = async (name: BugName) => {
-  const { asExpected, expected, properties } = await check(leaderElection.configured(name), ROOM);
+  const { asExpected, expected, properties } = await check(leaderElection.configured(name));
   const { counterexample } = properties.find((property) => property.name === expected) ?? {};
   return { asExpected, steps: counterexample?.steps.length, says: counterexample?.evidence.message };
 };
@@ -52,7 +51,7 @@ describe("is seen as a duel without end, while no state is wrong", () => {
     ["duel-without-patience", { loop: 4, steps: 14 }],
     ["duel-forgets-patience", { loop: 9, steps: 22 }],
   ] as const)("S7: %s", async (name, { loop, steps }) => {
-    const { properties } = await check(leaderElection.configured(name), ROOM);
+    const { properties } = await check(leaderElection.configured(name));
     expect(properties).toMatchObject([
       { name: "progress-is-possible", status: "held" },
       { name: "a-value-is-chosen-at-last", status: "violated", counterexample: { loop } },
@@ -63,5 +62,5 @@ describe("is seen as a duel without end, while no state is wrong", () => {
 
 test("S7: a fixed timeout would do if it happened to be long enough, which no server can know", async () => {
   const lucky = leaderElection({ bug: "timeout-fixed", gone: "0", timeout: 3, delay: 1 });
-  expect(await check(lucky, ROOM)).toMatchObject({ properties: [{ status: "held" }, { status: "held" }] });
+  expect(await check(lucky)).toMatchObject({ properties: [{ status: "held" }, { status: "held" }] });
 });

@@ -2,7 +2,6 @@
 import { actorSystem, bag, check, defineNode, sometimes } from "synod";
 import { expect, test } from "vitest";
 import { withClock, within } from "../../../models/leader-election/clock.ts";
-import { ROOM } from "../room.ts";
 
 interface Watch {
   ticks: number | null;
@@ -40,10 +39,7 @@ async function reached(delay: number, names: Readonly<Record<string, (watch: Wat
   const properties = Object.entries(names).map(([name, is]) =>
     sometimes<{ readonly nodes: { readonly watch: readonly Watch[] } }>(name, ({ nodes }) => nodes.watch.some(is)),
   );
-  const { witnesses } = await check(
-    { name: "watch", parameters: {}, system, properties },
-    { ...ROOM, maxStates: 1000 },
-  );
+  const { witnesses } = await check({ name: "watch", parameters: {}, system, properties }, { maxStates: 1000 });
   return witnesses.filter((witness) => witness.reached).map(({ name }) => name);
 }
 

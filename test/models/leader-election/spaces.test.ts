@@ -4,7 +4,6 @@ import { describe, expect, test } from "vitest";
 import { enoughEpochs, leaderElection } from "../../../models/leader-election/index.ts";
 import { type ElectionState, type ElectionView, viewOf } from "../../../models/leader-election/view.ts";
 import { electionsComeToAnEnd } from "../../../properties/elections-end.ts";
-import { ROOM } from "../room.ts";
 
 type Settings = NonNullable<Parameters<typeof leaderElection>[0]>;
 
@@ -24,7 +23,7 @@ describe("distinct states", () => {
   test.each(spaces.filter(([, distinct]) => isFull || distinct < 10_000))(
     "leader-election/%s has %i, and everything holds",
     async (name, distinct, generated) => {
-      expect(await check(leaderElection.configured(name), ROOM)).toMatchObject({
+      expect(await check(leaderElection.configured(name))).toMatchObject({
         verdict: "held",
         distinct,
         generated,
@@ -48,7 +47,7 @@ describe("S7: as many epochs as are enough", () => {
     const properties = over<ElectionState, ElectionView>(view, [electionsComeToAnEnd]);
     const {
       properties: [judged],
-    } = await check({ ...model, properties }, ROOM);
+    } = await check({ ...model, properties });
     return judged?.status;
   };
 
@@ -67,7 +66,7 @@ describe("S7: as many epochs as are enough", () => {
   );
 
   test.each(two)("are enough with %o", async (settings) => {
-    expect(await check(leaderElection(settings), ROOM)).toMatchObject({
+    expect(await check(leaderElection(settings))).toMatchObject({
       properties: [{ status: "held" }, { status: "held" }],
     });
   });

@@ -10,7 +10,6 @@ import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import type { Options } from "../../../models/multi-paxos/parameters.ts";
 import { clientsIn, serversIn } from "../../../models/multi-paxos/protocol.ts";
 import { scenes } from "../../../models/multi-paxos/scenes/scenes.ts";
-import { ROOM } from "../room.ts";
 import { optionsWith } from "./words.ts";
 
 /** Steps of a shortest counterexample. */
@@ -105,7 +104,7 @@ const today = Object.entries(lengths).filter(
 );
 
 test.each(today)("%s is caught after %i steps", async (name, length) => {
-  const { asExpected, expected, properties } = await check(multiPaxos.configured(name), ROOM);
+  const { asExpected, expected, properties } = await check(multiPaxos.configured(name));
   expect(asExpected).toBe(true);
   const caught = properties.find((property) => property.name === expected);
   expect(caught?.counterexample?.steps).toHaveLength(length);
@@ -116,14 +115,14 @@ const isSmall = ({ scene }: Bug) => !("full" in scenes[scene]);
 const harmless = all.filter(([, bug]) => bug.violates === null && isSmall(bug));
 
 test.each(isFull ? harmless : harmless.filter(([name]) => name === "accept-strict"))("%s is harmless", async (name) => {
-  expect(await check(multiPaxos.configured(name), ROOM)).toMatchObject({ verdict: "held" });
+  expect(await check(multiPaxos.configured(name))).toMatchObject({ verdict: "held" });
 });
 
 test.runIf(isFull).each([
   ["S3: broadcast votes and servers that are replaced do not go together", "destroyed-broadcast", 12],
   ["S12: among five servers a quorum may not know what a destroyed one said", "destroyed-five-quorum", 18],
 ])("%s", async (_, name, length) => {
-  const { asExpected, properties } = await check(multiPaxos.configured(name), ROOM);
+  const { asExpected, properties } = await check(multiPaxos.configured(name));
   expect(asExpected).toBe(true);
   expect(properties.find((property) => property.name === "agreement")?.counterexample?.steps).toHaveLength(length);
 });
@@ -137,7 +136,7 @@ test("every bug has its length here", () => {
 async function leftWaiting(set: Parameters<typeof multiPaxos>[0]): Promise<string | undefined> {
   const { properties, ...model } = multiPaxos(set);
   const name = "every-request-can-be-answered";
-  const result = await check({ ...model, properties: properties.filter((property) => property.name === name) }, ROOM);
+  const result = await check({ ...model, properties: properties.filter((property) => property.name === name) });
   return /in the last of them (.*)\)/.exec(result.properties[0]?.counterexample?.evidence.message ?? "")?.[1];
 }
 
@@ -149,13 +148,10 @@ test("S15: of two requests the overtaken one waits for ever if the leader rememb
 
 test.runIf(process.env.SYNOD_FULL)("S11: behind a gap that no leader fills requests wait for ever", async () => {
   const { set } = scenes["client-order-election"];
-  const result = await check(
-    {
-      ...multiPaxos({ ...set, bug: "no-noop" }),
-      expect: { violates: "every-request-can-be-answered" },
-    },
-    ROOM,
-  );
+  const result = await check({
+    ...multiPaxos({ ...set, bug: "no-noop" }),
+    expect: { violates: "every-request-can-be-answered" },
+  });
   const starved = result.properties.find(({ name }) => name === "every-request-can-be-answered");
   expect(starved?.counterexample?.steps).toHaveLength(6);
 });

@@ -3,7 +3,6 @@
 import { check } from "synod";
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
-import { ROOM } from "../room.ts";
 
 /** Distinct states. */
 const spaces: [scene: string, distinct: number][] = [
@@ -47,7 +46,7 @@ test.each(spaces.filter(([, distinct]) => isFull || distinct < 2_000))(
   "multi-paxos/%s has %i states, and everything holds",
   { timeout: 120_000 },
   async (name, distinct) => {
-    expect(await check(multiPaxos.configured(name), ROOM)).toMatchObject({ verdict: "held", distinct, notIdle: [] });
+    expect(await check(multiPaxos.configured(name))).toMatchObject({ verdict: "held", distinct, notIdle: [] });
   },
 );
 
@@ -67,7 +66,7 @@ test.runIf(isFull).each([
   ["destroyed-five-vectors", "a-promise-outlives-its-acceptor", 195_969],
   ["destroyed-five-vectors-vote", "a-vote-outlives-its-acceptor", 925_417],
 ])("S12: multi-paxos/%s holds from where %s, in %i states", { timeout: 120_000 }, async (name, reach, distinct) => {
-  expect(await check(multiPaxos.configured(name), ROOM)).toMatchObject({
+  expect(await check(multiPaxos.configured(name))).toMatchObject({
     verdict: "held",
     distinct,
     stages: [{ reach, steps: 9 }],

@@ -4,7 +4,6 @@ import { check } from "synod";
 import { describe, expect, test } from "vitest";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { scenes } from "../../../models/multi-paxos/scenes/scenes.ts";
-import { ROOM } from "../room.ts";
 
 /** Distinct states, steps and depth of every scene. */
 const spaces: Readonly<Record<string, readonly [distinct: number, steps: number, depth: number]>> = {
@@ -91,7 +90,7 @@ test("every scene is here", () => {
 test.each(all.filter(({ distinct }) => isFull || distinct < SMALL))(
   "multi-paxos/$scene has $distinct states",
   async ({ scene, distinct, steps, depth }) => {
-    const result = await check(configured(scene), ROOM);
+    const result = await check(configured(scene));
     expect(result).toMatchObject({ verdict: "held", distinct, generated: steps + 1, depth, notIdle: [] });
   },
   300_000,
@@ -109,7 +108,7 @@ describe("as a reference enumerator counts", () => {
     ...(isFull ? [["three requests in three slots (S2)", { clients: 3, slots: 3 }, 86_473] as const] : []),
   ] as const)("%s: %o has %i states", async (_, set, distinct) => {
     const model = multiPaxos({ ...asReference, ...set });
-    expect(await check({ ...model, properties: [] }, ROOM)).toMatchObject({ verdict: "held", distinct });
+    expect(await check({ ...model, properties: [] })).toMatchObject({ verdict: "held", distinct });
   });
 
   // Whichever requests have arrived, and in whichever order, each has a slot of its own, in which it goes on like a
@@ -119,7 +118,7 @@ describe("as a reference enumerator counts", () => {
     async (learning, requests) => {
       const distinctWith = async (clients: number) => {
         const model = multiPaxos({ ...asReference, learning, clients, slots: clients });
-        return (await check({ ...model, properties: [] }, ROOM)).distinct;
+        return (await check({ ...model, properties: [] })).distinct;
       };
       const placed = (await distinctWith(1)) - 1;
       const arrived = Array.from({ length: requests + 1 }, (_, count) => orders(requests, count) * placed ** count);

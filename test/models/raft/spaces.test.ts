@@ -4,7 +4,6 @@ import { check } from "synod";
 import { expect, test } from "vitest";
 import { type BugName, bugs } from "../../../models/raft/bugs.ts";
 import { raft } from "../../../models/raft/index.ts";
-import { ROOM } from "../room.ts";
 
 /** Distinct states, steps and depth. */
 const spaces: Readonly<Record<string, readonly [distinct: number, steps: number, depth: number]>> = {
@@ -32,7 +31,7 @@ const sound = raft.configurations.filter(({ expect: fails }) => fails === undefi
 const today = sound.filter(({ name }) => process.env.SYNOD_FULL || (spaces[name]?.[0] ?? 0) < 30_000);
 
 test.each(today)("everything holds in raft/$name, which is as large as it was", async ({ name }) => {
-  const { verdict, distinct, generated, depth } = await check(raft.configured(name), ROOM);
+  const { verdict, distinct, generated, depth } = await check(raft.configured(name));
   expect(verdict).toBe("held");
   expect([distinct, generated - 1, depth]).toEqual(spaces[name]);
 });
@@ -44,7 +43,7 @@ test("every configuration has its size here", () => {
 test.each(Object.entries(lengths).filter(([, length]) => process.env.SYNOD_FULL || length < 20))(
   "%s is caught after %i steps",
   async (name, length) => {
-    const { asExpected, expected, properties } = await check(raft.configured(name), ROOM);
+    const { asExpected, expected, properties } = await check(raft.configured(name));
     expect(asExpected).toBe(true);
     expect(properties.find((property) => property.name === expected)?.counterexample?.steps).toHaveLength(length);
   },

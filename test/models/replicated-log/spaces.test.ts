@@ -9,7 +9,6 @@ import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import type { Message } from "../../../models/replicated-log/messages.ts";
 import { type Server, server, soundRules, type Voted } from "../../../models/replicated-log/server.ts";
 import { commandOf, list } from "../../../models/replicated-log/view.ts";
-import { ROOM } from "../room.ts";
 
 /** Distinct states, and the depth. */
 const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]>> = {
@@ -60,7 +59,7 @@ const isFull = process.env.SYNOD_FULL !== undefined;
 test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct < 6_000))(
   "everything holds in replicated-log/%s, which is as large as it was",
   async (name, [distinct, depth]) => {
-    const result = await check(replicatedLog.configured(name), ROOM);
+    const result = await check(replicatedLog.configured(name));
     expect(result).toMatchObject({ verdict: "held", distinct, depth, notIdle: [] });
   },
 );
@@ -68,7 +67,7 @@ test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct <
 test.each(Object.entries(lengths).filter(([, length]) => isFull || length < 9))(
   "%s is caught after %i steps",
   async (name, length) => {
-    const { asExpected, expected, properties } = await check(replicatedLog.configured(name), ROOM);
+    const { asExpected, expected, properties } = await check(replicatedLog.configured(name));
     expect(asExpected).toBe(true);
     expect(properties.find((property) => property.name === expected)?.counterexample?.steps).toHaveLength(length);
   },
@@ -106,8 +105,8 @@ test.each([1, 2])("with %i clients and one leader it has the states of multi-pax
     faults: { timeout: 0 },
     observers: { none: { initial: 0, observe: (seen: number) => seen } },
   });
-  const plain = await check({ name: "plain", parameters: {}, system, properties: [] }, ROOM);
-  const variant = await check(multiPaxos({ clients, slots: clients, bootstrap: "prepare" }), ROOM);
+  const plain = await check({ name: "plain", parameters: {}, system, properties: [] });
+  const variant = await check(multiPaxos({ clients, slots: clients, bootstrap: "prepare" }));
   const counts = ({ distinct, generated, depth }: typeof plain) => ({ distinct, generated, depth });
   expect(counts(plain)).toEqual(counts(variant));
 });
