@@ -1,7 +1,19 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
-import { apart } from "./test/apart.ts";
+import { alone, apart, starting } from "./test/apart.ts";
 import { LongestFirst } from "./test/longest-first.ts";
+
+const execArgv = [
+  // Most code runs too briefly in a test to repay optimising. Later versions of Node do not have the second flag.
+  "--no-turbo-inlining",
+  ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
+  // Most objects die young, and no core is idle to help collect them.
+  "--min-semi-space-size=32",
+  "--initial-old-space-size=512",
+  "--single-threaded-gc",
+  // The next file runs the same sources.
+  "--no-flush-bytecode",
+];
 
 export default defineConfig(({ mode }) => ({
   // `import "synod"` inside this repository means src/, not a build: see "exports" in package.json.
@@ -10,7 +22,8 @@ export default defineConfig(({ mode }) => ({
   test: {
     globalSetup: "test/built.ts",
     projects: [
-      { extends: true, test: { name: "apart", include: apart } },
+      { extends: true, test: { name: "starting", include: starting, isolate: false } },
+      { extends: true, test: { name: "alone", include: alone } },
       { extends: true, test: { name: "together", include: ["test/**/*.test.ts"], exclude: apart, isolate: false } },
     ],
     sequence: { sequencer: LongestFirst },
@@ -19,8 +32,7 @@ export default defineConfig(({ mode }) => ({
     env: mode === "full" ? { SYNOD_FULL: "1" } : {},
     // Tests of servers and browsers mostly wait, so with one worker for each core some would be idle.
     maxWorkers: availableParallelism() + 1,
-    // Most code runs too briefly in a test to repay inlining, and most objects die young.
-    execArgv: ["--no-turbo-inlining", "--min-semi-space-size=32"],
+    execArgv,
     testTimeout: 60_000,
     hookTimeout: 60_000,
   },

@@ -1,38 +1,47 @@
 /**
- * Test files that need a process each, the longest first: they start others, which a process that has reserved much
- * memory for its searches cannot do. All other files share processes: to load the sources takes longer than most tests.
+ * Test files that start processes, which a process that has reserved much memory for its searches cannot do. All other
+ * files share processes: to load the sources takes longer than most tests.
  */
-export const apart = [
+const pathOf = (name: string) => `test/${name}.test.ts`;
+
+/** Files that search nothing themselves, and so can share processes with each other. The longest come first. */
+export const starting = [
   "package",
-  "guide",
   "cli/process",
-  "page/run",
   "cli/endings",
-  "vitest/vitest",
-  "page/explore",
+  "guide",
   "ci/failing-check",
+  "vitest/vitest",
+  "writing-invariants",
+  "defining",
+  "cli/watch",
+  "cli/workers",
+  "workers/worker-pool",
+  "ci/workflows",
+  "ci/published-schemas",
+  "host/lock",
+  "old-faults/old-faults",
+].map(pathOf);
+
+/** Files that need a process each, since they may search too, or replace a module. The longest come first. */
+export const alone = [
+  "page/run",
+  "page/explore",
   "released/released",
+  "torture/torture",
   "host/host",
   "host/faults",
-  "host/journal",
-  "host/network",
-  "host/lock",
-  "host/wire",
+  "log/docs",
+  "cli/simulate-workers",
+  "simulate/parallel",
+  "cli/mutants-workers",
   "services/store",
   "services/redis",
-  "log/docs",
-  "torture/torture",
-  "defining",
-  "writing-invariants",
-  "cli/simulate-workers",
-  "cli/workers",
-  "simulate/parallel",
-  "workers/worker-pool",
-  "cli/watch",
-  "cli/mutants-workers",
+  "host/network",
+  "host/journal",
+  "host/wire",
   "define/site",
-  "ci/workflows",
   "report/docs",
-  "ci/published-schemas",
-  "old-faults/old-faults",
-].map((name) => `test/${name}.test.ts`);
+].map(pathOf);
+
+export const apart = [...starting, ...alone];

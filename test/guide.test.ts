@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { settled } from "./cli/transcript.ts";
+import { settled } from "./cli/settled.ts";
 import { walked } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");

@@ -8,7 +8,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { settled } from "./cli/transcript.ts";
+import { settled } from "./cli/settled.ts";
 
 export interface Project {
   readonly folder: string;

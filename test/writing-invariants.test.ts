@@ -4,7 +4,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { settled } from "./cli/transcript.ts";
+import { settled } from "./cli/settled.ts";
 import { walked } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");

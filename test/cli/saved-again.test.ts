@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { run } from "./run.ts";
-import { settled } from "./transcript.ts";
+import { settled } from "./settled.ts";
 
 const fixture = join(import.meta.dirname, "fixtures/lock.ts");
 const temp = mkdtempSync(join(tmpdir(), "synod-saved-again-"));

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { type Ran, run } from "./run.ts";
-import { settled } from "./transcript.ts";
+import { settled } from "./settled.ts";
 
 const temp = mkdtempSync(join(tmpdir(), "synod-shards-of-runs-"));
 afterAll(() => rmSync(temp, { recursive: true, force: true }));

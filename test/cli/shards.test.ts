@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { shareOf } from "../../src/commands/shards.ts";
 import { type Ran, run } from "./run.ts";
-import { settled } from "./transcript.ts";
+import { settled } from "./settled.ts";
 
 const temp = mkdtempSync(join(tmpdir(), "synod-shards-"));
 afterAll(() => rmSync(temp, { recursive: true, force: true }));

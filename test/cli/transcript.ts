@@ -8,8 +8,9 @@
 // Every file of fixtures/ can be used by its name. Figures that differ from run to run are replaced: see `settled`.
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import { type Ran, run } from "./run.ts";
+import { settled } from "./settled.ts";
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -79,26 +80,4 @@ function picked(json: string, [program, option, path = ""]: readonly string[]): 
   let value: unknown = JSON.parse(json);
   for (const key of path.match(/\w+/g) ?? []) value = (value as Readonly<Record<string, unknown>>)[key];
   return JSON.stringify(value);
-}
-
-/** Without what differs from run to run: times, rates, memory, the folder, the version. */
-export function settled(text: string, folder: string): string {
-  return (
-    text
-      .replaceAll(folder, "/project")
-      .replaceAll(`${relative(folder, fixtures)}/`, "")
-      .replaceAll(relative(folder, join(fixtures, "../../..")), "node_modules/synod")
-      // On a busy machine a search reports its progress.
-      .replaceAll(/^\S+ {2}.*(?:to search|of [\d,]+ done) .*\n/gm, "")
-      .replaceAll(/\b\d+\.\d+ s\b/g, "0.00 s")
-      .replaceAll(/[\d.]+[kMG]? (states|steps)\/s/g, "N $1/s")
-      .replaceAll(/[\d,]+ MB/g, "N MB")
-      .replaceAll(
-        /(Expected|Unexpected|Unterminated|Bad) [^\n]*?JSON at position \d+(?: \(line \d+ column \d+\))?/g,
-        "…",
-      )
-      .replaceAll(/"(seconds|statesPerSecond|stepsPerSecond|memory)": [\d.e-]+/g, '"$1": 0')
-      .replaceAll(/ time="[\d.]+"/g, ' time="0"')
-      .replaceAll(/synod \d+\.\d+\.\d+[\w.-]*/g, "synod 0.0.0")
-  );
 }

@@ -8,7 +8,7 @@ import { primaryBackup } from "../../models/primary-backup/index.ts";
 import type { Site } from "../../src/define/site.ts";
 import { githubReporter } from "../../src/report/github.ts";
 import { run } from "../cli/run.ts";
-import { settled } from "../cli/transcript.ts";
+import { settled } from "../cli/settled.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "synod-github-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

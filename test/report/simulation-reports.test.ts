@@ -8,7 +8,7 @@ import { afterAll, expect, test } from "vitest";
 import { validateXML } from "xmllint-wasm";
 import { hostile } from "../cli/fixtures/hostile.ts";
 import { run } from "../cli/run.ts";
-import { settled } from "../cli/transcript.ts";
+import { settled } from "../cli/settled.ts";
 
 const root = join(import.meta.dirname, "../..");
 const fixture = (name: string) => join(root, "test/cli/fixtures", name);

@@ -1,0 +1,26 @@
+// Output that can be compared with what was printed in another run.
+import { join, relative } from "node:path";
+
+const fixtures = join(import.meta.dirname, "fixtures");
+
+/** Without what differs from run to run: times, rates, memory, the folder, the version. */
+export function settled(text: string, folder: string): string {
+  return (
+    text
+      .replaceAll(folder, "/project")
+      .replaceAll(`${relative(folder, fixtures)}/`, "")
+      .replaceAll(relative(folder, join(fixtures, "../../..")), "node_modules/synod")
+      // On a busy machine a search reports its progress.
+      .replaceAll(/^\S+ {2}.*(?:to search|of [\d,]+ done) .*\n/gm, "")
+      .replaceAll(/\b\d+\.\d+ s\b/g, "0.00 s")
+      .replaceAll(/[\d.]+[kMG]? (states|steps)\/s/g, "N $1/s")
+      .replaceAll(/[\d,]+ MB/g, "N MB")
+      .replaceAll(
+        /(Expected|Unexpected|Unterminated|Bad) [^\n]*?JSON at position \d+(?: \(line \d+ column \d+\))?/g,
+        "…",
+      )
+      .replaceAll(/"(seconds|statesPerSecond|stepsPerSecond|memory)": [\d.e-]+/g, '"$1": 0')
+      .replaceAll(/ time="[\d.]+"/g, ' time="0"')
+      .replaceAll(/synod \d+\.\d+\.\d+[\w.-]*/g, "synod 0.0.0")
+  );
+}
