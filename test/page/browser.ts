@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
+import { type Browser, chromium, type Page } from "playwright-core";
 
 const NAMES = ["chromium", "chromium-browser", "google-chrome"];
 
@@ -72,20 +72,20 @@ export interface Opened {
 export class Screen {
   private readonly folder = mkdtempSync(join(tmpdir(), "synod-page-"));
   private readonly browser: Browser;
-  /** All pages share one, and so one process that draws them: to start another takes longer than most tests. */
-  private readonly context: BrowserContext;
+  /** All pages are shown in one tab, each in the place of the last: to open another takes longer than most tests. */
+  private readonly page: Page;
   private pages = 0;
 
-  private constructor(browser: Browser, context: BrowserContext) {
+  private constructor(browser: Browser, page: Page) {
     this.browser = browser;
-    this.context = context;
+    this.page = page;
   }
 
   static async start(): Promise<Screen> {
     if (executablePath === undefined) throw new Error("there is no Chromium here");
     const args = ["--no-sandbox", "--renderer-process-limit=1"];
     const browser = await chromium.launch({ executablePath, args });
-    return new Screen(browser, await browser.newContext());
+    return new Screen(browser, await browser.newPage());
   }
 
   /** Shows the text of a page as a file of its own. */
@@ -96,7 +96,11 @@ export class Screen {
   }
 
   async visit(address: string, { width = 1440, height = 900, scheme = "light", at = "" }: Look = {}): Promise<Opened> {
-    const page = await this.context.newPage();
+    const { page } = this;
+    // An address that differs only behind the # would not be loaded anew.
+    await page.goto("about:blank");
+    await page.mouse.move(0, 0);
+    for (const event of ["request", "console", "pageerror"]) page.removeAllListeners(event);
     await page.setViewportSize({ width, height });
     await page.emulateMedia({ colorScheme: scheme });
     const requests: string[] = [];
