@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { settled } from "./cli/settled.ts";
+import { CONFIG } from "./vitest/scratch.ts";
 import { walked } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");
@@ -13,8 +14,6 @@ const page = join(root, "docs/guide.md");
 const temp = mkdtempSync(join(import.meta.dirname, "../reports/guide-"));
 const folder = join(temp, "my-lock");
 afterAll(() => rmSync(temp, { recursive: true, force: true }));
-
-const CONFIG = "export default {};\n";
 
 /** What `npm init -y` and `npm install` leave, with this Synod in the place of the published one. */
 function installed(): void {

@@ -8,10 +8,8 @@ const vitest = join(dirname(createRequire(import.meta.url).resolve("vitest/packa
 
 const synod = join(import.meta.dirname, "../../dist/cli.js");
 
-const CONFIG = `export default {
-  test: { include: ["*.test.ts"] },
-};
-`;
+/** Node loads Synod, as it does an installed package. Vitest would transform what is outside node_modules. */
+export const CONFIG = "export default { test: { server: { deps: { external: [/\\/dist\\//] } } } };\n";
 
 export interface Ended {
   readonly code: number | null;
@@ -47,8 +45,8 @@ export class Scratch {
   }
 
   private node(...args: readonly string[]): ChildProcess {
-    const { VITEST: _, VITEST_POOL_ID: __, VITEST_WORKER_ID: ___, ...env } = process.env;
-    return spawn(process.execPath, args, { cwd: this.folder, env: { ...env, NO_COLOR: "1", CI: "1", COLUMNS: "100" } });
+    const env = { PATH: process.env.PATH, NO_COLOR: "1", CI: "1", COLUMNS: "100" };
+    return spawn(process.execPath, args, { cwd: this.folder, env });
   }
 
   remove(): void {
