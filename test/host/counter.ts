@@ -1,4 +1,4 @@
-// A node that counts, and a process of it: node counter.ts '{"self":"counter 0","endpoints":{…},"folder":"…"}' [closes]
+// A node that counts, and a process of it: node counter.mjs '{"self":"counter 0","endpoints":{…},"folder":"…"}' [closes]
 import { defineNode } from "synod";
 import { host } from "../../src/host/index.ts";
 
@@ -36,7 +36,7 @@ export const counter = defineNode<{ total: number; tasks: number }, Message>({
   },
 });
 
-if (process.argv[1] === import.meta.filename) {
+if (process.argv[1]?.endsWith("counter.mjs")) {
   const running = host(counter, JSON.parse(process.argv[2] as string));
   if (process.argv[3] === "closes")
     process.on("uncaughtException", async (failure) => {

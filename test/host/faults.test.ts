@@ -8,6 +8,7 @@ import type { Address } from "synod";
 import { defineProcess } from "synod/services";
 import { afterAll, afterEach, expect, test } from "vitest";
 import { Caller, followJournals, type HostOptions, host, type Letter } from "../../src/host/index.ts";
+import { bundled } from "../bundled.ts";
 import { counter, type Message } from "./counter.ts";
 import { freeEndpoints } from "./ports.ts";
 
@@ -48,15 +49,16 @@ const until = async (isTrue: () => boolean) => {
   while (!isTrue()) await new Promise((resolve) => setTimeout(resolve, 5));
 };
 
+const program = await bundled(new URL("./counter.ts", import.meta.url), folder);
+
 /** Runs the node in a process whose files may have this many blocks; one that `closes` handles failures itself. */
 function processOf(
   options: HostOptions,
   blocks = "unlimited",
   ...more: "closes"[]
 ): { child: ChildProcess; said: () => string } {
-  const args = ["--conditions=synod-source", "--import", "tsx", join(import.meta.dirname, "counter.ts")];
   const command = `ulimit -f ${blocks}; exec "$@"`;
-  const child = spawn("sh", ["-c", command, "sh", process.execPath, ...args, JSON.stringify(options), ...more]);
+  const child = spawn("sh", ["-c", command, "sh", process.execPath, program, JSON.stringify(options), ...more]);
   let said = "";
   child.stderr.on("data", (text) => {
     said += text;

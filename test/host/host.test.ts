@@ -4,10 +4,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import { rolldown } from "rolldown";
 import { type Address, defineNode } from "synod";
 import { afterAll, expect, test } from "vitest";
 import { Caller, followJournals, host, toJson } from "../../src/host/index.ts";
+import { bundled } from "../bundled.ts";
 import { freeEndpoints } from "./ports.ts";
 import { nodes, REQUESTS } from "./replicated.ts";
 
@@ -21,28 +21,19 @@ afterAll(() => {
 const folderOf = (address: Address) => join(folder, address.replace(" ", "-"));
 const journalOf = (address: Address) => join(folderOf(address), "journal.ndjson");
 
-const member = join(folder, "member.mjs");
-
-/** Writes member.ts as one file, since each process would take long to load all sources. */
-async function bundle(): Promise<void> {
-  const input = join(import.meta.dirname, "member.ts");
-  const all = await rolldown({ input, platform: "node", resolve: { conditionNames: ["synod-source"] } });
-  await all.write({ file: member, codeSplitting: false });
-}
-
 const pause = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 
 test("three servers and two clients do what the model does, though servers are killed", async () => {
   const addresses: Address[] = ["server 0", "server 1", "server 2", "client 0", "client 1"];
   const found = await freeEndpoints(addresses.length);
   const endpoints = Object.fromEntries(addresses.map((address, at) => [address, found[at]]));
+  const member = await bundled(new URL("./member.ts", import.meta.url), folder);
   const start = (self: Address, isFirstStart: boolean) => {
     const options = { self, endpoints, folder: folderOf(self), isFirstStart, requests: REQUESTS };
     const child = spawn(process.execPath, [member, JSON.stringify(options)], { stdio: ["ignore", "pipe", "inherit"] });
     children.add(child);
     return child;
   };
-  await bundle();
   const servers = addresses.slice(0, 3).map((address) => start(address, true));
   const clients = addresses.slice(3).map((address) => start(address, true));
   const answered = Promise.all(clients.map((child) => new Promise((resolve) => child.stdout?.once("data", resolve))));

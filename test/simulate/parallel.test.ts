@@ -1,12 +1,17 @@
 // Threads that help to simulate: their results are those of a single thread, even if some die, and they end when they
 // must. That the runs are the same is seen on the command line (cli/simulate-workers.test.ts).
 
+import { pathToFileURL } from "node:url";
 import { type SimulateOptions, type SimulationResult, simulate } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
+import { bundled } from "../bundled.ts";
+import { temporaryFolder } from "../folder.ts";
+
+const entry = pathToFileURL(await bundled(new URL("./member.ts", import.meta.url), temporaryFolder("crew")));
 
 function crewOf(members: number, diesAfter = 0): NonNullable<SimulateOptions["crew"]> {
-  return { members, entry: new URL("./member.mjs", import.meta.url), data: { diesAfter }, atOnce: true };
+  return { members, entry, data: { diesAfter }, atOnce: true };
 }
 
 /** What was found, without what it took to find it. */

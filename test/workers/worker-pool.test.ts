@@ -1,8 +1,12 @@
 // Threads that make numbered pieces of work: the caller gets each piece, or makes it itself if no thread can.
+import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";
 import { WorkerPool } from "../../src/threads/worker-pool.ts";
+import { bundled } from "../bundled.ts";
+import { temporaryFolder } from "../folder.ts";
 import type { Fate, Told } from "./pool-member.ts";
 
+const entry = pathToFileURL(await bundled(new URL("./pool-member.ts", import.meta.url), temporaryFolder("pool")));
 const PIECES = [0, 1, 2, 3];
 let makers: WorkerPool<unknown, string>;
 
@@ -10,7 +14,6 @@ afterEach(async () => await makers.dismiss());
 
 /** Threads that have all begun. */
 async function hired(members: number, fate?: Fate, onNews?: (piece: number, news: string) => void): Promise<void> {
-  const entry = new URL("./pool-member.mjs", import.meta.url);
   const start = new Int32Array(new SharedArrayBuffer(4));
   const data: Told = { start, fate };
   const recruiting = { members, entry, data };
