@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { columnsOf } from "../../src/report/parts/layout.ts";
 import { hostile } from "./fixtures/hostile.ts";
-import { run } from "./run.ts";
+import { type Ran, run } from "./run.ts";
 
 const file = join(import.meta.dirname, "fixtures/hostile.ts");
 const names = hostile.parameters.name.accepts.split(", ");
@@ -19,13 +19,22 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const synod = (...args: readonly string[]) => run(folder, args, { env: { COLUMNS: "80" } });
 
+const violations = new Map<string, Ran>();
+
+/** Returns the check in which the property of that name is violated, made once, and the trace that it names. */
+async function violated(name: string) {
+  const ran = violations.get(name) ?? (await synod("check", file, "--set", `name=${name}`));
+  violations.set(name, ran);
+  return { ...ran, trace: /synod replay (\S+) /.exec(ran.text)?.[1] ?? "" };
+}
+
 /** Lines that are not to be pasted. */
 function linesOf(text: string): string[] {
   return text.split("\n").filter((line) => !/^(?:synod replay |reports\/traces\/)/.test(line));
 }
 
 test.each(names)("a property, an action and evidence called %s are shown safely", async (name) => {
-  const { code, text } = await synod("check", file, "--set", `name=${name}`);
+  const { code, text } = await violated(name);
   expect(code).toBe(1);
   expect(text).not.toMatch(/[\p{Cf}\p{Co}\p{Zl}\p{Zp}\p{Cs}]|(?!\n)\p{Cc}/u);
   expect(linesOf(text).length).toBeLessThan(50);
@@ -40,22 +49,18 @@ test.each(names)("a run that holds, with a witness called %s, is shown safely", 
 });
 
 test.each(names)("the trace of %s has a name of its own and is replayed", async (name) => {
-  const { text } = await synod("check", file, "--set", `name=${name}`);
-  const line = /synod replay (\S+) /.exec(text)?.[1] ?? "";
-  expect(line).toMatch(/^reports\/traces\/hostile\.[\w.-]{1,100}\.json$/);
-  expect(await synod("replay", line, file)).toMatchObject({
+  const { trace } = await violated(name);
+  expect(trace).toMatch(/^reports\/traces\/hostile\.[\w.-]{1,100}\.json$/);
+  expect(await synod("replay", trace, file)).toMatchObject({
     code: 1,
     text: expect.stringContaining("violated after 1 step"),
   });
 });
 
 test("no two of them share a file", async () => {
-  const lines: string[] = [];
-  for (const name of names) {
-    const { text } = await synod("check", file, "--set", `name=${name}`);
-    lines.push(/synod replay (\S+) /.exec(text)?.[1] ?? "");
-  }
-  expect(new Set(lines).size).toBe(names.length);
+  const traces = new Set<string>();
+  for (const name of names) traces.add((await violated(name)).trace);
+  expect(traces.size).toBe(names.length);
 });
 
 test.each(["list", "check"])("%s shows names of files and models safely when they do not exist", async (command) => {

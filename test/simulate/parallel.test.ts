@@ -19,18 +19,18 @@ function found({ seconds: _, rate: __, memory: ___, engine: ____, properties, ..
   return { ...result, properties: properties.map(({ evaluations: _____, ...property }) => property) };
 }
 
+const options = { seed: 1, runs: 1000 };
+const alone = await simulate(basicPaxos(), options);
+
 test("what a thread has taken and not made is made by another", async () => {
-  const options = { seed: 1, runs: 1000 };
-  const alone = await simulate(basicPaxos(), options);
   const together = await simulate(basicPaxos(), { ...options, crew: crewOf(1, 60) });
   expect(found(together)).toEqual(found(alone));
   expect(together.engine.threads).toBe(1);
 });
 
 test("threads that do not find the model are done without", async () => {
-  const alone = await simulate(basicPaxos(), { seed: 1, runs: 600 });
   const crew = { ...crewOf(2), entry: new URL("./nowhere.ts", import.meta.url) };
-  const together = await simulate(basicPaxos(), { seed: 1, runs: 600, crew });
+  const together = await simulate(basicPaxos(), { ...options, crew });
   expect(found(together)).toEqual(found(alone));
 });
 

@@ -78,8 +78,9 @@ test("the same seed gives the same result twice, to the byte, and another seed a
     } = await simulate(basicPaxos.configured("lose-vote"), { seed, runs: 300 });
     return JSON.stringify(result);
   };
-  expect(await once(3)).toBe(await once(3));
-  expect(await once(3)).not.toBe(await once(4));
+  const first = await once(3);
+  expect(await once(3)).toBe(first);
+  expect(await once(4)).not.toBe(first);
 });
 
 test("the shards of a simulation make its runs, each once", async () => {

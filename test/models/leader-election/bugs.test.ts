@@ -1,7 +1,8 @@
 // Every seeded bug of leader election is caught, in as few steps as can be, and its story names the servers that
 // interrupt or wait for others.
 
-import { check } from "synod";
+import { readFileSync } from "node:fs";
+import { check, stepsText } from "synod";
 import { describe, expect, test } from "vitest";
 import { type BugName, bugs } from "../../../models/leader-election/bugs.ts";
 import { leaderElection } from "../../../models/leader-election/index.ts";
@@ -46,7 +47,9 @@ describe("is caught", () => {
   });
 });
 
-describe("is seen as a duel without end, while no state is wrong", () => {
+describe("is seen as a duel without end, while no state is wrong, and as docs/protocol.md shows it", () => {
+  const page = readFileSync(new URL("../../../docs/protocol.md", import.meta.url), "utf8");
+
   test.each([
     ["duel-without-patience", { loop: 4, steps: 14 }],
     ["duel-forgets-patience", { loop: 9, steps: 22 }],
@@ -56,7 +59,9 @@ describe("is seen as a duel without end, while no state is wrong", () => {
       { name: "progress-is-possible", status: "held" },
       { name: "a-value-is-chosen-at-last", status: "violated", counterexample: { loop } },
     ]);
-    expect(properties[1]?.counterexample?.steps).toHaveLength(steps);
+    const run = properties[1]?.counterexample?.steps ?? [];
+    expect(run).toHaveLength(steps);
+    if (name === "duel-without-patience") expect(page).toContain(`\n${stepsText(run)}\n   ↺  and so on from step 5\n`);
   });
 });
 
