@@ -1,10 +1,9 @@
 // What docs/defining.md and docs/histories.md show is done in a project of a user's, and prints what they say. After a
 // change that is meant, `npx vitest run test/defining.test.ts -u` writes the pages anew; read the diff.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
-import { settled } from "./cli/settled.ts";
-import { walked } from "./walkthrough.ts";
+import { afterAll, test } from "vitest";
+import { expectAsShown } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");
 // Within the repository, so that what is installed is found from it.
@@ -30,10 +29,7 @@ test.each([
     mkdirSync(join(folder, "node_modules"), { recursive: true });
     symlinkSync(root, join(folder, "node_modules/synod"));
     writeFileSync(join(folder, "package.json"), `${JSON.stringify({ name, type })}\n`);
-    const shown = readFileSync(page, "utf8");
-    const printed = walked(shown, { folder, programOf });
-    const isSame = settled(printed, folder) === settled(shown, folder);
-    await expect(isSame ? shown : printed).toMatchFileSnapshot(page);
+    await expectAsShown(page, { folder, programOf });
   },
   A_PROCESS_EACH,
 );

@@ -1,12 +1,11 @@
 // docs/guide.md is carried out in an empty project, command by command, and what it shows is what is printed. After a
 // change that is meant, `npx vitest run test/guide.test.ts -u` writes the page anew; read the diff.
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { settled } from "./cli/settled.ts";
 import { CONFIG } from "./vitest/scratch.ts";
-import { walked } from "./walkthrough.ts";
+import { expectAsShown } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");
 const page = join(root, "docs/guide.md");
@@ -38,11 +37,7 @@ function programOf(command: string): readonly string[] | undefined {
 
 test("the guide goes as it says", async () => {
   installed();
-  const shown = readFileSync(page, "utf8");
-  const printed = walked(shown, { folder, programOf });
-  // Times differ from run to run, so what is only a matter of time stays as it is.
-  const isSame = settled(printed, folder) === settled(shown, folder);
-  await expect(isSame ? shown : printed).toMatchFileSnapshot(page);
+  await expectAsShown(page, { folder, programOf });
 });
 
 test("what has been written by its end has no type errors, whatever the settings of the project", () => {

@@ -8,6 +8,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { expect } from "vitest";
 import { settled } from "./cli/settled.ts";
 
 export interface Project {
@@ -18,12 +19,16 @@ export interface Project {
 
 const BLOCK = /(^```[^\n]*\n[\s\S]*?^```\n)/m;
 
-/** Does what a page says, and returns it as it should read. */
-export function walked(page: string, project: Project): string {
-  return page
+/** Does what a page says, and expects that it shows what is printed. With `-u`, Vitest writes it anew. */
+export async function expectAsShown(page: string, project: Project): Promise<void> {
+  const shown = readFileSync(page, "utf8");
+  const printed = shown
     .split(BLOCK)
     .map((part) => carriedOut(part, project))
     .join("");
+  // Times differ from run to run, so what is only a matter of time stays as it is.
+  const isSame = settled(printed, project.folder) === settled(shown, project.folder);
+  await expect(isSame ? shown : printed).toMatchFileSnapshot(page);
 }
 
 function carriedOut(part: string, project: Project): string {

@@ -4,8 +4,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { settled } from "./cli/settled.ts";
-import { walked } from "./walkthrough.ts";
+import { expectAsShown } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");
 const pageOf = (name: string) => join(root, `docs/${name}.md`);
@@ -45,11 +44,7 @@ test.each(isFull ? ["writing-invariants", "progress"] : ["writing-invariants"])(
       "build.mjs",
     ])
       cpSync(join(root, part), join(copy, part), { recursive: true });
-    const shown = readFileSync(pageOf(name), "utf8");
-    const printed = walked(shown, { folder: copy, programOf });
-    // Times differ from run to run, so what is only a matter of time stays as it is.
-    const isSame = settled(printed, copy) === settled(shown, copy);
-    await expect(isSame ? shown : printed).toMatchFileSnapshot(pageOf(name));
+    await expectAsShown(pageOf(name), { folder: copy, programOf });
   },
 );
 

@@ -1,12 +1,11 @@
 // Hostile texts, in reports that machines read: they stay text there, whatever they contain.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { validateXML } from "xmllint-wasm";
 import { hostile } from "../cli/fixtures/hostile.ts";
 import { run } from "../cli/run.ts";
+import { faultsOfJunit } from "./junit.ts";
 
 const file = join(import.meta.dirname, "../cli/fixtures/hostile.ts");
 const names = hostile.parameters.name.accepts.split(", ");
@@ -45,23 +44,14 @@ async function checked(name: string): Promise<Reported> {
   return { printed: `${stdout}${stderr}`, xml: read("check.junit.xml"), summary: read("check.summary.md") };
 }
 
-// The schema that Jenkins' xUnit plugin began with; a package brings it for its own tests.
-const schemaFolder = join(
-  dirname(createRequire(import.meta.url).resolve("mocha-junit-reporter/package.json")),
-  "test/resources",
-);
-const schema = readFileSync(join(schemaFolder, "jenkins-junit.xsd"), "utf8");
-
 test("JUnit is valid, whatever it reports", async () => {
-  const xml = [];
-  for (const name of names) xml.push({ fileName: `${name}.xml`, contents: (await reportOn(name)).xml });
-  const { errors } = await validateXML({ xml, schema });
-  expect(errors.map(({ rawMessage }) => rawMessage)).toEqual([]);
+  const reports = await Promise.all(names.map(reportOn));
+  expect(await faultsOfJunit(reports.map(({ xml }) => xml))).toEqual([]);
 });
 
 test("a document with a name that is not escaped is not valid", async () => {
   const xml = (await reportOn("markup")).xml.replaceAll("&lt;", "<");
-  expect(await validateXML({ xml: { fileName: "markup.xml", contents: xml }, schema })).toMatchObject({ valid: false });
+  expect(await faultsOfJunit([xml])).not.toEqual([]);
 });
 
 test.each(names)("JUnit with %s has no more elements than without", async (name) => {

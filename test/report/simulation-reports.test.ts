@@ -1,14 +1,13 @@
 // Random runs in reports that machines read, and those of merged shards: valid, with names that stay, and text whatever
 // models are called.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { validateXML } from "xmllint-wasm";
 import { hostile } from "../cli/fixtures/hostile.ts";
 import { run } from "../cli/run.ts";
 import { settled } from "../cli/settled.ts";
+import { faultsOfJunit } from "./junit.ts";
 
 const root = join(import.meta.dirname, "../..");
 const fixture = (name: string) => join(root, "test/cli/fixtures", name);
@@ -52,13 +51,6 @@ async function mergedOn(name: string): Promise<Reported> {
   return await reported(["merge", ...[1, 2].map((part) => `${name}/simulate-shard-${part}-of-2.json`)]);
 }
 
-// The schema that Jenkins' xUnit plugin began with; a package brings it for its own tests.
-const schemaFolder = join(
-  dirname(createRequire(import.meta.url).resolve("mocha-junit-reporter/package.json")),
-  "test/resources",
-);
-const schema = readFileSync(join(schemaFolder, "jenkins-junit.xsd"), "utf8");
-
 const labelsIn = (xml: string) => [...xml.matchAll(/<test(?:suite|case) name="[^"]*"/g)].map(([label]) => label);
 const lock = (...more: readonly string[]) => ["simulate", fixture("lock.ts"), "--runs", "300", ...more];
 
@@ -71,9 +63,7 @@ test("JUnit is valid, whatever it reports", async () => {
     (await reported(["simulate", fixture("broken.ts")])).xml,
     (await reported(["simulate", "basic-paxos/reuse-epoch", "--runs", "5"])).xml,
   ];
-  const xml = contents.map((text, at) => ({ fileName: `${at}.xml`, contents: text }));
-  const { errors } = await validateXML({ xml, schema });
-  expect(errors.map(({ rawMessage }) => rawMessage)).toEqual([]);
+  expect(await faultsOfJunit(contents)).toEqual([]);
 });
 
 test("seed, runs and steps stand in the properties and in the message", async () => {
