@@ -1,4 +1,4 @@
-// A node that counts, and a process of it: node counter.mjs '{"self":"counter 0","endpoints":{…},"folder":"…"}' [closes]
+// A node that counts. Bundled, a process of it: node counter.mjs '{"self":…,"endpoints":{…},"folder":"…"}' [closes]
 import { defineNode } from "synod";
 import { host } from "../../src/host/index.ts";
 

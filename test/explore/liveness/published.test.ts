@@ -18,7 +18,7 @@ async function found<State>(model: Checkable<State>, options: CheckOptions = {})
 const ring = (nodes: number, more: Partial<RingOptions> = {}) =>
   ewd840({ nodes, hasMessages: true, fair: "the token", ...more });
 
-test.each([[3, 302], ...(process.env.SYNOD_FULL ? [[4, 1566] as const] : [])])(
+test.each([[3, 302], ...(process.env.SYNOD_FULL ? [[4, 1566]] : [])])(
   "EWD840 with %i nodes detects termination, and does not bring it about",
   async (nodes, distinct) => {
     expect(await found(ring(nodes))).toEqual({ distinct, broken: ["all-sleep-at-last"], unknown: [] });
