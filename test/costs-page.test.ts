@@ -1,18 +1,17 @@
 // docs/costs.md has the tables and plots that `synod costs` makes, and formulas that agree with them. After a change
 // that is meant, `npx vitest run test/costs-page.test.ts -u` writes page and plots anew; read the diff.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import type { Sheet } from "../src/measure/costs.ts";
 import { run } from "./cli/run.ts";
 import { rerun } from "./cli/transcript.ts";
+import { temporaryFolder } from "./folder.ts";
 
 const docs = join(import.meta.dirname, "../docs");
 const page = readFileSync(join(docs, "costs.md"), "utf8");
-const folder = mkdtempSync(join(tmpdir(), "synod-costs-"));
+const folder = temporaryFolder("costs");
 const reports = join(folder, "reports");
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Where the tables begin. */
 const TABLES = "## basic-paxos, by servers\n";

@@ -1,14 +1,13 @@
 // What docs/defining.md and docs/histories.md show is done in a project of a user's, and prints what they say. After a
 // change that is meant, `npx vitest run test/defining.test.ts -u` writes the pages anew; read the diff.
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, test } from "vitest";
+import { test } from "vitest";
+import { IN_REPOSITORY, temporaryFolder } from "./folder.ts";
 import { expectAsShown } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");
-// Within the repository, so that what is installed is found from it.
-const projects = mkdtempSync(join(import.meta.dirname, "../reports/defining-"));
-afterAll(() => rmSync(projects, { recursive: true, force: true }));
+const projects = temporaryFolder("defining", IN_REPOSITORY);
 
 const programOf = (command: string) => {
   const [program = "", ...words] = command.split(" ");

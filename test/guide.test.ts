@@ -1,18 +1,17 @@
 // docs/guide.md is carried out in an empty project, command by command, and what it shows is what is printed. After a
 // change that is meant, `npx vitest run test/guide.test.ts -u` writes the page anew; read the diff.
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { IN_REPOSITORY, temporaryFolder } from "./folder.ts";
 import { CONFIG } from "./vitest/scratch.ts";
 import { expectAsShown } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");
 const page = join(root, "docs/guide.md");
-// Within the repository, so that what is installed is found from it.
-const temp = mkdtempSync(join(import.meta.dirname, "../reports/guide-"));
+const temp = temporaryFolder("guide", IN_REPOSITORY);
 const folder = join(temp, "my-lock");
-afterAll(() => rmSync(temp, { recursive: true, force: true }));
 
 /** What `npm init -y` and `npm install` leave, with this Synod in the place of the published one. */
 function installed(): void {

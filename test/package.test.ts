@@ -11,15 +11,15 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { delimiter, dirname, join, relative } from "node:path";
 import { promisify, stripVTControlCharacters } from "node:util";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
+import { temporaryFolder } from "./folder.ts";
 
 const root = join(import.meta.dirname, "..");
-const temp = mkdtempSync(join(tmpdir(), "synod-package-"));
+const temp = temporaryFolder("package");
 const consumer = join(temp, "consumer");
 /** For what npm has to fetch; from a repository that is all it takes to build Synod. */
 const LONG = { timeout: 600_000 };
@@ -53,8 +53,6 @@ beforeAll(async () => {
   tarball = join(temp, readdirSync(temp).find((name) => name.endsWith(".tgz")) ?? "no tarball");
   await run("npm", ["install", tarball, ...QUIETLY], consumer);
 }, LONG.timeout);
-
-afterAll(() => rmSync(temp, { recursive: true, force: true }));
 
 test("the tarball is well formed", async () => {
   const bytes = readFileSync(tarball);

@@ -1,15 +1,14 @@
 // The README is what people try first: its model is taken out and checked.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { check, type Model } from "synod";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { IN_REPOSITORY, temporaryFolder } from "./folder.ts";
 
 const root = join(import.meta.dirname, "..");
 const readme = readFileSync(join(root, "README.md"), "utf8");
-// Within the repository, so that `synod` means this one.
-const folder = mkdtempSync(join(import.meta.dirname, "../reports/readme-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder("readme", IN_REPOSITORY);
 
 async function snippet(name: string): Promise<Record<string, unknown>> {
   const code = readme.split(`\`\`\`ts file=${name}\n`)[1]?.split("```")[0];

@@ -1,16 +1,15 @@
 // The pages about properties are walks through a change of this repository: each is carried out on a copy, file by file
 // and command by command, and what the page shows is what is printed. After a change that is meant, `npx vitest run
 // test/writing-invariants.test.ts -u` writes the pages anew; read the diff.
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { IN_REPOSITORY, temporaryFolder } from "./folder.ts";
 import { expectAsShown } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");
 const pageOf = (name: string) => join(root, `docs/${name}.md`);
-// Within the repository, so that what is installed is found from it.
-const copies = mkdtempSync(join(import.meta.dirname, "../reports/writing-invariants-"));
-afterAll(() => rmSync(copies, { recursive: true }));
+const copies = temporaryFolder("writing-invariants", IN_REPOSITORY);
 
 const isFull = process.env.SYNOD_FULL !== undefined;
 

@@ -1,27 +1,17 @@
 // The workflows that are there to be copied, carried out with a protocol that is broken, and again when it is mended:
 // what failed is red, its reports and traces are kept, and the next run knows them.
-import {
-  appendFileSync,
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { temporaryFolder } from "../folder.ts";
 import { type Job, runJob } from "./github.ts";
 import { type GitlabJob, runGitlabJob } from "./gitlab.ts";
 import { recipe, starterWorkflow } from "./recipes.ts";
 import { Server } from "./server.ts";
 
 const root = join(import.meta.dirname, "../..");
-const temp = mkdtempSync(join(tmpdir(), "synod-failing-"));
-afterAll(() => rmSync(temp, { recursive: true, force: true }));
+const temp = temporaryFolder("failing");
 
 /** The project that `synod init` makes, in which the server grants the lock to every client until it is mended. */
 function brokenProject(): { readonly folder: string; readonly mend: () => void } {

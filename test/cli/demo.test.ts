@@ -1,12 +1,11 @@
 // What a first look at Synod shows.
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../folder.ts";
 import { run } from "./run.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-demo-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder("demo");
 
 test("the demo finds a seeded bug, and writes its page", async () => {
   const { code, stdout } = await run(folder, ["demo"], { env: { COLUMNS: "80" } });

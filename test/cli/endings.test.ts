@@ -1,18 +1,13 @@
 // However a run ends, its exit code and its reports say so: late exceptions, open timers, signals.
 import { spawn } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../folder.ts";
 import { ended, root, start, synod } from "./started.ts";
 
 const careless = "test/cli/fixtures/careless.mjs";
-let folder: string;
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "synod-endings-"));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("endings");
 
 const read = (name: string) => readFileSync(join(folder, name), "utf8");
 const reports = (names = "text,json,junit") => ["--reporter", names, "--out", folder];

@@ -1,18 +1,17 @@
 // `synod explore`: the answers of its server, the clients that get them, and its end.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { action, always, scenario, transitionSystem, violation } from "synod";
-import { afterAll, afterEach, expect, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
 import { Explorer } from "../../src/commands/explore/explorer.ts";
 import type { Here } from "../../src/report/page/exploring.ts";
 import type { Picture } from "../../src/report/page/picture.ts";
+import { temporaryFolder } from "../folder.ts";
 import { type Ran, run } from "./run.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-explore-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("explore");
 
 let stop = new AbortController();
 let ended: Promise<Ran> | undefined;

@@ -1,21 +1,13 @@
-// Hostile texts, in every place where a model can have a text: the terminal shows them safely, and their traces can be
-// replayed.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { columnsOf } from "../../src/report/parts/layout.ts";
+import { temporaryFolder } from "../folder.ts";
 import { hostile } from "./fixtures/hostile.ts";
 import { type Ran, run } from "./run.ts";
 
 const file = join(import.meta.dirname, "fixtures/hostile.ts");
 const names = hostile.parameters.name.accepts.split(", ");
-let folder: string;
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "synod-hostile-"));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("hostile");
 
 const synod = (...args: readonly string[]) => run(folder, args, { env: { COLUMNS: "80" } });
 

@@ -1,20 +1,15 @@
 // `synod mutants --workers`: however many threads make its rows, it prints one table, and makes no file of a part of it
 // that looks like the whole.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../folder.ts";
 import { run } from "./run.ts";
 import { root, synod } from "./started.ts";
 
 /** In the order of the model. */
 const some = ["basic-paxos/skip-prepare", "basic-paxos/promise-only-once"];
-let folder: string;
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "synod-mutants-"));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("mutants");
 
 test("two threads make the rows that one makes, in the same order", async () => {
   const args = [...some, "--reporter", "json", "--out", folder];

@@ -1,13 +1,13 @@
 // Every JSON file that a command reads, saved again as editors and shells on Windows do it: the answers stay the same.
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
+import { temporaryFolder } from "../folder.ts";
 import { run } from "./run.ts";
 import { settled } from "./settled.ts";
 
 const fixture = join(import.meta.dirname, "fixtures/lock.ts");
-const temp = mkdtempSync(join(tmpdir(), "synod-saved-again-"));
+const temp = temporaryFolder("saved-again");
 const plain = join(temp, "plain");
 
 /** Each reads another kind of file: package.json and kept traces, a trace, costs, shards. */
@@ -26,7 +26,6 @@ beforeAll(async () => {
   await run(plain, ["check", "--reporter", "costs"]);
   for (const shard of ["1/2", "2/2"]) await run(plain, ["check", "--shard", shard, "--costs", "reports/costs.json"]);
 });
-afterAll(() => rmSync(temp, { recursive: true, force: true }));
 
 const FORMS: Readonly<Record<string, (text: string) => Uint8Array>> = {
   "with a byte-order mark": (text) => Buffer.from(`\ufeff${text}`),

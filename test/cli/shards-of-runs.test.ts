@@ -1,13 +1,12 @@
 // Shards of a simulation: however many machines share the runs of a seed, merging what they found is the simulation.
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../folder.ts";
 import { type Ran, run } from "./run.ts";
 import { settled } from "./settled.ts";
 
-const temp = mkdtempSync(join(tmpdir(), "synod-shards-of-runs-"));
-afterAll(() => rmSync(temp, { recursive: true, force: true }));
+const temp = temporaryFolder("shards-of-runs");
 
 const fixture = (name: string) => join(import.meta.dirname, "fixtures", name);
 

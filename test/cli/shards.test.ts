@@ -1,16 +1,15 @@
 // Shards: however many machines share a check, merging what they found is the check.
 import { createHash } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { shareOf } from "../../src/commands/shards.ts";
+import { temporaryFolder } from "../folder.ts";
 import { type Ran, run } from "./run.ts";
 import { settled } from "./settled.ts";
 
-const temp = mkdtempSync(join(tmpdir(), "synod-shards-"));
-afterAll(() => rmSync(temp, { recursive: true, force: true }));
+const temp = temporaryFolder("shards");
 
 const fixture = (name: string) => join(import.meta.dirname, "fixtures", name);
 /** Held, violated as expected and not, vacuous, and broken; properties with evidence of all kinds. */

@@ -1,18 +1,13 @@
 // `synod simulate --workers`: however many threads make the runs, they are the same, and so is everything that is said
 // and saved of them.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../folder.ts";
 import { run } from "./run.ts";
 import { root, synod } from "./started.ts";
 
-let folder: string;
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "synod-simulate-workers-"));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("simulate-workers");
 
 /** Runs the command in this process if it is the only one: threads find the models from a process of their own. */
 const simulatedBy = (workers: number, ...args: string[]) =>

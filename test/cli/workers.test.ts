@@ -1,16 +1,8 @@
-// `--workers`: however many threads search, the same is reported, down to the counterexample.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../folder.ts";
 import { synod } from "./started.ts";
 
-let folder: string;
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "synod-workers-"));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("workers");
 
 /** What `synod check --reporter json` prints, without what may differ from run to run. */
 async function checked(workers: number, ...words: string[]): Promise<{ document: unknown; threads: unknown }> {

@@ -1,14 +1,13 @@
 // Where a property was defined, as reports point to it.
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { always, alwaysEach, defineModel, over, sometimes, step, stepEach, transitionSystem } from "synod";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { sitesIn } from "../../src/define/site.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 
-// Within the repository, so that `synod` means this one.
-const folder = mkdtempSync(join(import.meta.dirname, "../../reports/site-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder("site", IN_REPOSITORY);
 
 const here = () => Number(/site\.test\.ts:(\d+):/.exec(new Error().stack?.split("\n")[2] ?? "")?.[1]);
 const placeOf = ({ definedAt }: { readonly definedAt?: (() => readonly unknown[]) | undefined }) => definedAt?.()[0];

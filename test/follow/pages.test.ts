@@ -1,12 +1,11 @@
 // The pages that `synod follow` writes: one for each log, with its own verdict.
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { run } from "../cli/run.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 
-// Within the repository, so that `synod` is found from it.
-const folder = mkdtempSync(join(import.meta.dirname, "../../reports/pages-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("pages", IN_REPOSITORY);
 
 test("logs of one name have pages of their own, and one that was given up has no verdict there", async () => {
   writeFileSync(

@@ -1,24 +1,23 @@
 // What a node does with bad messages, full disks and mistakes of its operator.
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Address } from "synod";
 import { defineProcess } from "synod/services";
-import { afterAll, afterEach, expect, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { Caller, followJournals, type HostOptions, host, type Letter } from "../../src/host/index.ts";
 import { bundled } from "../bundled.ts";
+import { temporaryFolder } from "../folder.ts";
 import { counter, type Message } from "./counter.ts";
 import { freeEndpoints } from "./ports.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-faults-"));
+const folder = temporaryFolder("faults");
 const open = new Set<{ close(): unknown }>();
 afterEach(async () => {
   for (const each of open) await each.close();
   open.clear();
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const self: Address = "counter 0";
 const journalOf = (options: HostOptions) => join(options.folder, "journal.ndjson");

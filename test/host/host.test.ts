@@ -1,21 +1,20 @@
 // Nodes of a model run as processes that are killed, and all that they do is a run of the model.
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { type Address, defineNode } from "synod";
 import { afterAll, expect, test } from "vitest";
 import { Caller, followJournals, host, toJson } from "../../src/host/index.ts";
 import { bundled } from "../bundled.ts";
+import { temporaryFolder } from "../folder.ts";
 import { freeEndpoints } from "./ports.ts";
 import { nodes, REQUESTS } from "./replicated.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-host-"));
+const folder = temporaryFolder("host");
 const children = new Set<ChildProcess>();
 afterAll(() => {
   for (const each of children) each.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const folderOf = (address: Address) => join(folder, address.replace(" ", "-"));

@@ -1,9 +1,9 @@
 // What a journal has on disk after a loss of power: names too, which are part of their folders.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { Journal, JournalReader, textOf } from "../../src/host/journal.ts";
+import { temporaryFolder } from "../folder.ts";
 
 const { opened, synced } = vi.hoisted(() => ({ opened: new Map<number, string>(), synced: [] as string[] }));
 
@@ -21,8 +21,7 @@ vi.mock("node:fs", async (original) => {
   return { ...fs, openSync, fsyncSync };
 });
 
-const folder = mkdtempSync(join(tmpdir(), "synod-journal-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("journal");
 
 const justSynced = () => synced.splice(0).map((path) => relative(folder, path));
 

@@ -1,15 +1,14 @@
 // Journals are followed line by line: what is missing, was never sent or leads to something else is found at its line.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, defineNode } from "synod";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { digestOf, HostedNode } from "../../src/host/hosted-node.ts";
 import { followJournals, type HostedEvent, type HostedSystem, type JournalLine } from "../../src/host/index.ts";
 import { textOf } from "../../src/host/journal.ts";
+import { temporaryFolder } from "../folder.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-journals-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("journals");
 
 type Message = { readonly type: "add"; readonly amount: number } | { readonly type: "total"; readonly total: number };
 

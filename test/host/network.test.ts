@@ -1,22 +1,21 @@
 // The hosts that may connect to a node, and send in its name. All of this is on one machine.
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Address } from "synod";
-import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { Caller, type Certificates, host, type Letter } from "../../src/host/index.ts";
+import { temporaryFolder } from "../folder.ts";
 import { authority, missing } from "./certificates.ts";
 import { counter } from "./counter.ts";
 import { freeEndpoints } from "./ports.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-network-"));
+const folder = temporaryFolder("network");
 const open = new Set<{ close(): unknown }>();
 afterEach(async () => {
   for (const each of open) await each.close();
   open.clear();
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const self: Address = "counter 0";
 const other: Address = "friend 0";

@@ -1,18 +1,17 @@
 // docs/log.md: what is shown there works, in processes of its own.
 import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { run } from "../cli/run.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 import { freeEndpoints } from "../host/ports.ts";
 
-// Within the repository, so that `synod` is found from it.
-const folder = mkdtempSync(join(import.meta.dirname, "../../reports/docs-"));
+const folder = temporaryFolder("docs", IN_REPOSITORY);
 const servers: ChildProcess[] = [];
 afterAll(() => {
   for (const each of servers) each.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const args = (...words: readonly string[]) => ["--import", "tsx", ...words];

@@ -1,21 +1,20 @@
 // A replicated log as its users have it: typed commands, each executed once, while servers come and go.
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, check } from "synod";
-import { afterAll, afterEach, expect, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { checkable, connect, journalsOf, replicatedLog, serve } from "../../log/index.ts";
 import { commandText, programOf, serverOf } from "../../log/log.ts";
 import { Caller, followJournals, host } from "../../src/host/index.ts";
+import { temporaryFolder } from "../folder.ts";
 import { freeEndpoints } from "../host/ports.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-log-"));
+const folder = temporaryFolder("log");
 const open = new Set<{ close(): unknown }>();
 afterEach(async () => {
   await Promise.all([...open].map((each) => each.close()));
   open.clear();
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const seats = replicatedLog({
   initial: {} as Readonly<Record<string, string>>,

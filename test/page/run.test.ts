@@ -1,6 +1,5 @@
 // Pages as readers use them: in a browser, with keys and mouse; runs short and long, and a check.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Checkable, check } from "synod";
@@ -11,6 +10,7 @@ import { raft } from "../../models/raft/index.ts";
 import { pageOf } from "../../src/report/page/page.ts";
 import { hostile } from "../cli/fixtures/hostile.ts";
 import { run } from "../cli/run.ts";
+import { temporaryFolder } from "../folder.ts";
 import { replay } from "../steps.ts";
 import { walk } from "../trace/walk.ts";
 import { executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn, workOf } from "./browser.ts";
@@ -215,14 +215,12 @@ describe.skipIf(executablePath === undefined)("the page of a run", () => {
 });
 
 describe.skipIf(executablePath === undefined)("the page of a check", () => {
-  const folder = mkdtempSync(join(tmpdir(), "synod-check-page-"));
+  const folder = temporaryFolder("check-page");
 
   beforeAll(async () => {
     const file = join(import.meta.dirname, "../cli/fixtures/hostile.ts");
     await run(folder, ["check", "primary-backup", file, "--reporter", "html"]);
   });
-
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   const open = async () => await screen.visit(pathToFileURL(join(folder, "reports/check.html")).href);
 

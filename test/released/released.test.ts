@@ -1,11 +1,11 @@
 // What worked with a released commit works today. The folders have programs written for that commit, and the files
 // beside them what it gave: see record.ts. Commands and programs may say more than they did, and nothing else. That the
 // programs have no type errors is seen by `npm run types`.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { run } from "../cli/run.ts";
+import { temporaryFolder } from "../folder.ts";
 import { writeCommandFiles } from "./files.ts";
 import { modelsAsTheyAre, type ReleasedModel } from "./models.ts";
 
@@ -24,8 +24,7 @@ const isFull = process.env.SYNOD_FULL !== undefined;
 let today: Readonly<Record<string, ReleasedModel>> | undefined;
 
 describe.each(["55d9db7", "511fa53"])("%s", (commit) => {
-  const folder = mkdtempSync(join(tmpdir(), "synod-released-"));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder("released");
   const lines = readFileSync(join(import.meta.dirname, `${commit}.jsonl`), "utf8")
     .trim()
     .split("\n");

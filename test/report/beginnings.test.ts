@@ -1,15 +1,14 @@
 // Where a model begins in one of several states, whatever tells of a failing run says in which; and of an exception,
 // with the place that threw.
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { scenario, transitionSystem } from "synod";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { run } from "../cli/run.ts";
+import { temporaryFolder } from "../folder.ts";
 import { initialDifferences } from "../steps.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-beginnings-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("beginnings");
 const fixtures = join(import.meta.dirname, "../trace/fixtures");
 const counter = join(fixtures, "parcels.ts");
 const BEGINS = /begins with from: five; count: 5/;

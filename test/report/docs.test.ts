@@ -1,14 +1,13 @@
 // docs/reports.md, docs/traces.md and docs/testing.md: what is shown there works.
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { run } from "../cli/run.ts";
+import { temporaryFolder } from "../folder.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-docs-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("docs");
 
 const pageOf = (name: string) => readFileSync(join(import.meta.dirname, `../../docs/${name}.md`), "utf8");
 const docs = pageOf("reports");

@@ -1,17 +1,16 @@
 // The output for GitHub: annotations at the definition of what failed, and a summary, both within its limits.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type CheckResult, type CheckRun, check, type Outcome } from "synod";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
 import type { Site } from "../../src/define/site.ts";
 import { githubReporter } from "../../src/report/github.ts";
 import { run } from "../cli/run.ts";
 import { settled } from "../cli/settled.ts";
+import { temporaryFolder } from "../folder.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-github-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("github");
 
 const root = join(import.meta.dirname, "../..");
 let failed: CheckResult;

@@ -1,20 +1,15 @@
 // Hostile texts, in reports that machines read: they stay text there, whatever they contain.
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { hostile } from "../cli/fixtures/hostile.ts";
 import { run } from "../cli/run.ts";
+import { temporaryFolder } from "../folder.ts";
 import { faultsOfJunit } from "./junit.ts";
 
 const file = join(import.meta.dirname, "../cli/fixtures/hostile.ts");
 const names = hostile.parameters.name.accepts.split(", ");
-let folder: string;
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "synod-hostile-reports-"));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("hostile-reports");
 
 const env = { GITHUB_ACTIONS: "true", GITHUB_WORKSPACE: join(import.meta.dirname, "../..") };
 

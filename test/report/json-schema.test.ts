@@ -1,14 +1,13 @@
 // What is printed as JSON is what schemas/report.schema.json says, by a validator that is not ours.
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { run } from "../cli/run.ts";
+import { temporaryFolder } from "../folder.ts";
 
 const root = join(import.meta.dirname, "../..");
-const folder = mkdtempSync(join(tmpdir(), "synod-schema-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("schema");
 
 const fixture = (name: string) => join(root, "test/cli/fixtures", name);
 const schema = JSON.parse(readFileSync(join(root, "schemas/report.schema.json"), "utf8"));

@@ -1,12 +1,11 @@
 // Servers add up the times of cases, and show nothing else of a suite.
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { run } from "../cli/run.ts";
+import { temporaryFolder } from "../folder.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-junit-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("junit");
 
 const lock = join(import.meta.dirname, "../cli/fixtures/lock.ts");
 const timesOf = (element: string, xml: string) =>

@@ -1,12 +1,11 @@
 // The page of a failure is drawn from the replay that its result has. It shows what a replay of the trace file shows.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { run } from "../cli/run.ts";
+import { temporaryFolder } from "../folder.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-pages-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("pages");
 
 const fixture = (name: string) => join(import.meta.dirname, "../cli/fixtures", name);
 

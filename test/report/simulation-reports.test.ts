@@ -1,18 +1,17 @@
 // Random runs in reports that machines read, and those of merged shards: valid, with names that stay, and text whatever
 // models are called.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { hostile } from "../cli/fixtures/hostile.ts";
 import { run } from "../cli/run.ts";
 import { settled } from "../cli/settled.ts";
+import { temporaryFolder } from "../folder.ts";
 import { faultsOfJunit } from "./junit.ts";
 
 const root = join(import.meta.dirname, "../..");
 const fixture = (name: string) => join(root, "test/cli/fixtures", name);
-const folder = mkdtempSync(join(tmpdir(), "synod-simulation-reports-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("simulation-reports");
 
 const env = { GITHUB_ACTIONS: "true", GITHUB_WORKSPACE: root };
 const names = hostile.parameters.name.accepts.split(", ");

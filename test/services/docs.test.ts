@@ -1,15 +1,14 @@
 // The service that `synod init --services` writes has the bug that docs/services.md shows, and the repair there works.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { run } from "../cli/run.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 
 const root = join(import.meta.dirname, "../..");
 const page = readFileSync(join(root, "docs/services.md"), "utf8");
 const service = readFileSync(join(root, "starter/services/tickets.ts"), "utf8");
-// Within the repository, so that `synod` is found from it.
-const folder = mkdtempSync(join(import.meta.dirname, "../../reports/docs-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("docs", IN_REPOSITORY);
 
 /** The code block of a kind that contains some text, as lines. */
 function blockWith(kind: string, text: string): string {

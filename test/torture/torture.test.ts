@@ -1,9 +1,8 @@
 // What `synod torture` does to servers, and that servers which do not stand it are found out.
-import { closeSync, fsyncSync, mkdtempSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, connect as dial } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { followJournals, type Torturable } from "../../src/host/index.ts";
 import { Journal, textOf } from "../../src/host/journal.ts";
 import { Random } from "../../src/simulate/random.ts";
@@ -11,11 +10,11 @@ import { losePower, recordSyncs } from "../../src/torture/disk.ts";
 import { type Fault, faultsFrom } from "../../src/torture/faults.ts";
 import { freePorts, linksAmong } from "../../src/torture/links.ts";
 import { torture } from "../../src/torture/torture.ts";
+import { temporaryFolder } from "../folder.ts";
 import raft from "./raft.ts";
 import tickets from "./tickets.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "synod-torture-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder("torture");
 recordSyncs(folder, () => undefined);
 
 function planOf(seed: number): Fault[] {
