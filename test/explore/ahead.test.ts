@@ -23,16 +23,18 @@ function aheadOf(model: Checkable, maxStates?: number): DistanceMap<unknown> {
 
 type State = readonly Value[];
 
-type Graph = ReadonlyMap<string, { readonly state: State; readonly next: readonly State[] }>;
+type Keyed = readonly [key: string, state: State];
+
+type Graph = ReadonlyMap<string, { readonly state: State; readonly next: readonly Keyed[] }>;
 
 /** Every state with its successors, from the definition alone. */
 function graphOf({ system }: Checkable): Graph {
-  const graph = new Map<string, { state: State; next: readonly State[] }>();
+  const graph = new Map<string, { state: State; next: readonly Keyed[] }>();
   const queue: State[] = [...system.initial];
   for (let state = queue.pop(); state !== undefined; state = queue.pop()) {
     if (graph.has(canonicalText(state))) continue;
     const next = enabledIn(system, state).map(({ after }) => after);
-    graph.set(canonicalText(state), { state, next });
+    graph.set(canonicalText(state), { state, next: next.map((after) => [canonicalText(after), after]) });
     queue.push(...next);
   }
   return graph;
@@ -55,8 +57,8 @@ function distancesTo(model: Checkable, graph: Graph, property: Property<unknown>
   for (let isChanged = true; isChanged; ) {
     isChanged = false;
     for (const [key, { state, next }] of graph) {
-      const ways = next.map((after) =>
-        isOfSteps && isMet(model, property, state, after) ? 1 : 1 + (distances.get(canonicalText(after)) ?? Infinity),
+      const ways = next.map(([to, after]) =>
+        isOfSteps && isMet(model, property, state, after) ? 1 : 1 + (distances.get(to) ?? Infinity),
       );
       const least = Math.min(...ways);
       if (least >= (distances.get(key) ?? Infinity)) continue;

@@ -182,7 +182,9 @@ describe("the passes over a complete space", () => {
     const progress = new ProgressCheck(search, limitsFrom(limits));
     while (!progress.isDone) progress.run(1000);
     const outcomes = goals.map((goal) => progress.of(goal)?.outcome);
-    return { search, progress, outcomes, expanded: expand.mock.calls.length };
+    const { distinct } = search.coverage;
+    search.leave();
+    return { distinct, progress, outcomes, expanded: expand.mock.calls.length };
   }
 
   test("are interrupted by what interrupts the search, and what the search has shown stays", async () => {
@@ -209,9 +211,9 @@ describe("the passes over a complete space", () => {
   });
 
   test("expand few states where the search has found the way already", () => {
-    const { search, outcomes, expanded } = decided([last(72)]);
+    const { distinct, outcomes, expanded } = decided([last(72)]);
     expect(outcomes).toEqual([{ status: "held" }]);
-    expect(expanded).toBeLessThan(search.coverage.distinct / 2);
+    expect(expanded).toBeLessThan(distinct / 2);
   });
 
   test("are shared by all goals", () => {

@@ -98,9 +98,10 @@ function essence<State>(search: Search<State>) {
   const { visited } = search;
   const { coverage, properties, witnesses, exercised, stoppedBy } = findingsOf(search);
   return {
-    states: statesOf(search),
-    parents: visited.parents.slice(0, visited.size),
-    via: visited.via.slice(0, visited.size),
+    // As texts, since Vitest compares arrays slowly.
+    states: statesOf(search).join(),
+    parents: visited.parents.subarray(0, visited.size).join(),
+    via: visited.via.subarray(0, visited.size).join(),
     statuses: properties.map(({ name, status, cutOff }) => [name, status, cutOff]),
     reached: witnesses.map(({ name, steps }) => `${name} ${steps}`),
     exercised: [...exercised].sort(),
@@ -171,11 +172,14 @@ test.each<[string, Property<Components>]>([
   ],
 ])("%s that violates a property is found among states that the keeper has inserted", async (_, property) => {
   const checked = { system, properties: [property] };
-  const [one, two] = [alone(checked, {}), await kept(checked, {})];
   const stepsIn = (search: Search<Components>) =>
     search.judge.properties.map(({ decidedAt }) => stepsTo(search, decidedAt));
+  const one = alone(checked, {});
+  const expected = stepsIn(one);
+  one.leave();
+  const two = await kept(checked, {});
   expect(two.isViolated).toBe(true);
-  expect(stepsIn(two)).toEqual(stepsIn(one));
+  expect(stepsIn(two)).toEqual(expected);
 });
 
 test("a thread that is lost is not waited for for ever", async () => {

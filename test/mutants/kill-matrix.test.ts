@@ -59,7 +59,10 @@ const mutants = mutantsOf(counter);
 
 async function rowsWith(maxStates: number | undefined) {
   const effort = { maxStates, chances: { seeds: 1, runs: 1 } };
-  return await Promise.all(mutants.map(async (mutant) => (await madeRow(mutant, effort, watched)).row));
+  const rows = [];
+  // In turn, since searches side by side reserve memory for each.
+  for (const mutant of mutants) rows.push((await madeRow(mutant, effort, watched)).row);
+  return rows;
 }
 
 test("seeded bugs and controls are mutants, sound configurations are not", () => {

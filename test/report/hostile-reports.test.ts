@@ -1,7 +1,7 @@
 // Hostile texts, in reports that machines read: they stay text there, whatever they contain.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { hostile } from "../cli/fixtures/hostile.ts";
 import { run } from "../cli/run.ts";
 import { temporaryFolder } from "../folder.ts";
@@ -19,38 +19,33 @@ interface Reported {
   readonly summary: string;
 }
 
-const known = new Map<string, Promise<Reported>>();
+const known = new Map<string, Reported>();
 
 /** Returns all the reports on a model, from one check. */
-function reportOn(name: string): Promise<Reported> {
-  const reported = known.get(name) ?? checked(name);
-  known.set(name, reported);
-  return reported;
-}
+const reportOn = (name: string) => known.get(name) as Reported;
 
-let runs = 0;
+beforeAll(async () => {
+  for (const name of names) known.set(name, await checked(name));
+});
 
-/** Each has a folder of its own, because they go on side by side. */
 async function checked(name: string): Promise<Reported> {
-  const out = `reports/${++runs}`;
-  const args = ["check", file, "--set", `name=${name}`, "--verbose", "--reporter", "text,junit,github", "--out", out];
+  const args = ["check", file, "--set", `name=${name}`, "--verbose", "--reporter", "text,junit,github"];
   const { stdout, stderr } = await run(folder, args, { env });
-  const read = (path: string) => readFileSync(join(folder, out, path), "utf8");
+  const read = (path: string) => readFileSync(join(folder, "reports", path), "utf8");
   return { printed: `${stdout}${stderr}`, xml: read("check.junit.xml"), summary: read("check.summary.md") };
 }
 
 test("JUnit is valid, whatever it reports", async () => {
-  const reports = await Promise.all(names.map(reportOn));
-  expect(await faultsOfJunit(reports.map(({ xml }) => xml))).toEqual([]);
+  expect(await faultsOfJunit(names.map((name) => reportOn(name).xml))).toEqual([]);
 });
 
 test("a document with a name that is not escaped is not valid", async () => {
-  const xml = (await reportOn("markup")).xml.replaceAll("&lt;", "<");
+  const xml = reportOn("markup").xml.replaceAll("&lt;", "<");
   expect(await faultsOfJunit([xml])).not.toEqual([]);
 });
 
-test.each(names)("JUnit with %s has no more elements than without", async (name) => {
-  const { xml } = await reportOn(name);
+test.each(names)("JUnit with %s has no more elements than without", (name) => {
+  const { xml } = reportOn(name);
   expect(xml.match(/<[a-z?-]+/g)?.join(" ")).toBe(
     `<?xml <testsuites <testsuite <properties${" <property".repeat(5)} <testcase <failure <testcase${
       xml.includes("<skipped") ? " <skipped" : ""
@@ -60,20 +55,18 @@ test.each(names)("JUnit with %s has no more elements than without", async (name)
   expect(xml.length).toBeLessThan(20_000);
 });
 
-test("names stay apart, however long they are", async () => {
-  const labels = await Promise.all(
-    names.map(async (name) => /<testcase name="([^"]*)"/.exec((await reportOn(name)).xml)?.[1]),
-  );
+test("names stay apart, however long they are", () => {
+  const labels = names.map((name) => /<testcase name="([^"]*)"/.exec(reportOn(name).xml)?.[1]);
   expect(new Set(labels).size).toBe(names.length);
 });
 
 test("names stay the same from run to run", async () => {
   const labelsIn = (xml: string) => [...xml.matchAll(/<test(?:suite|case) name="[^"]*"/g)].map(([label]) => label);
-  expect(labelsIn((await checked("long")).xml)).toEqual(labelsIn((await reportOn("long")).xml));
+  expect(labelsIn((await checked("long")).xml)).toEqual(labelsIn(reportOn("long").xml));
 });
 
-test.each(names)("the output of a check of %s has the commands that are meant, and no others", async (name) => {
-  const { printed } = await reportOn(name);
+test.each(names)("the output of a check of %s has the commands that are meant, and no others", (name) => {
+  const { printed } = reportOn(name);
   const commands = printed.split("\n").filter((line) => /^\s*::|##\[/.test(line));
   expect(commands).toHaveLength(1);
   expect(commands[0]).toMatch(
@@ -113,8 +106,8 @@ function skeletonOf(markdown: string): string[] {
   return kept;
 }
 
-test.each(names)("the summary of a check of %s has the shape of any other", async (name) => {
-  const { summary } = await reportOn(name);
+test.each(names)("the summary of a check of %s has the shape of any other", (name) => {
+  const { summary } = reportOn(name);
   expect(skeletonOf(summary)).toEqual(["##", "|", "|", "|", "###", "text", "mermaid"]);
   expect(summary).not.toMatch(/[\p{Cf}\p{Co}\p{Zl}\p{Zp}\p{Cs}]|(?!\n)\p{Cc}/u);
   const prose = summary.replaceAll(/^(`{3,})[\s\S]*?^\1$/gm, "");
