@@ -2,8 +2,10 @@
 // what failed is red, its reports and traces are kept, and the next run knows them.
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { bundled } from "../bundled.ts";
 import { temporaryFolder } from "../folder.ts";
 import { type Job, runJob } from "./github.ts";
 import { type GitlabJob, runGitlabJob } from "./gitlab.ts";
@@ -13,15 +15,20 @@ import { Server } from "./server.ts";
 const root = join(import.meta.dirname, "../..");
 const temp = temporaryFolder("failing");
 
+/** As JavaScript: to load TypeScript would take each command longer than its check. */
+const whole = readFileSync(
+  await bundled(pathToFileURL(join(root, "starter/protocols/lock.ts")), temp, [/^synod/]),
+  "utf8",
+);
+
 /** The project that `synod init` makes, in which the server grants the lock to every client until it is mended. */
 function brokenProject(): { readonly folder: string; readonly mend: () => void } {
   const folder = mkdtempSync(join(temp, "project-"));
   cpSync(join(root, "starter"), folder, { recursive: true });
-  writeFileSync(join(folder, "package.json"), '{ "type": "module", "synod": { "models": "./protocols/lock.ts" } }');
+  writeFileSync(join(folder, "package.json"), '{ "type": "module", "synod": { "models": "./protocols/lock.mjs" } }');
   writeFileSync(join(folder, "costs.json"), '{ "lock": 300, "lock/three": 900 }');
-  const protocol = join(folder, "protocols/lock.ts");
-  const whole = readFileSync(protocol, "utf8");
-  const broken = whole.replace("const isFree = self.holder === null;", "const isFree = true;");
+  const protocol = join(folder, "protocols/lock.mjs");
+  const broken = whole.replace("self.holder === null", "true");
   expect(broken).not.toBe(whole);
   writeFileSync(protocol, broken);
   return { folder, mend: () => writeFileSync(protocol, whole) };
@@ -92,7 +99,7 @@ test.runIf(isFull && process.platform !== "darwin")(
   () => {
     const { folder, mend } = brokenProject();
     mend();
-    appendFileSync(join(folder, "protocols/lock.ts"), 'export * from "./endless.ts";\n');
+    appendFileSync(join(folder, "protocols/lock.mjs"), 'export * from "./endless.ts";\n');
     writeFileSync(join(folder, "protocols/endless.ts"), ENDLESS);
     const server = new Server(temp, folder);
     const { check, report } = parse(recipe("github.yml").replace("timeout 50m", "timeout 10")).jobs;

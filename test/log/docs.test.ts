@@ -2,8 +2,10 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
+import { bundled } from "../bundled.ts";
 import { run } from "../cli/run.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 import { freeEndpoints } from "../host/ports.ts";
@@ -14,18 +16,19 @@ afterAll(() => {
   for (const each of servers) each.kill("SIGKILL");
 });
 
-const args = (...words: readonly string[]) => ["--import", "tsx", ...words];
+const programOf = (name: string) => bundled(pathToFileURL(join(folder, name)), folder, [/^synod/]);
 
 test("servers that start in any working folder sell a seat once, change members, and their journals are followed", async () => {
   const page = readFileSync(join(import.meta.dirname, "../../docs/log.md"), "utf8");
   const endpoints = await freeEndpoints(4);
   for (const [, name = "", code = ""] of page.matchAll(/^```ts file=(\S+)\n(.*?)^```$/gms))
     writeFileSync(join(folder, name), code.replace(/\[.*740.*\]/, JSON.stringify(endpoints)));
+  const server = await programOf("server.ts");
   for (const self of ["0", "1", "2", "3"])
-    servers.push(spawn(process.execPath, args(join(folder, "server.ts"), self, "--create"), { stdio: "inherit" }));
-  const { stdout } = await promisify(execFile)(process.execPath, args("client.ts"), { cwd: folder });
+    servers.push(spawn(process.execPath, [server, self, "--create"], { stdio: "inherit" }));
+  const { stdout } = await promisify(execFile)(process.execPath, ["--import", "tsx", "client.ts"], { cwd: folder });
   expect(stdout).toBe("Ada Ada 1\n");
-  await promisify(execFile)(process.execPath, args("members.ts"), { cwd: folder });
+  await promisify(execFile)(process.execPath, [await programOf("members.ts")], { cwd: folder });
   for (const each of servers) {
     const ended = new Promise((resolve) => each.once("exit", resolve));
     each.kill("SIGTERM");

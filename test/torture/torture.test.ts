@@ -10,6 +10,7 @@ import { losePower, recordSyncs } from "../../src/torture/disk.ts";
 import { type Fault, faultsFrom } from "../../src/torture/faults.ts";
 import { freePorts, linksAmong } from "../../src/torture/links.ts";
 import { torture } from "../../src/torture/torture.ts";
+import { bundled } from "../bundled.ts";
 import { temporaryFolder } from "../folder.ts";
 import raft from "./raft.ts";
 import tickets from "./tickets.ts";
@@ -124,13 +125,14 @@ async function tortured(name: string, bug: string, servers: number, rest: number
   const place = join(folder, `${name}-${bug}`);
   rmSync(place, { recursive: true, force: true });
   const system = systems[name] as Torturable;
+  const file = await bundled(new URL(`./${name}.ts`, import.meta.url), folder);
   const over = new AbortController();
   function* plan() {
     yield* faults;
     setTimeout(() => over.abort(), 1000 * rest);
   }
   const result = await torture(system, {
-    ...{ file: join(import.meta.dirname, `${name}.ts`), folder: place, servers, clients: 2, seed: 1, time: 60 },
+    ...{ file, folder: place, servers, clients: 2, seed: 1, time: 60 },
     ...{ signal: over.signal, faults: [plan()] },
   });
   expect(result.faults).toEqual(faults);
