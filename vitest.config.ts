@@ -1,5 +1,6 @@
+import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { defineConfig } from "vitest/config";
+import { defineConfig, type Plugin } from "vitest/config";
 import { alone, apart, starting } from "./test/apart.ts";
 import { LongestFirst } from "./test/longest-first.ts";
 
@@ -15,11 +16,24 @@ const execArgv = [
   "--no-flush-bytecode",
 ];
 
+/** What an import means depends on package.json too. Files that tests write have new names in each run. */
+const cacheKeys: Plugin = {
+  name: "cache-keys",
+  configureVitest({ experimental_defineCacheKeyGenerator: defineKey }) {
+    const root = import.meta.dirname;
+    const manifest = readFileSync(`${root}/package.json`, "utf8");
+    defineKey(({ id }) => id.startsWith(`${root}/`) && !id.startsWith(`${root}/reports/`) && manifest);
+  },
+};
+
 export default defineConfig(({ mode }) => ({
   // `import "synod"` inside this repository means src/, not a build: see "exports" in package.json.
   // The option replaces Vite's own conditions, so those for a server are repeated. Vitest hands them on to its workers.
   ssr: { resolve: { conditions: ["synod-source", "module", "node", "development|production"] } },
+  plugins: [cacheKeys],
   test: {
+    // Sources are transformed once for all projects, and again when they have changed.
+    experimental: { fsModuleCache: true },
     globalSetup: "test/built.ts",
     projects: [
       { extends: true, test: { name: "starting", include: starting, isolate: false } },
