@@ -33,7 +33,7 @@ test("of the models of Synod, only the named ones are loaded", async () => {
   expect([code, isLoaded("basic-paxos"), isLoaded("raft")]).toEqual([0, true, false]);
 });
 
-test("the line after a failure works when it is pasted", { timeout: 60_000 }, async () => {
+test("the line after a failure works when it is pasted", async () => {
   const { code, stdout } = await synod("check", ...broken, "--out", folder);
   expect(code).toBe(1);
   const line = /replay:\s+(.*)/.exec(stdout)?.[1] ?? "";

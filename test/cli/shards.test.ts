@@ -103,7 +103,7 @@ function* damaged(data: unknown): Generator<unknown> {
   }
 }
 
-test("results that have been changed in any place are refused", { timeout: 60_000 }, async () => {
+test("results that have been changed in any place are refused", async () => {
   await shards(1, [fixture("lock.ts"), "--set", "bug=double-grant"], "damaged");
   const path = join(temp, "damaged/shard-1-of-1.json");
   const codes = new Set<string>();

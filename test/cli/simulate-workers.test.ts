@@ -3,11 +3,12 @@
 import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "../folder.ts";
+import { bundled } from "../bundled.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 import { run } from "./run.ts";
 import { root, synod } from "./started.ts";
 
-const folder = temporaryFolder("simulate-workers");
+const folder = temporaryFolder("simulate-workers", IN_REPOSITORY);
 
 /** Runs the command in this process if it is the only one: threads find the models from a process of their own. */
 const simulatedBy = (workers: number, ...args: string[]) =>
@@ -48,8 +49,9 @@ test("one thread and several make the same runs, and stop at the same failure", 
   }
 });
 
-test("what a reducer throws is said as by one thread", { timeout: 60_000 }, async () => {
-  const words = ["test/cli/fixtures/faulty.ts", "--set", "fault=throws", "--runs", "600", "--seed", "1"];
+test("what a reducer throws is said as by one thread", async () => {
+  const faulty = await bundled(new URL("./fixtures/faulty.ts", import.meta.url), folder, [/^synod/]);
+  const words = [faulty, "--set", "fault=throws", "--runs", "600", "--seed", "1"];
   const { code, stderr } = await simulatedBy(1, ...words, "--workers", "1", "--out", folder);
   expect(stderr).toContain("SYN010");
   expect(await simulatedBy(2, ...words, "--workers", "2", "--out", folder)).toMatchObject({ code, stderr });

@@ -59,7 +59,7 @@ test("three servers and two clients do what the model does, though servers are k
   const result = followJournals({ name: "replicated-log", nodeOf }, addresses.map(journalOf));
   expect(result.unexplained).toBeUndefined();
   expect(result.explained).toBeGreaterThan(2 * REQUESTS * 5 + restarts);
-}, 60_000);
+});
 
 test("a journal that has grown is replaced by the state, and a later version begins with that", async () => {
   const self: Address = "server 0";

@@ -41,7 +41,7 @@ test("servers that start in any working folder sell a seat once, change members,
   ]);
   expect(text).toMatch(/^✓ data\/0\/journal.ndjson and 3 more\n {4}all \d+ lines are steps of replicated-log\n/);
   expect(code).toBe(0);
-}, 60_000);
+});
 
 test.runIf(process.env.SYNOD_FULL)("the log is tortured", { timeout: 120_000 }, async () => {
   const { text, code } = await run(folder, ["torture", "torture.ts"]);

@@ -38,11 +38,13 @@ test("combinations that differ in one id only are distinguished, among tens of t
   const all: Int32Array[] = [];
   for (let a = 0; a < 40; a++)
     for (let b = 0; b < 40; b++) for (let c = 0; c < 25; c++) all.push(Int32Array.of(a, b, c));
-  all.forEach((ids, block) => {
-    expect(table.find(ids)).toBe(0);
+  const foundTooSoon = all.filter((ids, block) => {
+    const found = table.find(ids);
     table.add(ids, block);
     table.put(ids, block + 2);
+    return found !== 0;
   });
+  expect(foundTooSoon).toEqual([]);
   expect(all.every((ids, block) => table.find(ids) === block + 2)).toBe(true);
 });
 

@@ -142,9 +142,7 @@ function plain(text: string): string {
     .replaceAll(/ \d+ms$/gm, "");
 }
 
-test("what does not hold is shown as on the terminal, beside the line that expected it", {
-  timeout: 60_000,
-}, async () => {
+test("what does not hold is shown as on the terminal, beside the line that expected it", async () => {
   const { code, text } = await scratch.run("failing", "--maxWorkers", "1");
   expect(code).toBe(1);
   const failures = text.slice(text.indexOf(" FAIL "), text.indexOf(" Test Files"));
@@ -184,7 +182,7 @@ test("what holds passes; a matcher that is not awaited fails its test, and a sea
   );
 });
 
-slow("what holds leaves nothing behind, and threads do as well as forks", { timeout: 60_000 }, async () => {
+slow("what holds leaves nothing behind, and threads do as well as forks", async () => {
   rmSync(join(scratch.folder, "reports"), { recursive: true, force: true });
   const { code, text } = await scratch.run("passing", "bug", "--pool", "threads");
   expect(text).toContain("Tests  17 passed (17)");
@@ -192,13 +190,13 @@ slow("what holds leaves nothing behind, and threads do as well as forks", { time
   expect(existsSync(join(scratch.folder, "reports"))).toBe(false);
 });
 
-slow("shards share the files of tests among them", { timeout: 60_000 }, async () => {
+slow("shards share the files of tests among them", async () => {
   const texts = await Promise.all([1, 2].map((shard) => scratch.run("passing", "failing", `--shard=${shard}/2`)));
   const tests = texts.map(({ text }) => / Tests {2}(.*)/.exec(text)?.[1]).sort();
   expect(tests).toEqual(["13 passed (13)", "15 failed (15)"]);
 });
 
-slow("a folder that cannot be written to costs the trace and not the story", { timeout: 60_000 }, async () => {
+slow("a folder that cannot be written to costs the trace and not the story", async () => {
   rmSync(join(scratch.folder, "reports"), { recursive: true, force: true });
   scratch.write("reports", "");
   const { text } = await scratch.run("failing", "-t", "^holds");
@@ -207,7 +205,7 @@ slow("a folder that cannot be written to costs the trace and not the story", { t
   rmSync(join(scratch.folder, "reports"));
 });
 
-slow("while Vitest watches, a change of the model runs its tests again", { timeout: 60_000 }, async () => {
+slow("while Vitest watches, a change of the model runs its tests again", async () => {
   scratch.write("watched.test.ts", PASSING);
   const child = scratch.start("watch", "watched");
   const until = wantedIn(child);

@@ -41,7 +41,7 @@ test.runIf(process.env.SYNOD_FULL).each([
   ["promise-omits-base", 11],
   ["recover-read-one", 8],
   ["recover-no-promise", 11],
-])("S12, S13: %s is caught after %i steps", { timeout: 60_000 }, async (bug, steps) => {
+])("S12, S13: %s is caught after %i steps", async (bug, steps) => {
   expect((await judged(bug))?.steps).toHaveLength(steps);
 });
 
