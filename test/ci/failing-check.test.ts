@@ -88,7 +88,7 @@ test("GitHub: shards, and one report of them", () => {
 });
 
 const ENDLESS = `import { always, defineModel, transitionSystem } from "synod";
-const next = ({ n }: { n: number }) => ({ n: n + 1 });
+const next = ({ n }) => ({ n: n + 1 });
 const system = transitionSystem({ initial: { n: 0 }, actions: [{ name: "add", reads: ["n"], next }] });
 const build = () => ({ system, properties: [always("holds", () => undefined)] });
 export const endless = defineModel({ name: "endless", about: "", parameters: {}, build });
@@ -99,8 +99,8 @@ test.runIf(isFull && process.platform !== "darwin")(
   () => {
     const { folder, mend } = brokenProject();
     mend();
-    appendFileSync(join(folder, "protocols/lock.mjs"), 'export * from "./endless.ts";\n');
-    writeFileSync(join(folder, "protocols/endless.ts"), ENDLESS);
+    appendFileSync(join(folder, "protocols/lock.mjs"), 'export * from "./endless.mjs";\n');
+    writeFileSync(join(folder, "protocols/endless.mjs"), ENDLESS);
     const server = new Server(temp, folder);
     const { check, report } = parse(recipe("github.yml").replace("timeout 50m", "timeout 10")).jobs;
     const contexts = {
