@@ -4,8 +4,10 @@
  */
 import { crc32 } from "node:zlib";
 import { type Address, type Message, numberOf, roleOf } from "../define/event.ts";
-import type { AnyNode } from "../define/nodes/actors.ts";
+import { type AnyNode, ownStepOf } from "../define/nodes/actors.ts";
 import {
+  beginningOf,
+  deliveryTo,
   type Identity,
   initialStateOf,
   type Reaction,
@@ -91,34 +93,18 @@ export class HostedNode {
 
   private reactionTo(event: HostedEvent): Pick<Reaction, "local" | "sent" | "reached" | "isNoop"> {
     const { definition, identity, state, inPlace } = this;
-    const { on, timers, actions, durable } = definition;
-    const react = (before: Value, run: Stimulus["run"], heard?: Partial<Stimulus>) => {
-      const stimulus = { what: `${event.node}: ${event.kind}`, ...heard, run };
+    const react = (before: Value, stimulus: Stimulus) => {
       if (!inPlace) return reactInFull(this, before, stimulus, "trusting");
       return { local: before, sent: reactInPlace(this, before, stimulus), reached: [], isNoop: false };
     };
-    const initial = () => (inPlace ? definition.initial(identity.index) : this.initial);
-    switch (event.kind) {
-      case "start":
-        return react(initial(), (draft, context) => definition.start?.(draft, context));
-      case "restart":
-        return react(survivorOf(initial(), state, durable), (draft, context) => definition.restart?.(draft, context));
-      case "replace":
-        return react(initial(), (draft, context) => definition.replace?.(draft, context, this.initial));
-      case "deliver": {
-        const { from, message } = event;
-        const what = `${event.node}: ${message.type} from ${from}`;
-        return react(state, (draft, context) => on[message.type]?.(draft, message, context), {
-          what,
-          from,
-          heard: message,
-        });
-      }
-      case "timeout":
-        return react(state, (draft, context) => timers?.[event.timer]?.run(draft, context));
-      case "act":
-        return react(state, (draft, context) => actions?.[event.action]?.run(draft, context));
+    if (event.kind === "deliver") return react(state, deliveryTo(event.node, definition, event));
+    if (event.kind === "timeout" || event.kind === "act") {
+      const run: Stimulus["run"] = (draft, context) => ownStepOf(definition, event)?.run(draft, context);
+      return react(state, { what: `${event.node}: ${event.kind}`, run });
     }
+    const initial = inPlace ? definition.initial(identity.index) : this.initial;
+    const before = event.kind === "restart" ? survivorOf(initial, state, definition.durable) : initial;
+    return react(before, beginningOf(event.node, definition, event.kind, this.initial));
   }
 }
 

@@ -19,6 +19,7 @@ import {
   actorView,
   type Hearing,
   type Observers,
+  ownStepOf,
   type Roles,
 } from "./actors.ts";
 import { callsAmong } from "./calls.ts";
@@ -26,7 +27,7 @@ import { type Budget, budgetComponents } from "./faults.ts";
 import type { Inbox, Network } from "./network.ts";
 import { type Findings, groupOf, type Node, NodeSteps, type Result, STEPS, stepNames } from "./node-steps.ts";
 import { overlookedIn, unknownAmong, unknownInFaults, watched } from "./oversights.ts";
-import { initialStateOf } from "./reaction.ts";
+import { beginningOf, initialStateOf } from "./reaction.ts";
 
 /** Compiles an actor system to the engine's form. Throws SYN006 for an invalid definition. */
 export function actorSystem<const R extends Roles, O extends Observers = Record<never, never>>(
@@ -163,10 +164,7 @@ function start(steps: readonly NodeSteps[], values: Value[]): readonly CutOff[] 
   return steps.flatMap((each) => {
     const { definition, identity, local } = each.node;
     if (definition.start === undefined) return [];
-    const { reaction, updates } = each.respond(values[local], {
-      what: `${identity.address}: start`,
-      run: (draft, context) => definition.start?.(draft, context),
-    });
+    const { reaction, updates } = each.respond(values[local], beginningOf(identity.address, definition, "start"));
     values[local] = reaction.local;
     for (const [component, { apply }] of updates) values[component] = apply(values[component]);
     return reaction.reached.map((bound) => ({ event: START, bound }));
@@ -268,8 +266,8 @@ function fairnessIn(nodes: readonly Node[], { kind }: Network, event: Event): Fa
     return kind === "set" ? undefined : "weak";
   }
   if (event.kind !== "timeout" && event.kind !== "act") return undefined;
-  const { timers, actions } = nodes.find(({ identity }) => identity.address === event.node)?.definition ?? {};
-  const step = event.kind === "act" ? actions?.[event.action] : timers?.[event.timer];
+  const node = nodes.find(({ identity }) => identity.address === event.node);
+  const step = node && ownStepOf(node.definition, event);
   // Own steps of sequential code have no definition.
   return step === undefined ? "weak" : fairnessOf(event.node, step.fair ?? event.kind === "timeout");
 }

@@ -1,7 +1,7 @@
 /** Actor systems (nodes, a network, faults with budgets, and observers) and their state as properties read it. */
 
 import { SynodError } from "../../errors.ts";
-import type { Address, Message, OfType } from "../event.ts";
+import type { Address, Event, Message, OfType } from "../event.ts";
 import { memoised } from "../memo.ts";
 import { printedAs, printedAsRead, type Show } from "../shown.ts";
 import type { Projection, Read } from "../system.ts";
@@ -26,6 +26,10 @@ export type AnyNode = NodeDefinition<any, any, any>;
 export type AnyObserver = Observer<any, any>;
 export type Roles = Readonly<Record<string, readonly AnyNode[]>>;
 export type Observers = Readonly<Record<string, AnyObserver>>;
+
+/** Returns the timer or the action that an event names. */
+export const ownStepOf = ({ timers, actions }: AnyNode, event: Extract<Event, { kind: "timeout" | "act" }>) =>
+  event.kind === "act" ? actions?.[event.action] : timers?.[event.timer];
 
 type LocalOf<N> = N extends NodeDefinition<infer Local, infer _> ? Local : never;
 type MessageOfNode<N> = N extends NodeDefinition<infer _, infer M> ? M : never;

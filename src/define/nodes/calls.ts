@@ -11,6 +11,7 @@ import type { Effect, Group } from "../system.ts";
 import { canonicalText, type Value } from "../value.ts";
 import type { Call } from "./node.ts";
 import { groupOf, type NodeSteps, type Request, type Response, type Result } from "./node-steps.ts";
+import { deliveryTo } from "./reaction.ts";
 
 /** Returns a group of steps for each node with sequential code and each node that it may call. */
 export function callsAmong(steps: readonly NodeSteps[]): Group[] {
@@ -29,19 +30,12 @@ function callsOf(caller: NodeSteps, server: NodeSteps): Group {
 
   /** Returns the responses of the called node, one for each sequence of choices. */
   function serve(other: Value, { connection, message }: Request): readonly Response[] {
-    const handle = definition.on[message.type];
-    if (handle === undefined)
+    if (definition.on[message.type] === undefined)
       throw new SynodError("badDefinition", `${from} calls ${message.type} of ${node}, which has no such handler`, {
         hint: suggestion(message.type, Object.keys(definition.on)),
       });
     const respond = (choose: () => Call["choose"]) =>
-      server.respond(other, {
-        what: `${node}: ${message.type} from ${from}`,
-        from,
-        heard: message,
-        call: { connection, choose },
-        run: (draft, context) => handle(draft, message, context),
-      });
+      server.respond(other, { ...deliveryTo(node, definition, { from, message }), call: { connection, choose } });
     const known = memoised(served, other as object, () => new Map());
     return memoised(known, canonicalText([connection, message]), () => forAllChoices(respond));
   }

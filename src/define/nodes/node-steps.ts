@@ -12,7 +12,15 @@ import { canonicalText, sameValue, type Value } from "../value.ts";
 import type { AnyNode, AnyObserver, PlacedNode } from "./actors.ts";
 import { type Envelope, type Inbox, type Network, placesOf } from "./network.ts";
 import type { Pending, Spontaneous } from "./node.ts";
-import { type Identity, type Reaction, reactInFull, type Stimulus, survivorOf } from "./reaction.ts";
+import {
+  beginningOf,
+  deliveryTo,
+  type Identity,
+  type Reaction,
+  reactInFull,
+  type Stimulus,
+  survivorOf,
+} from "./reaction.ts";
 
 export interface Node extends PlacedNode {
   readonly definition: AnyNode;
@@ -157,19 +165,14 @@ export class NodeSteps {
    */
   nodeFaults(kind: "restart" | "destroy", before: Value, asked?: Asked): Result[] {
     const { definition, identity, initial, role } = this.node;
+    const { address } = identity;
     const event = this.faults[kind];
     if (asked?.(event) === false) return [];
     const strike = () => {
       const response =
         kind === "restart"
-          ? this.respond(survivorOf(initial, before, definition.durable), {
-              what: `${identity.address}: restart`,
-              run: (draft, context) => definition.restart?.(draft, context),
-            })
-          : this.respond(initial, {
-              what: `${identity.address}: replace`,
-              run: (draft, context) => definition.replace?.(draft, context, before),
-            });
+          ? this.respond(survivorOf(initial, before, definition.durable), beginningOf(address, definition, "restart"))
+          : this.respond(initial, beginningOf(address, definition, "replace", before));
       const { local, sent, recorded } = response.reaction;
       const hasChanged = sent.length > 0 || recorded.length > 0 || !sameValue(local, before);
       return this.resultOf(event, this.shared.nameOf(role, "fault", kind), response, hasChanged);
@@ -278,14 +281,8 @@ export class NodeSteps {
   private delivery(local: Value, envelope: Envelope): Result {
     const { definition, role, inbox } = this.node;
     const { event, take } = this.arrivalOf(envelope);
-    const { from, message } = envelope;
-    const response = this.respond(local, {
-      what: `${event.node}: ${message.type} from ${from}`,
-      from,
-      heard: message,
-      run: (draft, context) => definition.on[message.type]?.(draft, message, context),
-    });
-    const { reaction, updates } = response;
+    const { message } = envelope;
+    const { reaction, updates } = this.respond(local, deliveryTo(event.node, definition, envelope));
     const toSelf = updates.find(([receiver]) => receiver === inbox)?.[1];
     // Unlike a send, the two together do not commute with other updates.
     const taking: Update =

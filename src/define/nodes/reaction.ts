@@ -11,6 +11,7 @@ import type { AuditMode } from "../system.ts";
 import { asKept, pathFrom, requireValue, sameValue, type Value } from "../value.ts";
 import { isRecord } from "../views.ts";
 import type { AnyNode } from "./actors.ts";
+import type { Envelope } from "./network.ts";
 import type { Call, Delivery } from "./node.ts";
 
 enableMapSet();
@@ -52,6 +53,21 @@ export interface Stimulus {
   /** Set if the sender waits for an answer. `choose` returns the function for a run. */
   readonly call?: { readonly connection: string; choose(): Call["choose"] };
   run(draft: Draft<object>, context: Delivery): unknown;
+}
+
+type Beginning = "start" | "restart" | "replace";
+
+/** Returns the stimulus of a message that arrives at a node. */
+export function deliveryTo(node: Address, { on }: AnyNode, { from, message }: Envelope): Stimulus {
+  const what = `${node}: ${message.type} from ${from}`;
+  return { what, from, heard: message, run: (draft, context) => on[message.type]?.(draft, message, context) };
+}
+
+/** Returns the stimulus with which a node begins. Only `replace` sees the state of a `destroyed` node. */
+export function beginningOf(node: Address, definition: AnyNode, kind: Beginning, destroyed?: Value): Stimulus {
+  const what = `${node}: ${kind}`;
+  if (kind === "replace") return { what, run: (draft, context) => definition.replace?.(draft, context, destroyed) };
+  return { what, run: (draft, context) => definition[kind]?.(draft, context) };
 }
 
 /**
@@ -169,12 +185,7 @@ export function reactInFull(
       throw new SynodError("badDefinition", `${stimulus.what} sends messages to its own node without end`, {
         hint: 'With toSelf: "at once", one step handles all of them, so they must end.',
       });
-    const toSelf: Stimulus = {
-      what: `${address}: ${message.type} from ${address}`,
-      heard: message,
-      run: (draft, context) => definition.on[message.type]?.(draft, message, context),
-    };
-    const reaction = react(identity, local, toSelf, mode);
+    const reaction = react(identity, local, deliveryTo(address, definition, { from: address, message }), mode);
     reactions.push(reaction);
     sent.push(...reaction.sent);
     local = reaction.local;
