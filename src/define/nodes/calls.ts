@@ -4,14 +4,14 @@
  */
 
 import { SynodError } from "../../errors.ts";
-import type { Event } from "../event.ts";
+import type { Answer, Event } from "../event.ts";
 import { memoised } from "../memo.ts";
 import { suggestion } from "../names.ts";
 import type { Effect, Group } from "../system.ts";
 import { canonicalText, type Value } from "../value.ts";
 import type { Call } from "./node.ts";
 import { groupOf, type NodeSteps, type Request, type Response, type Result } from "./node-steps.ts";
-import { deliveryTo } from "./reaction.ts";
+import { deliveryTo, type Stimulus } from "./reaction.ts";
 
 /** Returns a group of steps for each node with sequential code and each node that it may call. */
 export function callsAmong(steps: readonly NodeSteps[]): Group[] {
@@ -21,6 +21,7 @@ export function callsAmong(steps: readonly NodeSteps[]): Group[] {
 
 function callsOf(caller: NodeSteps, server: NodeSteps): Group {
   const from = caller.node.identity.address;
+  const { sequential } = caller.node.definition;
   const { definition, identity, role } = server.node;
   const node = identity.address;
   /** By state of the called node and by request, a response for each sequence of choices. */
@@ -40,6 +41,13 @@ function callsOf(caller: NodeSteps, server: NodeSteps): Group {
     return memoised(known, canonicalText([connection, message]), () => forAllChoices(respond));
   }
 
+  /** Continues the sequential code of the caller. */
+  function resume(self: Value, key: string, answer: Answer): Response {
+    const run: Stimulus["run"] = (draft, context) => sequential?.resume(draft, key, answer, context);
+    const known = memoised(resumed, self as object, () => new Map());
+    return memoised(known, canonicalText([key, answer]), () => caller.respond(self, { what: `${from}: ${key}`, run }));
+  }
+
   function resultOf(call: Event, self: Value, { key, message }: Request, { reaction, updates }: Response): Result {
     const { local, answer = {}, reached: bounds, isNoop } = reaction;
     const event: Event = Object.freeze({ ...call, answer });
@@ -48,8 +56,7 @@ function callsOf(caller: NodeSteps, server: NodeSteps): Group {
     const effect: Effect = { event, action: `${role}: ${message.type}`, writes: [handled], updates };
     if ("waits" in answer) return { event, effect: isNoop ? undefined : effect, bounds };
     const before = caller === server ? local : self;
-    const known = memoised(resumed, before as object, () => new Map());
-    const next = memoised(known, canonicalText([key, answer]), () => caller.resumed(before, key, answer));
+    const next = resume(before, key, answer);
     const own = [caller.node.local, next.reaction.local] as const;
     const writes = caller === server ? [own] : [handled, own];
     return {

@@ -3,7 +3,7 @@
  * the node's own state; its messages and recorded events are updates of inboxes and observers.
  */
 import { SynodError } from "../../errors.ts";
-import type { Address, Answer, Event, Message } from "../event.ts";
+import type { Address, Event, Message } from "../event.ts";
 import { memoised } from "../memo.ts";
 import { audits } from "../purity/audit.ts";
 import { callUserCode, requireFinished } from "../purity/call.ts";
@@ -60,6 +60,9 @@ interface OwnStep {
   readonly action: string;
   readonly definition: Spontaneous<object, Message>;
 }
+
+const ownEventOf = (kind: "act" | "timeout", node: Address, name: string): OwnStep["event"] =>
+  kind === "act" ? { kind, node, action: name } : { kind, node, timer: name };
 
 /** The result of an event: an effect, unless nothing changes or bounds of the model cut it off. */
 export interface Result {
@@ -125,22 +128,12 @@ export class NodeSteps {
     this.node = node;
     this.shared = shared;
     this.faults = { restart: { kind: "restart", node: address }, destroy: { kind: "destroy", node: address } };
-    this.ownSteps = [
-      ...Object.entries(definition.actions ?? {}).map(
-        ([action, step]): OwnStep => ({
-          event: { kind: "act", node: address, action },
-          action: shared.nameOf(role, "action", action),
-          definition: step,
-        }),
-      ),
-      ...Object.entries(definition.timers ?? {}).map(
-        ([timer, step]): OwnStep => ({
-          event: { kind: "timeout", node: address, timer },
-          action: shared.nameOf(role, "timer", timer),
-          definition: step,
-        }),
-      ),
-    ];
+    const stepsOf = (kind: "action" | "timer", steps: AnyNode["timers"]) =>
+      Object.entries(steps ?? {}).map(([name, step]): OwnStep => {
+        const event = ownEventOf(kind === "action" ? "act" : "timeout", address, name);
+        return { event, action: shared.nameOf(role, kind, name), definition: step };
+      });
+    this.ownSteps = [...stepsOf("action", definition.actions), ...stepsOf("timer", definition.timers)];
   }
 
   deliveries(local: Value, inbox: Inbox, asked?: Asked): Result[] {
@@ -232,19 +225,10 @@ export class NodeSteps {
           continue;
         }
         const { kind, name, key, flow } = each;
-        const event: OwnStep["event"] = kind === "act" ? { kind, node, action: name } : { kind, node, timer: name };
         const run: OwnStep["definition"]["run"] = (draft, context) => sequential.resume(draft, key, undefined, context);
-        steps.push({ event, action: `${role}: ${flow}`, definition: { run } });
+        steps.push({ event: ownEventOf(kind, node, name), action: `${role}: ${flow}`, definition: { run } });
       }
       return { calls, steps };
-    });
-  }
-
-  /** Continues the sequential code of the node. */
-  resumed(local: Value, key: string, answer?: Answer): Response {
-    return this.respond(local, {
-      what: `${this.node.identity.address}: ${key}`,
-      run: (draft, context) => this.node.definition.sequential?.resume(draft, key, answer, context),
     });
   }
 
@@ -271,11 +255,8 @@ export class NodeSteps {
 
   /** Returns a memoised result: it depends only on the local state and the cause, not on the rest of the inbox. */
   private resultOnce(local: Value, cause: object, result: () => Result): Result {
-    return memoised(
-      memoised(this.results, local as object, () => new Map()),
-      cause,
-      result,
-    );
+    const known = memoised(this.results, local as object, () => new Map());
+    return memoised(known, cause, result);
   }
 
   private delivery(local: Value, envelope: Envelope): Result {
