@@ -4,11 +4,10 @@
  */
 import { crc32 } from "node:zlib";
 import { type Address, type Message, numberOf, roleOf } from "../define/event.ts";
-import { type AnyNode, ownStepOf } from "../define/nodes/actors.ts";
+import { type AnyNode, type Identity, ownStepOf } from "../define/nodes/actors.ts";
 import {
   beginningOf,
   deliveryTo,
-  type Identity,
   initialStateOf,
   type Reaction,
   reactInFull,

@@ -2,9 +2,9 @@
  * Steps that change the state itself, which takes a tenth of the time of a draft. The state must have only one
  * reference to each Map, Set, list and record that a step changes: a change through one of two would show in the other.
  */
-import type { AnyNode } from "../define/nodes/actors.ts";
+import type { AnyNode, Identity } from "../define/nodes/actors.ts";
 import type { Delivery } from "../define/nodes/node.ts";
-import { handlesAtOnce, type Identity, type Sent, type Stimulus } from "../define/nodes/reaction.ts";
+import { handlesAtOnce, type Sent, type Stimulus } from "../define/nodes/reaction.ts";
 import { callUserCode } from "../define/purity/call.ts";
 import type { Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";

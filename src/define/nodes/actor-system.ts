@@ -11,22 +11,23 @@ import { type Fairness, fairnessOf } from "../progress.ts";
 import { shownWith } from "../shown.ts";
 import type { Asked, AuditMode, CutOff, Group, System, ValuesOf } from "../system.ts";
 import { requireKind, type Value } from "../value.ts";
-import { isRecord } from "../views.ts";
 import {
   type ActorState,
   type ActorSystem,
   type AnyNode,
   actorView,
   type Hearing,
+  type Node,
   type Observers,
   ownStepOf,
+  type PlacedObserver,
   type Roles,
 } from "./actors.ts";
 import { callsAmong } from "./calls.ts";
 import { type Budget, budgetComponents } from "./faults.ts";
 import type { Inbox, Network } from "./network.ts";
-import { type Findings, groupOf, type Node, NodeSteps, type Result, STEPS, stepNames } from "./node-steps.ts";
-import { overlookedIn, unknownAmong, unknownInFaults, watched } from "./oversights.ts";
+import { type Findings, groupOf, NodeSteps, type Result, STEPS, stepNames } from "./node-steps.ts";
+import { overlookedIn, unknownAmong, unknownInFaults } from "./oversights.ts";
 import { beginningOf, initialStateOf } from "./reaction.ts";
 
 /** Compiles an actor system to the engine's form. Throws SYN006 for an invalid definition. */
@@ -65,17 +66,18 @@ function compiled<R extends Roles, O extends Observers>(
   const { network, faults = {}, bounds = {} } = definition;
   const show = definition.show && shownWith(definition.show);
   const nodes = nodesOf(definition.nodes);
-  const observers = Object.entries(definition.observers ?? {}).map(([name, each]) => [name, watched(each)] as const);
-  const firstObserver = 2 * nodes.length;
-  const budgets = budgetComponents(faults, network, firstObserver + observers.length);
+  const observers = Object.entries(definition.observers ?? {}).map(
+    ([name, each], at): PlacedObserver => ({ name, definition: each, component: 2 * nodes.length + at, received: [] }),
+  );
+  const budgets = budgetComponents(faults, network, 2 * nodes.length + observers.length);
   const findings: Findings = { reached: new Set(), warnings: new Map() };
   const nameOf = stepNames(nodes);
-  const shared = { nodes, network, observers, firstObserver, nameOf, mode, findings };
+  const shared = { nodes, network, observers, nameOf, mode, findings };
   const steps = nodes.map((node) => new NodeSteps(node, shared));
   const values = [
     ...nodes.map(({ initial }) => initial),
     ...nodes.map(() => []),
-    ...observers.map(([, { initial }]) => initial),
+    ...observers.map(({ definition }) => definition.initial),
     ...budgets.map(({ limit }) => limit),
   ];
   const cutOffs = start(steps, values);
@@ -90,7 +92,11 @@ function compiled<R extends Roles, O extends Observers>(
         withMessage: network.with,
         show: () => undefined,
       })),
-      ...observers.map(([name, { of }]) => ({ name, show: () => undefined, ...(of && { seesOnly: of }) })),
+      ...observers.map(({ name, definition: { of } }) => ({
+        name,
+        show: () => undefined,
+        ...(of && { seesOnly: of }),
+      })),
       ...budgets.map(({ name }) => ({ name, show: () => undefined, isBudget: true })),
     ],
     initial: [values],
@@ -125,7 +131,7 @@ function compiled<R extends Roles, O extends Observers>(
     hasStrongFairness: nodes.some(({ definition }) => ownStepsOf(definition).some(([, { fair }]) => fair === "strong")),
     show: (value, to) => without(nodes.find(({ identity }) => identity.address === to)?.definition.hidden, show)(value),
     fresh: (mode = "checked") => compiled(definition, mode),
-    state: (read) => actorView(Object.keys(definition.nodes), nodes, Object.keys(definition.observers ?? {}), read),
+    state: (read) => actorView(Object.keys(definition.nodes), nodes, observers, read),
   };
 }
 
@@ -151,8 +157,7 @@ function nodesOf(roles: Roles): Node[] {
     const address: Address = `${role} ${index}`;
     const initial = initialStateOf(definition, address, index);
     const identity = { address, index, addressesOf };
-    const components = { local: position, inbox: members.length + position };
-    return { ...components, role, definition, identity, initial, hasFields: isRecord(initial) };
+    return { role, identity, definition, initial, local: position, inbox: members.length + position };
   });
 }
 

@@ -6,7 +6,7 @@ import { memoised } from "../memo.ts";
 import { printedAs, printedAsRead, type Show } from "../shown.ts";
 import type { Projection, Read } from "../system.ts";
 import type { Value } from "../value.ts";
-import { trackedRecord } from "../views.ts";
+import { isRecord, trackedRecord } from "../views.ts";
 import type { Faults } from "./faults.ts";
 import { addedTo, type Inbox, type Network } from "./network.ts";
 import type { NodeDefinition } from "./node.ts";
@@ -89,16 +89,32 @@ export interface ActorSystem<R extends Roles, O extends Observers> {
   readonly show?: Show;
 }
 
-/** A node with the components that properties read. */
-export interface PlacedNode {
+/** A node as its reducer sees it. */
+export interface Identity {
+  readonly address: Address;
+  readonly index: number;
+  readonly addressesOf: (role: string) => readonly Address[];
+}
+
+/** A node in a system. */
+export interface Node {
+  readonly role: string;
+  readonly identity: Identity;
+  readonly definition: AnyNode;
+  readonly initial: Value;
   /** The component of its local state. */
   readonly local: number;
   /** The component of its inbox. */
   readonly inbox: number;
-  readonly role: string;
-  readonly identity: { readonly address: Address };
-  /** Whether its local state is a record. */
-  readonly hasFields: boolean;
+}
+
+/** An observer in a system. */
+export interface PlacedObserver {
+  readonly name: string;
+  readonly definition: AnyObserver;
+  readonly component: number;
+  /** The first events that it has received, for warnings. */
+  readonly received: { readonly event: Value; readonly node: Address }[];
 }
 
 /** By type, the projections to its messages: for reads, and for comparisons with another state. */
@@ -116,24 +132,18 @@ function messagesOf(type: string, known: typeof read): Projection {
 const readers = new WeakMap<object, Read>();
 const comparisons = new WeakMap<object, (type: string) => readonly InFlight<Message>[]>();
 
-/** Returns the state of an actor system. The components of its observers follow those of its nodes. */
+/** Returns the state of an actor system. */
 export function actorView<R extends Roles, O extends Observers>(
   roles: readonly string[],
-  nodes: readonly PlacedNode[],
-  observers: readonly string[],
+  nodes: readonly Node[],
+  observers: readonly PlacedObserver[],
   reads: Read,
 ): ActorState<R, O> {
-  const byRole = roles.map((role) => [
-    role,
-    lazyArray(
-      nodes.filter((node) => node.role === role),
-      reads,
-    ),
-  ]);
+  const membersOf = (role: string) => nodes.filter((node) => node.role === role);
+  const byRole = roles.map((role) => [role, lazyArray(membersOf(role), reads)]);
   const observed = {};
-  observers.forEach((name, at) => {
-    Object.defineProperty(observed, name, { enumerable: true, get: () => reads(2 * nodes.length + at) });
-  });
+  for (const { name, component } of observers)
+    Object.defineProperty(observed, name, { enumerable: true, get: () => reads(component) });
   const collect = (part?: Projection) =>
     nodes.flatMap(({ inbox, identity }) =>
       (reads(inbox, part) as Inbox).map(({ from, message }) => ({ from, to: identity.address, message })),
@@ -177,10 +187,10 @@ export function sentBetween<M extends Message, T extends M["type"]>(
 }
 
 /** Returns an array whose elements are read on demand. */
-function lazyArray(members: readonly PlacedNode[], reads: Read): readonly Value[] {
+function lazyArray(members: readonly Node[], reads: Read): readonly Value[] {
   const array: Value[] = [];
-  members.forEach(({ local, hasFields }, index) => {
-    if (hasFields) array[index] = trackedRecord(reads, local);
+  members.forEach(({ local, initial }, index) => {
+    if (isRecord(initial)) array[index] = trackedRecord(reads, local);
     else Object.defineProperty(array, index, { enumerable: true, get: () => reads(local) });
   });
   return printedAsRead(array);

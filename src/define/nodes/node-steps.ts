@@ -9,32 +9,16 @@ import { audits } from "../purity/audit.ts";
 import { callUserCode, requireFinished } from "../purity/call.ts";
 import type { Asked, AuditMode, Effect, Group, Update } from "../system.ts";
 import { canonicalText, sameValue, type Value } from "../value.ts";
-import type { AnyNode, AnyObserver, PlacedNode } from "./actors.ts";
+import type { AnyNode, Node, PlacedObserver } from "./actors.ts";
 import { type Envelope, type Inbox, type Network, placesOf } from "./network.ts";
 import type { Pending, Spontaneous } from "./node.ts";
-import {
-  beginningOf,
-  deliveryTo,
-  type Identity,
-  type Reaction,
-  reactInFull,
-  type Stimulus,
-  survivorOf,
-} from "./reaction.ts";
-
-export interface Node extends PlacedNode {
-  readonly definition: AnyNode;
-  readonly identity: Identity;
-  readonly initial: Value;
-}
+import { beginningOf, deliveryTo, type Reaction, reactInFull, type Stimulus, survivorOf } from "./reaction.ts";
 
 /** The parts of a system that its nodes share. */
 export interface Surroundings {
   readonly nodes: readonly Node[];
   readonly network: Network;
-  readonly observers: readonly (readonly [name: string, observer: AnyObserver])[];
-  /** The component of the first observer. */
-  readonly firstObserver: number;
+  readonly observers: readonly PlacedObserver[];
   readonly nameOf: StepNames;
   readonly mode: AuditMode;
   readonly findings: Findings;
@@ -106,6 +90,8 @@ interface Waiting {
 }
 
 const NOTHING: Waiting = { calls: [], steps: [] };
+/** Events that are remembered for each observer. */
+const REMEMBERED = 16;
 
 export class NodeSteps {
   readonly node: Node;
@@ -189,7 +175,7 @@ export class NodeSteps {
 
   /** Runs a reducer. Returns its reaction, with the updates that its messages and events cause. */
   respond(local: Value, stimulus: Stimulus): Response {
-    const { observers, firstObserver, mode, findings } = this.shared;
+    const { observers, mode, findings } = this.shared;
     const { address } = this.node.identity;
     const reaction = reactInFull(this.node, local, stimulus, mode);
     for (const bound of reaction.reached) findings.reached.add(bound);
@@ -201,11 +187,9 @@ export class NodeSteps {
     const sends = [...envelopesTo].map(
       ([to, envelopes]) => [this.inboxOf(to, `${address} sends to`), this.sendOf(envelopes)] as const,
     );
-    const observations = observers.flatMap(([name, observer], at) =>
-      reaction.recorded.length === 0 || (observer.of ?? address) !== address
-        ? []
-        : [[firstObserver + at, this.observation(name, observer, reaction.recorded)] as const],
-    );
+    const observations = observers
+      .filter(({ definition }) => reaction.recorded.length > 0 && (definition.of ?? address) === address)
+      .map((observer) => [observer.component, this.observation(observer, reaction.recorded)] as const);
     return { reaction, updates: [...sends, ...observations] };
   }
 
@@ -328,11 +312,13 @@ export class NodeSteps {
     return envelopes.length === 1 && first !== undefined ? memoised(this.sends, first, newSend) : newSend();
   }
 
-  private observation(name: string, observer: AnyObserver, recorded: readonly Value[]): Update {
+  private observation({ name, definition, received }: PlacedObserver, recorded: readonly Value[]): Update {
     const { address } = this.node.identity;
     const what = `observer ${name}`;
     const observe = (seen: Value, event: Value) => {
-      const observed: Value = requireFinished(what, observer.observe(seen, event, address));
+      if (received.length < REMEMBERED && received.every((each) => each.event !== event))
+        received.push({ event, node: address });
+      const observed: Value = requireFinished(what, definition.observe(seen, event, address));
       return observed === undefined ? seen : observed;
     };
     const run = ([seen]: readonly Value[]) => callUserCode(what, () => recorded.reduce(observe, seen));

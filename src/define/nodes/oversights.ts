@@ -2,29 +2,28 @@
  * Probable mistakes in an actor system, mostly in names: messages without a handler, durable fields that do not exist,
  * observers that ignore all events. All of these are legal, so they cause warnings.
  */
-import type { Address } from "../event.ts";
 import { insteadOf, nearest } from "../names.ts";
 import type { ValuesOf } from "../system.ts";
-import { sameValue, shortText, type Value } from "../value.ts";
-import type { AnyObserver } from "./actors.ts";
+import { sameValue, shortText } from "../value.ts";
+import type { Node, PlacedObserver } from "./actors.ts";
 import { FAULTS, type Faults } from "./faults.ts";
 import type { Inbox } from "./network.ts";
-import type { Node } from "./node-steps.ts";
 
 type Nodes = readonly Node[];
-type Watched = readonly (readonly [name: string, observer: WatchedObserver])[];
+type Placed = readonly PlacedObserver[];
+type Received = PlacedObserver["received"][number];
 
 /**
  * Returns a warning for each mistake. Only a complete search shows that something never happens. After another one, an
  * unknown durable field is reported if a similar field exists and is not durable.
  */
-export function overlookedIn(nodes: Nodes, observers: Watched, valuesOf: ValuesOf, hasSeenAll: boolean): string[] {
+export function overlookedIn(nodes: Nodes, observers: Placed, valuesOf: ValuesOf, hasSeenAll: boolean): string[] {
   const roles = [...new Set(nodes.map(({ role }) => role))];
   const members = (role: string) => nodes.filter((node) => node.role === role);
   return [
     ...roles.flatMap((role) => unreadBy(role, members(role), valuesOf, hasSeenAll)),
     ...roles.flatMap((role) => missingIn(role, members(role), valuesOf, hasSeenAll)),
-    ...(hasSeenAll ? blindAmong(observers, (at) => valuesOf(2 * nodes.length + at)) : []),
+    ...(hasSeenAll ? blindAmong(observers, valuesOf) : []),
   ];
 }
 
@@ -89,60 +88,37 @@ function missingIn(role: string, nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: b
     .map((field) => `no ${role} so far has the durable field ${field}${insteadOf(field, lost)}`);
 }
 
-/** Events that a watched observer remembers. */
-const REMEMBERED = 16;
-
-interface WatchedObserver extends AnyObserver {
-  readonly plain: AnyObserver;
-  readonly received: readonly Received[];
-}
-
-interface Received {
-  readonly event: Value;
-  readonly node: Address;
-}
-
-/** Returns an observer that remembers the first events it received. */
-export function watched(plain: AnyObserver): WatchedObserver {
-  const received: Received[] = [];
-  const observe = (seen: Value, event: Value, node: Address): Value => {
-    if (received.length < REMEMBERED && received.every((each) => each.event !== event)) received.push({ event, node });
-    return plain.observe(seen, event, node);
-  };
-  return { initial: plain.initial, ...(plain.of !== undefined && { of: plain.of }), observe, plain, received };
-}
-
 /** Returns whether an event changes the initial observation. `missed` receives the absent fields that are read. */
-function takes({ plain, initial }: WatchedObserver, { event, node }: Received, missed: string[] = []): boolean {
+function takes({ definition }: PlacedObserver, { event, node }: Received, missed: string[] = []): boolean {
   const get = (fields: object, key: string | symbol) => {
     if (typeof key === "string" && !(key in fields)) missed.push(key);
     return Reflect.get(fields, key);
   };
   try {
     const traced = typeof event === "object" && event !== null ? new Proxy(event, { get }) : event;
-    const seen = plain.observe(initial, traced, node);
-    return seen !== undefined && !sameValue(seen, initial);
+    const seen = definition.observe(definition.initial, traced, node);
+    return seen !== undefined && !sameValue(seen, definition.initial);
   } catch {
     return false;
   }
 }
 
 /** Returns a warning with the reason for each observer that kept its initial value. */
-function blindAmong(observers: Watched, valuesOf: (at: number) => readonly Value[]): string[] {
-  const all = observers.map(([, observer]) => observer);
-  return observers.flatMap(([name, observer], at) => {
-    const isBlind = valuesOf(at).every((value) => sameValue(value, observer.initial));
-    const reason = isBlind ? whyBlind(observer, all) : undefined;
+function blindAmong(observers: Placed, valuesOf: ValuesOf): string[] {
+  return observers.flatMap((observer) => {
+    const { name, definition, component } = observer;
+    const isBlind = valuesOf(component).every((value) => sameValue(value, definition.initial));
+    const reason = isBlind ? whyBlind(observer, observers) : undefined;
     return reason === undefined ? [] : [`observer ${name} never changes: ${reason}`];
   });
 }
 
 /** Returns nothing if the observer's events belong to another one, as with an observer for each node. */
-function whyBlind(observer: WatchedObserver, all: readonly WatchedObserver[]): string | undefined {
+function whyBlind(observer: PlacedObserver, all: Placed): string | undefined {
   const [first] = observer.received;
   if (first === undefined && all.some(({ received }) => received.length > 0)) return undefined;
-  if (first === undefined)
-    return observer.of === undefined ? "no node records anything" : `${observer.of} records nothing`;
+  const { of } = observer.definition;
+  if (first === undefined) return of === undefined ? "no node records anything" : `${of} records nothing`;
   if (observer.received.some((received) => all.some((each) => takes(each, received)))) return undefined;
   const event = shortText(first.event);
   const missed: string[] = [];

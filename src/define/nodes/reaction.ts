@@ -10,7 +10,7 @@ import { printable } from "../shown.ts";
 import type { AuditMode } from "../system.ts";
 import { asKept, pathFrom, requireValue, sameValue, type Value } from "../value.ts";
 import { isRecord } from "../views.ts";
-import type { AnyNode } from "./actors.ts";
+import type { AnyNode, Identity } from "./actors.ts";
 import type { Envelope } from "./network.ts";
 import type { Call, Delivery } from "./node.ts";
 
@@ -36,13 +36,6 @@ export interface Reaction {
   readonly isNoop: boolean;
   /** The answer to a call; absent for other events. */
   readonly answer?: Answer | undefined;
-}
-
-/** A node as its reducer sees it. */
-export interface Identity {
-  readonly address: Address;
-  readonly index: number;
-  readonly addressesOf: (role: string) => readonly Address[];
 }
 
 /** An event at a node. `run` calls the reducer; `what` names the node and the event in errors. */
