@@ -5,7 +5,7 @@
 import { SynodError } from "../../errors.ts";
 import type { Address, Event, Message } from "../event.ts";
 import { memoised } from "../memo.ts";
-import { audits } from "../purity/audit.ts";
+import { audited } from "../purity/audit.ts";
 import { callUserCode, requireFinished } from "../purity/call.ts";
 import type { Asked, AuditMode, Effect, Group, Update } from "../system.ts";
 import { canonicalText, sameValue, type Value } from "../value.ts";
@@ -271,7 +271,7 @@ export class NodeSteps {
       const guard = `${what}: enabled`;
       const isEnabled = ([self]: readonly Value[]) =>
         Boolean(callUserCode(guard, () => enabled(self as object, index)));
-      if (!audits[this.shared.mode](guard, [local], isEnabled)) return { event, bounds: [] };
+      if (!audited(this.shared.mode, guard, [local], isEnabled)) return { event, bounds: [] };
     }
     const response = this.respond(local, { what, run });
     return this.resultOf(event, action, response, !response.reaction.isNoop);
@@ -322,7 +322,7 @@ export class NodeSteps {
       return observed === undefined ? seen : observed;
     };
     const run = ([seen]: readonly Value[]) => callUserCode(what, () => recorded.reduce(observe, seen));
-    return { key: [address, recorded], apply: (seen) => audits[this.shared.mode](what, [seen], run) };
+    return { key: [address, recorded], apply: (seen) => audited(this.shared.mode, what, [seen], run) };
   }
 }
 

@@ -2,7 +2,7 @@
 import { type Draft, enableMapSet, Immer } from "immer";
 import { SynodError } from "../../errors.ts";
 import type { Address, Answer, Message } from "../event.ts";
-import { audits } from "../purity/audit.ts";
+import { audited } from "../purity/audit.ts";
 import { callUserCode } from "../purity/call.ts";
 import { freeze } from "../purity/freeze.ts";
 import { detached, isAsyncNothing, type Returned, returnedBy, stateLeft } from "../purity/returned.ts";
@@ -69,7 +69,7 @@ export function beginningOf(node: Address, definition: AnyNode, kind: Beginning,
  */
 export function react(identity: Identity, local: Value, stimulus: Stimulus, mode: AuditMode = "checked"): Reaction {
   const run = ([base]: readonly Value[]) => runOnce(identity, base as object, stimulus, mode);
-  return audits[mode](stimulus.what, [freeze(local, true)], run, differenceBetween);
+  return audited(mode, stimulus.what, [freeze(local, true)], run, differenceBetween);
 }
 
 function runOnce(
@@ -201,7 +201,7 @@ export function reactInFull(
 /** Returns the first state of a node. Throws SYN017 if it is no object, and SYN013 if it differs in the second run. */
 export function initialStateOf({ initial }: AnyNode, address: Address, index: number): Value {
   const what = `${address}: initial`;
-  const state = audits.checked(what, [], () => {
+  const state = audited("checked", what, [], () => {
     const returned: Value = callUserCode(what, () => initial(index));
     if (typeof returned !== "object" || returned === null)
       throw new SynodError("badReturn", `${what} returns ${returned}, which is not a state`, {

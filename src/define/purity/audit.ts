@@ -10,35 +10,27 @@ import type { AuditMode } from "../system.ts";
 import { sameValue, type Value } from "../value.ts";
 import { freeze } from "./freeze.ts";
 
-/** Runs a function called `what` on some values. Returns its result. */
-export type Audit = <T>(
+/**
+ * Returns the result of a function called `what` on some values. Throws SYN013 if the second run differs; a third run,
+ * on the same values, then finds the reason. `differenceBetween` returns a difference in words, if there is one.
+ */
+export function audited<T>(
+  mode: AuditMode,
   what: string,
   values: readonly Value[],
   run: (values: readonly Value[]) => T,
-  /** Returns the difference in words; nothing if there is none. */
-  differenceBetween?: (one: T, other: T) => string | undefined,
-) => T;
-
-/** Throws SYN013 if the second run differs. A third run, on the same values, then finds the reason. */
-const twice: Audit = (what, values, run, differenceBetween = inResult) => {
+  differenceBetween: (one: T, other: T) => string | undefined = inResult,
+): T {
   const result = run(values);
-  const difference = differenceBetween(
-    result,
-    elsewhere(() => run(values.map(mirrored))),
-  );
+  if (mode === "trusting") return result;
+  const runAgain = (given: readonly Value[]) => elsewhere(() => run(given));
+  const difference = differenceBetween(result, runAgain(values.map(mirrored)));
   if (difference === undefined) return result;
-  const again = differenceBetween(
-    result,
-    elsewhere(() => run(values)),
-  );
+  const again = differenceBetween(result, runAgain(values));
   throw again === undefined
     ? notDeterministic(what, `with the keys of its state in another order, or without undefined fields, ${difference}`)
     : notDeterministic(what, `run twice on the same state, ${again}`);
-};
-
-const once: Audit = (_, values, run) => run(values);
-
-export const audits: Readonly<Record<AuditMode, Audit>> = { checked: twice, trusting: once };
+}
 
 function inResult(one: Value, other: Value): string | undefined {
   return sameValue(one, other) ? undefined : "it returns a different result";
