@@ -7,7 +7,6 @@ import { type CostTable, requireCosts } from "./costs.ts";
 import type { Finding } from "./evidence.ts";
 import { nameGivenTwice, requireKnown, suggestion } from "./names.ts";
 import {
-  acceptedIn,
   changedFrom,
   type Parameters,
   resolveParameters,
@@ -113,7 +112,7 @@ export function defineModel<const P extends Parameters = Record<never, never>, S
   // A run may build only some of them.
   for (const { name: part, set = {}, stages = [] } of configurations)
     for (const settings of [set, ...stages.map((stage) => stage.set ?? {})])
-      acceptedIn(part === "" ? name : `${name}/${part}`, parameters, settings as Settings);
+      resolveParameters(part === "" ? name : `${name}/${part}`, parameters, settings as Settings);
 
   const definedAt = callersOf(defineModel);
   const build = (label: string, given: Settings, expect: Expectation | undefined): Checkable<State> => {

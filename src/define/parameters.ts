@@ -61,15 +61,13 @@ export interface SetTo {
   readonly changed?: Settings | undefined;
 }
 
-/** Returns the values of all parameters: the given ones, which may be texts, and the defaults. */
+/**
+ * Returns the values of all parameters: the given ones, which may be texts, and the defaults. Throws SYN003 for an
+ * unknown name and SYN004 for an invalid value.
+ */
 export function resolveParameters<P extends Parameters>(model: string, parameters: P, given: Settings): Values<P> {
   const defaults = Object.entries(parameters).map(([name, parameter]) => [name, parameter.default]);
-  return Object.fromEntries([...defaults, ...acceptedIn(model, parameters, given)]) as Values<P>;
-}
-
-/** Returns the given values by name. Throws SYN003 for an unknown name and SYN004 for an invalid value. */
-export function acceptedIn(model: string, parameters: Parameters, given: Settings): [string, ParameterValue][] {
-  return Object.entries(given).map(([name, value]) => {
+  const values = Object.entries(given).map(([name, value]) => {
     const parameter = Object.hasOwn(parameters, name) ? parameters[name] : undefined;
     if (parameter === undefined) throw unknownParameter(model, name, Object.keys(parameters));
     // A default may lie outside of the limits: traces have it, too.
@@ -79,6 +77,7 @@ export function acceptedIn(model: string, parameters: Parameters, given: Setting
       hint: `${name} accepts ${parameter.accepts}.`,
     });
   });
+  return Object.fromEntries([...defaults, ...values]) as Values<P>;
 }
 
 /** Returns the values that differ from their defaults. */
