@@ -143,7 +143,7 @@ class Host {
     if (kind === "replace") this.node.count = 1000 * Date.now();
     this.happen({ kind, node: self });
     this.first = this.node.count;
-    this.wire = new Wire(self, network, (letter) => this.receive(letter));
+    this.wire = new Wire(network, (letter) => this.receive(letter));
     const failed = (failure: unknown) => this.fail(failure);
     this.begin(kind).then(() => this.goOn(), failed);
   }
@@ -151,7 +151,7 @@ class Host {
   private async begin(kind: keyof typeof SAYINGS): Promise<void> {
     // The lock comes first: a node that is started twice by mistake must not change the journal.
     this.lock = await lock(this.options.folder);
-    await this.wire.listen();
+    await this.wire.listen(this.options.self);
     this.journal.open();
     this.say(SAYINGS[kind](this.options.folder), kind === "replace" ? process.emitWarning : undefined);
   }
@@ -400,7 +400,7 @@ class Host {
   private send({ to, text }: Posted): void {
     // Before other events, so that its effects are written while the messages to other nodes are under way.
     if (to === this.options.self) process.nextTick(() => this.receive(fromJson(text) as Letter));
-    else this.wire.send(to, text);
+    else this.wire.sendText(to, text);
   }
 }
 

@@ -44,16 +44,16 @@ interface Call {
   readonly socket: Socket;
   /** The time of the first message after the last acknowledgement. */
   since: number | undefined;
+  isReached: boolean;
+  /** Messages while the node is down. Without them, one that starts again might not find out that it has missed any. */
+  kept: string[];
 }
 
 /** Connections to nodes that listen. Their replies arrive on the same connection. */
 export class Caller {
-  private readonly network: Network;
-  private readonly receive: (letter: Letter) => void;
+  protected readonly network: Network;
+  protected readonly receive: (letter: Letter) => void;
   private readonly called = new Map<Address, Call>();
-  private readonly reached = new Set<Address>();
-  /** Messages to nodes that are down. Without them, one that starts again might not find out that it has missed any. */
-  private readonly kept = new Map<Address, string[]>();
   private isClosed = false;
 
   constructor(options: NetworkOptions | Network, receive: (letter: Letter) => void) {
@@ -70,8 +70,8 @@ export class Caller {
     call.since ??= performance.now();
     // A machine that loses power closes no connection, and TCP takes minutes to time out.
     if (performance.now() > call.since + SILENCE) call.socket.destroy();
-    if (this.reached.has(to)) return write(call.socket, letter);
-    this.kept.set(to, [...(this.kept.get(to) ?? []), letter].slice(-MOST_KEPT));
+    if (call.isReached) return write(call.socket, letter);
+    call.kept = [...call.kept, letter].slice(-MOST_KEPT);
   }
 
   close(): void {
@@ -79,9 +79,9 @@ export class Caller {
     for (const { socket } of this.called.values()) socket.destroy();
   }
 
-  private call(to: Address): Call {
+  private call(to: Address, kept: string[] = []): Call {
     const socket = this.network.connect(to).setNoDelay(true);
-    const call: Call = { socket, since: undefined };
+    const call: Call = { socket, since: undefined, isReached: false, kept };
     this.called.set(to, call);
     socket.on("data", () => {
       call.since = undefined;
@@ -89,44 +89,32 @@ export class Caller {
     readLetters(socket, this.network, (letter) => letter.from === to && this.receive(letter));
     socket.on("connect", () => {
       if (socket.destroyed) return;
-      this.reached.add(to);
-      for (const letter of this.kept.get(to) ?? []) write(socket, letter);
-      this.kept.delete(to);
+      call.isReached = true;
+      for (const letter of call.kept.splice(0)) write(socket, letter);
     });
     const callAgain = () => {
       this.called.delete(to);
-      if (this.kept.has(to) && !this.isClosed) this.call(to);
+      if (call.kept.length > 0 && !this.isClosed) this.call(to, call.kept);
     };
     socket.on("close", () => {
-      this.reached.delete(to);
+      call.isReached = false;
       setTimeout(callAgain, PAUSE).unref();
     });
     return call;
   }
 }
 
-/** The connections of a node that listens. Others, such as clients, get replies on their last connection. */
-export class Wire {
-  private readonly network: Network;
-  private readonly caller: Caller;
-  private readonly self: Address;
-  private readonly receive: (letter: Letter) => void;
+/** A caller that also listens. Others, such as clients, get replies on their last connection. */
+export class Wire extends Caller {
   private server: Server | undefined;
   private readonly heard = new Map<Address, Socket>();
   private readonly sockets = new Set<Socket>();
 
-  constructor(self: Address, network: Network, receive: (letter: Letter) => void) {
-    this.self = self;
-    this.network = network;
-    this.receive = receive;
-    this.caller = new Caller(network, receive);
+  async listen(self: Address): Promise<void> {
+    this.server = await this.network.listen(self, (socket) => this.hear(self, socket));
   }
 
-  async listen(): Promise<void> {
-    this.server = await this.network.listen(this.self, (socket) => this.hear(socket));
-  }
-
-  private hear(socket: Socket): void {
+  private hear(self: Address, socket: Socket): void {
     // The sender of the first message. A connection is for one sender.
     let caller: Address | undefined;
     let isSignDue = false;
@@ -144,7 +132,7 @@ export class Wire {
         caller = letter.from;
         if (!this.network.has(caller)) this.heard.set(caller, socket);
       }
-      if (letter.to === this.self && letter.from === caller) this.receive(letter);
+      if (letter.to === self && letter.from === caller) this.receive(letter);
     });
     socket.on("close", () => {
       this.sockets.delete(socket);
@@ -152,8 +140,8 @@ export class Wire {
     });
   }
 
-  send(to: Address, letter: string): void {
-    if (this.network.has(to)) this.caller.sendText(to, letter);
+  override sendText(to: Address, letter: string): void {
+    if (this.network.has(to)) super.sendText(to, letter);
     else write(this.heard.get(to), letter);
   }
 
@@ -161,9 +149,9 @@ export class Wire {
     return this.sockets.size;
   }
 
-  close(): void {
+  override close(): void {
     this.server?.close();
-    this.caller.close();
+    super.close();
     for (const socket of this.sockets) socket.destroy();
   }
 }
