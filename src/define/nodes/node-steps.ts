@@ -179,9 +179,7 @@ export class NodeSteps {
     const { address } = this.node.identity;
     const reaction = reactInFull(this.node, local, stimulus, mode);
     for (const bound of reaction.reached) findings.reached.add(bound);
-    for (const warning of reaction.warnings) findings.warnings.set(warning, warning);
-    if (reaction.isAsync)
-      memoised(findings.warnings, "async", () => `${stimulus.what} is async, but a step cannot wait`);
+    for (const [subject, sentence] of reaction.warnings) memoised(findings.warnings, subject, () => sentence);
     const envelopesTo = new Map<Address, Envelope[]>();
     for (const { to, message } of reaction.sent) memoised(envelopesTo, to, () => []).push(this.envelopeOf(message));
     const sends = [...envelopesTo].map(

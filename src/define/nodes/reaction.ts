@@ -29,9 +29,8 @@ export interface Reaction {
   readonly recorded: readonly Value[];
   /** Bounds of the model that the reducer has reported. */
   readonly reached: readonly string[];
-  readonly warnings: readonly string[];
-  /** Whether a reducer is `async`, though it awaits nothing. */
-  readonly isAsync: boolean;
+  /** Probable mistakes. Of those with the same subject, only the first is reported. */
+  readonly warnings: readonly (readonly [subject: string, sentence: string])[];
   /** Whether nothing changed: no state, no message, no event for observers. */
   readonly isNoop: boolean;
   /** The answer to a call; absent for other events. */
@@ -82,7 +81,7 @@ function runOnce(
   const sent: Sent[] = [];
   const recorded: Value[] = [];
   const reached: string[] = [];
-  const warnings: string[] = [];
+  const warnings: [string, string][] = [];
   let answer: Answer | undefined = call && {};
   const context: Delivery = {
     from: from ?? address,
@@ -95,7 +94,7 @@ function runOnce(
     },
     record: (event) => void recorded.push(given(event)),
     reached: (bound) => void reached.push(bound),
-    warn: (sentence) => void warnings.push(sentence),
+    warn: (sentence) => void warnings.push([sentence, sentence]),
     ...(call && {
       call: {
         connection: call.connection,
@@ -107,11 +106,10 @@ function runOnce(
     }),
   };
   let returned: Returned | undefined;
-  let isAsync = false;
   const recipe = (draft: Draft<object>) => {
     const result = run(printable(draft), context);
-    isAsync = isAsyncNothing(result);
-    if (!isAsync) returned = returnedBy(what, result);
+    if (isAsyncNothing(result)) warnings.push(["async", `${what} is async, but a step cannot wait`]);
+    else returned = returnedBy(what, result);
   };
   const drafted = freeze(
     callUserCode(what, () => produce(base, recipe), { hint: "It may change only `self`." }),
@@ -126,7 +124,7 @@ function runOnce(
     if (answer !== undefined) requireValue(answer, pathFrom(`${what}: answer`), "are refused");
   }
   const isNoop = sent.length === 0 && recorded.length === 0 && sameValue(local, base);
-  return { local: isNoop ? base : local, sent, recorded, reached, warnings, isAsync, isNoop, answer };
+  return { local: isNoop ? base : local, sent, recorded, reached, warnings, isNoop, answer };
 }
 
 /** Returns a message or an event in its stored form, independent of the draft. */
@@ -192,7 +190,6 @@ export function reactInFull(
     recorded,
     reached: reactions.flatMap((each) => each.reached),
     warnings: reactions.flatMap((each) => each.warnings),
-    isAsync: reactions.some((each) => each.isAsync),
     isNoop,
     answer: first.answer,
   };
