@@ -43,38 +43,29 @@ export function lastStepsOf(hosted: HostedSystem, nodes: readonly HostedNode[]) 
         return [address, Object.assign(copy, fromJson((former ?? present).states[at] as string))];
       }),
     );
-    const take = ({ event }: HostedStep) => copies.get(event.node)?.take(event) ?? [];
     const earlier = [...(former?.steps ?? []), ...present.steps];
     // A model begins with all nodes started.
     const starts = earlier.filter(({ event }) => event.kind === "start").length;
     const last = earlier.splice(Math.max(starts, earlier.length - SHOWN));
-    earlier.forEach(take);
-    const before = toJson([...copies].map(([address, { state }]) => [address, state]));
-    const arriving = last.filter(
-      ({ event, sentIn }) => event.kind === "deliver" && (copies.get(event.from)?.count ?? sentIn) >= sentIn,
-    );
-    const known = new Set(last.flatMap((step) => [...senderOf(step), ...take(step).map(({ to }) => to)]));
-    const all = nodes[0]?.nodes ?? [];
-    return runOf(
-      hosted,
-      all,
-      [...known].filter((each) => !all.includes(each)),
-      { before, arriving, last },
-    );
+    for (const { event } of earlier) copies.get(event.node)?.take(event);
+    return runOf(hosted, nodes[0]?.nodes ?? [], copies, last);
   }
 
   return { add, shown };
 }
 
-const senderOf = ({ event }: HostedStep): Address[] => (event.kind === "deliver" ? [event.from] : []);
-
-/** `arriving` are those of the last steps that deliver a message sent before all of them. */
-function runOf(
-  hosted: HostedSystem,
-  all: readonly Address[],
-  clients: readonly Address[],
-  { before, arriving, last }: { before: string; arriving: HostedStep[]; last: HostedStep[] },
-) {
+/** `copies` are the nodes before the last steps, and take them. */
+function runOf(hosted: HostedSystem, all: readonly Address[], copies: Map<Address, HostedNode>, last: HostedStep[]) {
+  const before = toJson([...copies].map(([address, { state }]) => [address, state]));
+  /** The deliveries of messages that were sent before all of the last steps. */
+  const arriving = last.filter(
+    ({ event, sentIn }) => event.kind === "deliver" && (copies.get(event.from)?.count ?? sentIn) >= sentIn,
+  );
+  const partners = last.flatMap(({ event }) => {
+    const receivers = (copies.get(event.node)?.take(event) ?? []).map(({ to }) => to);
+    return event.kind === "deliver" ? [event.from, ...receivers] : receivers;
+  });
+  const clients = [...new Set(partners)].filter((each) => !all.includes(each));
   // Clients have random numbers, and nodes of a model are numbered from 0.
   const names = new Map(clients.map((each, at) => [JSON.stringify(each), `"client ${at}"`]));
   const renamed = (text: string) => fromJson(text.replaceAll(/"[^"\\]* \d+"/g, (name) => names.get(name) ?? name));
