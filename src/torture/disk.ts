@@ -21,14 +21,7 @@ export function recordSyncs(folder: string, then: (what: "file" | "folder") => v
   const record = fs.openSync(join(folder, RECORD), "a");
   /** The size of each file by inode, without the zeros over which a journal is written. */
   const written = new Map<number, number>();
-  const { writeSync } = fs;
-  Object.assign(fs, {
-    writeSync(file: number, bytes: Buffer, from: number, length: number, at: number) {
-      const done = writeSync(file, bytes, from, length, at);
-      if (bytes.at(-1) !== 0) written.set(fs.fstatSync(file).ino, at + done);
-      return done;
-    },
-  });
+  const { writeSync, renameSync } = fs;
   /** Returns a function that records the present content of a file as synced. */
   const syncing = (file: number) => {
     const stats = fs.fstatSync(file);
@@ -39,26 +32,28 @@ export function recordSyncs(folder: string, then: (what: "file" | "folder") => v
       then(stats.isFile() ? "file" : "folder");
     };
   };
-  for (const name of ["fsync", "fdatasync"] as const) {
-    const [sync, syncNow] = [fs[name], fs[`${name}Sync`]];
-    const recorded = (file: number, callback: fs.NoParamCallback) => {
-      const isOnDisk = syncing(file);
-      sync(file, (failure) => {
-        if (failure === null) isOnDisk();
-        callback(failure);
-      });
-    };
-    Object.assign(fs, {
-      [name]: recorded,
-      [`${name}Sync`](file: number) {
-        const isOnDisk = syncing(file);
-        syncNow(file);
-        isOnDisk();
-      },
+  const recorded = (sync: typeof fs.fsync) => (file: number, callback: fs.NoParamCallback) => {
+    const isOnDisk = syncing(file);
+    sync(file, (failure) => {
+      if (failure === null) isOnDisk();
+      callback(failure);
     });
-  }
-  const { renameSync } = fs;
+  };
+  const recordedNow = (sync: typeof fs.fsyncSync) => (file: number) => {
+    const isOnDisk = syncing(file);
+    sync(file);
+    isOnDisk();
+  };
   Object.assign(fs, {
+    fsync: recorded(fs.fsync),
+    fdatasync: recorded(fs.fdatasync),
+    fsyncSync: recordedNow(fs.fsyncSync),
+    fdatasyncSync: recordedNow(fs.fdatasyncSync),
+    writeSync(file: number, bytes: Buffer, from: number, length: number, at: number) {
+      const done = writeSync(file, bytes, from, length, at);
+      if (bytes.at(-1) !== 0) written.set(fs.fstatSync(file).ino, at + done);
+      return done;
+    },
     renameSync(from: string, to: string) {
       const replaced = join(folder, REPLACED);
       if (basename(to) === JOURNAL && !fs.existsSync(replaced)) fs.linkSync(to, replaced);

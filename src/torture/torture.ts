@@ -4,7 +4,6 @@
  */
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
-import { clearTimeout, setTimeout } from "node:timers";
 import { setTimeout as wait } from "node:timers/promises";
 import { SynodError } from "../errors.ts";
 import type { Torturable, Used } from "../host/torturable.ts";
@@ -39,18 +38,16 @@ export interface Tortured {
 
 /** Throws SYN006 if a server does not start at all. */
 export async function torture(system: Torturable, options: TortureOptions): Promise<Tortured> {
-  const { file, folder, servers: count, clients, seed, time, signal } = options;
+  const { file, folder, servers: count, clients, seed, time } = options;
   const over = new AbortController();
+  const signal = AbortSignal.any([options.signal, over.signal]);
   // Each client and each fault has a listener.
-  setMaxListeners(0, over.signal);
+  setMaxListeners(0, signal);
   let failure: string | undefined;
   const end = (what?: string) => {
     failure ??= what;
     over.abort();
   };
-  signal.addEventListener("abort", () => end());
-  const ended = new Promise((resolve) => over.signal.addEventListener("abort", resolve));
-  if (signal.aborted) end();
   const faults: Fault[] = [];
   const servers = await startServers(file, folder, count, end);
   if (failure !== undefined) {
@@ -58,14 +55,14 @@ export async function torture(system: Torturable, options: TortureOptions): Prom
     throw new SynodError("badDefinition", `${failure}, at its first start`);
   }
   const begun = performance.now();
-  const timer = setTimeout(end, 1000 * time);
   /** Returns early if the torture ends. */
-  const pause = (milliseconds: number) => wait(milliseconds, undefined, { signal: over.signal }).catch(() => undefined);
+  const pause = (milliseconds: number) => wait(milliseconds, undefined, { signal }).catch(() => undefined);
+  const ended = pause(1000 * time).then(() => end());
   const strikes = (options.faults ?? faultsFrom(seed, count)).map(async (planned, at) => {
     const random = new Random(seed + 2 + at);
     for (const fault of planned) {
       await pause(fault.after);
-      if (over.signal.aborted) return;
+      if (signal.aborted) return;
       const mend = await servers.inflict(fault, random);
       await pause(fault.lasts);
       await mend();
@@ -75,11 +72,10 @@ export async function torture(system: Torturable, options: TortureOptions): Prom
   let used: Used | undefined;
   let seconds: number;
   try {
-    const usage = { servers: servers.endpoints, clients: sourcesFrom(seed, clients), signal: over.signal };
+    const usage = { servers: servers.endpoints, clients: sourcesFrom(seed, clients), signal };
     [used] = await Promise.all([system.use?.(usage), ended]);
     seconds = (performance.now() - begun) / 1000;
   } finally {
-    clearTimeout(timer);
     end();
     await Promise.all(strikes);
     await servers.close();
