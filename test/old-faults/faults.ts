@@ -64,10 +64,10 @@ export const oldFaults: readonly OldFault[] = [
   {
     what: "a timer that shares its function with an action was told as that action",
     file: "src/define/nodes/node-steps.ts",
-    right: 'event: { kind: "timeout", node: address, timer }',
-    wrong: `event: Object.entries(definition.actions ?? {}).flatMap(([action, each]) =>
-      each.run === step.run ? [{ kind: "act", node: address, action } as const] : [],
-    )[0] ?? { kind: "timeout", node: address, timer }`,
+    right: 'const event = ownEventOf(kind === "action" ? "act" : "timeout", address, name);',
+    wrong: `const [twin] = Object.entries(definition.actions ?? {}).find(([, each]) => each.run === step.run) ?? [];
+      const event =
+        kind === "action" ? ownEventOf("act", address, name) : ownEventOf(twin ? "act" : "timeout", address, twin ?? name);`,
     test: "test/define/step-names.test.ts",
   },
   {
