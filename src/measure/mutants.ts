@@ -9,8 +9,7 @@ import type { Checkable, Model } from "../define/model.ts";
 import { heapIsFull } from "../engine/limits.ts";
 import { Deadline, shrink } from "../shrink/shrink.ts";
 import { ROUND, Runner, resolved } from "../simulate/runner.ts";
-import { DEFAULT_DEPTH } from "../simulate/simulate.ts";
-import { PORTFOLIO, strategiesNamed } from "../simulate/strategies.ts";
+import { PORTFOLIO } from "../simulate/strategies.ts";
 
 export interface Mutant {
   /** As in `basic-paxos/adopt-lowest`. */
@@ -133,8 +132,7 @@ export async function metAtRandom(
   const model = build();
   const property = model.properties.find(({ name }) => name === expected);
   if (property === undefined || property.kind === "possible") return undefined;
-  const options = { seed: 1, strategies: strategiesNamed(PORTFOLIO), depth: DEFAULT_DEPTH };
-  const newRunner = () => new Runner({ system: model.system.fresh(), properties: [property] }, options);
+  const newRunner = () => new Runner({ system: model.system.fresh(), properties: [property] });
   const deadline = new Deadline(Number.POSITIVE_INFINITY, signal);
   /** By seed, the number of the run with its first failure. */
   const met = new Map<number, number>();

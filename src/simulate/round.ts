@@ -18,7 +18,6 @@ import { coverageOf, type RoundCoverage } from "./coverage.ts";
 import { type Shard, together } from "./result.ts";
 import { timesOf } from "./run-progress.ts";
 import { type Failure, ROUND, Runner } from "./runner.ts";
-import { strategiesNamed } from "./strategies.ts";
 
 /** The runs of a simulation. */
 export interface Plan {
@@ -58,9 +57,9 @@ export const SLICE = 50;
 
 /** Returns a maker of rounds, which drops the present run if `isOver` returns true. Throws SYN004 for a bad depth. */
 export function roundMaker<State>(model: Checkable<State>, plan: Plan, isOver: () => boolean) {
-  const { seed, depth, strategy, shard, limit } = plan;
+  const { shard, limit } = plan;
   const runner: Runner<State> = new Runner(model, {
-    ...{ seed, depth, strategies: strategiesNamed(strategy) },
+    ...plan,
     until: model.expect && [model.expect.violates],
     watch: () => coverage.note(),
     isOver: nowAndThen(isOver),

@@ -9,13 +9,8 @@ import { SynodError } from "../errors.ts";
 import type { Random } from "./random.ts";
 import type { Walk } from "./walk.ts";
 
-export interface Strategy {
-  readonly name: string;
-  /** Its effect on a run, in one sentence. */
-  readonly about: string;
-  /** Returns the scheduler of one round of runs. */
-  scheduler(): Scheduler;
-}
+/** Returns the scheduler of one round of runs. */
+type Strategy = () => Scheduler;
 
 /**
  * Begins a run, and returns the function that chooses its steps. Choices may depend on the random numbers, on this run,
@@ -70,63 +65,53 @@ function uniformAmong(events: readonly KnownEvent[], random: Random, ...tests: (
 /** Number of different priorities. */
 const PRIORITIES = 1 << 30;
 
-const uniform: Strategy = {
-  name: "uniform",
-  about: "every enabled step with the same chance",
-  scheduler: () => (random) => (view) => random.below(view.events.length),
-};
+/** Every enabled step has the same chance. */
+const uniform: Strategy = () => (random) => (view) => random.below(view.events.length);
 
 /**
  * Probabilistic concurrency testing (Burckhardt et al., ASPLOS 2010): nodes have random priorities, the first enabled
  * one acts, and at a few random moments it becomes the last. Finds bugs of few ordering constraints in runs of any
  * length.
  */
-const pct: Strategy = {
-  name: "pct",
-  about: "nodes have priorities; at a few moments the first becomes the last",
-  scheduler: () => (random) => {
-    const priorities = new Map<number, number>();
-    const changes = changePoints(random);
-    const draw = () => random.below(PRIORITIES);
-    let lowest = 0;
-    return ({ events, depth }) => {
-      const first = () => events[highest(events, ({ actor }) => memoised(priorities, actor, draw))]!.actor;
-      if (changes.includes(depth)) priorities.set(first(), --lowest);
-      const acting = first();
-      return uniformAmong(events, random, ({ actor }) => actor === acting);
-    };
-  },
+const pct: Strategy = () => (random) => {
+  const priorities = new Map<number, number>();
+  const changes = changePoints(random);
+  const draw = () => random.below(PRIORITIES);
+  let lowest = 0;
+  return ({ events, depth }) => {
+    const first = () => events[highest(events, ({ actor }) => memoised(priorities, actor, draw))]!.actor;
+    if (changes.includes(depth)) priorities.set(first(), --lowest);
+    const acting = first();
+    return uniformAmong(events, random, ({ actor }) => actor === acting);
+  };
 };
 
 /**
  * PCT for message passing (Ozkan et al., OOPSLA 2018): priorities belong to causal chains of events, which are found
  * during the run. The first step that another one enables continues its chain; further ones begin chains.
  */
-const pctChains: Strategy = {
-  name: "pct-messages",
-  about: "chains of messages have priorities; at a few moments the first becomes the last",
-  scheduler: () => (random) => {
-    const chains = new Map<KnownEvent, { priority: number }>();
-    const changes = changePoints(random);
-    let lowest = 0;
-    /** The chain of the latest step, until a step continues it. */
-    let open: { priority: number } | undefined;
-    const newStep = () => {
-      const chain = open ?? { priority: random.below(PRIORITIES) };
-      open = undefined;
-      return chain;
-    };
-    return ({ events, depth }) => {
-      const first = () => highest(events, (event) => memoised(chains, event, newStep).priority);
-      if (changes.includes(depth)) chains.get(events[first()]!)!.priority = --lowest;
-      const chosen = first();
-      const event = events[chosen]!;
-      open = chains.get(event);
-      // An equal event later in the run is another one.
-      chains.delete(event);
-      return chosen;
-    };
-  },
+const pctMessages: Strategy = () => (random) => {
+  /** By the next step of a chain, its priority. */
+  const chains = new Map<KnownEvent, number>();
+  const changes = changePoints(random);
+  let lowest = 0;
+  /** The priority of the chain of the latest step, until a step continues it. */
+  let open: number | undefined;
+  const newStep = () => {
+    const priority = open ?? random.below(PRIORITIES);
+    open = undefined;
+    return priority;
+  };
+  return ({ events, depth }) => {
+    const first = () => highest(events, (event) => memoised(chains, event, newStep));
+    if (changes.includes(depth)) chains.set(events[first()]!, --lowest);
+    const chosen = first();
+    const event = events[chosen]!;
+    open = chains.get(event);
+    // An equal event later in the run is another one.
+    chains.delete(event);
+    return chosen;
+  };
 };
 
 /**
@@ -134,18 +119,14 @@ const pctChains: Strategy = {
  * that race with it (the other steps of its node) draw theirs anew. That samples the orders of racing steps more evenly
  * than a uniform choice among all steps.
  */
-const pos: Strategy = {
-  name: "pos",
-  about: "steps have priorities, drawn anew by those that race with the step taken",
-  scheduler: () => (random) => {
-    const priorities = new Map<KnownEvent, number>();
-    const draw = () => random.below(PRIORITIES);
-    return ({ events }) => {
-      const chosen = highest(events, (event) => memoised(priorities, event, draw));
-      for (const event of events) if (event.actor === events[chosen]!.actor) priorities.delete(event);
-      return chosen;
-    };
-  },
+const pos: Strategy = () => (random) => {
+  const priorities = new Map<KnownEvent, number>();
+  const draw = () => random.below(PRIORITIES);
+  return ({ events }) => {
+    const chosen = highest(events, (event) => memoised(priorities, event, draw));
+    for (const event of events) if (event.actor === events[chosen]!.actor) priorities.delete(event);
+    return chosen;
+  };
 };
 
 /** Events that are enabled at the start have no age: these are in a random order. */
@@ -155,22 +136,18 @@ const SHUFFLED = 1 << 20;
  * Delay-bounded scheduling (Emmi, Qadeer, Rakamarić, POPL 2011): a queue, and a few random moments at which its head is
  * moved to its end.
  */
-const delays: Strategy = {
-  name: "delays",
-  about: "what has waited longest, but for a few steps that are sent to the end of the queue",
-  scheduler: () => (random) => {
-    const arrivals = new Map<KnownEvent, number>();
-    const changes = changePoints(random);
-    let arrived = SHUFFLED;
-    return ({ events, depth }) => {
-      const arrive = () => (depth === 0 ? random.below(SHUFFLED) : arrived++);
-      const oldest = () => highest(events, (event) => -memoised(arrivals, event, arrive));
-      if (changes.includes(depth)) arrivals.set(events[oldest()]!, arrived++);
-      const chosen = oldest();
-      arrivals.delete(events[chosen]!);
-      return chosen;
-    };
-  },
+const delays: Strategy = () => (random) => {
+  const arrivals = new Map<KnownEvent, number>();
+  const changes = changePoints(random);
+  let arrived = SHUFFLED;
+  return ({ events, depth }) => {
+    const arrive = () => (depth === 0 ? random.below(SHUFFLED) : arrived++);
+    const oldest = () => highest(events, (event) => -memoised(arrivals, event, arrive));
+    if (changes.includes(depth)) arrivals.set(events[oldest()]!, arrived++);
+    const chosen = oldest();
+    arrivals.delete(events[chosen]!);
+    return chosen;
+  };
 };
 
 /** Weights are powers of four: 1 to 256. */
@@ -183,26 +160,22 @@ const OMITTED = 4;
  * node, and leaves some sorts out as long as anything else can happen. So in some run accepts overtake prepares, in
  * another there are no aborts, and in another one node is slow from beginning to end.
  */
-const swarm: Strategy = {
-  name: "swarm",
-  about: "sorts of steps and nodes are fast or slow for a whole run, or left out of it",
-  scheduler: () => (random) => {
-    const ofSort = new Map<string, number>();
-    const ofActor = new Map<number, number>();
-    const draw = () => 1 << (2 * random.below(WEIGHTS));
-    const drawOrOmit = () => (random.oneIn(OMITTED) ? 0 : draw());
-    return ({ events }) => {
-      const weights = events.map(
-        ({ sort, actor }) => memoised(ofSort, sort, drawOrOmit) * memoised(ofActor, actor, draw),
-      );
-      const total = weights.reduce((sum, weight) => sum + weight, 0);
-      if (total === 0) return random.below(events.length);
-      let left = random.below(total);
-      let position = 0;
-      while (left >= weights[position]!) left -= weights[position++]!;
-      return position;
-    };
-  },
+const swarm: Strategy = () => (random) => {
+  const ofSort = new Map<string, number>();
+  const ofActor = new Map<number, number>();
+  const draw = () => 1 << (2 * random.below(WEIGHTS));
+  const drawOrOmit = () => (random.oneIn(OMITTED) ? 0 : draw());
+  return ({ events }) => {
+    const weights = events.map(
+      ({ sort, actor }) => memoised(ofSort, sort, drawOrOmit) * memoised(ofActor, actor, draw),
+    );
+    const total = weights.reduce((sum, weight) => sum + weight, 0);
+    if (total === 0) return random.below(events.length);
+    let left = random.below(total);
+    let position = 0;
+    while (left >= weights[position]!) left -= weights[position++]!;
+    return position;
+  };
 };
 
 /** Steps that are compared. */
@@ -217,41 +190,37 @@ const COMPONENTS = 1 << 5;
  * Guided by novelty: of a few random steps, the one that leads to the most new pairs of local states. A pair is the
  * state of a node with that of another node, or with itself, and is new if no run of this round has had it.
  */
-const novelty: Strategy = {
-  name: "novelty",
-  about: "of some steps the one that leads to most that is new",
-  scheduler: () => {
-    const seen = new Set<number>();
-    const components: number[] = [];
-    /** Returns the number of new pairs after a step. Adds them if the step is taken. */
-    const newPairs = (view: SchedulerView, position: number, isTaken: boolean) => {
-      const write = view.writeAt(position);
-      if (write === undefined) return 0;
-      const [component, value] = write;
-      const isKnown = components.includes(component);
-      let count = 0;
-      for (let at = 0; at < components.length + (isKnown ? 0 : 1); at++) {
-        const other = components[at] ?? component;
-        const pair = pairOf(component, value, other, other === component ? value : view.ids[other]!);
-        if (seen.has(pair)) continue;
-        count++;
-        if (isTaken && seen.size < MOST_PAIRS) seen.add(pair);
-      }
-      if (isTaken && !isKnown) components.push(component);
-      return count;
-    };
-    return (random) => (view) => {
-      let best = 0;
-      let most = -1;
-      for (let drawn = 0; drawn < DRAWN && drawn < view.events.length; drawn++) {
-        const position = random.below(view.events.length);
-        const pairs = newPairs(view, position, false);
-        if (pairs > most) [best, most] = [position, pairs];
-      }
-      newPairs(view, best, true);
-      return best;
-    };
-  },
+const novelty: Strategy = () => {
+  const seen = new Set<number>();
+  const components: number[] = [];
+  /** Returns the number of new pairs after a step. Adds them if the step is taken. */
+  const newPairs = (view: SchedulerView, position: number, isTaken: boolean) => {
+    const write = view.writeAt(position);
+    if (write === undefined) return 0;
+    const [component, value] = write;
+    const isKnown = components.includes(component);
+    let count = 0;
+    for (let at = 0; at < components.length + (isKnown ? 0 : 1); at++) {
+      const other = components[at] ?? component;
+      const pair = pairOf(component, value, other, other === component ? value : view.ids[other]!);
+      if (seen.has(pair)) continue;
+      count++;
+      if (isTaken && seen.size < MOST_PAIRS) seen.add(pair);
+    }
+    if (isTaken && !isKnown) components.push(component);
+    return count;
+  };
+  return (random) => (view) => {
+    let best = 0;
+    let most = -1;
+    for (let drawn = 0; drawn < DRAWN && drawn < view.events.length; drawn++) {
+      const position = random.below(view.events.length);
+      const pairs = newPairs(view, position, false);
+      if (pairs > most) [best, most] = [position, pairs];
+    }
+    newPairs(view, best, true);
+    return best;
+  };
 };
 
 function pairOf(component: number, value: number, other: number, otherValue: number): number {
@@ -266,23 +235,19 @@ const WELL = 5;
 /**
  * One node is cut off for a while, then perhaps another. It takes no step; in half of the runs its messages wait too.
  */
-const starve: Strategy = {
-  name: "starve",
-  about: "one node after the other is cut off for a while",
-  scheduler: () => (random) => {
-    let victim = -1;
-    const isSilent = random.oneIn(2);
-    let until = random.oneIn(2) ? 0 : random.magnitude(WELL);
-    return ({ events, depth }) => {
-      if (depth >= until) {
-        const wasCutOff = victim >= 0;
-        victim = wasCutOff ? -1 : events[random.below(events.length)]!.actor;
-        until = depth + random.magnitude(wasCutOff ? WELL : CUT_OFF);
-      }
-      // Without a victim, a silent run prefers deliveries: all other events have the sender -1.
-      return uniformAmong(events, random, ({ actor, sender }) => actor !== victim && !(isSilent && sender === victim));
-    };
-  },
+const starve: Strategy = () => (random) => {
+  let victim = -1;
+  const isSilent = random.oneIn(2);
+  let until = random.oneIn(2) ? 0 : random.magnitude(WELL);
+  return ({ events, depth }) => {
+    if (depth >= until) {
+      const wasCutOff = victim >= 0;
+      victim = wasCutOff ? -1 : events[random.below(events.length)]!.actor;
+      until = depth + random.magnitude(wasCutOff ? WELL : CUT_OFF);
+    }
+    // Without a victim, a silent run prefers deliveries: all other events have the sender -1.
+    return uniformAmong(events, random, ({ actor, sender }) => actor !== victim && !(isSilent && sender === victim));
+  };
 };
 
 const isSpontaneous = (event: KnownEvent) => event.isSpontaneous;
@@ -296,22 +261,18 @@ const BURST = 2;
  * Spontaneous steps (timers, crashes, losses, a node's own actions) come in bursts, and between these messages are
  * delivered. A burst prefers the node that has just acted: a timeout right after a vote, a crash right after a promise.
  */
-const bursts: Strategy = {
-  name: "bursts",
-  about: "time-outs and faults come in bursts, and right after a step of the same node",
-  scheduler: () => (random) => {
-    let isCalm = random.oneIn(2);
-    let until = 0;
-    return ({ events, depth, last }) => {
-      if (depth >= until) {
-        isCalm = !isCalm;
-        until = depth + random.magnitude(isCalm ? CALM : BURST);
-      }
-      if (isCalm) return uniformAmong(events, random, isAnswer);
-      if (last === undefined || random.oneIn(4)) return uniformAmong(events, random, isSpontaneous);
-      return uniformAmong(events, random, (event) => event.isSpontaneous && event.actor === last.actor, isSpontaneous);
-    };
-  },
+const bursts: Strategy = () => (random) => {
+  let isCalm = random.oneIn(2);
+  let until = 0;
+  return ({ events, depth, last }) => {
+    if (depth >= until) {
+      isCalm = !isCalm;
+      until = depth + random.magnitude(isCalm ? CALM : BURST);
+    }
+    if (isCalm) return uniformAmong(events, random, isAnswer);
+    if (last === undefined || random.oneIn(4)) return uniformAmong(events, random, isSpontaneous);
+    return uniformAmong(events, random, (event) => event.isSpontaneous && event.actor === last.actor, isSpontaneous);
+  };
 };
 
 const MOST_HELD = 3;
@@ -320,20 +281,16 @@ const APPEARS = 6;
 const HELD = 8;
 
 /** One to three steps, usually messages, are held back, until nothing else can happen or their time is over. */
-const hold: Strategy = {
-  name: "hold",
-  about: "one to three messages are held back for long",
-  scheduler: () => (random) => {
-    /** By event, the depth until which it is held back. */
-    const until = new Map<KnownEvent, number>();
-    let appeared = 0;
-    const held = Array.from({ length: 1 + random.below(MOST_HELD) }, () => random.magnitude(APPEARS));
-    return ({ events, depth }) => {
-      const appear = () => (held.includes(++appeared) ? depth + random.magnitude(HELD) : 0);
-      for (const event of events) memoised(until, event, appear);
-      return uniformAmong(events, random, (event) => memoised(until, event, appear) <= depth);
-    };
-  },
+const hold: Strategy = () => (random) => {
+  /** By event, the depth until which it is held back. */
+  const until = new Map<KnownEvent, number>();
+  let appeared = 0;
+  const held = Array.from({ length: 1 + random.below(MOST_HELD) }, () => random.magnitude(APPEARS));
+  return ({ events, depth }) => {
+    const appear = () => (held.includes(++appeared) ? depth + random.magnitude(HELD) : 0);
+    for (const event of events) memoised(until, event, appear);
+    return uniformAmong(events, random, (event) => memoised(until, event, appear) <= depth);
+  };
 };
 
 /** The maximum number of nodes that take spontaneous steps of one sort. */
@@ -343,25 +300,33 @@ const ENOUGH_ACTORS = 2;
  * Spontaneous steps of one sort are taken by at most two nodes, so that two leaders compete to the end instead of many
  * for a moment; and they are rarer than in a uniform run.
  */
-const few: Strategy = {
-  name: "few",
-  about: "of each sort of time-out, fault and action at most two nodes take it",
-  scheduler: () => (random) => {
-    /** By sort of spontaneous step, the nodes that have taken one. */
-    const actors = new Map<string, Set<number>>();
-    const actorsOf = ({ sort }: KnownEvent) => memoised(actors, sort, () => new Set());
-    const isAdmitted = (event: KnownEvent) =>
-      isAnswer(event) || actorsOf(event).size < ENOUGH_ACTORS || actorsOf(event).has(event.actor);
-    const rarity = 1 + random.below(8);
-    return ({ events, last }) => {
-      if (last?.isSpontaneous) actorsOf(last).add(last.actor);
-      return uniformAmong(events, random, ...(random.oneIn(rarity) ? [] : [isAnswer]), isAdmitted);
-    };
-  },
+const few: Strategy = () => (random) => {
+  /** By sort of spontaneous step, the nodes that have taken one. */
+  const actors = new Map<string, Set<number>>();
+  const actorsOf = ({ sort }: KnownEvent) => memoised(actors, sort, () => new Set());
+  const isAdmitted = (event: KnownEvent) =>
+    isAnswer(event) || actorsOf(event).size < ENOUGH_ACTORS || actorsOf(event).has(event.actor);
+  const rarity = 1 + random.below(8);
+  return ({ events, last }) => {
+    if (last?.isSpontaneous) actorsOf(last).add(last.actor);
+    return uniformAmong(events, random, ...(random.oneIn(rarity) ? [] : [isAnswer]), isAdmitted);
+  };
 };
 
-/** All strategies but the portfolio. */
-export const strategies: Strategy[] = [uniform, pct, pctChains, pos, delays, hold, starve, bursts, few, swarm, novelty];
+/** All strategies but the portfolio, by name. */
+export const STRATEGIES: Readonly<Record<string, Strategy>> = {
+  uniform,
+  pct,
+  "pct-messages": pctMessages,
+  pos,
+  delays,
+  hold,
+  starve,
+  bursts,
+  few,
+  swarm,
+  novelty,
+};
 
 /**
  * The name for all strategies in turn, one a run. The best strategy for a bug is known only afterwards, and N
@@ -369,12 +334,11 @@ export const strategies: Strategy[] = [uniform, pct, pctChains, pos, delays, hol
  */
 export const PORTFOLIO = "portfolio";
 
-/** The strategies of that name, one or all. Throws SYN004. */
-export function strategiesNamed(name: string): readonly Strategy[] {
-  if (name === PORTFOLIO) return strategies;
-  const found = strategies.find((each) => each.name === name);
-  if (found !== undefined) return [found];
-  throw new SynodError("badParameter", `there is no strategy ${JSON.stringify(name)}`, {
-    hint: `There are ${[PORTFOLIO, ...strategies.map((each) => each.name)].join(", ")}.`,
-  });
+/** Returns the names that a name stands for: itself, or all. Throws SYN004. */
+export function strategiesNamed(name: string): readonly string[] {
+  const all = Object.keys(STRATEGIES);
+  if (name === PORTFOLIO) return all;
+  if (all.includes(name)) return [name];
+  const hint = `There are ${[PORTFOLIO, ...all].join(", ")}.`;
+  throw new SynodError("badParameter", `there is no strategy ${JSON.stringify(name)}`, { hint });
 }

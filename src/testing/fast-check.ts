@@ -18,8 +18,6 @@ import { errorData } from "../report/run.ts";
 import { exceptionTraceOf, traceOf } from "../report/trace/trace-of.ts";
 import { SEEDS } from "../simulate/random.ts";
 import { Runner, resolved } from "../simulate/runner.ts";
-import { DEFAULT_DEPTH } from "../simulate/simulate.ts";
-import { PORTFOLIO, strategiesNamed } from "../simulate/strategies.ts";
 import { ModelError, withStory } from "../trace/exception.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { plural } from "../trace/numbers.ts";
@@ -51,11 +49,11 @@ export interface Run<State> {
  */
 export function schedules<State>(
   model: Checkable<State> | System<State>,
-  { strategy = PORTFOLIO, depth = DEFAULT_DEPTH }: ScheduleOptions = {},
+  { strategy, depth }: ScheduleOptions = {},
 ): fc.Arbitrary<Run<State>> {
   const checkable: Checkable<State> =
     "system" in model ? model : { name: "a system", parameters: {}, system: model, properties: [] };
-  const runner = new Runner(checkable, { seed: 0, strategies: strategiesNamed(strategy), depth });
+  const runner = new Runner(checkable, { strategy, depth });
   // Programs that import `synod` may not have fast-check.
   const { integer, noBias, noShrink }: typeof fc = createRequire(import.meta.url)("fast-check");
   return noShrink(noBias(integer({ min: 0, max: SEEDS - 1 })).map((seed) => runOf(checkable, runner, seed)));
