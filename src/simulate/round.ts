@@ -15,8 +15,7 @@ import { givenData } from "../threads/thread.ts";
 import { joinPool } from "../threads/worker-pool.ts";
 import type { Part, Round } from "./conclusion.ts";
 import { coverageOf, type RoundCoverage } from "./coverage.ts";
-import { type Shard, together } from "./result.ts";
-import { timesOf } from "./run-progress.ts";
+import type { Shard } from "./result.ts";
 import { type Failure, ROUND, Runner } from "./runner.ts";
 
 /** The runs of a simulation. */
@@ -66,23 +65,26 @@ export function roundMaker<State>(model: Checkable<State>, plan: Plan, isOver: (
   });
   const { walk, judge, progress } = runner;
   const coverage = coverageOf(walk);
-  const promises = progress.monitors.filter(({ property }) => isPromise(property));
-  /** By promise, the waits in earlier rounds and in each run of this one. */
-  const times = new Map(promises.map(({ property }) => [property.name, [together([])]]));
+  /** By promise, the number of waits of each length, and of those that their run ended. */
+  const waits = progress.monitors
+    .filter(({ property }) => isPromise(property))
+    .map((monitor) => ({ monitor, met: new Map<number, number>(), open: 0 }));
   const reached = new Map<string, number>();
   const enabled = new Map<string, number>();
 
   /** Records the findings of a run, which is complete. */
   function count(run: number): void {
-    for (const monitor of promises) times.get(monitor.property.name)!.push(timesOf(monitor));
+    for (const each of waits) {
+      for (const steps of each.monitor.met) each.met.set(steps, (each.met.get(steps) ?? 0) + 1);
+      if (each.monitor.wait !== undefined) each.open++;
+    }
     for (const { property, decidedAt } of judge.properties)
       if (property.kind === "sometimes" && decidedAt >= 0) memoised(reached, property.name, () => run + 1);
   }
 
   function partAfter(round: number): Part {
     for (const action of walk.steps.exercised) memoised(enabled, action, () => round);
-    const goalTimes = new Map([...times].map(([name, all]) => [name, together(all)]));
-    for (const [name, sum] of goalTimes) times.set(name, [sum]);
+    const goalTimes = new Map(waits.map(({ monitor, met, open }) => [monitor.property.name, { met: [...met], open }]));
     const evaluations = new Map(judge.properties.map(({ property, evaluations }) => [property.name, evaluations]));
     for (const { property, judge } of progress.monitors) evaluations.set(property.name, judge.evaluations);
     return { evaluations, goalTimes, reached: new Map(reached), enabled: new Map(enabled) };

@@ -9,7 +9,6 @@ import { type Ending, type Eventual, type Fairness, owedIn } from "../define/pro
 import { isEnding, isPromise, type Property } from "../define/property.ts";
 import { cutOffsIn } from "../define/system.ts";
 import type { KnownEvent } from "../engine/traits.ts";
-import type { GoalTimes } from "./result.ts";
 import type { Walk } from "./walk.ts";
 
 /** A property of whole runs. */
@@ -97,9 +96,4 @@ export class RunProgress<State> {
     const isFair = loop < depth && !owedIn(this.enabled.slice(loop, depth), new Set(this.taken.slice(loop, depth)));
     return isFair ? { property, loop } : undefined;
   }
-}
-
-/** Returns the waits for a goal in the present run. */
-export function timesOf<State>({ met, wait }: Monitor<State>): GoalTimes {
-  return { met: met.map((steps) => [steps, 1]), open: wait === undefined ? 0 : 1 };
 }
