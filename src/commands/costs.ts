@@ -2,7 +2,7 @@
 import { join, resolve } from "node:path";
 import { MOST_SIZES } from "../define/costs.ts";
 import { SynodError } from "../errors.ts";
-import { type Sheet, sheetFor, sheetsOf, witnessesOf } from "../measure/costs.ts";
+import { costOf, type Sheet, sheetsOf, witnessesOf } from "../measure/costs.ts";
 import { costPage, sheetText } from "../report/costs.ts";
 import { documentText } from "../report/json.ts";
 import { writeWhole } from "../trace/trace-file.ts";
@@ -72,7 +72,10 @@ function ownSheet(entry: Entry, { set, from, to }: Options): Sheet {
       hint: "Define one with sometimes(name, check).",
     });
   const [surroundings] = entry.model.costs;
-  return sheetFor(built, { by, sizes, from, to: [witness, ...witnesses], surroundings, isSurvey: to.length === 0 });
+  const span = { to: [witness, ...witnesses] as const, ...(from !== undefined && { from }) };
+  const costs = built.map((model) => costOf(model, span, surroundings));
+  const rows = span.to.map((name) => ({ name, about: "", to: [name], costs }));
+  return { model: built[0]?.name ?? "", by, sizes, rows, isSurvey: to.length === 0 };
 }
 
 /** The parameter with several values, if there is one, these values, and the parameters with each. */

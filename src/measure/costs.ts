@@ -44,20 +44,6 @@ export function* sheetsOf(model: Model): Generator<Sheet> {
   }
 }
 
-interface Question extends Pick<Sheet, "by" | "sizes" | "isSurvey"> {
-  readonly from: string | undefined;
-  readonly to: readonly [string, ...string[]];
-  readonly surroundings: Surroundings | undefined;
-}
-
-/** Returns the costs until each of some witnesses. `models` is one model in several sizes. */
-export function sheetFor(models: readonly Checkable[], question: Question): Sheet {
-  const { by, sizes, from, to, surroundings, isSurvey } = question;
-  const costs = models.map((model) => costOf(model, { to, ...(from !== undefined && { from }) }, surroundings));
-  const rows = to.map((name) => ({ name, about: "", to: [name], costs }));
-  return { model: models[0]?.name ?? "", by, sizes, rows, isSurvey };
-}
-
 /** By witness, the cost until the run reaches it; null if it does not, or not within the limits of a run. */
 export type Cost = Readonly<Record<string, Spent | null>>;
 
