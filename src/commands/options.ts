@@ -126,6 +126,9 @@ export type Options = Omit<Values<typeof OPTIONS>, keyof Limits> & {
 };
 
 const ALL: readonly Option[] = Object.values(OPTIONS);
+const TYPES = Object.fromEntries(
+  ALL.map(({ name, flag }) => [name, { type: flag.includes(" ") ? "string" : "boolean" } as const]),
+);
 
 /** The options of a command, in the order of its help. */
 export function optionsOf(command: CommandName): readonly Option[] {
@@ -134,12 +137,15 @@ export function optionsOf(command: CommandName): readonly Option[] {
 
 /** Reads the arguments of a command. Throws SYN003 and SYN004; `warn` gets a sentence on options without effect. */
 export function readOptions(args: readonly string[], command: CommandName, warn = (_sentence: string) => {}): Options {
-  const { values, positionals } = parsed(args, command);
+  // The strict form would take negative numbers for options.
+  const { tokens, positionals } = parseArgs({ args: [...args], options: TYPES, strict: false, tokens: true });
+  const written = tokens.filter((token) => token.kind === "option");
+  for (const token of written) requireWellFormed(command, token);
   const known = optionsOf(command);
   const ignored: string[] = [];
   const read = Object.entries<Option>(OPTIONS).map(([key, each]): [string, unknown] => {
     const { name } = each;
-    const given = values[name]?.map(String) ?? [];
+    const given = written.filter((token) => token.name === name).map(({ value = "" }) => value);
     if (known.includes(each)) return [key, each.read(given, name)];
     const value = each.read([], name);
     if (given.length > 0) {
@@ -156,29 +162,18 @@ export function readOptions(args: readonly string[], command: CommandName, warn 
   return { ...options, words: positionals, limits, isText: options.reporters.includes("text") };
 }
 
-function parsed(args: readonly string[], command: CommandName) {
-  const typeOf = ({ flag }: Option) => (flag.includes(" ") ? "string" : "boolean");
-  const known = Object.fromEntries(
-    ALL.map((option) => [option.name, { type: typeOf(option), multiple: true } as const]),
-  );
-  try {
-    return parseArgs({ args: withNegatives(args), options: known, allowPositionals: true, strict: true });
-  } catch (failure) {
-    // Node's message names the option in quotes.
-    const { code, message } = failure as NodeJS.ErrnoException;
-    const option = /--?[^\s'=,]+/.exec(message)?.[0] ?? "an option";
-    const isUnknown = code === "ERR_PARSE_ARGS_UNKNOWN_OPTION";
-    if (isUnknown && option.startsWith("--")) throw unknownOption(command, option.slice(2));
-    const needed = /does not take/.test(message) ? `${option} takes no value` : `${option} needs a value`;
-    const problem = isUnknown ? `there is no option ${option}` : needed;
-    throw new SynodError("unknownOption", problem, { hint: `synod ${command} --help shows what there is.` });
-  }
-}
+type Token = { name: string; rawName: string; value: string | undefined; inlineValue: boolean | undefined };
 
-/** Joins negative numbers with their options: `parseArgs` takes them for options themselves. */
-function withNegatives(args: readonly string[]): string[] {
-  const isValue = (at: number) => /^-\d/.test(args[at] ?? "") && /^--[^=]+$/.test(args[at - 1] ?? "");
-  return args.flatMap((arg, at) => (isValue(at) ? [] : isValue(at + 1) ? [`${arg}=${args[at + 1]}`] : [arg]));
+/** Throws SYN003 for an option that no command has, and for a value that is missing or not wanted. */
+function requireWellFormed(command: CommandName, { name, rawName, value, inlineValue }: Token): void {
+  const refused = (problem: string) =>
+    new SynodError("unknownOption", problem, { hint: `synod ${command} --help shows what there is.` });
+  const type = TYPES[name]?.type;
+  if (!rawName.startsWith("--")) throw refused(`there is no option ${rawName}`);
+  if (type === undefined) throw unknownOption(command, name);
+  if (type === "boolean" && value !== undefined) throw refused(`${rawName} takes no value`);
+  const isMissing = value === undefined || (!inlineValue && /^-\D/.test(value));
+  if (type === "string" && isMissing) throw refused(`${rawName} needs a value`);
 }
 
 function unknownOption(command: CommandName, name: string): SynodError {
