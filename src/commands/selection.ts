@@ -13,6 +13,8 @@ export interface Chosen {
   readonly build: () => Checkable;
   /** The same with all properties, if only some are checked. */
   readonly whole?: () => Checkable;
+  /** The facts that need no further build; absent if the definition throws, which its search reports. */
+  readonly outline?: Pick<Checkable, "name" | "parameters" | "definedAt">;
   /** The file of its model if the project does not name it. */
   readonly file: string | undefined;
   /** A sentence on the model, and one on the configuration. */
@@ -102,17 +104,19 @@ export function sameAmong(chosen: readonly Chosen[], wanted: Pick<Chosen, "name"
 /** Built once to find bad parameters before a search, and anew for each search, since a model keeps its caches. */
 function chosenFrom(entry: Entry, name: string, set: Options["set"]): Chosen {
   const { model, configuration, file } = entry;
-  const { about = "" } = model.configurations.find((each) => each.name === configuration) ?? {};
+  const about = [model.about, model.configurations.find((each) => each.name === configuration)?.about ?? ""] as const;
   const settings = Object.entries(set).map(([parameter, value]) => ` --set ${parameter}=${value}`);
   const own = configuration === "" ? `${model.modelName}/` : nameOf(entry);
   const words = `${file === undefined ? own : `${file}/${own}`}${settings.join("")}`;
+  const chosen = { name, file, about, words, build: () => ({ ...build(entry, set), name }) };
   try {
-    build(entry, set);
+    const { parameters, definedAt } = build(entry, set);
+    return { ...chosen, outline: { name, parameters, definedAt } };
   } catch (failure) {
     if (failure instanceof SynodError && (failure.kind === "badParameter" || failure.kind === "unknownOption"))
       throw failure;
+    return chosen;
   }
-  return { name, file, about: [model.about, about], words, build: () => ({ ...build(entry, set), name }) };
 }
 
 /** The name, with the file if another one has a model of the same name, as in `counter/left.ts`. */

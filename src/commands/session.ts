@@ -219,26 +219,13 @@ function savedFailures({ terminal, options, all }: Job, chosen: readonly Chosen[
   if (isPart || !options.isText) return saved;
   const models = new Set(chosen.map(({ name }) => baseOf(name)));
   const asked = saved.filter(({ trace }) => words.length === 0 || models.has(baseOf(trace.model)));
+  const tried = chosen.flatMap(({ file, outline }) =>
+    savedOf(asked, folder, { file }).filter(({ trace }) => outline === undefined || isAbout(trace, outline)),
+  );
   // A failure whose model or parameters have gone must not count as fixed.
-  for (const { path, trace } of untried(asked, folder, chosen)) {
+  for (const { path, trace } of asked.filter((each) => !tried.includes(each))) {
     const why = `${printable(path)} is not tried again: no configuration has its model and its parameters.`;
     note([why], `  replay: ${replayLine(terminal.replay, path, trace.file)}`);
   }
   return saved;
-}
-
-/** The saved failures that no configuration replays. */
-function untried(saved: readonly SavedFailure[], folder: string, chosen: readonly Chosen[]): readonly SavedFailure[] {
-  if (saved.length === 0) return [];
-  const tried = chosen.flatMap((each) => {
-    const own = savedOf(saved, folder, each);
-    try {
-      const model = each.build();
-      return own.filter(({ trace }) => isAbout(trace, model));
-    } catch {
-      // The search of this configuration reports the error.
-      return own;
-    }
-  });
-  return saved.filter((each) => !tried.includes(each));
 }

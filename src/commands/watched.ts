@@ -9,6 +9,8 @@ import type { Watched } from "./threads/changes.ts";
 
 /** Returns the files by the configurations that they concern: all of them if no definition imports a file. */
 export function watchedBy(folder: string, chosen: readonly Chosen[]): Watched {
+  /** The files of the functions that called `defineModel`, directly or not. */
+  const definitionOf = ({ outline }: Chosen) => (outline?.definedAt?.() ?? []).map(({ file }) => file);
   const definitions = chosen.map((each) => [each.name, withImports(definitionOf(each))] as const);
   const entries = chosen.map(({ file }) => (file === undefined ? fileOfModels(folder) : resolve(folder, file)));
   const all = withImports([...entries, ...definitions.flatMap(([, files]) => [...files])]);
@@ -18,16 +20,6 @@ export function watchedBy(folder: string, chosen: readonly Chosen[]): Watched {
   return Object.fromEntries(
     [...all].map((path) => [path, concerned(path).length === 0 ? chosen.map(({ name }) => name) : concerned(path)]),
   );
-}
-
-/** Returns the files of the functions that called `defineModel`, directly or not. */
-function definitionOf({ build }: Chosen): string[] {
-  try {
-    return (build().definedAt?.() ?? []).map(({ file }) => file);
-  } catch {
-    // The check reports the error.
-    return [];
-  }
 }
 
 const IMPORT = /(?:\bfrom|\bimport|\brequire)\s*\(?\s*["'](\.[^"'\n]+)["']/g;
