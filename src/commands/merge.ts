@@ -4,6 +4,7 @@ import type { Answer } from "../report/run.ts";
 import { readShard, type ShardOutcome, thrownFrom } from "../report/shard.ts";
 import { merged, withSavedRuns } from "../simulate/conclusion.ts";
 import type { SimulationResult } from "../simulate/result.ts";
+import { sum } from "../trace/numbers.ts";
 import type { Retried } from "../trace/saved.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
@@ -35,24 +36,15 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
     if (found.length === owners.length) outcomes.set(chosen, found);
     else left.push(chosen);
   }
-  // If a shard was interrupted, the merged run counts as interrupted after its last result.
-  const stop = new AbortController();
   const isInterrupted = left.length > 0 || shards.some(({ interrupted }) => interrupted);
-  const last = [...outcomes.keys()].at(-1);
-  if (isInterrupted && last === undefined) stop.abort();
   return await runSession({
     command,
-    terminal: { ...terminal, signal: stop.signal },
+    terminal,
     // The words are files, and not configurations.
     options: { ...options, words: [] },
     all: [...outcomes.keys(), ...left],
-    mergedSeconds: shards.reduce((sum, shard) => sum + shard.seconds, 0),
-    sourceFor: () => ({
-      async find(chosen) {
-        if (isInterrupted && chosen === last) stop.abort();
-        return answerIn(outcomes.get(chosen) ?? []);
-      },
-    }),
+    merged: { seconds: sum(shards.map(({ seconds }) => seconds)), left, isInterrupted },
+    sourceFor: () => ({ find: async (chosen) => answerIn(outcomes.get(chosen) ?? []) }),
   });
 }
 

@@ -42,15 +42,15 @@ export interface Job {
   /** The configurations of this shard; by default all. */
   readonly chosen?: readonly Chosen[];
   readonly sourceFor: (saved: readonly SavedFailure[]) => Source;
-  /** The seconds of merged results, whose shards have replayed the saved failures. */
-  readonly mergedSeconds?: number;
+  /** Set for the results of shards, which have replayed the saved failures. Those that are `left` have none. */
+  readonly merged?: { readonly seconds: number; readonly left: readonly Chosen[]; readonly isInterrupted: boolean };
 }
 
 type Outcome = CommandRun["outcomes"][number];
 
 /** Runs a command to its end, and returns the exit code. */
 export async function runSession(job: Job): Promise<number> {
-  const { command, terminal, options, all, chosen = all, mergedSeconds, sourceFor } = job;
+  const { command, terminal, options, all, chosen = all, merged, sourceFor } = job;
   const { folder, previous, signal } = terminal;
   const own = await reportersFor(command, folder, options);
   const reporters = [...shardReporter(command, terminal, options, all, chosen), ...own];
@@ -153,21 +153,22 @@ export async function runSession(job: Job): Promise<number> {
   };
 
   const exitCode = (): number => {
-    if (signal.aborted) return exitBy(signal.reason);
+    if (signal.aborted || merged?.isInterrupted) return exitBy(signal.reason);
     if (failure !== undefined) return EXIT.error;
     const wrong = resultsIn(outcomes).filter(({ asExpected }) => !asExpected);
     if (wrong.length === 0) return EXIT.held;
     return wrong.some(({ verdict }) => verdict !== "inconclusive") ? EXIT.violated : EXIT.inconclusive;
   };
 
-  const source = sourceFor(mergedSeconds === undefined ? savedFailures(job, chosen, fail) : []);
+  const source = sourceFor(merged === undefined ? savedFailures(job, chosen, fail) : []);
   for (const each of chosen) {
     const known = previous?.found.get(each.name) as Outcome | undefined;
+    const isLeft = signal.aborted || merged?.left.includes(each);
     if (known !== undefined) {
       outcomes.push(known);
       printer.recall();
       if ("error" in known) failure ??= errorFrom(known.error);
-    } else if (!signal.aborted || previous?.lost.has(each.name)) {
+    } else if (!isLeft || previous?.lost.has(each.name)) {
       const outcome = await outcomeOf(each, source);
       outcomes.push(outcome);
       printer.outcome(outcome);
@@ -178,7 +179,7 @@ export async function runSession(job: Job): Promise<number> {
   await source.end?.();
   const late = terminal.late?.();
   if (late !== undefined) fail(late);
-  const seconds = mergedSeconds ?? (performance.now() - startedAt) / 1000;
+  const seconds = merged?.seconds ?? (performance.now() - startedAt) / 1000;
   const left = chosen.map(({ name }) => name).filter((name) => !outcomes.some((outcome) => outcome.name === name));
   printer.ending({ outcomes, left: left.length, command, seconds });
   for (const reporter of reporters) {
