@@ -3,7 +3,7 @@ import { performance } from "node:perf_hooks";
 import { type Ending, endingText, modelLine } from "../report/ending.ts";
 import { exceptionText, goneText } from "../report/parts/failure.ts";
 import { printable, widest } from "../report/parts/layout.ts";
-import { type CommandRun, goneIn, isFound, resultsIn } from "../report/run.ts";
+import { type AnyOutcome, goneIn, isFound, resultsIn } from "../report/run.ts";
 import { coverageLines } from "../report/runs-covered.ts";
 import { briefText, resultText } from "../report/text.ts";
 import { count, plural, seconds } from "../trace/numbers.ts";
@@ -13,15 +13,13 @@ import { type Covered, StatusLine } from "./progress.ts";
 import { type Chosen, groupsOf } from "./selection.ts";
 import { layoutOf, printError, type Terminal } from "./terminal.ts";
 
-type Outcome = CommandRun["outcomes"][number];
-
 /** Columns of the names of models. */
 const MOST_COLUMNS = 30;
 
 /** Seconds after which warnings do not wait for the result, which may never come. */
 const LONG = 1;
 
-const isFine = (outcome: Outcome): boolean =>
+const isFine = (outcome: AnyOutcome): boolean =>
   isFound(outcome) && outcome.result.asExpected && outcome.result.warnings.length === 0;
 
 export function printerFor(
@@ -44,7 +42,7 @@ export function printerFor(
   let warned: string | undefined;
   let last: "line" | "block" | undefined;
   /** Whether an earlier thread has found and printed an outcome. */
-  const isRecalled = ({ name }: Outcome) => terminal.previous?.found.has(name) === true;
+  const isRecalled = ({ name }: AnyOutcome) => terminal.previous?.found.has(name) === true;
 
   /** Lines stand together; a block has an empty line around it. */
   const print = (text: string, form: "line" | "block") => {
@@ -73,7 +71,7 @@ export function printerFor(
       last = isOverview ? "line" : "block";
     },
 
-    outcome(outcome: Outcome): void {
+    outcome(outcome: AnyOutcome): void {
       if (!isOverview) status.clear();
       if (!isFound(outcome)) {
         const { exception, error } = outcome;
@@ -96,7 +94,7 @@ export function printerFor(
     },
 
     /** Called when a configuration is over or was left out. Prints the line of its model after the last one. */
-    passed(passed: Chosen, outcomes: readonly Outcome[]): void {
+    passed(passed: Chosen, outcomes: readonly AnyOutcome[]): void {
       const group = isOverview ? groups.find(({ members }) => members.at(-1) === passed) : undefined;
       if (group === undefined || quiet) return;
       const ended = outcomes.filter(({ name }) => group.members.some((member) => member.name === name));

@@ -9,7 +9,7 @@ import { setImmediate } from "node:timers";
 import { errorFrom, SynodError } from "../errors.ts";
 import { accountOf, shortestText } from "../report/account.ts";
 import { printable, wrapped } from "../report/parts/layout.ts";
-import { type Answer, type Broken, type CommandRun, errorData, isOfRuns, resultsIn, TOOL } from "../report/run.ts";
+import { type Answer, type AnyOutcome, type Broken, errorData, isOfRuns, resultsIn, TOOL } from "../report/run.ts";
 import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../report/trace/trace-of.ts";
 import { ModelError } from "../trace/exception.ts";
 import { count } from "../trace/numbers.ts";
@@ -46,8 +46,6 @@ export interface Job {
   readonly merged?: { readonly seconds: number; readonly left: readonly Chosen[]; readonly isInterrupted: boolean };
 }
 
-type Outcome = CommandRun["outcomes"][number];
-
 /** Runs a command to its end, and returns the exit code. */
 export async function runSession(job: Job): Promise<number> {
   const { command, terminal, options, all, chosen = all, merged, sourceFor } = job;
@@ -58,7 +56,7 @@ export async function runSession(job: Job): Promise<number> {
   const kept = options.save ? await import("../shrink/keep.ts") : undefined;
   terminal.onLoaded?.();
   const startedAt = performance.now();
-  const outcomes: Outcome[] = [];
+  const outcomes: AnyOutcome[] = [];
   let failure: unknown;
   let cannotWrite = false;
   const fail = (thrown: unknown, where?: string) => {
@@ -133,7 +131,7 @@ export async function runSession(job: Job): Promise<number> {
     return { error: { ...error, trace: path }, exception: { ...run, folder, replay, ...(picture && { picture }) } };
   };
 
-  const outcomeOf = async (each: Chosen, source: Source): Promise<Outcome> => {
+  const outcomeOf = async (each: Chosen, source: Source): Promise<AnyOutcome> => {
     const { name, about, words } = each;
     const command = words && `${terminal.replay.replace("replay", "check")} ${words}`;
     try {
@@ -162,7 +160,7 @@ export async function runSession(job: Job): Promise<number> {
 
   const source = sourceFor(merged === undefined ? savedFailures(job, chosen, fail) : []);
   for (const each of chosen) {
-    const known = previous?.found.get(each.name) as Outcome | undefined;
+    const known = previous?.found.get(each.name);
     const isLeft = signal.aborted || merged?.left.includes(each);
     if (known !== undefined) {
       outcomes.push(known);

@@ -32,7 +32,7 @@ export async function simulateCommand(terminal: Terminal, options: Options): Pro
     throw new SynodError("badParameter", "--shard needs a --seed", {
       hint: "All shards need the same seed, as in --seed 7 --shard 1/4.",
     });
-  const [before] = resultsIn([...(previous?.found.values() ?? [])] as object[] as (Simulated | Broken)[]);
+  const [before] = resultsIn([...(previous?.found.values() ?? [])] as (Simulated | Broken)[]);
   // One seed for all configurations, so that it is enough to repeat all runs.
   const seed = limits.seed ?? before?.seed ?? Math.floor(Math.random() * SEEDS);
   const members = workerCount(options.workers);

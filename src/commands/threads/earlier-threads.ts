@@ -1,7 +1,8 @@
 /** The results of threads that did not finish the command, for the thread that replaces them (overseer.ts). */
 import { readFileSync } from "node:fs";
 import { SynodError } from "../../errors.ts";
-import type { CommandInput, EarlierOutcome, Lost } from "./overseer.ts";
+import type { AnyOutcome } from "../../report/run.ts";
+import type { CommandInput, Lost } from "./overseer.ts";
 
 export type PreviousResults = ReturnType<typeof previousResults>;
 
@@ -9,7 +10,7 @@ export type PreviousResults = ReturnType<typeof previousResults>;
 export function previousResults(
   { found, lost }: Pick<CommandInput, "found" | "lost">,
   goesOn: boolean,
-  tell: (outcome: EarlierOutcome) => void,
+  tell: (outcome: AnyOutcome) => void,
 ) {
   const errors = new Map(lost.map((each) => [each.subject, errorOf(each)]));
   const last = lost.at(-1);
@@ -22,7 +23,7 @@ export function previousResults(
     /** An error that the next thread would meet too. */
     fatal: last !== undefined && !(goesOn && isNew) ? errorOf(last) : undefined,
     /** Saves an outcome for the next thread. */
-    keep(outcome: EarlierOutcome): void {
+    keep(outcome: AnyOutcome): void {
       try {
         tell(plain(outcome) as typeof outcome);
       } catch {

@@ -5,6 +5,7 @@
 import { relative } from "node:path";
 import { clearInterval, setInterval } from "node:timers";
 import { askToEnd, LOADING, newMemory, type Running, takeSlot, whatRuns } from "../../define/running.ts";
+import type { AnyOutcome } from "../../report/run.ts";
 import { Thread, threadFile } from "../../threads/thread.ts";
 import { type EndingSignal, exitBy } from "../exit.ts";
 import { changeIn, type Watched } from "./changes.ts";
@@ -21,13 +22,8 @@ export interface CommandInput {
   /** Set if it must only report earlier results. */
   readonly ending: EndingSignal | undefined;
   /** Outcomes of earlier threads, and what ended those. */
-  readonly found: readonly EarlierOutcome[];
+  readonly found: readonly AnyOutcome[];
   readonly lost: readonly Lost[];
-}
-
-/** An outcome of a configuration. */
-export interface EarlierOutcome {
-  readonly name: string;
 }
 
 /** The cause that ended a thread early. */
@@ -43,7 +39,7 @@ export type LostBy = Omit<Lost, "subject">;
 
 export type CommandMessage =
   | { readonly kind: "print"; readonly to: "stdout" | "stderr"; readonly text: string }
-  | { readonly kind: "found"; readonly outcome: EarlierOutcome }
+  | { readonly kind: "found"; readonly outcome: AnyOutcome }
   | { readonly kind: "watch"; readonly watched: Watched }
   | { readonly kind: "ended"; readonly exitCode: number }
   | { readonly kind: "lost"; readonly by: LostBy };
@@ -62,7 +58,7 @@ const ERASE = "\r\u001b[2K";
 
 /** Starts the command. `exitCode` is rejected if no thread can run it. */
 export function startCommand() {
-  let found: EarlierOutcome[] = [];
+  let found: AnyOutcome[] = [];
   let lost: Lost[] = [];
   let ending: { readonly by: EndingSignal; readonly since: number } | undefined;
   let thread: Thread | undefined;
