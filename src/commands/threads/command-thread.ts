@@ -6,7 +6,7 @@ import { givenData, tellReady } from "../../threads/thread.ts";
 import { main } from "../main.ts";
 import type { Stream } from "../terminal.ts";
 import { hintOnAddressSpace, previousResults } from "./earlier-threads.ts";
-import type { CommandInput, CommandMessage, CommandOrder, LostBy } from "./overseer.ts";
+import type { CommandInput, CommandMessage, LostBy, Surroundings } from "./overseer.ts";
 import { reserveStdout } from "./reserved-stdout.ts";
 
 /** Commands that continue with other models after one has ended the thread. */
@@ -72,18 +72,17 @@ function optimiseLater(): void {
   if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=400000");
 }
 
-const streamTo = (to: "stdout" | "stderr"): Stream => ({
-  write: (text) => say({ kind: "print", to, text }),
-  ...input.windows[to],
-});
+const streamTo = (to: "stdout" | "stderr"): Stream => ({ write: (text) => say({ kind: "print", to, text }) });
 const streams = { stdout: streamTo("stdout"), stderr: streamTo("stderr") };
-
 const stop = new AbortController();
-if (input.ending !== undefined) stop.abort(input.ending);
-port.on("message", (order: CommandOrder) => {
-  if (order.kind === "end") stop.abort(order.by);
-  else for (const to of ["stdout", "stderr"] as const) Object.assign(streams[to], order.to[to]);
-});
+
+function adopt({ windows, ending }: Surroundings): void {
+  Object.assign(streams.stdout, windows.stdout);
+  Object.assign(streams.stderr, windows.stderr);
+  if (ending !== undefined) stop.abort(ending);
+}
+adopt(input);
+port.on("message", adopt);
 
 // An exit before the command is over.
 const onExit = () => say({ kind: "lost", by: causeOfExit(new Error().stack ?? "") });

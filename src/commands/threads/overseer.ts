@@ -12,15 +12,15 @@ import { changeIn, type Watched } from "./changes.ts";
 
 const windowOf = ({ isTTY = false, columns = 0 }: NodeJS.WriteStream) => ({ isTTY, columns });
 
-/** The properties of both streams; 0 columns if the width is unknown. */
-const windows = () => ({ stdout: windowOf(process.stdout), stderr: windowOf(process.stderr) });
-
-type Windows = ReturnType<typeof windows>;
-
-export interface CommandInput {
-  readonly windows: Windows;
-  /** Set if it must only report earlier results. */
+/** The state of the process, which the thread gets at its start and after each change. */
+export interface Surroundings {
+  /** The properties of both streams; 0 columns if the width is unknown. */
+  readonly windows: Readonly<Record<"stdout" | "stderr", ReturnType<typeof windowOf>>>;
+  /** Set if the command must end. A thread that starts then only reports earlier results. */
   readonly ending: EndingSignal | undefined;
+}
+
+export interface CommandInput extends Surroundings {
   /** Outcomes of earlier threads, and what ended those. */
   readonly found: readonly AnyOutcome[];
   readonly lost: readonly Lost[];
@@ -44,10 +44,6 @@ export type CommandMessage =
   | { readonly kind: "ended"; readonly exitCode: number }
   | { readonly kind: "lost"; readonly by: LostBy };
 
-export type CommandOrder =
-  | { readonly kind: "end"; readonly by: EndingSignal }
-  | { readonly kind: "resized"; readonly to: Windows };
-
 /** Milliseconds between two checks for endless calls. */
 const LOOKS = 250;
 /** Seconds in which signals count as one: `timeout` and npm repeat those of a terminal or a server. */
@@ -64,9 +60,12 @@ export function startCommand() {
   let thread: Thread | undefined;
   let memory = newMemory();
   let watched: Watched | undefined;
-  const tell = (order: CommandOrder) => thread?.postMessage(order);
-  for (const stream of [process.stdout, process.stderr])
-    stream.on("resize", () => tell({ kind: "resized", to: windows() }));
+  const surroundings = (): Surroundings => ({
+    windows: { stdout: windowOf(process.stdout), stderr: windowOf(process.stderr) },
+    ending: ending?.by,
+  });
+  const tell = () => thread?.postMessage(surroundings());
+  for (const stream of [process.stdout, process.stderr]) stream.on("resize", tell);
 
   /** Returns the exit code, or what ended the thread early. Throws an error of loading. */
   const run = (): Promise<number | Lost> => {
@@ -76,7 +75,7 @@ export function startCommand() {
       end ??= { ...by, subject };
     };
     return new Promise((resolve, reject) => {
-      const input: CommandInput = { windows: windows(), ending: ending?.by, found, lost };
+      const input: CommandInput = { ...surroundings(), found, lost };
       // Other commands must leave the input to the shell.
       const settings = { argv: process.argv.slice(2), stdin: process.argv.includes("--text") };
       const watch = {
@@ -139,7 +138,7 @@ export function startCommand() {
   const stop = (by: EndingSignal) => {
     ending ??= { by, since: process.uptime() };
     // The reason must come first, since a search ends as soon as it sees the request.
-    tell({ kind: "end", by });
+    tell();
     askToEnd(memory);
   };
   return {
