@@ -5,8 +5,8 @@ import { exceptionText } from "../report/parts/failure.ts";
 import { type Layout, printable, type Style, wrapped } from "../report/parts/layout.ts";
 import type { ModelError } from "../trace/exception.ts";
 import type { Options } from "./options.ts";
-import type { Watched } from "./threads/changes.ts";
 import type { PreviousResults } from "./threads/earlier-threads.ts";
+import type { Watched } from "./watched.ts";
 
 export type Stream = { write(text: string): unknown; readonly isTTY?: boolean; readonly columns?: number };
 

@@ -5,7 +5,9 @@ import { isAuthored } from "../define/site.ts";
 import { textIn } from "../define/text-in.ts";
 import { fileOfModels } from "./models.ts";
 import type { Chosen } from "./selection.ts";
-import type { Watched } from "./threads/changes.ts";
+
+/** By path, the configurations that a file concerns. */
+export type Watched = Readonly<Record<string, readonly string[]>>;
 
 /** Returns the files by the configurations that they concern: all of them if no definition imports a file. */
 export function watchedBy(folder: string, chosen: readonly Chosen[]): Watched {

@@ -8,7 +8,8 @@ import { askToEnd, LOADING, newMemory, type Running, takeSlot, whatRuns } from "
 import type { AnyOutcome } from "../../report/run.ts";
 import { Thread, threadFile } from "../../threads/thread.ts";
 import { type EndingSignal, exitBy } from "../exit.ts";
-import { changeIn, type Watched } from "./changes.ts";
+import type { Watched } from "../watched.ts";
+import { changedAmong } from "./changes.ts";
 
 const windowOf = ({ isTTY = false, columns = 0 }: NodeJS.WriteStream) => ({ isTTY, columns });
 
@@ -114,12 +115,12 @@ export function startCommand() {
   /** Waits for a change of the watched files, and forgets the results that it concerns. */
   const hasChanged = async (since: number) => {
     if (watched === undefined || ending !== undefined) return false;
-    const { length } = Object.keys(watched);
-    process.stderr.write(`\nwatching ${length} ${length === 1 ? "file" : "files"}, until Ctrl-C\n`);
-    const change = await changeIn(watched, since, () => ending !== undefined);
-    if (change === undefined) return false;
-    process.stderr.write(`${change.paths.map((path) => relative(process.cwd(), path)).join(", ")} changed\n\n`);
-    const isLeft = (name: string) => !change.concerned.has(name);
+    const paths = Object.keys(watched);
+    process.stderr.write(`\nwatching ${paths.length} ${paths.length === 1 ? "file" : "files"}, until Ctrl-C\n`);
+    const changed = await changedAmong(paths, since, () => ending !== undefined);
+    if (changed === undefined) return false;
+    process.stderr.write(`${changed.map((path) => relative(process.cwd(), path)).join(", ")} changed\n\n`);
+    const isLeft = (name: string) => !changed.some((path) => watched?.[path]?.includes(name));
     found = found.filter((outcome) => isLeft(outcome.name));
     lost = lost.filter(({ subject }) => subject !== "" && isLeft(subject));
     return true;
