@@ -75,17 +75,14 @@ export type MutantInput = { readonly folder: string; readonly words: readonly st
 /** The mutants of the named models, or the named ones. Throws SYN005 if there are none. */
 export async function chosenMutants(folder: string, words: readonly string[]): Promise<readonly Mutant[]> {
   const entries = await entriesFor(folder, words);
-  const all = modelsIn(entries).flatMap(mutantsOf);
-  const names = new Set(
-    entries.flatMap((entry) => {
-      const own = modelsIn([entry])
-        .flatMap(mutantsOf)
-        .map(({ name }) => name);
-      // A configuration that is no mutant stands for its model.
-      return entry.configuration !== undefined && own.includes(nameOf(entry)) ? [nameOf(entry)] : own;
-    }),
-  );
-  const mutants = all.filter(({ name }) => names.has(name));
+  const mutants = modelsIn(entries).flatMap((model) => {
+    const all = mutantsOf(model);
+    const named = entries
+      .filter((entry) => entry.model === model)
+      .map((entry) => all.find(({ name }) => entry.configuration !== undefined && name === nameOf(entry)));
+    // A configuration that is no mutant stands for its model.
+    return named.includes(undefined) ? all : all.filter((mutant) => named.includes(mutant));
+  });
   if (mutants.length > 0) return mutants;
   throw new SynodError("noModels", `there are no seeded bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, {
     hint: "They are configurations that expect a violation; `synod list` shows all.",
