@@ -64,13 +64,12 @@ function runOf<State>(model: Checkable<State>, runner: Runner<State>, seed: numb
   try {
     runner.playAlone(seed);
     const [found] = runner.failures;
-    const { initial, positions } = found?.schedule ?? runner.schedule;
+    const { schedule } = runner;
+    const { initial } = schedule;
     let replayed: Replay | undefined;
     // Most tests read only `holds`, which needs no replay.
-    const made = () =>
-      (replayed ??= replay(system.fresh(), initial, resolved(system.fresh(), { initial, positions }).steps));
-    const ending = found?.loop === undefined ? {} : { loop: found.loop };
-    const failure = found && reproduced(system.fresh(), found.property, { initial, steps: made().steps, ...ending });
+    const made = () => (replayed ??= replay(system.fresh(), initial, resolved(system.fresh(), schedule).steps));
+    const failure = found && reproduced(system.fresh(), found.property, { ...made(), initial, loop: found.loop });
     return {
       failure,
       holds: failure === undefined,

@@ -166,21 +166,18 @@ function checkableFrom(matcher: string, subject: unknown, limits: object, more: 
 }
 
 /** Throws SYN002 for an unknown name, and SYN006 for a property whose name belongs to another one of the model. */
-export function propertyOf({ name: model, properties }: Checkable, named: Named): Property<never> {
-  if (typeof named !== "string" && Object(named).kind === undefined)
+export function propertyOf(model: Checkable, named: Named): Property<never> {
+  if (typeof named === "string") return propertyNamed(model, named);
+  if (Object(named).kind === undefined)
     throw new SynodError("badDefinition", "the matcher needs a property or the name of one", {
       hint: "Limits come after the properties, as in: toHold([], { maxStates: 1000 }).",
     });
-  const name = typeof named === "string" ? named : named.name;
-  const own = properties.find((each) => each === named) ?? properties.find((each) => each.name === name);
-  if (own !== undefined && typeof named !== "string" && isAnother(own, named)) {
-    throw new SynodError("badDefinition", `${model} has another property called ${name}`, {
-      hint: `Rename this one, or write ${JSON.stringify(name)} for that of the model.`,
-    });
-  }
-  if (own !== undefined) return own as Property<never>;
-  if (typeof named !== "string") return named;
-  return propertyNamed({ name: model, properties }, named);
+  const { name } = named;
+  const own = model.properties.find((each) => each === named) ?? model.properties.find((each) => each.name === name);
+  if (own === undefined || !isAnother(own, named)) return own ?? named;
+  throw new SynodError("badDefinition", `${model.name} has another property called ${name}`, {
+    hint: `Rename this one, or write ${JSON.stringify(name)} for that of the model.`,
+  });
 }
 
 /** Compares places of definition: a model copies its properties, and a function may make new ones with each call. */
