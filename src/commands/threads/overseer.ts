@@ -160,10 +160,7 @@ const PATIENCE_WITH_MODULES = 20_000;
 /** Microseconds of processor time between two checks below which the process is idle. */
 const IDLE = 10_000;
 
-interface Call extends Running {
-  readonly since: number;
-  readonly idleSince: number;
-}
+type Call = Running & { readonly since: number };
 
 /**
  * Returns a function that finds a call or import of user code that goes on after its time limit, or after a signal
@@ -172,21 +169,21 @@ interface Call extends Running {
 function overdueCallsIn(memory: SharedArrayBuffer): (isEnding: boolean) => Call | undefined {
   let calls: readonly (Call | undefined)[] = [];
   let used = process.cpuUsage();
+  let idleSince = 0;
   return (isEnding) => {
     const now = Date.now();
     const { user, system } = process.cpuUsage(used);
     used = process.cpuUsage();
+    if (user + system >= IDLE) idleSince = now;
     calls = whatRuns(memory).map((running, place) => {
       const before = calls[place];
       if (running === undefined || running.what === "") return undefined;
-      if (before?.call !== running.call) return { ...running, since: now, idleSince: now };
-      return { ...running, since: before.since, idleSince: user + system < IDLE ? before.idleSince : now };
+      return { ...running, since: before?.call === running.call ? before.since : now };
     });
     return calls.find((call) => {
       if (call === undefined || !(isEnding || now > call.until)) return false;
-      const isLoading = call.what.startsWith(LOADING);
-      if (isLoading && now - call.idleSince >= PATIENCE) return true;
-      return now - call.since >= (isLoading ? PATIENCE_WITH_MODULES : PATIENCE);
+      const isBusyLoading = call.what.startsWith(LOADING) && now - idleSince < PATIENCE;
+      return now - call.since >= (isBusyLoading ? PATIENCE_WITH_MODULES : PATIENCE);
     });
   };
 }
