@@ -8,7 +8,6 @@ import type { Checkable } from "../src/index.ts";
 import { Runs, type Step } from "../src/shrink/runs.ts";
 import type { Failure } from "../src/shrink/shrink.ts";
 import { Runner, resolved } from "../src/simulate/runner.ts";
-import { PORTFOLIO, strategiesNamed } from "../src/simulate/strategies.ts";
 import type { TraceStep } from "../src/trace/replay.ts";
 import { randomNumbers } from "../test/shrink/random-numbers.ts";
 import { RandomWalks } from "../test/shrink/random-walk.ts";
@@ -59,8 +58,7 @@ function walkedRuns(large: Checkable, property: Judged<unknown>): Failure[] {
 /** The first failure of each seed, of all strategies in turn. */
 function shortRuns({ system, properties }: Checkable, name: string, seeds: number): (readonly TraceStep[])[] {
   const judged = properties.filter((each) => each.name === name);
-  const options = { seed: 1, strategies: strategiesNamed(PORTFOLIO), depth: LONGEST };
-  const runner = new Runner({ system: system.fresh(), properties: judged }, options);
+  const runner = new Runner({ system: system.fresh(), properties: judged }, { depth: LONGEST });
   const found: (readonly TraceStep[])[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
     runner.startAfresh(seed);

@@ -67,7 +67,7 @@ export function retriedOn<State>(model: Checkable<State>, saved: readonly SavedF
 }
 
 /** Whether a trace is one of this model: all parameters that both have are equal. */
-export function isAbout({ model: name, parameters }: Trace, model: Checkable): boolean {
+export function isAbout({ model: name, parameters }: Trace, model: Pick<Checkable, "name" | "parameters">): boolean {
   return (
     baseOf(name) === baseOf(model.name) &&
     Object.entries(model.parameters).every(

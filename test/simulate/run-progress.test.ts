@@ -4,7 +4,6 @@
 import { endsOnlyWhen, simulate, violation } from "synod";
 import { expect, test } from "vitest";
 import { Runner } from "../../src/simulate/runner.ts";
-import { strategiesNamed } from "../../src/simulate/strategies.ts";
 import { key } from "../cli/fixtures/key.ts";
 import { type Arrow, FAIRNESS, type Graph, modelOf } from "../explore/liveness/graphs.ts";
 import { knownGraphs } from "../explore/liveness/known-graphs.ts";
@@ -26,7 +25,7 @@ test("a run that need not go on shows that a key may be kept for ever", async ()
 
 test("what a run breaks does not depend on the runs before it", () => {
   const { system, properties } = key({ serves: "last" });
-  const runner = new Runner({ system, properties }, { seed: 1, strategies: strategiesNamed("uniform"), depth: 200 });
+  const runner = new Runner({ system, properties }, { seed: 1, strategy: "uniform", depth: 200 });
   const lengths = [1, 1, 2, 1].map((seed) => {
     runner.playAlone(seed);
     return runner.failures.map(({ schedule }) => schedule.positions.length);

@@ -7,13 +7,13 @@ import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
 import { ROUND, Runner, resolved } from "../../src/simulate/runner.ts";
-import { PORTFOLIO, strategies, strategiesNamed } from "../../src/simulate/strategies.ts";
+import { PORTFOLIO, STRATEGIES } from "../../src/simulate/strategies.ts";
 import { PlainWalker } from "./plain-walk.ts";
 
 const DEPTH = 40;
 
 function runnerOf(model: Checkable, strategy: string, seed: number) {
-  return new Runner(model, { seed, strategies: strategiesNamed(strategy), depth: DEPTH });
+  return new Runner(model, { seed, strategy, depth: DEPTH });
 }
 
 const models: readonly Checkable[] = [
@@ -21,13 +21,12 @@ const models: readonly Checkable[] = [
   multiPaxos.configured("dedupe-election"),
   twoPhaseCommit({ rms: 3 }),
 ];
-const cases = strategies.flatMap(({ name }) => models.map((model) => [name, model.name, model] as const));
+const cases = Object.keys(STRATEGIES).flatMap((name) => models.map((model) => [name, model.name, model] as const));
 
 test.each(cases)("%s makes the same runs of %s on integers and through the real reducers", (name, _, model) => {
   const runner = runnerOf(model, name, 11);
-  const [strategy] = strategiesNamed(name);
   const walker = new PlainWalker(model.system.fresh());
-  const scheduler = strategy?.scheduler();
+  const scheduler = STRATEGIES[name]?.();
   if (scheduler === undefined) throw new Error("no such strategy");
   const system = model.system.fresh();
   for (let run = 0; run < 4; run++) {
@@ -118,7 +117,7 @@ test("a property that begins to read where another is already decided: both are 
     always<State>("with y, x is not 2", (state) => (state.y === 1 && state.x === 2 ? violation("it is") : undefined)),
   ];
   const names = properties.map(({ name }) => name);
-  const options = { seed: 1, strategies: strategiesNamed("uniform"), depth: 9, until: names };
+  const options = { seed: 1, strategy: "uniform", depth: 9, until: names };
   const runner = new Runner({ system, properties }, options);
   for (let times = 0; times < 2; times++) {
     runner.startAfresh();
@@ -141,7 +140,7 @@ describe("runs that begin afresh", () => {
     always<State>(`below ${limit}`, ({ at }) => (at < limit ? undefined : violation(`at ${at}`)));
 
   test("a run has the same failures after others as by itself", () => {
-    const options = { seed: 0, strategies: strategiesNamed("uniform"), depth: 10, until: ["below 6"] };
+    const options = { seed: 0, strategy: "uniform", depth: 10, until: ["below 6"] };
     const runner = () => new Runner({ system, properties: [below(2), below(6)] }, options);
     const failuresIn = (one: Runner<State>, seed: number) => {
       one.playAlone(seed);
