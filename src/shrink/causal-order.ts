@@ -10,11 +10,7 @@ import type { Runs, Step } from "./runs.ts";
 const LONGEST_ORDERED = 150;
 
 /** Returns the steps in causal order; as they were if the time is spent first. */
-export function inCausalOrder<State>(
-  runs: Runs<State>,
-  given: readonly Step[],
-  isSpent = () => false,
-): readonly Step[] {
+export function inCausalOrder(runs: Runs<unknown>, given: readonly Step[], isSpent = () => false): readonly Step[] {
   if (given.length > LONGEST_ORDERED) return given;
   const ordered: Step[] = [];
   let rest = given;
@@ -28,7 +24,7 @@ export function inCausalOrder<State>(
 }
 
 /** Returns the nearest step after which all others can still follow. */
-function nextOf<State>(runs: Runs<State>, ordered: readonly Step[], rest: readonly Step[]): Step | undefined {
+function nextOf(runs: Runs<unknown>, ordered: readonly Step[], rest: readonly Step[]): Step | undefined {
   const { before, now } = runs.enabledAfter(ordered);
   const last = ordered.at(-1);
   const rank = (step: Step) => (last === undefined || !isIn(before, step) ? 0 : distance(last.event, step.event));

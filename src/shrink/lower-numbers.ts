@@ -7,11 +7,7 @@ import { nodesByComponent } from "../define/system.ts";
 import type { Runs, Step } from "./runs.ts";
 
 /** Returns the smallest failing run found before the time is spent. */
-export function withLowerNumbers<State>(
-  runs: Runs<State>,
-  given: readonly Step[],
-  isSpent = () => false,
-): readonly Step[] {
+export function withLowerNumbers(runs: Runs<unknown>, given: readonly Step[], isSpent = () => false): readonly Step[] {
   const nodes = [...new Set(nodesByComponent(runs.walk.space.system))].filter((node) => node !== undefined);
   let best = given;
   for (let isSmaller = true; isSmaller; ) {

@@ -130,10 +130,9 @@ function runIn(watched: System<unknown>, initial: number, steps: readonly TraceS
 
 /** The subject of a trace. */
 export interface Subject {
-  // biome-ignore lint/suspicious/noExplicitAny: of an exception the state is another one than the model's
-  readonly model: Checkable<any>;
-  // biome-ignore lint/suspicious/noExplicitAny: the same
-  readonly property: Property<any>;
+  /** For an exception, its state is another one than that of the given model. */
+  readonly model: Checkable;
+  readonly property: Checkable["properties"][number];
 }
 
 /**
