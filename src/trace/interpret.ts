@@ -10,6 +10,15 @@ import { SynodError } from "../errors.ts";
 /** A state: the value of each component. */
 export type Values = readonly Value[];
 
+/** The states and events of a run. */
+export interface Course {
+  /** The initial state first; one more than there are steps. */
+  readonly states: readonly Values[];
+  readonly steps: readonly { readonly event: Event }[];
+  /** Set if the run is endless: the steps from this index on repeat; without such steps, nothing more happens. */
+  readonly loop?: number | undefined;
+}
+
 export type Enabled = { readonly event: Event; readonly after: Values };
 
 /** The enabled steps in the order of the definition. With `asked`, steps with other events may be missing. */

@@ -9,7 +9,7 @@ import { shownEvent } from "../define/shown.ts";
 import type { Component, System } from "../define/system.ts";
 import { canonicalText } from "../define/value.ts";
 import { type EventWords, eventWords } from "./describe.ts";
-import type { Values } from "./interpret.ts";
+import type { Course, Values } from "./interpret.ts";
 import { printable } from "./printable.ts";
 
 /** A copy of a message, from its sending to its arrival. */
@@ -25,10 +25,8 @@ export interface Copy {
   goneIn?: number;
 }
 
-type Run = { readonly states: readonly Values[]; readonly steps: readonly { readonly event: Event }[] };
-
 /** Returns all copies of a run in the order of sending, and by step the one that it delivers, loses or duplicates. */
-export function flightsOf(components: readonly Component[], { states, steps }: Run) {
+export function flightsOf(components: readonly Component[], { states, steps }: Course) {
   const flights = new Flights(components, states[0] ?? []);
   return { copies: steps.map(({ event }, at) => flights.step(event, states[at + 1] ?? []).copy), all: flights.all };
 }

@@ -11,7 +11,7 @@ import { cutOffsIn, type System } from "../define/system.ts";
 import { canonicalText, sameValue } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import { describeEvent } from "./describe.ts";
-import { enabledIn, stateOf, type Values } from "./interpret.ts";
+import { type Course, enabledIn, stateOf, type Values } from "./interpret.ts";
 import { plural } from "./numbers.ts";
 
 /** The default limit on states: some seconds. */
@@ -30,10 +30,8 @@ export function stuckAt<State>(
   // Searches check that reducers are pure; checking it here too takes twice as long.
   const trusting = system.fresh("trusting");
   const seen = new Map([[canonicalText(from), from]]);
-  let last = from;
   const bounds = new Set<string>();
   for (const values of seen.values()) {
-    last = values;
     const state = stateOf(system, values);
     if (isGoal(property, state) || isExcused(property, state)) return undefined;
     if (seen.size > mostStates)
@@ -43,7 +41,7 @@ export function stuckAt<State>(
     for (const { after } of enabledIn(trusting, values)) seen.set(canonicalText(after), after);
     for (const { bound } of cutOffsIn(trusting, values)) bounds.add(bound);
   }
-  const missing = missingText(property, stateOf(system, last));
+  const missing = missingText(property, stateOf(system, [...seen.values()].at(-1) ?? from));
   return deadEnd(property, stateOf(system, from), seen.size - 1, { missing, bounds: [...bounds] });
 }
 
@@ -90,14 +88,6 @@ const missingText = <State>(property: Aimed<State>, state: State): string => mis
 
 const withReason = (problem: string, missing: string): string => (missing === "" ? problem : `${problem}: ${missing}`);
 
-export interface Endless {
-  /** The initial state first; one more than there are steps. */
-  readonly states: readonly Values[];
-  readonly steps: readonly { readonly event: Event }[];
-  /** The steps from this index on repeat; without such steps, nothing more happens. */
-  readonly loop: number;
-}
-
 /** The maximum number of events to name that never happen. */
 const UNDONE = 4;
 
@@ -105,8 +95,9 @@ const UNDONE = 4;
 export function brokenPromise<State>(
   system: System<State>,
   property: Eventual<State>,
-  { states, steps, loop }: Endless,
+  { states, steps, loop }: Course,
 ): Evidence | string {
+  if (loop === undefined) return "it is not endless";
   const end = states.at(-1) ?? [];
   if (!sameValue(states[loop] ?? [], end)) return "its last state is not the one in which the loop begins";
   const isMet = (values: Values) => {
