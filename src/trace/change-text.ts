@@ -23,12 +23,9 @@ export function sentText({ sentIn }: ReplayedStep): string {
   return sentIn === 0 ? " (sent at first)" : ` (sent in step ${sentIn})`;
 }
 
+/** A phrase for each record that changes. The name of the node that acts is left out. */
 export function changesBy(event: Event, changes: readonly Change[]): string[] {
-  return changeTexts(changes, event.kind === "action" ? "" : event.node);
-}
-
-/** A phrase for each record that changes. `actor` is the node that acts, whose name is left out. */
-export function changeTexts(changes: readonly Change[], actor: string): string[] {
+  const actor = event.kind === "action" ? "" : event.node;
   const records = new Map<string, Change[]>();
   for (const change of changes) {
     const record = recordOf(change, actor);
