@@ -1,6 +1,7 @@
 /** The costs of runs as text with a plot of letters, and as a Markdown page with pictures. */
+import { memoised } from "../define/memo.ts";
 import type { Cost, Row, Sheet, Spent } from "../measure/costs.ts";
-import { count } from "../trace/numbers.ts";
+import { count, sum } from "../trace/numbers.ts";
 import { columnsOf, fitted, indented, type Layout, padded, printable, widest, wrapped } from "./parts/layout.ts";
 import { plainText, table } from "./parts/markup.ts";
 import { BY_SIZE, type Panel, type Point, svg } from "./parts/plot.ts";
@@ -100,20 +101,16 @@ function linesOf({ to, costs }: Row): Line[] {
       const spent = cost?.[until];
       return cost === null ? NONE : spent ? textOf(spent) : NEVER;
     });
+  const numbersOf = (type: string) => cells((each) => count(each.messages[type] ?? 0));
   // Types with the same numbers share a line.
-  const groups = new Map<string, { readonly labels: string[]; readonly cells: readonly string[] }>();
-  for (const type of types) {
-    const numbers = cells((each) => count(each.messages[type] ?? 0));
-    const group = groups.get(numbers.join()) ?? { labels: [], cells: numbers };
-    group.labels.push(type);
-    groups.set(numbers.join(), group);
-  }
+  const groups = new Map<string, string[]>();
+  for (const type of types) memoised(groups, numbersOf(type).join(), (): string[] => []).push(type);
   return [
     { label: "messages", cells: cells((each) => count(messagesIn(each))) },
-    ...[...groups.values()].map(({ labels, cells: numbers }) => ({
-      label: `${labels.join(", ")}${labels.length > 1 ? ", each" : ""}`,
+    ...[...groups.values()].map((alike) => ({
+      label: `${alike.join(", ")}${alike.length > 1 ? ", each" : ""}`,
       isPart: true,
-      cells: numbers,
+      cells: numbersOf(alike[0] as string),
     })),
     ...to.map((witness) => ({
       label: to.length === 1 ? "delays" : `delays until ${witness}`,
@@ -122,7 +119,7 @@ function linesOf({ to, costs }: Row): Line[] {
   ];
 }
 
-const messagesIn = ({ messages }: Spent): number => Object.values(messages).reduce((sum, each) => sum + each, 0);
+const messagesIn = ({ messages }: Spent): number => sum(Object.values(messages));
 
 /** `T + 5` is a timeout and five delays. */
 function durationText({ timeouts, delays }: Spent): string {

@@ -2,7 +2,7 @@
  * Exceptions in the code of a model, with the run that led to them. The run is reproduced from the definition alone, so
  * an exception that does not recur has no run.
  */
-import { findingOf, isExcused, isGoal, isPromised, isReached, missingIn, WHOLE } from "../define/evaluate.ts";
+import { decides, isExcused, isGoal, isPromised, missingIn, WHOLE } from "../define/evaluate.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
 import type { SetTo } from "../define/parameters.ts";
@@ -208,8 +208,7 @@ function evaluate<State>(property: Property<State>, before: State, after: State)
       (isPromise(property) && isPromised(property, after)) ||
       missingIn(property, after)
     );
-  if (property.kind === "sometimes") return isReached(property, after);
-  return findingOf(property, WHOLE, { before, after, begin: () => {}, hasChanged: () => true });
+  return decides(property, WHOLE, { before, after, begin: () => {}, hasChanged: () => true });
 }
 
 function thrownBy(run: () => unknown): Evidence | undefined {
