@@ -1,12 +1,14 @@
 // The text of a step names what it changed, and nothing else.
 
-import { actorSystem, bag, defineNode, scenario, stepsText } from "synod";
+import { type Address, actorSystem, bag, defineNode, scenario, stepsText } from "synod";
 import { describe, expect, test } from "vitest";
-import { changeTexts, outcomeTexts } from "../../src/trace/change-text.ts";
+import { changesBy, outcomeTexts } from "../../src/trace/change-text.ts";
 import { differences } from "../steps.ts";
 
-const told = (before: unknown, after: unknown, actor = "replica 0") =>
-  changeTexts(differences([{ name: "replica 0" }], [before], [after]), actor);
+const told = (before: unknown, after: unknown, node: Address = "replica 0") =>
+  changesBy({ kind: "restart", node }, differences([{ name: "replica 0" }], [before], [after]));
+
+const action = { kind: "action", action: "act", args: {} } as const;
 
 test("fields of the node that acts go without its name, those of another node with it", () => {
   expect(told({ promised: 0, votes: 1 }, { promised: 2, votes: 1 })).toEqual(["promised: 0 → 2"]);
@@ -68,7 +70,7 @@ test("of a list of records, too, which none of them has changed", () => {
 
 test("of a record in a list or a Map only the fields that changed", () => {
   const servers = (leads: boolean) => [{ leads: false }, { leads, log: [{ epoch: leads ? 2 : 1, value: "a" }] }];
-  expect(changeTexts(differences([{ name: "servers" }], [servers(false)], [servers(true)]), "")).toEqual([
+  expect(changesBy(action, differences([{ name: "servers" }], [servers(false)], [servers(true)]))).toEqual([
     "servers[1]: leads false → true",
     "servers[1].log[0]: epoch 1 → 2",
   ]);
@@ -79,7 +81,7 @@ test("of a record in a list or a Map only the fields that changed", () => {
 
 test("nothing reads –, and a component that is no record goes by its name", () => {
   expect(told({ vote: null }, { vote: { epoch: 1 } })).toEqual(["vote: – → (epoch 1)"]);
-  expect(changeTexts(differences([{ name: "count" }], [0], [1]), "")).toEqual(["count: 0 → 1"]);
+  expect(changesBy(action, differences([{ name: "count" }], [0], [1]))).toEqual(["count: 0 → 1"]);
 });
 
 test("a long value has an end", () => {
