@@ -124,8 +124,8 @@ function withEnding(judgement: Judgement, evidence: Evidence | undefined, loop: 
   };
 }
 
-/** A word with a number in it, or a word and a number behind it. */
-const NUMBERED = /[\p{L}_-]+ \d+(?![\p{L}\d])|[\p{L}\d#@/_.-]*\d[\p{L}\d#@/_.-]*/gu;
+/** A word and a number behind it, or a word with a number in it. A match begins with its word, for linear time. */
+const NUMBERED = /(?<![\p{L}_-])[\p{L}_-]+ \d+(?![\p{L}\d])|(?<![\p{L}#@/_.-])[\p{L}#@/_.-]*\d[\p{L}\d#@/_.-]*/gu;
 
 /** Links words such as `server 0` or `epoch 1` in the evidence to their steps; 0 stands for none. */
 function phrasesIn(message: string, stepOf: (words: string) => number): Phrase[] {
