@@ -107,34 +107,22 @@ export class Layout {
  */
 function distribute(bits: Int32Array): number[][] {
   const widestFirst = [...bits.keys()].sort((a, b) => bits[b]! - bits[a]! || a - b);
-  const tight = fill(bits, widestFirst, [], (words, need) => words.find(({ free }) => free >= need));
-  const empty = tight.map(() => ({ members: [], free: WORD }));
-  const even = fill(bits, widestFirst, empty, (words, need) => {
-    const emptiest = words.reduce((best, word) => (word.free > best.free ? word : best));
-    return emptiest.free >= need ? emptiest : undefined;
-  });
-  return (even.length > tight.length ? tight : even).map(({ members }) => members.sort((a, b) => a - b));
-}
-
-interface Word {
-  readonly members: number[];
-  free: number;
-}
-
-function fill(
-  bits: Int32Array,
-  order: readonly number[],
-  words: Word[],
-  choose: (words: Word[], need: number) => Word | undefined,
-): Word[] {
-  for (const component of order) {
-    const need = bits[component]!;
-    const word = choose(words, need) ?? { members: [], free: WORD };
-    if (word.members.length === 0 && !words.includes(word)) words.push(word);
-    word.members.push(component);
-    word.free -= need;
-  }
-  return words;
+  /** Puts each component into the word that is chosen, given the free bits of all; into a new one if none is. */
+  const fill = (count: number, choose: (free: number[], need: number) => number) => {
+    const words = Array.from({ length: count }, (): number[] => []);
+    const free = words.map(() => WORD);
+    for (const component of widestFirst) {
+      const need = bits[component]!;
+      const chosen = choose(free, need);
+      const word = chosen >= 0 && free[chosen]! >= need ? chosen : words.push([]) - 1;
+      words[word]!.push(component);
+      free[word] = (free[word] ?? WORD) - need;
+    }
+    return words.map((members) => members.sort((a, b) => a - b));
+  };
+  const tight = fill(0, (free, need) => free.findIndex((room) => room >= need));
+  const even = fill(tight.length, (free) => free.indexOf(Math.max(...free)));
+  return even.length > tight.length ? tight : even;
 }
 
 /** The bits needed to tell `size` ids apart, at least one. */
