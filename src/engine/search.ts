@@ -316,7 +316,6 @@ export class Search<State> {
       const from = parents[each]!;
       const base = each * words;
       const isNew = judge.judgeStep(from, known, from * words, rows, base, affected[each]!);
-      if (isNew) judge.noteStep(from, space.layout.unpack(rows, base));
       if (reduction?.nodes?.judgeStep(from, known, rows, base) === true || isNew) this.noteViolation();
     }
   }

@@ -159,7 +159,7 @@ export class Judge<State> {
 
   /**
    * Judges a step out of a judged state, given the parts that it affects. Returns whether a step property is violated
-   * for the first time; `noteStep` must then record the state that the step leads to.
+   * for the first time.
    */
   judgeStep(
     from: number,
@@ -197,6 +197,7 @@ export class Judge<State> {
       const { judged } = this.parts[part]!;
       if (judged.decidedAt >= 0 || (verdict || this.evaluate(part, rows, base, nextRows, nextBase)) === HOLDS) continue;
       judged.decidedAt = state;
+      if (judged.property.kind === "step") judged.stepTo = this.space.layout.unpack(nextRows, nextBase);
       this.noteDecided();
       if (judged.property.kind !== "sometimes") violated = true;
     }
@@ -218,12 +219,6 @@ export class Judge<State> {
     for (const judged of this.properties)
       if (judged.property.kind !== "step" && judged.decidedAt < 0)
         this.audit.requireSameInReverse(judged, rows, states, (base) => this.fails(judged, rows, base));
-  }
-
-  /** Records the state that a step leads to, for the step properties just violated in `from`. */
-  noteStep(from: number, to: Int32Array): void {
-    for (const judged of this.properties)
-      if (judged.property.kind === "step" && judged.decidedAt === from) judged.stepTo ??= to;
   }
 
   /** The ids of the state, twice, or of the ends of the step, for which a property threw. */

@@ -140,10 +140,8 @@ export class NodeSymmetry<State> {
     space.layout.unpack(states, state * words, step[0]);
     space.layout.unpack(rows, base, step[1]);
     let isViolated = false;
-    this.judgeOthers("steps", step, (image, [, to]) => {
-      if (!judge?.judgeStep(state, image, 0, image, words, judge.affectedBy(image, words, image, 0))) return;
-      judge.noteStep(state, to!.slice());
-      isViolated = true;
+    this.judgeOthers("steps", step, (image) => {
+      if (judge?.judgeStep(state, image, 0, image, words, judge.affectedBy(image, words, image, 0))) isViolated = true;
     });
     return isViolated;
   }
@@ -159,14 +157,14 @@ export class NodeSymmetry<State> {
     });
   }
 
-  /** Calls `judge` for each image other than `ends` itself: its states, packed one after the other, and their ids. */
-  private judgeOthers(what: string, ends: Ends, judge: (rows: Int32Array, ids: Ends) => void): void {
+  /** Calls `judge` for each image other than `ends` itself, with its states packed one after the other. */
+  private judgeOthers(what: string, ends: Ends, judge: (rows: Int32Array) => void): void {
     const { permutations, space, image } = this;
     const { words } = space.layout;
     if (this.rows.length < 2 * words) this.rows = new Int32Array(2 * words);
     const judgeOne = (ids: Ends) => {
       for (let end = 0; end < ends.length; end++) space.layout.pack(ids[end]!, this.rows, end * words);
-      judge(this.rows, ids);
+      judge(this.rows);
     };
     if (permutations.count > MOST_JUDGED) return this.judgeUnseen(what, ends, judgeOne);
     for (let permutation = 1; permutation < permutations.count; permutation++) {
