@@ -24,7 +24,8 @@ export class Interner {
   /** The numbers of primitives and of canonical objects, which are recognised by identity. */
   private readonly canonical = new Map<Value, number>();
   private readonly aliases = new WeakMap<object, number>();
-  private readonly shapes = new Shapes();
+  private readonly shapes = newNode();
+  private readonly shapeNumbers = new Map<string, number>();
 
   /** The number of a value. Throws SYN012, naming the path, if it cannot be part of a state. */
   intern(value: Value, path: Path = pathFrom("value")): number {
@@ -64,10 +65,20 @@ export class Interner {
   }
 
   private record(fields: Readonly<Record<string, Value>>, path: Path): number {
-    const { keys, number } = this.shapes.of(fields);
+    const { keys, number } = this.recordShapeOf(fields);
     const list = [RECORD, number];
     for (const name of keys) list.push(this.part(fields[name], path, name));
     return this.known(list) ?? this.keep(this.canonicalRecord(fields, keys, list.slice(2)));
+  }
+
+  /** A property that is undefined counts as absent. */
+  private recordShapeOf(fields: Readonly<Record<string, Value>>): RecordShape {
+    let node = this.shapes;
+    for (const name of Object.keys(fields)) if (fields[name] !== undefined) node = memoised(node.next, name, newNode);
+    if (node.shape !== undefined) return node.shape;
+    const keys = definedKeys(fields);
+    node.shape = { keys, number: memoised(this.shapeNumbers, JSON.stringify(keys), () => this.shapeNumbers.size) };
+    return node.shape;
   }
 
   /** Keeps the order of the fields in the definition, in which reports show them. */
@@ -134,44 +145,19 @@ export class Domain {
   }
 }
 
-/**
- * The shapes of records: sets of keys, numbered. They are found in a trie, by the keys of a record in their own order.
- */
-export interface RecordShape {
-  /** In canonical order. */
+/** The keys of a record in canonical order, and a number for that list. */
+interface RecordShape {
   readonly keys: readonly string[];
   readonly number: number;
 }
 
+/** A trie of the keys of records in their own order, so that those of each shape are sorted only once. */
 interface Node {
   readonly next: Map<string, Node>;
   shape: RecordShape | undefined;
 }
 
-class Shapes {
-  private readonly root = newNode();
-  private count = 0;
-
-  /** A property that is undefined counts as absent. */
-  of(fields: Readonly<Record<string, Value>>): RecordShape {
-    let node = this.root;
-    for (const name of Object.keys(fields)) {
-      if (fields[name] !== undefined) node = follow(node, name);
-    }
-    node.shape ??= this.canonical(definedKeys(fields));
-    return node.shape;
-  }
-
-  /** Returns the shape of keys that are in canonical order, which all their orders share. */
-  private canonical(keys: readonly string[]): RecordShape {
-    const node = keys.reduce(follow, this.root);
-    node.shape ??= { keys, number: this.count++ };
-    return node.shape;
-  }
-}
-
 const newNode = (): Node => ({ next: new Map(), shape: undefined });
-const follow = (node: Node, name: string): Node => memoised(node.next, name, newNode);
 
 /** Interns lists of integers, numbered from 0 in the order of their discovery, in one array and without strings. */
 export class Tuples {
