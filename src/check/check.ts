@@ -3,6 +3,7 @@ import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
 import { type Checkable, propertyNamed, withOwnNames } from "../define/model.ts";
 import { isEnding, isPromise, type Property } from "../define/property.ts";
+import type { Judge } from "../engine/judge/judge.ts";
 import { type Limits, limitsFrom } from "../engine/limits.ts";
 import { type Part, type Reducible, Reduction } from "../engine/reduce/reduction.ts";
 import { Search } from "../engine/search.ts";
@@ -104,12 +105,10 @@ async function searchWithSecondThread<State>(
   let sharedStore = start === "at once" ? new SharedStore() : undefined;
   const search = new Search(model.system, model.properties, { limits: course.limits() });
   try {
-    await run(search, search, course, () => {
+    return await foundBy(search, course, () => {
       if (course.seconds() > SECONDS_ALONE) sharedStore ??= new SharedStore();
       if (sharedStore?.state === "ready" && search.visited.size >= STATES_ALONE) search.hand(sharedStore);
     });
-    if (search.threads > 1 && search.isViolated) return undefined;
-    return await withProgress(search, course);
   } catch (thrown) {
     if (search.threads > 1) return undefined;
     throw thrown;
@@ -122,27 +121,17 @@ async function searchWithSecondThread<State>(
 async function searchAlone<State>(model: Checkable<State>, options: CheckOptions, course: Course): Promise<Findings> {
   const { stages, expect } = model;
   const { until = expect && [expect.violates], reduce = false } = options;
-  const search = async (part: Part<State>, wanted: typeof until, reduction?: Reduction<State>) => {
-    const made = new Search(part.system, part.properties, {
-      ...{ limits: course.limits(), isPart: stages !== undefined },
-      ...(wanted && { until: wanted }),
-      ...(reduction && { reduction }),
-    });
-    await run(made, made, course);
-    return made;
-  };
   // A stage starts in the middle of a run, where no nodes are symmetric.
   const reducible = (["messages", "nodes"] as const).filter((each) =>
     each === "messages" ? reduce === true : reduce && stages === undefined,
   );
   const find: Find<State> = async (part, wanted) => {
-    if (reducible.length === 0) return withProgress(await search(part, wanted), course);
-    return foundInRounds(part, reducible, async (reduction) => {
-      const made = await search(part, wanted, reduction);
-      if (!reduction.isWrong) return withProgress(made, course);
-      made.leave();
-      return undefined;
-    });
+    const search = (reduction?: Reduction<State>) => {
+      const how = { limits: course.limits(), isPart: stages !== undefined, until: wanted, reduction };
+      return foundBy(new Search(part.system, part.properties, how), course);
+    };
+    // A full search with one thread is never void.
+    return reducible.length === 0 ? (await search())! : foundInRounds(part, reducible, search);
   };
   return stages === undefined ? find(model, until) : searchInStages(model, until, find);
 }
@@ -180,34 +169,31 @@ export async function foundInRounds<State, Found>(
   }
 }
 
-/** Decides the progress properties of a search that is over, and returns all findings. */
-async function withProgress<State>(search: Search<State>, course: Course): Promise<Findings> {
-  const progress = search.isPart ? undefined : new ProgressCheck(search, course.limits());
-  if (progress !== undefined) await run(search, progress, course);
+/**
+ * Runs a search, decides its progress properties, and leaves its memory to the next one. Returns undefined if the
+ * search is void: its reduction is wrong, or two threads have found a violation.
+ */
+async function foundBy<State>(search: Search<State>, course: Course, beforeSlice = () => {}) {
+  /** Runs some work to its end. If that throws, one of `judging` may know the state. */
+  async function finish(work: Search<State> | ProgressCheck<State>, judging: readonly { judge: Judge<State> }[]) {
+    while (!work.isDone) {
+      if (work === search) beforeSlice();
+      try {
+        work.run(SLICE);
+      } catch (thrown) {
+        throw thrownIn(search, judging.find(({ judge }) => judge.unanswered)?.judge.unanswered, thrown);
+      }
+      if ((await course.onTurn(search)) && !work.isDone) work.interrupt();
+    }
+  }
+
   try {
+    await finish(search, [search, ...search.ends]);
+    if (search.reduction?.isWrong || (search.threads > 1 && search.isViolated)) return undefined;
+    const progress = new ProgressCheck(search, course.limits());
+    await finish(progress, progress.all);
     return findingsOf(search, progress);
   } finally {
     search.leave();
-  }
-}
-
-/** Runs a search or a progress check to its end. If that throws, the memory of the search is left to the next one. */
-async function run<State>(
-  search: Search<State>,
-  work: Search<State> | ProgressCheck<State>,
-  { onTurn }: Course,
-  beforeSlice = () => {},
-): Promise<void> {
-  while (!work.isDone) {
-    beforeSlice();
-    try {
-      work.run(SLICE);
-    } catch (thrown) {
-      const judges = ("all" in work ? work.all : [search, ...search.ends]).map(({ judge }) => judge);
-      const story = thrownIn(search, judges, thrown);
-      search.leave();
-      throw story;
-    }
-    if ((await onTurn(search)) && !work.isDone) work.interrupt();
   }
 }

@@ -160,15 +160,10 @@ function throwUnconnected(): never {
   });
 }
 
-/** Returns the error that was thrown, with the run to the state that was being judged or expanded. */
-export function thrownIn<State>(
-  search: Search<State>,
-  judges: readonly Pick<Judge<State>, "unanswered">[],
-  thrown: unknown,
-): unknown {
+/** Returns the error that was thrown, with the run to the state that was being judged (`shown`) or expanded. */
+export function thrownIn<State>(search: Search<State>, shown: Judge<State>["unanswered"], thrown: unknown): unknown {
   // With two threads the order is not certain, and another search follows (check.ts).
   if (search.threads > 1 || thrown instanceof ThrownAfter) return thrown;
-  const shown = judges.map(({ unanswered }) => unanswered).find((each) => each !== undefined);
   // After all states have been expanded, the error is not about one of them.
   if (shown === undefined && search.cursor >= search.visited.size) return thrown;
   if (shown === undefined) return new ThrownAfter(thrown, firstOf(runsTo(search, search.cursor)));

@@ -32,7 +32,7 @@ export interface Findings extends Pick<CheckResult, Reported> {
   readonly growth: Growth | undefined;
 }
 
-export function findingsOf<State>(search: Search<State>, progress?: ProgressCheck<State>): Findings {
+export function findingsOf<State>(search: Search<State>, progress: ProgressCheck<State>): Findings {
   const { coverage, space, stoppedBy, judge } = search;
   if (!search.isViolated) {
     space.audit.end();
@@ -43,7 +43,7 @@ export function findingsOf<State>(search: Search<State>, progress?: ProgressChec
   const isFine = search.isComplete && !search.isPart && properties.every(({ status }) => status === "held");
   return {
     coverage,
-    stoppedBy: stoppedBy ?? progress?.stoppedBy,
+    stoppedBy: stoppedBy ?? progress.stoppedBy,
     growth: stoppedBy && growthIn(search),
     reduction: search.reduction?.resultFor(search),
     properties,
@@ -52,7 +52,7 @@ export function findingsOf<State>(search: Search<State>, progress?: ProgressChec
     bounds: space.system.bounds.map(({ name, limit, reached }) => ({ name, limit, reached: reached(space.valuesHad) })),
     exercised: space.covered.actions,
     covered: space.covered.steps,
-    vacuous: progress?.vacuous ?? [],
+    vacuous: progress.vacuous,
     warnings: [...warningsOn(space, judge, isFine), ...(search.isComplete ? uselessBounds(search, open) : [])],
     engine: {
       built: search.built,
@@ -68,7 +68,7 @@ export function findingsOf<State>(search: Search<State>, progress?: ProgressChec
 type Outcome = Pick<PropertyResult, "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty">;
 
 /** Returns the results of all properties but witnesses: of states and steps, of progress, and of where runs end. */
-function propertyResults<State>(search: Search<State>, progress?: ProgressCheck<State>): PropertyResult[] {
+function propertyResults<State>(search: Search<State>, progress: ProgressCheck<State>): PropertyResult[] {
   const { space, judge, goals, promises, endings } = search;
   const resultOf = (property: Property<State>, evaluations = 0, outcome: Outcome) => {
     const { name, about, source, definedAt } = property;
@@ -87,7 +87,7 @@ function propertyResults<State>(search: Search<State>, progress?: ProgressCheck<
         });
       }),
       ...[...goals, ...promises].map((property) => {
-        const open = progress?.of(property);
+        const open = progress.of(property);
         const outcome = open?.outcome ?? { status: "unknown" as const };
         const evaluations = open?.judge.evaluations;
         if ("status" in outcome) return resultOf(property, evaluations, outcome);

@@ -8,6 +8,7 @@ import { type BuiltStage, type Checkable, propertyNamed } from "../define/model.
 import type { Property } from "../define/property.ts";
 import { begunAt, type Read, type System } from "../define/system.ts";
 import { sameValue, type Value } from "../define/value.ts";
+import type { Part } from "../engine/reduce/reduction.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
 import { replay } from "../trace/replay.ts";
@@ -17,10 +18,7 @@ import type { Findings } from "./findings.ts";
 import type { PropertyResult } from "./result.ts";
 
 /** Returns the findings of a search that ends when some properties are violated. */
-export type Find<State> = (
-  part: Pick<Checkable<State>, "system" | "properties">,
-  until: readonly string[] | undefined,
-) => Promise<Findings>;
+export type Find<State> = (part: Part<State>, until: readonly string[] | undefined) => Promise<Findings>;
 
 /** Returns the name of the invariant that ends a stage: unlike a witness, it ends the search at once. */
 function endOf<State>({ reach }: BuiltStage<State>): string | undefined {

@@ -341,9 +341,9 @@ export class Search<State> {
 export interface SearchOptions<State = unknown> {
   readonly limits: Limits;
   /** The reduction by which states stand for others. */
-  readonly reduction?: Reduction<State>;
+  readonly reduction?: Reduction<State> | undefined;
   /** Names of properties that must all be violated before the search ends; by default the first violation ends it. */
-  readonly until?: readonly string[];
+  readonly until?: readonly string[] | undefined;
   /** Whether this is one stage of a staged search. */
   readonly isPart?: boolean;
   readonly batch?: number;

@@ -32,9 +32,9 @@ export class ProgressCheck<State> {
   private work: Iterator<undefined> | undefined;
 
   constructor(search: Search<State>, limits: Limits) {
-    const { goals, promises, visited, isComplete } = search;
+    const { goals, promises, visited, isComplete, isPart } = search;
     this.exceeded = exceededSince(performance.now(), limits);
-    const properties = isComplete ? [...goals, ...promises] : [];
+    const properties = isComplete && !isPart ? [...goals, ...promises] : [];
     if (properties.length === 0) return;
     // A byte for each state and property.
     if (visited.bytes + properties.length * visited.size > limits.maxMemory) this.stoppedBy = "memory";
