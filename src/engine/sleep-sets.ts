@@ -21,26 +21,21 @@ export const MAX_VIA = 255;
 export class SleepSets {
   /** By group, the components that it reads, as a mask. They include all that its steps write. */
   readonly reads: Int32Array;
-  /** By group, the components that its known steps change by updates that may not commute with others, as a mask. */
-  private readonly updates: Int32Array;
+  /**
+   * By group, the components that another step must not change if it is to commute with a step of the group, as a mask:
+   * those that it reads, and those that its known steps change by updates that may not commute with others. All of
+   * these count, because an update that changed nothing might change something after the other step.
+   */
+  readonly footprints: Int32Array;
 
   constructor(groups: readonly Group[]) {
     this.reads = Int32Array.from(groups, ({ reads }) => maskOf(reads));
-    this.updates = new Int32Array(groups.length);
+    this.footprints = this.reads.slice();
   }
 
   learn(group: number, effects: readonly Effect[]): void {
-    let mask = this.updates[group]!;
     for (const { updates } of effects)
-      for (const [component, { commutes }] of updates) if (commutes !== true) mask |= bitOf(component);
-    this.updates[group] = mask;
-  }
-
-  /**
-   * Returns the components that another step must not change if it is to commute with a step of the group. All that
-   * the group may update count, because an update that changed nothing might change something after the other step.
-   */
-  footprintOf(group: number): number {
-    return this.reads[group]! | this.updates[group]!;
+      for (const [component, { commutes }] of updates)
+        if (commutes !== true) this.footprints[group]! |= bitOf(component);
   }
 }

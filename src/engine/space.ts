@@ -144,7 +144,7 @@ export class Space<State> {
     const base = state * layout.words;
     if (readSets !== this.readSets || readSets.generation !== this.generation) this.attend(readSets);
     const changed = via === 0 ? 0 : layout.difference(rows, base, rows, parentBase);
-    const footprint = via === 0 ? 0 : sleepSets.footprintOf(via - 1);
+    const footprint = via === 0 ? 0 : sleepSets.footprints[via - 1]!;
     const againstWrites = footprint | changed;
     const againstUpdates = footprint | (changed & readSets.readBySteps);
     // The parts that may judge a step differently than in the parent. Most states have no step that needs them.
