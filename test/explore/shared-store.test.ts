@@ -7,7 +7,7 @@ import lamportPaxos from "../../models/lamport-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import twoPhaseCommit from "../../models/two-phase-commit/index.ts";
 import { findingsOf } from "../../src/check/findings.ts";
-import { limitsFrom, Search, SharedStore, stepsTo } from "../search.ts";
+import { limitsFrom, ProgressCheck, Search, SharedStore, stepsTo } from "../search.ts";
 import type { Value } from "../steps.ts";
 import { counters } from "./counters.ts";
 import { definitionOf } from "./defined-actors.ts";
@@ -96,7 +96,8 @@ function statesOf<State>({ visited, space }: Search<State>): Int32Array {
 /** Everything there is to know of a search that found no fault, state by state. */
 function essence<State>(search: Search<State>) {
   const { visited } = search;
-  const { coverage, properties, witnesses, exercised, stoppedBy } = findingsOf(search);
+  const progress = new ProgressCheck(search, limitsFrom());
+  const { coverage, properties, witnesses, exercised, stoppedBy } = findingsOf(search, progress);
   return {
     // As texts, since Vitest compares arrays slowly.
     states: statesOf(search).join(),
