@@ -9,7 +9,7 @@ export function settled(text: string, folder: string): string {
     text
       .replaceAll(folder, "/project")
       .replaceAll(`${relative(folder, fixtures)}/`, "")
-      .replaceAll(relative(folder, join(fixtures, "../../..")), "node_modules/synod")
+      .replaceAll(/(?<=name its file: )\S+(?=\/dist\/)/g, "node_modules/synod")
       // On a busy machine a search reports its progress.
       .replaceAll(/^\S+ {2}.*(?:to search|of [\d,]+ done) .*\n/gm, "")
       .replaceAll(/\b\d+\.\d+ s\b/g, "0.00 s")
