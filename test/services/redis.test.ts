@@ -27,7 +27,7 @@ async function compareMany(compared: Compared, numRuns: number): Promise<void> {
 compare.each(Object.entries({ lock, cache, queue }))(
   "what Redis does the %s may do",
   { timeout: 3_600_000 },
-  (_, compared) => compareMany(compared, process.env.SYNOD_FULL ? 10_000 : 50),
+  (_, compared) => compareMany(compared, process.env.SYNOD_FULL ? 10_000 : 100),
 );
 
 /** Returns a part whose timer does something else, or nothing. */

@@ -48,7 +48,7 @@ function* always(choice: number): Generator<number> {
 const waiting = (statement: Statement): Statement =>
   statement.does === "select" && statement.lock ? { ...statement, lock: "for update" } : statement;
 
-const cases = process.env.SYNOD_FULL ? 20_000 : 150;
+const cases = process.env.SYNOD_FULL ? 20_000 : 300;
 
 test("serializable transactions that commit might have run one after the other", { timeout: 3_600_000 }, () => {
   const property = fc.property(interleavings("serializable"), fc.infiniteStream(fc.nat()), (interleaving, chance) => {
