@@ -3,7 +3,7 @@ import { type Context, defineNode } from "synod";
 import { acknowledgedBy, type Message } from "./messages.ts";
 
 export interface Client {
-  sent: number; // of its latest request
+  sent: number; // the number of its latest request
   waiting: Map<number, string>; // commands without a reply
 }
 

@@ -14,10 +14,7 @@ export interface Request {
   readonly command: string;
 }
 
-/**
- * S19: a client sends a request only when it has the replies to all that are `outstanding` or more before it. With 2,
- * request 5 thus acknowledges the replies up to 3.
- */
+/** S19: a client sends request N only after all replies up to N − `outstanding`, so the request acknowledges these. */
 export const acknowledgedBy = (number: number, outstanding: number): number => number - outstanding;
 
 export type Value = Request | typeof NOOP;

@@ -67,7 +67,7 @@ type On<Type> = (
   options: ServerOptions,
 ) => void;
 
-/** The server handles its own copy right after the present handler, before any other server gets one. */
+/** A server handles its own copy in the same step (`toSelf: "at once"`): it is the first to promise and to vote. */
 function toAll(message: Message, context: ServerContext): void {
   context.send(context.self, message);
   context.broadcast("server", message); // to the others
@@ -88,7 +88,7 @@ const nextEpoch = nextEpochOf;
 export function takeOver(self: Server, context: ServerContext, { servers, rules }: ServerOptions): void {
   const epoch = rules.nextEpoch(context.index, servers, self.promised);
   self.leadership = { phase: "preparing", promisers: new Set(), reported: new Map() };
-  toAll({ type: "prepare", epoch, slot: self.executed }, context); // its own copy sets `promised`
+  toAll({ type: "prepare", epoch, slot: self.executed }, context); // so `promised` is its epoch from now on
 }
 
 // ---- S8, S9: acceptors promise, and report their votes
@@ -97,10 +97,10 @@ function promise(self: Server, epoch: Epoch): void {
   self.promised = epoch;
 }
 
-/** Chosen or not: the leader may hear of only one of the votes that chose a value. */
-const report = ({ votes }: Server, from: Slot): [Slot, Vote][] =>
-  // From `from` on; otherwise promises would grow with the log.
-  [...votes].filter(([slot]) => slot >= from).sort(([a], [b]) => a - b);
+/** Every vote is reported: it may be the only one that the leader hears of those that chose a value. */
+const report = ({ votes }: Server, first: Slot): [Slot, Vote][] =>
+  // From the first slot asked about; otherwise promises would grow with the log.
+  [...votes].filter(([slot]) => slot >= first).sort(([a], [b]) => a - b);
 
 /** Phase 1b. */
 const onPrepare: On<"prepare"> = (self, { epoch, slot }, context, { rules }) => {
@@ -131,7 +131,8 @@ export const onPromise: On<"promise"> = (self, { epoch, votes }, context, { serv
   const leading: Leading = { phase: "leading", next: self.executed, open: new Map() };
   self.leadership = leading;
   const last = Math.max(-1, ...reported.keys());
-  while (leading.next <= last) propose(leading, epoch, rules.adopt(reported.get(leading.next)), context);
+  for (let slot = self.executed; slot <= last; slot++)
+    propose(leading, epoch, rules.adopt(reported.get(slot)), context);
 };
 
 // ---- S10: votes, in several slots at once
@@ -168,7 +169,7 @@ export const onAccepted: On<"accepted"> = (self, { epoch, slot, value }, context
 
 // ---- S12: crashes
 
-/** A server loses the rest. It learns a slot again when a new leader proposes it again. */
+/** Only these survive a crash. The server learns the log again when it takes over, or sooner with catching-up.ts. */
 const onDisk: readonly (keyof Server)[] = ["promised", "votes"];
 
 // ---- S14 to S17: the leader recognises copies of a request
@@ -192,7 +193,7 @@ export function onRequest(self: Server, request: Request, context: ServerContext
   if (reply !== undefined) return context.send(client, { type: "reply", number, reply });
   // 2. Under way: wait; otherwise every copy would get a slot.
   if (slotOf(self, self.leadership, client, number) !== undefined) return;
-  // 3. New, or so old that `isNew` will skip it: propose it if the window has room; otherwise slots have no limit.
+  // 3. Propose it. With a full window it is dropped, and the client sends it again; otherwise slots have no limit.
   if (self.leadership.next < self.executed + window) propose(self.leadership, self.promised, request, context);
 }
 
@@ -205,7 +206,7 @@ export const onLearn: On<"learn"> = (self, { slot, value }, context, options) =>
   if (self.leadership?.phase === "leading") self.leadership.open.delete(slot);
   self.chosen.set(slot, value);
   while (options.rules.canExecute(self)) {
-    const next = self.chosen.get(self.executed++) ?? NOOP;
+    const next = self.chosen.get(self.executed++) ?? NOOP; // absent only with a seeded bug
     // Skips noops; otherwise they would count as requests.
     if (next !== NOOP) execute(self, next, context, options);
   }
