@@ -19,11 +19,12 @@ setTimeout(() => {
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=500");
 }, LONG).unref();
 
-// Node's own exit code for an exception would mean that a property is violated.
-process.on("uncaughtException", ({ message }) => {
+/** Ends the process. Node's own exit codes would mean that the properties hold, or that one is violated. */
+function giveUp({ message }: Error): never {
   process.stderr.write(`error SYN036: synod cannot go on: ${message}\n`);
   process.exit(EXIT.error);
-});
+}
+process.on("uncaughtException", giveUp);
 
 const command = startCommand();
 const endings: readonly EndingSignal[] = ["SIGINT", "SIGTERM"];
@@ -37,4 +38,4 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 
-void command.exitCode.then((code) => (process.exitCode = code));
+command.exitCode.then((code) => (process.exitCode = code), giveUp);

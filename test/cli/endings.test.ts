@@ -104,7 +104,9 @@ test("where a dependency is missing, its name is all that is said", async () => 
   const copy = join(folder, "copy");
   cpSync(join(root, "dist"), join(copy, "dist"), { recursive: true });
   writeFileSync(join(copy, "package.json"), '{ "type": "module" }');
-  const { code, stderr } = await ended(spawn(process.execPath, [join(copy, "dist/cli.js"), "check"]));
+  // With this flag, Node itself would end with 0.
+  const args = ["--unhandled-rejections=none", join(copy, "dist/cli.js"), "check"];
+  const { code, stderr } = await ended(spawn(process.execPath, args));
   expect(code).toBe(2);
   expect(stderr).toMatch(/^error SYN036: synod cannot go on: Cannot find package '.+' imported from .+\n$/);
 });
