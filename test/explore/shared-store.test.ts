@@ -61,6 +61,8 @@ async function kept<State>(checked: Checked<State>, setting: Setting): Promise<S
   search.hand(keeper);
   while (!search.isDone) search.run(1000);
   sent = send.mock.calls.length;
+  // Vitest keeps a spy, and with its arguments the whole search.
+  send.mockRestore();
   await keeper.dismiss();
   return search;
 }
