@@ -1,12 +1,12 @@
 // What a command loads before it begins: all that it does not need is time that every check of a small model takes.
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 
 const dist = join(import.meta.dirname, "../../dist");
 
 /** An import, or a constant for a module of Node. */
-const IMPORT = /(?:\bimport|\}from|\}=process\.getBuiltinModule\()["`]([^"`]+)["`]/g;
+const IMPORT = /^(?:import (?:.* from )?|const .* = process\.getBuiltinModule\()"([^"]+)"/gm;
 
 /** What a file imports before it runs, and what that imports. */
 function loadedWith(file: string, known = new Set<string>()): Set<string> {
@@ -36,4 +36,10 @@ test("the first thread loads a few modules of Node, and no other file", () => {
   const required = readFileSync(join(dist, "cli.cjs"), "utf8").matchAll(/\brequire\(["`](?:node:)?([^"`]+)/g);
   const names = new Set([...required].map(([, name]) => name));
   expect([...names].sort()).toEqual(["fs", "path", "timers", "timers/promises", "url", "worker_threads"]);
+});
+
+test("no line of the harness fills a screen: Node prints the line that throws an uncaught exception", () => {
+  const harness = readdirSync(dist).find((name) => /^harness-.*\.js$/.test(name)) ?? "";
+  const lines = readFileSync(join(dist, harness), "utf8").split("\n");
+  expect(lines.filter((line) => /\bthrow /.test(line) && line.length > 1000)).toHaveLength(0);
 });
