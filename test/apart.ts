@@ -21,7 +21,6 @@ export const starting = [
   "services/redis",
   "host/faults",
   "host/network",
-  "host/wire",
   "ci/workflows",
   "ci/published-schemas",
   "host/lock",
@@ -37,6 +36,7 @@ export const alone = [
   "cli/simulate-workers",
   "cli/mutants-workers",
   "host/journal",
+  "host/wire",
   "define/site",
   "report/docs",
 ].map(pathOf);
