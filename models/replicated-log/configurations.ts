@@ -73,6 +73,13 @@ const sound: readonly Configuration<typeof parameters>[] = [
     full: true,
   },
   {
+    name: "two-takeovers",
+    about: "Begins with two leaders, so that a third must choose between two votes in a slot (S9).",
+    set: { clients: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" },
+    stages: [{ reach: "two-leaders-at-once" }, {}],
+    full: true,
+  },
+  {
     name: "impatience",
     about: "Any timer fires once (S7, S16): a server takes over, or the client sends again. It always gets its reply.",
     set: { timeouts: 1 },

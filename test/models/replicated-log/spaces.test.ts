@@ -17,6 +17,7 @@ const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]
   duplication: [5736, 19],
   takeover: [17_096, 18],
   gap: [410_568, 24],
+  "two-takeovers": [2_263_137, 29],
   impatience: [37_296, 18],
   restart: [80_596, 20],
   "votes-apart": [74_106, 23],
