@@ -39,7 +39,7 @@ test("random wide systems are explored alike", () => {
     if (search.space.layout.words > 1) seen.severalWords++;
     if (plan.domains.length > 31) seen.manyComponents++;
   });
-  const runs = isFull ? 1000 : 4;
+  const runs = isFull ? 1000 : 6;
   fc.assert(alike, { numRuns: runs, seed: 4 });
   for (const times of Object.values(seen)) expect(times).toBeGreaterThan(runs / 8);
 });

@@ -5,7 +5,7 @@ import { comparedWithPlain } from "./compared-calls.ts";
 import type { Plan } from "./plain-calls.ts";
 import { plans } from "./random-services.ts";
 
-const [CASES, TIMEOUT] = process.env.SYNOD_FULL ? [2_000, 3_600_000] : [5, 60_000];
+const [CASES, TIMEOUT] = process.env.SYNOD_FULL ? [2_000, 3_600_000] : [10, 60_000];
 
 const here = (does: string) => ({ kind: "here", does }) as const;
 const swap = (isWithin: boolean) => ({ kind: "call", to: 0, does: "swap", isWithin }) as const;

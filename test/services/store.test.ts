@@ -32,5 +32,5 @@ compare.each(LEVELS)("what PostgreSQL does the store may do, in %s", { timeout: 
     expect(await differenceIn(interleaving, real)).toBe(undefined);
   });
   const examples = level === undefined ? rare.map((each): [Interleaving] => [each]) : [];
-  await fc.assert(property, { numRuns: isFull ? 10_000 : 30, seed: 1, examples });
+  await fc.assert(property, { numRuns: isFull ? 10_000 : 60, seed: 1, examples });
 });

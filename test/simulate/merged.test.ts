@@ -61,7 +61,7 @@ interface State {
 const isFull = process.env.SYNOD_FULL !== undefined;
 const alone = { strategy: "uniform" };
 const cases: readonly (readonly [what: string, model: Checkable, options: SimulateOptions])[] = [
-  ["no failure", basicPaxos.configured("alone"), { runs: 1100 }],
+  ["no failure", basicPaxos.configured("alone"), { runs: 1500 }],
   ["a failure that ends the runs of one", rarely() as Checkable, { runs: 3000, ...alone }],
   [
     "a failure that was announced, and others on the way",

@@ -8,7 +8,7 @@ import { Interner } from "../../src/engine/interner.ts";
 import { randomValue, shuffled } from "../explore/random-values.ts";
 import type { Value } from "../steps.ts";
 
-const parameters = { numRuns: process.env.SYNOD_FULL ? 1000 : 150, seed: 5 };
+const parameters = { numRuns: process.env.SYNOD_FULL ? 1000 : 300, seed: 5 };
 
 /**
  * Whether an interner, which has seen others before, takes the values for the same. Either way it must keep both as

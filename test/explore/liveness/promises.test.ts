@@ -74,7 +74,7 @@ function randomGraph(seed: number): Graph {
   };
 }
 
-const RUNS = process.env.SYNOD_FULL ? 10_000 : 30;
+const RUNS = process.env.SYNOD_FULL ? 10_000 : 50;
 
 test(`on ${RUNS} random graphs the verdicts are those of the naive decision, and the loops as short`, async () => {
   const found = { kept: 0, ending: 0, looping: 0 };

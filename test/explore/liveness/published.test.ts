@@ -18,17 +18,17 @@ async function found<State>(model: Checkable<State>, options: CheckOptions = {})
 const ring = (nodes: number, more: Partial<RingOptions> = {}) =>
   ewd840({ nodes, hasMessages: true, fair: "the token", ...more });
 
-test.each([[3, 302], ...(process.env.SYNOD_FULL ? [[4, 1566]] : [])])(
-  "EWD840 with %i nodes detects termination, and does not bring it about",
-  async (nodes, distinct) => {
-    expect(await found(ring(nodes))).toEqual({ distinct, broken: ["all-sleep-at-last"], unknown: [] });
-  },
-);
+test.each([
+  [3, 302],
+  [4, 1566],
+])("EWD840 with %i nodes detects termination, and does not bring it about", async (nodes, distinct) => {
+  expect(await found(ring(nodes))).toEqual({ distinct, broken: ["all-sleep-at-last"], unknown: [] });
+});
 
 test("in EWD840 without messages all eventually sleep if something happens as long as anything can", async () => {
   const quiet = { hasMessages: false };
-  expect(await found(ring(3, quiet))).toMatchObject({ broken: ["all-sleep-at-last"] });
-  expect(await found(ring(3, { ...quiet, fair: "anything" }))).toMatchObject({ broken: [], unknown: [] });
+  expect(await found(ring(4, quiet))).toMatchObject({ broken: ["all-sleep-at-last"] });
+  expect(await found(ring(4, { ...quiet, fair: "anything" }))).toMatchObject({ broken: [], unknown: [] });
 });
 
 test.runIf(process.env.SYNOD_FULL)("a queue serves readers and writers again and again", async () => {

@@ -31,11 +31,12 @@ describe("epochs multiply", () => {
     return (await check(model)).distinct;
   };
 
-  test.each([[2, 3], [3, 2], ...(process.env.SYNOD_FULL ? [[4, 2]] : [])])(
-    "%i acceptors, %i epochs",
-    async (acceptors, epochs) => {
-      const one = await distinctOf(acceptors, 1);
-      expect(await distinctOf(acceptors, epochs)).toBe(one ** epochs);
-    },
-  );
+  test.each([
+    [2, 3],
+    [3, 2],
+    [4, 2],
+  ])("%i acceptors, %i epochs", async (acceptors, epochs) => {
+    const one = await distinctOf(acceptors, 1);
+    expect(await distinctOf(acceptors, epochs)).toBe(one ** epochs);
+  });
 });
