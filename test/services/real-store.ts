@@ -59,7 +59,9 @@ export class RealStore implements Served {
       this.#pending.delete(tx);
     });
     await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, 3))]);
-    while (this.#pending.size > 0 && !(await this.#areBlocked([...this.#pending]))) {
+    // The server looks at each process at a different moment, so one look can miss a lock that is changing hands.
+    const areBlocked = () => this.#areBlocked([...this.#pending]);
+    while (this.#pending.size > 0 && !((await areBlocked()) && (await areBlocked()))) {
       await new Promise((resolve) => setImmediate(resolve));
     }
     const answers = this.#ended;
