@@ -1,7 +1,7 @@
 // Checks serializability without a server: the committed transactions must be equivalent to some serial order.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Statement } from "../../services/store/rows.ts";
+import { type Key, type Statement, tableOf } from "../../services/store/rows.ts";
 import type { Store } from "../../services/store/state.ts";
 import { type Answers, firstState, type Interleaving, interleavings, textOf, waysOf } from "./interleavings.ts";
 import { rare } from "./rare.ts";
@@ -10,6 +10,23 @@ interface Run {
   readonly state: Store;
   /** The results of each transaction's statements. */
   readonly answers: readonly (readonly string[])[];
+  /** Whether a transaction took a key or unique value that a concurrent transaction had freed. */
+  readonly reusesKey: boolean;
+}
+
+/**
+ * A uniqueness check sees changes that are not in the snapshot, and PostgreSQL does not track it as a read. A
+ * transaction can therefore see both a deleted row and its own row with the same key (see store.test.ts).
+ */
+function hasReusedKey({ open }: Store): boolean {
+  return Object.values(open).some(({ writes, old }) =>
+    Object.entries(writes).some(([key, own]) =>
+      Object.entries(old).some(([oldKey, { row }]) => {
+        if (!own || !row || tableOf(key as Key) !== tableOf(oldKey as Key)) return false;
+        return own.id === row.id || (own.u !== null && own.u === row.u);
+      }),
+    ),
+  );
 }
 
 /** Runs an interleaving with one of the store's possible behaviours. */
@@ -18,19 +35,21 @@ function run({ levels, programs, turns }: Interleaving, pick: (ways: number) => 
   let pending: ReadonlyMap<number, Statement> = new Map();
   const answers: string[][] = programs.map(() => []);
   const at = programs.map(() => 0);
+  let reusesKey = false;
   for (let turn = 0; ; turn++) {
     const ready = programs.flatMap((program, tx) => {
       const hasFailed = answers[tx]?.at(-1)?.startsWith("!");
       return hasFailed || pending.has(tx) || at[tx] === program.length ? [] : [tx];
     });
     const tx = ready.find((each) => each >= (turns[turn] ?? 0)) ?? ready[0];
-    if (tx === undefined) return { state, answers };
+    if (tx === undefined) return { state, answers, reusesKey };
     const next = programs[tx]?.[at[tx] ?? 0] as Statement;
     at[tx] = (at[tx] ?? 0) + 1;
     const ways = waysOf(state, new Map([...pending, [tx, next]]), levels);
     const way = ways[pick(ways.length)];
     if (way === undefined) throw new Error("nothing can happen");
     ({ state, pending } = way);
+    reusesKey ||= hasReusedKey(state);
     for (const [ended, answer] of Object.entries(way.answers as Answers)) answers[Number(ended)]?.push(answer);
   }
 }
@@ -61,7 +80,9 @@ test("committed serializable transactions are equivalent to some serial order", 
   const property = fc.property(interleavings("serializable"), fc.infiniteStream(fc.nat()), (interleaving, chance) => {
     const { levels, turns } = interleaving;
     const programs = interleaving.programs.map((program) => program.map(serializing));
-    const { state, answers } = run({ levels, programs, turns }, (ways) => Number(chance.next().value) % ways);
+    const pick = (ways: number) => Number(chance.next().value) % ways;
+    const { state, answers, reusesKey } = run({ levels, programs, turns }, pick);
+    fc.pre(!reusesKey);
     const kept = programs.flatMap((program, tx) =>
       program.at(-1)?.does === "commit" && answers[tx]?.at(-1) === "ended" ? [tx] : [],
     );

@@ -1,8 +1,8 @@
 // Compares the store with PostgreSQL. The store must allow the behaviour of the real server.
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Level } from "../../services/store/rows.ts";
-import { differenceIn, type Interleaving, interleavings } from "./interleavings.ts";
+import type { Level, Statement } from "../../services/store/rows.ts";
+import { differenceIn, firstState, type Interleaving, interleavings, textOf, waysOf } from "./interleavings.ts";
 import { isInstalled, type Postgres, startPostgres } from "./postgres.ts";
 import { rare } from "./rare.ts";
 import { RealStore } from "./real-store.ts";
@@ -38,3 +38,39 @@ compare.each(LEVELS)(
     await fc.assert(property, { numRuns: isFull ? 10_000 : 60, seed: 1, examples });
   },
 );
+
+// PostgreSQL aborts the inserting transaction only if the deleting one happened to read the index page of the new row.
+compare("a serializable transaction may commit after it saw a deleted row and its own row with that key", async () => {
+  const [deleting, inserting] = [await (postgres as Postgres).connect(), await (postgres as Postgres).connect()];
+  await deleting.query(`
+    create table large (id int primary key, v int);
+    create index on large (v);
+    insert into large select i, i from generate_series(0, 20000) i`);
+  await inserting.query("begin isolation level serializable; select 1");
+  await deleting.query("begin isolation level serializable; delete from large where v = 0; commit");
+  await inserting.query("insert into large values (0, 15000)");
+  expect((await inserting.query("select * from large where id = 0")).rowCount).toBe(2);
+  expect((await inserting.query("commit")).command).toBe("COMMIT");
+
+  const steps: [number, Statement, unknown][] = [
+    [0, { does: "select", table: "s", where: { id: 3 } }, []],
+    [1, { does: "delete", table: "t", where: { v: 0 } }, 3],
+    [1, { does: "commit" }, "ended"],
+    [0, { does: "insert", table: "t", row: { id: 0, v: 1, u: null } }, 1],
+    [
+      0,
+      { does: "select", table: "t", where: { id: 0 } },
+      [
+        { id: 0, v: 0, u: 0 },
+        { id: 0, v: 1, u: null },
+      ],
+    ],
+    [0, { does: "commit" }, "ended"],
+  ];
+  let states = [firstState()];
+  for (const [tx, statement, answer] of steps) {
+    const ways = states.flatMap((state) => waysOf(state, new Map([[tx, statement]]), ["serializable", "serializable"]));
+    states = ways.filter(({ answers }) => answers[tx] === textOf(answer)).map(({ state }) => state);
+  }
+  expect(states).not.toEqual([]);
+});
