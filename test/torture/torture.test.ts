@@ -146,10 +146,15 @@ async function tortured(name: string, bug: string, servers: number, rest: number
   return { ...result, followed: () => followJournals(system, journals) };
 }
 
-test("a power failure exposes a server that sends before syncing", async () => {
-  const failure: Fault = { kind: "power failure", servers: [0], after: 2000, lasts: 1 };
-  const result = await tortured("tickets", "sends-before-sync", 3, 10, failure);
-  expect(result.failure).toMatch(/^server 0 failed: line \d+ of .*journal.ndjson is damaged/);
+const LONG = 300_000;
+
+// The loss is detectable only if a later line survives it, and the length of the journal depends on real processes.
+test("a power failure exposes a server that sends before syncing", { timeout: LONG }, async () => {
+  const fault: Fault = { kind: "power failure", servers: [0], after: 2000, lasts: 1 };
+  let failure: string | undefined;
+  for (let attempt = 0; attempt < 12 && failure === undefined; attempt++)
+    ({ failure } = await tortured("tickets", "sends-before-sync", 3, 1, fault));
+  expect(failure).toMatch(/^server 0 failed: line \d+ of .*journal.ndjson is damaged/);
 });
 
 // Server 0 is the first leader, at the latest after requests have waited for a second.
@@ -157,8 +162,6 @@ const kill: Fault = { kind: "kill", servers: [0], after: 2000, lasts: 1 };
 /** After the outage, a leader must recover the chosen values from the votes. */
 const outage: Fault = { ...kill, servers: [0, 1, 2] };
 const silence: Fault = { kind: "one-way partition", servers: [0], after: 2000, lasts: 1400 };
-
-const LONG = 300_000;
 
 test.runIf(process.env.SYNOD_FULL).each([
   ["none", "explained", [outage, silence]],
