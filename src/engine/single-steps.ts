@@ -11,7 +11,7 @@ import type { CutOff, Effect } from "../define/system.ts";
 import { grown } from "./arena.ts";
 import { GroupTable } from "./group-table.ts";
 import type { Space } from "./space.ts";
-import { eventTable, type KnownEvent } from "./traits.ts";
+import { type EventTable, eventTable, type KnownEvent } from "./traits.ts";
 import { Operations } from "./transitions.ts";
 
 /**
@@ -21,9 +21,7 @@ import { Operations } from "./transitions.ts";
 export type Visit = (event: KnownEvent, after?: Int32Array) => unknown;
 
 export class Steps<State> {
-  readonly events: ReturnType<typeof eventTable>;
-  /** The actions that have been enabled in at least one state so far. */
-  readonly exercised = new Set<string>();
+  readonly events: EventTable;
   private readonly space: Space<State>;
   private code: Int32Array = new Int32Array(1 << 12);
   /** Starts at 1, because the tables use 0 to mean "unknown". */
@@ -34,9 +32,12 @@ export class Steps<State> {
   private readonly operations: Operations;
   private readonly tables: readonly GroupTable[];
   private readonly after: Int32Array;
+  private readonly isSparse: boolean;
 
-  constructor(space: Space<State>) {
+  /** Use `sparse` if each update will meet only a few of a component's values, as in a random walk. */
+  constructor(space: Space<State>, updates: "dense" | "sparse" = "dense") {
     this.space = space;
+    this.isSparse = updates === "sparse";
     this.events = eventTable(space.system);
     this.operations = new Operations(space.domains);
     this.tables = space.system.groups.map(({ reads }) => new GroupTable(reads));
@@ -55,10 +56,9 @@ export class Steps<State> {
     return this.events.all[this.code[step]!]!;
   }
 
-  /** Returns the first component that a step writes (a node's local state) and its new id. */
-  writeOf(step: number): readonly [component: number, id: number] | undefined {
-    const { code } = this;
-    return code[step + 1] === 0 ? undefined : [code[step + 2]!, code[step + 3]!];
+  /** Returns the step that has the given effect. */
+  stepOf(effect: Effect): number {
+    return this.known.get(effect) ?? this.add(effect);
   }
 
   /** Applies a step to `ids` in place. */
@@ -72,7 +72,8 @@ export class Steps<State> {
     for (let left = code[at++]!; left > 0; left--) {
       const operation = code[at++]!;
       const component = operations.component[operation]!;
-      ids[component] = operations.resultOf(operation, ids[component]!);
+      const id = ids[component]!;
+      ids[component] = this.isSparse ? operations.after(operation, id) : operations.resultOf(operation, id);
     }
   }
 
@@ -115,9 +116,7 @@ export class Steps<State> {
     const definition = this.space.system.groups[group]!;
     const values = this.space.valuesAt(definition.reads, ids);
     const effects = definition.expand(values);
-    for (const action of definition.alsoEnabled?.(values) ?? []) this.exercised.add(action);
-    for (const { action } of effects) if (action !== null) this.exercised.add(action);
-    const block = this.put([effects.length, ...effects.map((effect) => this.known.get(effect) ?? this.add(effect))]);
+    const block = this.put([effects.length, ...effects.map((effect) => this.stepOf(effect))]);
     this.tables[group]!.add(ids, block);
     this.tables[group]!.put(ids, block);
     return block;

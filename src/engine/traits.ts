@@ -22,12 +22,22 @@ export interface KnownEvent {
   readonly plain: KnownEvent | undefined;
 }
 
+export type EventTable = ReturnType<typeof eventTable>;
+
 export function eventTable(system: Pick<System<unknown>, "fairness">) {
   const all: KnownEvent[] = [];
   const byText = new Map<string, KnownEvent>();
   const nodes = new Map<string, number>();
   const numberOf = (node: string) => memoised(nodes, node, () => nodes.size);
-  const of = (event: Event): KnownEvent => memoised(byText, canonicalText(event), () => added(event));
+  /** Most events are frozen objects that recur, so they are looked up by identity first. */
+  const byIdentity = new WeakMap<Event, KnownEvent>();
+  const of = (event: Event): KnownEvent => byIdentity.get(event) ?? lookedUp(event);
+
+  function lookedUp(event: Event): KnownEvent {
+    const known = memoised(byText, canonicalText(event), () => added(event));
+    if (Object.isFrozen(event)) byIdentity.set(event, known);
+    return known;
+  }
 
   function added(event: Event): KnownEvent {
     const plain = withoutAlternative(event);

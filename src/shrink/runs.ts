@@ -10,7 +10,7 @@ import { canonicalText, type Value } from "../define/value.ts";
 import { isRecord } from "../define/views.ts";
 import { Evaluator } from "../engine/evaluation/evaluator.ts";
 import { RunProgress, type RunProperty } from "../simulate/liveness.ts";
-import { Walk } from "../simulate/walk.ts";
+import { CachedWalk } from "../simulate/walk/cached-walk.ts";
 import type { TraceStep } from "../trace/replay.ts";
 import type { Events } from "../trace/retrace.ts";
 
@@ -20,8 +20,15 @@ export type Step = TraceStep;
 /** A run up to the violation. */
 export type Run = Omit<Events, "initial">;
 
+/** A step that is enabled in the walk's current state, with its encoding and its position there. */
+interface Enabled extends Step {
+  readonly group: number;
+  readonly place: number;
+  readonly step: number;
+}
+
 export class Runs<State> {
-  readonly walk: Walk<State>;
+  readonly walk: CachedWalk<State>;
   initial: number;
   /** The number of schedules executed. */
   tries = 0;
@@ -32,14 +39,14 @@ export class Runs<State> {
   readonly failure: () => Omit<Run, "steps"> | undefined;
 
   constructor(system: System<State>, property: Evaluable<State> | RunProperty<State>, initial: number) {
-    this.walk = new Walk(system);
+    this.walk = new CachedWalk(system);
     this.initial = initial;
     this.failure = isEvaluable(property) ? this.tracked(property) : this.endless(property);
   }
 
   /** Interns the events of the steps, so that equal events are the same object. The other methods require this. */
   stepsOf(steps: readonly TraceStep[]): Step[] {
-    return steps.map(({ event, choice }) => ({ event: this.walk.steps.events.of(event).event, choice }));
+    return steps.map(({ event, choice }) => ({ event: this.walk.events.of(event).event, choice }));
   }
 
   /** Returns the steps taken up to the violation, or undefined if the run does not fail. */
@@ -51,10 +58,10 @@ export class Runs<State> {
     let failure = this.failure();
     for (const step of steps) {
       if (failure !== undefined) break;
-      const position = this.positionOf(step, matching);
-      if (position < 0) continue;
-      taken.push(this.stepAt(position));
-      walk.take(position);
+      const found = this.exactly(step) ?? (matching === "similar" ? this.mostSimilarTo(step) : undefined);
+      if (found === undefined) continue;
+      taken.push(this.stepFor(found));
+      walk.take(found.group, found.place);
       failure = this.failure();
     }
     return failure && { ...failure, steps: taken };
@@ -63,12 +70,13 @@ export class Runs<State> {
   /** Executes steps, which must be enabled. Returns the steps enabled just before and just after the last one. */
   enabledAfter(steps: readonly Step[]): { readonly before: readonly Step[]; readonly now: readonly Step[] } {
     const { walk } = this;
-    const enabled = () => walk.events.map((_, position) => this.stepAt(position));
+    const enabled = () => this.enabledAmong(() => true).map((each) => this.stepFor(each));
     walk.start(this.initial);
     let before: Step[] = [];
     for (const [at, step] of steps.entries()) {
       if (at === steps.length - 1) before = enabled();
-      walk.take(this.positionOf(step, "exact"));
+      const { group, place } = this.exactly(step)!;
+      walk.take(group, place);
     }
     return { before, now: enabled() };
   }
@@ -76,33 +84,35 @@ export class Runs<State> {
   /** Returns the state reached by executing the steps, which must be enabled. */
   valuesAfter(steps: readonly Step[]): readonly Value[] {
     this.enabledAfter(steps);
-    return this.walk.space.valuesOf(this.walk.ids);
+    return [...this.walk.values];
   }
 
-  stepAt(position: number): Step {
-    const { events, enabled } = this.walk;
-    const known = events[position]!;
-    const choice = events.filter((other, at) => at < position && other === known).length;
-    // Steps with the same effect must be one object. The causal order, and thus a saved failure's name, relies on it.
-    return memoised(this.steps, `${enabled[position]} ${choice}`, () => ({ event: known.event, choice }));
-  }
-
-  private positionOf({ event, choice }: Step, matching: "exact" | "similar"): number {
-    const { events } = this.walk;
-    let left = choice;
-    let nearest = events.findIndex((other) => other.event === event && left-- === 0);
-    if (nearest >= 0 || matching === "exact") return nearest;
-    const kind = memoised(this.kinds, event, kindOf);
-    let least = Number.POSITIVE_INFINITY;
-    events.forEach(({ event: other }, at) => {
-      if (memoised(this.kinds, other, kindOf) !== kind) return;
-      const far = "message" in other && "message" in event ? distance(other.message, event.message) : 0;
-      if (far < least) {
-        nearest = at;
-        least = far;
-      }
+  /** Returns the enabled steps of the wanted events in definition order. Only their reducers are run. */
+  private enabledAmong(isWanted: (event: Event) => boolean): Enabled[] {
+    const enabled: Enabled[] = [];
+    this.walk.someEvent(({ event }, group, place) => {
+      const step = isWanted(event) ? this.walk.stepAt(group, place) : null;
+      if (step === null) return;
+      enabled.push({ event, choice: enabled.filter((each) => each.event === event).length, step, group, place });
     });
-    return nearest;
+    return enabled;
+  }
+
+  private stepFor({ event, choice, step }: Enabled): Step {
+    // Steps with the same effect must be one object. The causal order, and thus a saved failure's name, relies on it.
+    return memoised(this.steps, `${step} ${choice}`, () => ({ event, choice }));
+  }
+
+  private exactly({ event, choice }: Step): Enabled | undefined {
+    return this.enabledAmong((other) => other === event)[choice];
+  }
+
+  private mostSimilarTo({ event }: Step): Enabled | undefined {
+    const kind = memoised(this.kinds, event, kindOf);
+    const distanceTo = ({ event: other }: Enabled) =>
+      "message" in other && "message" in event ? distance(other.message, event.message) : 0;
+    const similar = this.enabledAmong((other) => memoised(this.kinds, other, kindOf) === kind);
+    return similar.sort((a, b) => distanceTo(a) - distanceTo(b))[0];
   }
 
   private tracked(property: Evaluable<State>) {

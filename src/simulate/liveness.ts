@@ -3,13 +3,14 @@
  * continue. A run violates a liveness property only if no fair step is enabled or if it completes a fair cycle. Random
  * runs can never prove that a liveness property holds.
  */
-import { GoalEvaluator } from "../check/liveness/open-states.ts";
+import { EXEMPT, GOAL, TRIGGERED, witnessesOf } from "../check/liveness/open-states.ts";
 import { type Ending, type Eventual, type Fairness, owedIn } from "../define/liveness.ts";
 import { memoised } from "../define/memo.ts";
 import { isEnding, isLiveness, type Property } from "../define/property.ts";
 import { cutOffsIn } from "../define/system.ts";
+import { sameValue, type Value } from "../define/value.ts";
 import type { KnownEvent } from "../engine/traits.ts";
-import type { Walk } from "./walk.ts";
+import type { Walk, WalkEvaluator } from "./walk/walk.ts";
 
 /** A property that is evaluated on whole runs. */
 export type RunProperty<State> = Eventual<State> | Ending<State>;
@@ -27,11 +28,17 @@ export interface Broken<State> {
 /** Tracks one property during the current run. */
 interface Monitor<State> {
   readonly property: RunProperty<State>;
-  readonly evaluator: GoalEvaluator<State>;
-  /** The pending wait for the goal: the depth at which it began, and the depth of the first visit to each state. */
-  wait?: { readonly since: number; readonly visits: Map<string, number> } | undefined;
+  readonly evaluator: WalkEvaluator<State>;
+  /** The pending wait for the goal: the depth at which it began, and the depth at which each fingerprint was first seen. */
+  wait?: { readonly since: number; readonly visits: Map<number, number> } | undefined;
   /** The length of each wait that ended by reaching the goal. */
   met: number[];
+}
+
+/** A state of the current run. Its enabled fair events are computed only if the run ends or loops there. */
+interface Visited {
+  readonly values: readonly Value[];
+  fair?: ReadonlyMap<KnownEvent, Fairness>;
 }
 
 export class RunProgress<State> {
@@ -39,15 +46,15 @@ export class RunProgress<State> {
   readonly monitors: readonly Monitor<State>[];
   /** The monitors that are still active because no run has violated their property. */
   private open: readonly Monitor<State>[];
-  /** For each step of the current run, the fair events enabled before it, and its event unless it stuttered. */
-  private readonly enabled: ReadonlyMap<KnownEvent, Fairness>[] = [];
+  /** For each step of the current run, the state before it, and its event unless it stuttered. */
+  private readonly states: Visited[] = [];
   private readonly taken: (KnownEvent | undefined)[] = [];
 
   constructor(walk: Walk<State>, properties: readonly RunProperty<State>[]) {
     this.walk = walk;
     this.monitors = properties.map((property) => ({
       property,
-      evaluator: new GoalEvaluator(walk.space, property),
+      evaluator: walk.evaluatorOf(witnessesOf(property)),
       met: [],
     }));
     this.open = this.monitors;
@@ -58,46 +65,61 @@ export class RunProgress<State> {
     this.open = this.monitors;
   }
 
+  /** Takes over the findings of the same monitors on another walk. */
+  continueFrom({ monitors, open }: RunProgress<State>): void {
+    for (const [at, { evaluator }] of monitors.entries())
+      this.monitors[at]!.evaluator.continueFrom(evaluator.properties);
+    this.open = this.monitors.filter((_, at) => open.includes(monitors[at]!));
+  }
+
   /** Examines the current state. Returns the newly violated properties and stops monitoring them. */
   look(): Broken<State>[] {
-    const { last, depth, space, steps, ids } = this.walk;
+    const { last, depth, values } = this.walk;
     const waiting = this.open.filter((monitor) => this.isWaiting(monitor));
     if (waiting.length === 0) return [];
     if (last !== undefined) this.taken[depth - 1] = this.walk.hasChanged ? (last.plain ?? last) : undefined;
-    const enabled = new Map<KnownEvent, Fairness>();
-    this.enabled[depth] = enabled;
-    for (const group of space.system.groups.keys())
-      steps.visit(group, ids, (event) => event.fairness && enabled.set(event, event.fairness));
-    const broken = waiting.flatMap((monitor) => this.brokenNow(monitor) ?? []);
-    this.open = this.open.filter(({ property }) => !broken.some((each) => each.property === property));
+    this.states[depth] = { values: values.slice() };
+    const broken = waiting.map((monitor) => this.brokenNow(monitor)).filter((each) => each !== undefined);
+    if (broken.length > 0)
+      this.open = this.open.filter(({ property }) => !broken.some((each) => each.property === property));
     return broken;
   }
 
   /** Returns whether the current state leaves a goal unmet, either a pending liveness goal or a terminal condition. */
   private isWaiting(monitor: Monitor<State>): boolean {
     const { property, evaluator } = monitor;
-    const { depth, row, events } = this.walk;
-    if (!isLiveness<State>(property)) return events.length === 0 && evaluator.kindOf(row, 0) === "open";
-    const begun = () => ({ since: depth, visits: new Map<string, number>() });
+    const { depth } = this.walk;
+    if (!isLiveness<State>(property))
+      return this.walk.isTerminal() && !evaluator.decides(GOAL) && !evaluator.decides(EXEMPT);
+    const begun = () => ({ since: depth, visits: new Map<number, number>() });
     if (depth === 0) {
       monitor.met = [];
       monitor.wait = property.from === undefined ? begun() : undefined;
     }
-    const kind = evaluator.kindOf(row, 0);
-    if (kind === "goal" && monitor.wait !== undefined) monitor.met.push(depth - monitor.wait.since);
-    if (kind !== "open") monitor.wait = undefined;
-    else monitor.wait ??= evaluator.is("triggered", row, 0) ? begun() : undefined;
+    const isGoal = evaluator.decides(GOAL);
+    if (isGoal && monitor.wait !== undefined) monitor.met.push(depth - monitor.wait.since);
+    if (isGoal || evaluator.decides(EXEMPT)) monitor.wait = undefined;
+    else monitor.wait ??= evaluator.decides(TRIGGERED) ? begun() : undefined;
     return monitor.wait !== undefined;
   }
 
   /** Returns the violation of a property whose goal is unmet, or undefined if the goal may still be reached. */
   private brokenNow({ property, wait }: Monitor<State>): Broken<State> | undefined {
-    const { depth, ids, space } = this.walk;
+    const { walk, states } = this;
+    const { depth, values, system } = walk;
     // The state is not really terminal if a model bound cuts off an event.
-    if (wait === undefined) return cutOffsIn(space.system, space.valuesOf(ids)).length === 0 ? { property } : undefined;
-    if (this.enabled[depth]!.size === 0) return { property, loop: depth };
-    const loop = memoised(wait.visits, ids.join(), () => depth);
-    const isFair = loop < depth && !owedIn(this.enabled.slice(loop, depth), new Set(this.taken.slice(loop, depth)));
-    return isFair ? { property, loop } : undefined;
+    if (wait === undefined) return cutOffsIn(system, values).length === 0 ? { property } : undefined;
+    if (!walk.canChange(isFair) && this.fairIn(states[depth]!).size === 0) return { property, loop: depth };
+    const loop = memoised(wait.visits, walk.fingerprint, () => depth);
+    if (loop === depth || !sameValue(states[loop]!.values, values)) return undefined;
+    const enabled = states.slice(loop, depth).map((state) => this.fairIn(state));
+    return owedIn(enabled, new Set(this.taken.slice(loop, depth))) ? undefined : { property, loop };
+  }
+
+  private fairIn(state: Visited): ReadonlyMap<KnownEvent, Fairness> {
+    state.fair ??= this.walk.fairEventsIn(state.values);
+    return state.fair;
   }
 }
+
+const isFair = (event: KnownEvent) => Boolean((event.plain ?? event).fairness);

@@ -5,8 +5,8 @@
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
 import { threadId } from "node:worker_threads";
+import { sum } from "../base/numbers.ts";
 import { isAskedToEnd, lookingAt } from "../base/running.ts";
-import { warningsOn } from "../check/findings.ts";
 import { memoised } from "../define/memo.ts";
 import type { Checkable } from "../define/model.ts";
 import { isLiveness } from "../define/property.ts";
@@ -14,7 +14,8 @@ import { heapIsFull, nowAndThen } from "../engine/limits.ts";
 import { givenData } from "../threads/thread.ts";
 import { joinPool } from "../threads/worker-pool.ts";
 import type { Part, Round } from "./conclusion.ts";
-import { coverageOf, type RoundCoverage } from "./coverage.ts";
+import type { RoundCoverage } from "./coverage.ts";
+import { CoverageRecorder } from "./coverage-recorder.ts";
 import type { Shard } from "./result.ts";
 import { type Failure, ROUND, Runner } from "./runner.ts";
 
@@ -60,40 +61,43 @@ export function roundMaker<State>(model: Checkable<State>, plan: Plan, isOver: (
   const runner: Runner<State> = new Runner(model, {
     ...plan,
     until: model.expect && [model.expect.violates],
-    watch: () => coverage.note(),
+    watch: (walk) => coverage.note(walk),
     isOver: nowAndThen(isOver),
   });
-  const { walk, evaluator, progress } = runner;
-  const coverage = coverageOf(walk);
+  const coverage = new CoverageRecorder<unknown>(model.system);
   /** For each liveness property, a histogram of wait lengths and the number of waits pending at the end of a run. */
-  const waits = progress.monitors
-    .filter(({ property }) => isLiveness(property))
-    .map((monitor) => ({ monitor, met: new Map<number, number>(), open: 0 }));
+  const waits = new Map(
+    model.properties.filter(isLiveness).map(({ name }) => [name, { met: new Map<number, number>(), open: 0 }]),
+  );
   const reached = new Map<string, number>();
   const enabled = new Map<string, number>();
 
   /** Records the findings of a completed run. */
   function count(run: number): void {
-    for (const each of waits) {
-      for (const steps of each.monitor.met) each.met.set(steps, (each.met.get(steps) ?? 0) + 1);
-      if (each.monitor.wait !== undefined) each.open++;
+    const { evaluator, progress } = runner.walks.current;
+    for (const { property, met, wait } of progress.monitors) {
+      const all = waits.get(property.name);
+      if (all === undefined) continue;
+      for (const steps of met) all.met.set(steps, (all.met.get(steps) ?? 0) + 1);
+      if (wait !== undefined) all.open++;
     }
     for (const { property, decidedAt } of evaluator.properties)
       if (property.kind === "sometimes" && decidedAt >= 0) memoised(reached, property.name, () => run + 1);
   }
 
   function partAfter(round: number): Part {
-    for (const action of walk.steps.exercised) memoised(enabled, action, () => round);
-    const goalTimes = new Map(waits.map(({ monitor, met, open }) => [monitor.property.name, { met: [...met], open }]));
+    const { walk, evaluator, progress } = runner.walks.current;
+    for (const action of walk.exercised) memoised(enabled, action, () => round);
+    const goalTimes = new Map([...waits].map(([name, { met, open }]) => [name, { met: [...met], open }]));
     const evaluations = new Map(evaluator.properties.map(({ property, evaluations }) => [property.name, evaluations]));
-    for (const { property, evaluator } of progress.monitors) evaluations.set(property.name, evaluator.evaluations);
+    for (const { property, evaluator } of progress.monitors)
+      evaluations.set(property.name, sum(evaluator.properties.map((each) => each.evaluations)));
     const empty = new Set(evaluator.properties.filter(({ isEmpty }) => isEmpty).map(({ property }) => property.name));
     return { evaluations, goalTimes, empty, reached: new Map(reached), enabled: new Map(enabled) };
   }
 
   return {
-    /** Returns warnings about likely mistakes in the model that the runs have revealed. */
-    warnings: () => warningsOn(walk.space, evaluator, false),
+    warnings: () => runner.walks.warnings(),
     /** Executes the shard's `nth` round (0-based) in time slices. Stops early if the signal is aborted. */
     async make(nth: number, report: (progress: RoundProgress) => void, signal: AbortSignal): Promise<RoundResult> {
       const made = { round: shard.part - 1 + nth * shard.of, runs: 0, steps: 0, cut: 0, violated: false };
@@ -105,7 +109,7 @@ export function roundMaker<State>(model: Checkable<State>, plan: Plan, isOver: (
         coverage.endRun(ending === "left");
         if (ending !== "left") {
           count(first + made.runs++);
-          made.steps += walk.depth;
+          made.steps += runner.schedule.steps.length;
           if (ending === "cut") made.cut++;
           made.violated = ending === "violated";
           if (performance.now() < deadline) continue;
@@ -114,7 +118,7 @@ export function roundMaker<State>(model: Checkable<State>, plan: Plan, isOver: (
         await new Promise(setImmediate);
         deadline = performance.now() + SLICE;
       }
-      if (made.runs === runs && !made.violated) walk.space.audit.end();
+      if (made.runs === runs && !made.violated) runner.walks.audit();
       const failures = runner.failures.map((failure) => ({ ...failure, property: failure.property.name }));
       const part = partAfter(made.round);
       return { ...made, isFull: heapIsFull(), coverage: coverage.take(), thread: threadId, part, failures };

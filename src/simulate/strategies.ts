@@ -5,10 +5,11 @@
  * messages and badly timed faults.
  */
 import { memoised } from "../define/memo.ts";
+import { canonicalText } from "../define/value.ts";
 import type { KnownEvent } from "../engine/traits.ts";
 import { SynodError } from "../errors.ts";
 import type { Random } from "./random.ts";
-import type { Walk } from "./walk.ts";
+import { combined, hashOfText } from "./walk/fingerprints.ts";
 
 /** Creates the scheduler for one round of runs. */
 type Strategy = () => Scheduler;
@@ -19,23 +20,34 @@ type Strategy = () => Scheduler;
  */
 export type Scheduler = (random: Random) => Choose;
 
-/** Returns the index of the step to take. At least one step is always enabled. */
+/**
+ * Returns the index of the event to try. At least one event is always pending. If it does nothing, the function is
+ * called again at the same depth, without that event.
+ */
 export type Choose = (view: SchedulerView) => number;
 
-/** What a scheduler can see: the enabled events, the run so far, the local states they write, and the current state. */
-export type SchedulerView = Pick<Walk<unknown>, "events" | "last" | "depth" | "writeAt" | "ids">;
+/** What a scheduler can see. The effects of the pending events are not known yet. */
+export interface SchedulerView {
+  readonly events: readonly KnownEvent[];
+  /** The event of the last step, and the number of steps so far. */
+  readonly last: KnownEvent | undefined;
+  readonly depth: number;
+  /** Returns a hash of each node's local state or, in a plain system, of each component. */
+  localStates(): ReadonlyMap<string, number>;
+}
 
 /** Base-2 logarithms of the maximum number of change points and of their maximum depth. */
 const POINTS = 4;
 const DEPTH = 8;
 
 /**
- * Picks a few random depths at which a run changes its priorities. The length of the run is not known in advance, so
- * its order of magnitude is chosen at random too.
+ * Picks a few random depths at which a run changes its priorities, and returns a test that passes once at each of them.
+ * The length of the run is not known in advance, so its order of magnitude is chosen at random too.
  */
-function changePoints(random: Random): readonly number[] {
+function changePoints(random: Random): (depth: number) => boolean {
   const horizon = 2 ** (3 + random.below(DEPTH - 2));
-  return Array.from({ length: random.magnitude(POINTS) - 1 }, () => random.below(horizon));
+  const points = new Set(Array.from({ length: random.magnitude(POINTS) - 1 }, () => random.below(horizon)));
+  return (depth) => points.delete(depth);
 }
 
 /** Returns the index of the step with the highest priority. Ties go to the first. */
@@ -54,15 +66,15 @@ function highest(events: readonly KnownEvent[], priorityOf: (event: KnownEvent) 
 
 /**
  * Chooses uniformly among the steps that pass the first test, falling back to the next test if none does. The final
- * fallback is all enabled steps, so a strategy can never cause a run to end.
+ * fallback is all pending events, so a strategy can never cause a run to end.
  */
 function uniformAmong(events: readonly KnownEvent[], random: Random, ...tests: ((event: KnownEvent) => boolean)[]) {
   for (const passes of tests) {
     let passing = 0;
-    let chosen = 0;
-    for (let position = 0; position < events.length; position++)
-      if (passes(events[position]!) && random.oneIn(++passing)) chosen = position;
-    if (passing > 0) return chosen;
+    for (const event of events) if (passes(event)) passing++;
+    if (passing === 0) continue;
+    let left = random.below(passing);
+    for (let position = 0; ; position++) if (passes(events[position]!) && left-- === 0) return position;
   }
   return random.below(events.length);
 }
@@ -80,12 +92,12 @@ const uniform: Strategy = () => (random) => (view) => random.below(view.events.l
  */
 const pct: Strategy = () => (random) => {
   const priorities = new Map<number, number>();
-  const changes = changePoints(random);
+  const changesAt = changePoints(random);
   const draw = () => random.below(PRIORITIES);
   let lowest = 0;
   return ({ events, depth }) => {
     const first = () => events[highest(events, ({ actor }) => memoised(priorities, actor, draw))]!.actor;
-    if (changes.includes(depth)) priorities.set(first(), --lowest);
+    if (changesAt(depth)) priorities.set(first(), --lowest);
     const acting = first();
     return uniformAmong(events, random, ({ actor }) => actor === acting);
   };
@@ -98,7 +110,7 @@ const pct: Strategy = () => (random) => {
 const pctMessages: Strategy = () => (random) => {
   /** The priority of each chain, keyed by its next step. */
   const chains = new Map<KnownEvent, number>();
-  const changes = changePoints(random);
+  const changesAt = changePoints(random);
   let lowest = 0;
   /** The priority of the last step's chain, held until a newly enabled step continues that chain. */
   let open: number | undefined;
@@ -109,7 +121,7 @@ const pctMessages: Strategy = () => (random) => {
   };
   return ({ events, depth }) => {
     const first = () => highest(events, (event) => memoised(chains, event, newStep));
-    if (changes.includes(depth)) chains.set(events[first()]!, --lowest);
+    if (changesAt(depth)) chains.set(events[first()]!, --lowest);
     const chosen = first();
     const event = events[chosen]!;
     open = chains.get(event);
@@ -143,12 +155,12 @@ const SHUFFLED = 1 << 20;
  */
 const delays: Strategy = () => (random) => {
   const arrivals = new Map<KnownEvent, number>();
-  const changes = changePoints(random);
+  const changesAt = changePoints(random);
   let arrived = SHUFFLED;
   return ({ events, depth }) => {
     const arrive = () => (depth === 0 ? random.below(SHUFFLED) : arrived++);
     const oldest = () => highest(events, (event) => -memoised(arrivals, event, arrive));
-    if (changes.includes(depth)) arrivals.set(events[oldest()]!, arrived++);
+    if (changesAt(depth)) arrivals.set(events[oldest()]!, arrived++);
     const chosen = oldest();
     arrivals.delete(events[chosen]!);
     return chosen;
@@ -183,58 +195,48 @@ const swarm: Strategy = () => (random) => {
   };
 };
 
-/** The number of candidate steps compared. */
+/** The number of candidate events compared. */
 const DRAWN = 6;
-/** The maximum number of pairs remembered. Pairs found after that always count as new. */
-const MOST_PAIRS = 1 << 20;
-/** How many values per component, and how many components, are distinguished. Any beyond that may collide. */
-const VALUES = 1 << 20;
-const COMPONENTS = 1 << 5;
+/** The base-2 logarithm of the size of the table of situations. A collision makes a new situation look familiar. */
+const SITUATIONS = 20;
 
 /**
- * Novelty search. Samples a few steps and takes the one that produces the most new pairs of local states. A pair
- * combines a node's state with that of another node (or with itself), and is new if no run in this round has seen it.
+ * Novelty search. Samples a few events and takes the one that occurs in the most new situations. A situation is an
+ * event, the state of its node and the state of one other node, and it is new if no run in this round has tried it.
  */
 const novelty: Strategy = () => {
-  const seen = new Set<number>();
-  const components: number[] = [];
-  /** Counts the new pairs that a step would produce, and records them if `isTaken` is set. */
-  const newPairs = (view: SchedulerView, position: number, isTaken: boolean) => {
-    const write = view.writeAt(position);
-    if (write === undefined) return 0;
-    const [component, value] = write;
-    const isKnown = components.includes(component);
+  const seen = new Uint8Array(1 << SITUATIONS);
+  const hashes = new WeakMap<KnownEvent, number>();
+  const hashOf = ({ event }: KnownEvent) => hashOfText(canonicalText(event));
+  /** Counts the new situations of an event, and records them if `isTried` is set. */
+  const newSituations = (known: KnownEvent, states: ReadonlyMap<string, number>, isTried: boolean) => {
+    const { event } = known;
+    const own = combined(memoised(hashes, known, hashOf), "node" in event ? (states.get(event.node) ?? 0) : 0);
     let count = 0;
-    for (let at = 0; at < components.length + (isKnown ? 0 : 1); at++) {
-      const other = components[at] ?? component;
-      const pair = pairOf(component, value, other, other === component ? value : view.ids[other]!);
-      if (seen.has(pair)) continue;
-      count++;
-      if (isTaken && seen.size < MOST_PAIRS) seen.add(pair);
+    for (const other of states.values()) {
+      const situation = combined(own, other) >>> (32 - SITUATIONS);
+      if (seen[situation] === 0) count++;
+      if (isTried) seen[situation] = 1;
     }
-    if (isTaken && !isKnown) components.push(component);
     return count;
   };
   return (random) => (view) => {
+    const { events } = view;
+    const states = view.localStates();
     let best = 0;
     let most = -1;
-    for (let drawn = 0; drawn < DRAWN && drawn < view.events.length; drawn++) {
-      const position = random.below(view.events.length);
-      const pairs = newPairs(view, position, false);
-      if (pairs > most) {
+    for (let drawn = 0; drawn < DRAWN && drawn < events.length; drawn++) {
+      const position = random.below(events.length);
+      const count = newSituations(events[position]!, states, false);
+      if (count > most) {
         best = position;
-        most = pairs;
+        most = count;
       }
     }
-    newPairs(view, best, true);
+    newSituations(events[best]!, states, true);
     return best;
   };
 };
-
-function pairOf(component: number, value: number, other: number, otherValue: number): number {
-  const nodes = (component % COMPONENTS) * COMPONENTS + (other % COMPONENTS);
-  return (nodes * VALUES + (value % VALUES)) * VALUES + (otherValue % VALUES);
-}
 
 /** Base-2 logarithms of the maximum number of steps that an isolation lasts, and of the gap between isolations. */
 const CUT_OFF = 6;

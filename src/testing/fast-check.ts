@@ -8,7 +8,6 @@ import { createRequire } from "node:module";
 import type * as fc from "fast-check";
 import { plural } from "../base/numbers.ts";
 import { reproduced } from "../check/counterexample.ts";
-import { warningsOn } from "../check/findings.ts";
 import type { Counterexample } from "../check/result.ts";
 import type { Event } from "../define/event.ts";
 import { emitWarnings, validateFields } from "../define/fields.ts";
@@ -82,10 +81,11 @@ export function schedules<State>(
  */
 const RUNS_BEFORE_WARNINGS = 100;
 
-function warningsAfterRuns<State>(model: string, { walk, evaluator }: Runner<State>): string[] {
+function warningsAfterRuns<State>(model: string, runner: Runner<State>): string[] {
+  const { evaluator } = runner.walks.current;
   const empty = evaluator.properties.filter(({ isEmpty }) => isEmpty).map(({ property }) => property.name);
   return [
-    ...warningsOn(walk.space, evaluator, false),
+    ...runner.walks.warnings(),
     ...empty.map((name) => `${model}: ${name} is vacuous: its list was empty in ${RUNS_BEFORE_WARNINGS} runs`),
   ];
 }

@@ -11,14 +11,24 @@ import { pathTo, type StateGraph, type States } from "../state-graph.ts";
 
 type Goal<State> = Pick<Eventual<State>, "name" | "goal" | "unless" | "from">;
 
-/** Evaluates a property's goal, exemption and trigger by treating each as a witness. */
+/** Returns a property's goal, exemption and trigger as witnesses, so that an evaluator can cache their results. */
+export function witnessesOf<State>({ name, goal, unless, from = () => false }: Goal<State>) {
+  return [sometimes(name, goal), sometimes(name, unless), sometimes(name, from)];
+}
+
+/** The indices of those witnesses. */
+export const GOAL = 0;
+export const EXEMPT = 1;
+export const TRIGGERED = 2;
+
+/** Evaluates a property's goal, exemption and trigger. */
 export class GoalEvaluator<State> extends Evaluator<State> {
-  constructor(space: Space<State>, { name, goal, unless, from = () => false }: Goal<State>) {
-    super(space, [sometimes(name, goal), sometimes(name, unless), sometimes(name, from)]);
+  constructor(space: Space<State>, property: Goal<State>) {
+    super(space, witnessesOf(property));
   }
 
   is(which: "goal" | "exempt" | "triggered", rows: Int32Array, base: number): boolean {
-    return this.fails(this.properties[{ goal: 0, exempt: 1, triggered: 2 }[which]]!, rows, base);
+    return this.fails(this.properties[{ goal: GOAL, exempt: EXEMPT, triggered: TRIGGERED }[which]]!, rows, base);
   }
 
   readonly kindOf = (rows: Int32Array, base: number): "goal" | "exempt" | "open" =>

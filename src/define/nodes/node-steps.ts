@@ -5,7 +5,7 @@
  */
 import { SynodError } from "../../errors.ts";
 import type { Address, Event, Message } from "../event.ts";
-import { memoised } from "../memo.ts";
+import { type Cache, LastEntry, memoised } from "../memo.ts";
 import { audited, differenceInResult } from "../purity/audit.ts";
 import { callUserCode, requireFinished } from "../purity/call.ts";
 import { PlainAudit } from "../purity/plain-audit.ts";
@@ -48,7 +48,7 @@ interface OwnStep {
 }
 
 const ownEventOf = (kind: "act" | "timeout", node: Address, name: string): OwnStep["event"] =>
-  kind === "act" ? { kind, node, action: name } : { kind, node, timer: name };
+  Object.freeze(kind === "act" ? { kind, node, action: name } : { kind, node, timer: name });
 
 /** The result of an event. It has no effect if nothing changed or if a model bound cut the event off. */
 export interface Result {
@@ -80,15 +80,20 @@ export function groupOf(
     },
     cutOffs: (values, asked) =>
       resultsIn(values, asked).flatMap(({ event, bounds }) => bounds.map((bound) => ({ event, bound }))),
-    ...(enablesMore && { alsoEnabled: (values) => resultsIn(values).flatMap(({ alsoEnabled = [] }) => alsoEnabled) }),
+    ...(enablesMore && {
+      alsoEnabled: (values, asked) => resultsIn(values, asked).flatMap(({ alsoEnabled = [] }) => alsoEnabled),
+    }),
   };
 }
 
 /** The delivery of a message to this node. */
 interface Arrival {
+  readonly envelope: Envelope;
   readonly event: Extract<Event, { kind: "deliver" }>;
   /** Removes the message from the inbox. */
   readonly take: Update;
+  /** The events for losing and duplicating the message, created on first use. */
+  readonly faults: { lose?: Event; duplicate?: Event };
 }
 
 /** A call on which sequential code is blocked. */
@@ -106,14 +111,14 @@ const REMEMBERED = 16;
 export class NodeSteps {
   readonly node: Node;
   private readonly shared: Surroundings;
-  /** Undefined in "trusting" mode. */
+  /** Defined only in "checked" mode. */
   private readonly audit: PlainAudit | undefined;
   private readonly ownSteps: readonly OwnStep[];
   private readonly faults: Readonly<Record<"restart" | "destroy", Event>>;
   /** Caches results by local state and then by cause (a message, timer, action or fault). */
-  private readonly results = new WeakMap<object, Map<object, Result>>();
-  private readonly waiting = new WeakMap<object, Waiting>();
-  private readonly deliverables = new WeakMap<Inbox, readonly Envelope[]>();
+  private readonly results: Cache<object, Map<object, Result>>;
+  private readonly waiting: Cache<object, Waiting>;
+  private readonly deliverables: Cache<Inbox, readonly Arrival[]>;
   private readonly arrivals = new WeakMap<Envelope, Arrival>();
   /** Interns this node's envelopes by canonical string, so that the engine can recognise them by identity. */
   private readonly envelopes = new Map<string, Envelope>();
@@ -125,11 +130,18 @@ export class NodeSteps {
     const { address } = identity;
     this.node = node;
     this.shared = shared;
+    const isCached = shared.mode !== "uncached";
+    this.results = isCached ? new WeakMap() : new LastEntry();
+    this.waiting = isCached ? new WeakMap() : new LastEntry();
+    this.deliverables = isCached ? new WeakMap() : new LastEntry();
     const warn = (subject: string, sentence: string) =>
       void memoised(shared.findings.warnings, `${role}: ${subject}`, () => sentence);
     this.audit = shared.mode === "checked" ? new PlainAudit(warn) : undefined;
     this.audit?.noteInitial(`${address}: initial`, node.initial, definition.initial(identity.index));
-    this.faults = { restart: { kind: "restart", node: address }, destroy: { kind: "destroy", node: address } };
+    this.faults = {
+      restart: Object.freeze({ kind: "restart", node: address }),
+      destroy: Object.freeze({ kind: "destroy", node: address }),
+    };
     const stepsOf = (kind: "action" | "timer", steps: AnyNode["timers"]) =>
       Object.entries(steps ?? {}).map(([name, step]): OwnStep => {
         const event = ownEventOf(kind === "action" ? "act" : "timeout", address, name);
@@ -140,11 +152,14 @@ export class NodeSteps {
 
   deliveries(local: Value, inbox: Inbox, asked?: Asked): Result[] {
     const results: Result[] = [];
-    for (const envelope of memoised(this.deliverables, inbox, () => this.shared.network.deliverable(inbox)))
-      if (asked === undefined || asked(this.arrivalOf(envelope).event))
+    for (const { event, envelope } of memoised(this.deliverables, inbox, this.arrivalsIn))
+      if (asked === undefined || asked(event))
         results.push(this.resultOnce(local, envelope, () => this.delivery(local, envelope)));
     return results;
   }
+
+  private readonly arrivalsIn = (inbox: Inbox): readonly Arrival[] =>
+    this.shared.network.deliverable(inbox).map((envelope) => this.arrivalOf(envelope));
 
   /** Returns the results of the enabled timers or actions. */
   own(kind: "timeout" | "act", local: Value, asked?: Asked): Result[] {
@@ -185,7 +200,9 @@ export class NodeSteps {
       const envelope = inbox[place] as Envelope;
       if (types?.includes(envelope.message.type) === false) return [];
       const kind = fault === "loss" ? "lose" : "duplicate";
-      const event: Event = { kind, node: this.node.identity.address, ...envelope };
+      const { faults } = this.arrivalOf(envelope);
+      const event: Event = faults[kind] ?? Object.freeze({ kind, node: this.node.identity.address, ...envelope });
+      faults[kind] = event;
       if (asked?.(event) === false) return [];
       const after = fault === "loss" ? inbox.toSpliced(place, 1) : inbox.toSpliced(place, 0, envelope);
       const writes = [[this.node.inbox, after]] as const;
@@ -258,6 +275,8 @@ export class NodeSteps {
 
   private arrivalOf(envelope: Envelope): Arrival {
     return memoised(this.arrivals, envelope, () => ({
+      envelope,
+      faults: {},
       // Freeze the event so that its canonical string is cached. Replay compares it in every state.
       event: Object.freeze({ kind: "deliver", node: this.node.identity.address, ...envelope }),
       take: {

@@ -18,19 +18,25 @@ import type { Space } from "../space.ts";
 import { type Audited, PropertyAudit } from "./property-audit.ts";
 import { NO_PARTS, ReadSets } from "./read-sets.ts";
 
-/** The status of a property during a search. */
-export interface TrackedProperty<State> extends Audited<State> {
+/** What is known about a property so far. */
+export interface PropertyStatus<State> {
+  readonly property: Evaluable<State>;
+  evaluations: number;
   /** Whether this is a per-member property whose array has been empty in every state so far. */
   isEmpty: boolean;
-  /** The number of evaluations that created evidence but did not return it. */
-  withheld: number;
-  /** The total evaluation time in milliseconds. */
-  elapsed: number;
   /**
    * The first state that violated the property or satisfied the witness, or -1 if there is none yet. For a step
    * property, this is the source state of the step.
    */
   decidedAt: number;
+}
+
+/** The status of a property during a search. */
+export interface TrackedProperty<State> extends PropertyStatus<State>, Audited<State> {
+  /** The number of evaluations that created evidence but did not return it. */
+  withheld: number;
+  /** The total evaluation time in milliseconds. */
+  elapsed: number;
   /** The ids of the target state of the violating step. */
   stepTo: Int32Array | undefined;
 }
@@ -124,6 +130,13 @@ export class Evaluator<State> {
       tracked.decidedAt = -1;
       tracked.stepTo = undefined;
     }
+    this.noteDecided();
+  }
+
+  /** Takes over the status of the same properties from another evaluator. */
+  continueFrom(others: readonly PropertyStatus<State>[]): void {
+    for (const [at, { evaluations, isEmpty, decidedAt }] of others.entries())
+      Object.assign(this.properties[at]!, { evaluations, isEmpty, decidedAt });
     this.noteDecided();
   }
 

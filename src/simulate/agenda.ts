@@ -1,0 +1,137 @@
+/**
+ * The events that a strategy chooses from. An event that turns out to do nothing is dropped from the agenda, and
+ * another is drawn.
+ *
+ * A dropped event may have an effect later, so it is tried again when the state that it reads changes. Most dropped
+ * messages are obsolete for good, and a long run collects dozens of them. A change to a node therefore retries only
+ * one of its messages, in turn. All of them are retried before the run is declared finished.
+ *
+ * None of this depends on which steps are cached, so a seed always gives the same run.
+ */
+import type { KnownEvent } from "../engine/traits.ts";
+import type { TraceStep } from "../trace/replay.ts";
+import type { Walk } from "./walk/walk.ts";
+
+/** The dropped events of one group, oldest first. The first `stale` of them were last tried in another state. */
+interface Dropped {
+  readonly events: KnownEvent[];
+  stale: number;
+}
+
+export class Agenda<State> {
+  /** The pending events that have not been dropped, in definition order. */
+  readonly events: KnownEvent[] = [];
+  /** The group of each of those events, and its place in the group. */
+  private readonly groups: number[] = [];
+  private readonly places: number[] = [];
+  private readonly dropped: readonly Dropped[];
+  /** Indexed by event number. */
+  private readonly isDropped: boolean[] = [];
+  private readonly walk: Walk<State>;
+  /** For each component, the groups whose dropped events it may revive. The rest of an inbox affects no delivery. */
+  private readonly revives: readonly (readonly number[])[];
+
+  constructor(walk: Walk<State>) {
+    const { groups, components } = walk.system;
+    this.walk = walk;
+    this.dropped = groups.map(() => ({ events: [], stale: 0 }));
+    this.revives = components.map(({ inboxOf }, component) => (inboxOf === undefined ? walk.readers[component]! : []));
+  }
+
+  /**
+   * Draws events until one has a step, and returns its position in `events`. Returns -1 if no step is enabled. Call it
+   * once in every state of a run.
+   */
+  draw(choose: () => number): number {
+    const { walk, groups, places } = this;
+    if (walk.depth === 0) this.forgetDropped();
+    this.retrySome();
+    this.list();
+    while (this.events.length > 0 || this.retryAll()) {
+      const position = choose();
+      if (walk.stepAt(groups[position]!, places[position]!) !== null) return position;
+      this.drop(position);
+    }
+    return -1;
+  }
+
+  /** Returns the step at a position as it appears in a trace. */
+  stepAt(position: number): TraceStep {
+    const { events } = this;
+    const known = events[position]!;
+    let choice = 0;
+    for (let earlier = 0; earlier < position; earlier++) if (events[earlier] === known) choice++;
+    return { event: known.event, choice };
+  }
+
+  take(position: number): void {
+    this.walk.take(this.groups[position]!, this.places[position]!);
+  }
+
+  private list(): void {
+    const { walk, events, groups, places, isDropped } = this;
+    let length = 0;
+    for (let group = 0; group < this.dropped.length; group++) {
+      const pending = walk.eventsOf(group);
+      for (let place = 0; place < pending.length; place++) {
+        const event = pending[place]!;
+        if (event.number < isDropped.length && isDropped[event.number]) continue;
+        events[length] = event;
+        groups[length] = group;
+        places[length++] = place;
+      }
+    }
+    while (events.length > length) events.pop();
+  }
+
+  private drop(position: number): void {
+    const { events, groups, places, isDropped } = this;
+    const event = events[position]!;
+    while (isDropped.length <= event.number) isDropped.push(false);
+    isDropped[event.number] = true;
+    this.dropped[groups[position]!]!.events.push(event);
+    for (let at = position + 1; at < events.length; at++) {
+      events[at - 1] = events[at]!;
+      groups[at - 1] = groups[at]!;
+      places[at - 1] = places[at]!;
+    }
+    events.pop();
+  }
+
+  /** Retries the events that the last step may have revived: all timers, actions and faults, and one message. */
+  private retrySome(): void {
+    for (const component of this.walk.changed)
+      for (const group of this.revives[component]!) {
+        const dropped = this.dropped[group]!;
+        dropped.stale = dropped.events.length;
+        if (dropped.stale > 0) this.retry(group, dropped.events[0]!.isSpontaneous ? dropped.stale : 1);
+      }
+  }
+
+  /** Retries every event that was dropped in another state, and returns whether the agenda has any events now. */
+  private retryAll(): boolean {
+    for (let group = 0; group < this.dropped.length; group++) this.retry(group, this.dropped[group]!.stale);
+    this.list();
+    return this.events.length > 0;
+  }
+
+  /** Tries a group's oldest dropped events again. Those that still do nothing go to the end of the queue. */
+  private retry(group: number, count: number): void {
+    const { walk } = this;
+    const dropped = this.dropped[group]!;
+    for (let left = count; left > 0; left--) {
+      const event = dropped.events.shift()!;
+      dropped.stale--;
+      const place = walk.eventsOf(group).indexOf(event);
+      if (place >= 0 && walk.stepAt(group, place) === null) dropped.events.push(event);
+      else this.isDropped[event.number] = false;
+    }
+  }
+
+  private forgetDropped(): void {
+    for (const dropped of this.dropped) {
+      while (dropped.events.length > 0) this.isDropped[dropped.events.pop()!.number] = false;
+      dropped.stale = 0;
+    }
+  }
+}

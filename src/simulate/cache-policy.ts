@@ -1,0 +1,57 @@
+/**
+ * Decides for each run whether it uses the cached walk or the plain one. Both produce the same run, so the decision
+ * affects only the speed, and which reactions are audited: those of the cached walk.
+ *
+ * Caching pays while the values of components repeat. Their fingerprints tell how often they do, in either walk.
+ */
+import type { Walk } from "./walk/walk.ts";
+
+/** Caching pays if the steps produce fewer new values than this, on average. */
+const NEW_VALUES_PER_STEP = Number(process.env.NV ?? 0.4);
+/** The average is taken over at least this many steps. */
+const WINDOW = 512;
+/** Values are forgotten after this many, because the caches could not hold more. */
+const REMEMBERED = 1 << 16;
+/** The base-2 logarithm of the size of the table of values. A collision makes a new value look familiar. */
+const SLOTS = 20;
+
+/** Even if caching does not pay, the first steps are audited, and one in so many after that. */
+const FIRST_AUDITED = 512;
+const ONE_AUDITED_IN = 256;
+
+export class CachePolicy {
+  /** Whether caching paid in the last window. */
+  pays = false;
+  private readonly seen = new Uint8Array(1 << SLOTS);
+  private remembered = 0;
+  private readonly window = { steps: 0, newValues: 0 };
+  /** The number of steps that are due to be audited. */
+  private owed = FIRST_AUDITED;
+
+  /** Whether the next run should use the cached walk. */
+  get isCached(): boolean {
+    return this.pays || this.owed > 0;
+  }
+
+  noteStep({ changed, hashes }: Walk<unknown>): void {
+    const { seen, window } = this;
+    window.steps++;
+    for (const component of changed) {
+      const slot = hashes[component]! >>> (32 - SLOTS);
+      window.newValues += 1 - seen[slot]!;
+      seen[slot] = 1;
+    }
+  }
+
+  noteRun(steps: number, wasCached: boolean): void {
+    const { window } = this;
+    if (!this.pays) this.owed += wasCached ? -steps : steps / ONE_AUDITED_IN;
+    if (window.steps < WINDOW) return;
+    this.pays = window.newValues < NEW_VALUES_PER_STEP * window.steps;
+    this.remembered += window.newValues;
+    window.steps = window.newValues = 0;
+    if (this.remembered < REMEMBERED) return;
+    this.seen.fill(0);
+    this.remembered = 0;
+  }
+}

@@ -1,0 +1,54 @@
+/** Counts how often fingerprints occur. A Map of millions of them would take several hundred megabytes. */
+
+/** The table grows when it is more than this full. It need not grow at the limit, since that is a power of two. */
+const LOAD = 2 / 3;
+
+export class Sightings {
+  /** The number of distinct fingerprints, and of those that were added exactly once and exactly twice. */
+  size = 0;
+  once = 0;
+  twice = 0;
+  /** The number of additions that were counted. */
+  total = 0;
+  /** A hash table with linear probing. A slot is free if its count is 0. Counts stop at 3. */
+  private fingerprints = new Float64Array(3 << 8);
+  private counts = new Uint8Array(3 << 8);
+  private readonly limit: number;
+
+  /** Counting stops once there are `limit` distinct fingerprints. */
+  constructor(limit: number) {
+    this.limit = limit;
+  }
+
+  add(fingerprint: number): void {
+    if (this.size >= this.limit) return;
+    const slot = this.slotOf(fingerprint);
+    const before = this.counts[slot]!;
+    this.total++;
+    if (before > 2) return;
+    this.fingerprints[slot] = fingerprint;
+    this.counts[slot] = before + 1;
+    this.once += Number(before === 0) - Number(before === 1);
+    this.twice += Number(before === 1) - Number(before === 2);
+    if (before === 0 && ++this.size > LOAD * this.counts.length) this.grow();
+  }
+
+  private slotOf(fingerprint: number): number {
+    const { fingerprints, counts } = this;
+    let slot = (fingerprint >>> 0) % counts.length;
+    while (counts[slot] !== 0 && fingerprints[slot] !== fingerprint) slot = (slot + 1) % counts.length;
+    return slot;
+  }
+
+  private grow(): void {
+    const { fingerprints, counts } = this;
+    this.fingerprints = new Float64Array(2 * counts.length);
+    this.counts = new Uint8Array(2 * counts.length);
+    for (let old = 0; old < counts.length; old++) {
+      if (counts[old] === 0) continue;
+      const slot = this.slotOf(fingerprints[old]!);
+      this.fingerprints[slot] = fingerprints[old]!;
+      this.counts[slot] = counts[old]!;
+    }
+  }
+}
