@@ -90,6 +90,13 @@ export function canonicalText(value: Value, path: Path = pathFrom("value")): str
   return text;
 }
 
+/** Like `canonicalText`, for an object that is about to become garbage. Only the strings of its parts are cached. */
+export function transientText(object: object): string {
+  const path = pathFrom("value");
+  const shape = shapeOf(object, path);
+  return shape === "primitive" ? primitiveText(object) : compositeText(object, shape, path);
+}
+
 /** Returns the canonical string, truncated to 100 characters for use in a message. */
 export function shortText(value: Value): string {
   const text = canonicalText(value);
@@ -122,9 +129,9 @@ function compositeText(object: object, shape: Shape, path: Path): string {
     }
     default: {
       const record = object as Record<string, Value>;
-      return `{${definedKeys(record)
-        .map((key) => `${JSON.stringify(key)}:${textOf(record[key], key)}`)
-        .join(",")}}`;
+      let fields = "";
+      for (const key of definedKeys(record)) fields += `,${JSON.stringify(key)}:${textOf(record[key], key)}`;
+      return `{${fields.slice(1)}}`;
     }
   }
 }
@@ -144,6 +151,7 @@ export function definedKeys(record: Readonly<Record<string, Value>>): string[] {
 /** Compares two values structurally, as the checker compares states. Most calls avoid building canonical strings. */
 export function sameValue(a: Value, b: Value): boolean {
   if (a === b) return true;
+  if (isSimple(a) || isSimple(b)) return false;
   if (typeof a === "object" && typeof b === "object" && a !== null && b !== null) {
     if (Array.isArray(a) && Array.isArray(b)) return sameItems(a, b);
     if (isPlain(a) && isPlain(b)) return sameFields(a, b);
@@ -151,6 +159,11 @@ export function sameValue(a: Value, b: Value): boolean {
     if (a instanceof Set && b instanceof Set && isNamed(a) && isNamed(b)) return sameMembers(a, b);
   }
   return canonicalText(a) === canonicalText(b);
+}
+
+/** Returns whether a value is a primitive that equals nothing but itself. */
+function isSimple(value: Value): boolean {
+  return value === null || value === undefined || typeof value === "string" || Number.isFinite(value);
 }
 
 function isPlain(value: object): value is Record<string, Value> {
@@ -172,13 +185,9 @@ function sameItems(a: readonly Value[], b: readonly Value[]): boolean {
 }
 
 function sameFields(a: Readonly<Record<string, Value>>, b: Readonly<Record<string, Value>>): boolean {
-  const names = Object.keys(a);
-  // If the keys differ, one object may have an undefined property, so fall back to the canonical strings.
-  if (names.length !== Object.keys(b).length) return canonicalText(a) === canonicalText(b);
-  for (const name of names) {
-    if (!Object.hasOwn(b, name)) return canonicalText(a) === canonicalText(b);
-    if (!sameValue(a[name], b[name])) return false;
-  }
+  for (const name of Object.keys(a)) if (!sameValue(a[name], Object.hasOwn(b, name) ? b[name] : undefined)) return false;
+  // An undefined property counts as absent.
+  for (const name of Object.keys(b)) if (b[name] !== undefined && !Object.hasOwn(a, name)) return false;
   return true;
 }
 
@@ -310,7 +319,10 @@ export function mapParts(value: object, part: (item: Value) => Value): object {
   if (Array.isArray(value)) return Array.from(value, (item) => part(item));
   if (value instanceof Map) return new Map([...value].map(([key, item]) => [part(key), part(item)]));
   if (value instanceof Set) return new Set([...value].map(part));
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, part(item)]));
+  // Spreading is much faster than `Object.fromEntries`, and it also keeps a field that is named `__proto__`.
+  const copy: Record<string, Value> = { ...value };
+  for (const key of Object.keys(copy)) copy[key] = part(copy[key]);
+  return copy;
 }
 
 /** Frozen values known to be in stored form. Caching pays off because states share most of their structure. */
@@ -321,7 +333,8 @@ const stored = new WeakSet<object>();
  * removed. `forEach`, `map` and `in` can observe the difference, so a replay on plain values must normalise them too.
  */
 export function asKept<T extends Value>(value: T): T {
-  if (isKept(value)) return value;
+  // The value itself is usually new, so only its parts are cached.
+  if (typeof value !== "object" || value === null || stored.has(value) || arePartsKept(value)) return value;
   const copy = mapParts(value as object, asKept);
   return (Array.isArray(copy) || copy instanceof Map || copy instanceof Set ? copy : withoutOpenFields(copy)) as T;
 }

@@ -188,7 +188,7 @@ function freeSteps(steps: NodeSteps, budgets: readonly Budget[]): Group[] {
     groupOf(
       `actions of ${identity.address}`,
       [local],
-      ([self], asked) => kinds.flatMap((kind) => steps.own(kind, self, asked)),
+      ([self], asked) => steps.own(kinds, self, asked),
       steps.handlesAtOnce,
     ),
   ];
@@ -213,7 +213,7 @@ function faultySteps(steps: NodeSteps, budgets: readonly Budget[]): Group[] {
       // An exhausted timeout budget cuts off timers that would otherwise fire. Other budgets never cause a cut-off.
       const silenced = groupOf(name, group.reads, ([local], asked) =>
         steps
-          .own(fault, local, asked)
+          .own([fault], local, asked)
           .map(({ event, effect, bounds }) => ({ event, bounds: effect ? [budget.name] : bounds })),
       );
       return {
@@ -223,13 +223,15 @@ function faultySteps(steps: NodeSteps, budgets: readonly Budget[]): Group[] {
     });
 }
 
-function spending({ effect, ...result }: Result, component: number, left: Value): Result {
+function spending(result: Result, component: number, left: Value): Result {
+  if (result.effect === undefined) return result;
+  const { event, action, writes, updates } = result.effect;
   const spend = [component, (left as number) - 1] as const;
-  return { ...result, effect: effect && { ...effect, writes: [...effect.writes, spend] } };
+  return { ...result, effect: { event, action, writes: [...writes, spend], updates } };
 }
 
 function struckBy(steps: NodeSteps, { fault, messages }: Budget, value: Value, asked?: Asked): Result[] {
-  if (fault === "timeout") return steps.own(fault, value, asked);
+  if (fault === "timeout") return steps.own([fault], value, asked);
   if (fault === "restart" || fault === "destroy") return steps.nodeFaults(fault, value, asked);
   return steps.messageFaults(fault, value as Inbox, messages, asked);
 }

@@ -86,9 +86,10 @@ function without(inbox: Inbox, envelope: Envelope): Inbox {
 
 /** Returns the indices of the messages that a fault may affect, skipping adjacent duplicates. */
 export function placesOf(inbox: Inbox): number[] {
-  const isRepeated = (place: number) =>
-    place > 0 && sameEnvelope(inbox[place - 1] as Envelope, inbox[place] as Envelope);
-  return [...inbox.keys()].filter((place) => !isRepeated(place));
+  const places: number[] = [];
+  for (let place = 0; place < inbox.length; place++)
+    if (place === 0 || !sameEnvelope(inbox[place - 1] as Envelope, inbox[place] as Envelope)) places.push(place);
+  return places;
 }
 
 /** Inserts an envelope into an inbox in canonical order, which sorts by sender and then by content. */
@@ -125,5 +126,7 @@ export function addedTo<Sent extends Envelope>(before: readonly Envelope[], afte
 }
 
 function sameEnvelope(a: Envelope, b: Envelope): boolean {
-  return a === b || (a.from === b.from && canonicalText(a.message) === canonicalText(b.message));
+  if (a === b) return true;
+  if (a.from !== b.from || a.message.type !== b.message.type) return false;
+  return canonicalText(a.message) === canonicalText(b.message);
 }

@@ -10,11 +10,11 @@ import { audited, differenceInResult } from "../purity/audit.ts";
 import { callUserCode, requireFinished } from "../purity/call.ts";
 import { PlainAudit } from "../purity/plain-audit.ts";
 import type { Asked, AuditMode, Effect, Group, Update } from "../system.ts";
-import { canonicalText, sameValue, type Value } from "../value.ts";
+import { sameValue, transientText, type Value } from "../value.ts";
 import type { AnyNode, Node, PlacedObserver } from "./actors.ts";
 import { type Envelope, type Inbox, type Network, placesOf } from "./network.ts";
 import type { Pending, Spontaneous } from "./node.ts";
-import { beginningOf, deliveryTo, type Reaction, reactInFull, type Stimulus, survivorOf } from "./reaction.ts";
+import { beginningOf, deliveryTo, type Reaction, reactInFull, type Sent, type Stimulus, survivorOf } from "./reaction.ts";
 
 /** The parts of a system that all of its nodes share. */
 export interface Surroundings {
@@ -80,10 +80,14 @@ export function groupOf(
     },
     cutOffs: (values, asked) =>
       resultsIn(values, asked).flatMap(({ event, bounds }) => bounds.map((bound) => ({ event, bound }))),
-    ...(enablesMore && {
-      alsoEnabled: (values, asked) => resultsIn(values, asked).flatMap(({ alsoEnabled = [] }) => alsoEnabled),
-    }),
+    ...(enablesMore && { alsoEnabled: (values, asked) => alsoEnabledBy(resultsIn(values, asked)) }),
   };
+}
+
+function alsoEnabledBy(results: readonly Result[]): string[] {
+  const actions: string[] = [];
+  for (const { alsoEnabled } of results) if (alsoEnabled !== undefined) actions.push(...alsoEnabled);
+  return actions;
 }
 
 /** The delivery of a message to this node. */
@@ -161,12 +165,16 @@ export class NodeSteps {
   private readonly arrivalsIn = (inbox: Inbox): readonly Arrival[] =>
     this.shared.network.deliverable(inbox).map((envelope) => this.arrivalOf(envelope));
 
-  /** Returns the results of the enabled timers or actions. */
-  own(kind: "timeout" | "act", local: Value, asked?: Asked): Result[] {
-    return [...this.ownSteps, ...this.waitingIn(local).steps].flatMap((step) => {
-      if (step.event.kind !== kind || asked?.(step.event) === false) return [];
-      return this.resultOnce(local, step, () => this.ownStep(local, step));
-    });
+  /** Returns the results of the enabled timers or actions, or of both. */
+  own(kinds: readonly ("timeout" | "act")[], local: Value, asked?: Asked): Result[] {
+    const results: Result[] = [];
+    const { steps } = this.waitingIn(local);
+    const all = steps.length === 0 ? this.ownSteps : [...this.ownSteps, ...steps];
+    for (const kind of kinds)
+      for (const step of all)
+        if (step.event.kind === kind && asked?.(step.event) !== false)
+          results.push(this.resultOnce(local, step, () => this.ownStep(local, step)));
+    return results;
   }
 
   /**
@@ -196,18 +204,20 @@ export class NodeSteps {
 
   /** Returns the results of losing or duplicating each message in the inbox. */
   messageFaults(fault: "loss" | "duplication", inbox: Inbox, types?: readonly string[], asked?: Asked): Result[] {
-    return placesOf(inbox).flatMap((place): Result[] => {
+    const results: Result[] = [];
+    const kind = fault === "loss" ? "lose" : "duplicate";
+    for (const place of placesOf(inbox)) {
       const envelope = inbox[place] as Envelope;
-      if (types?.includes(envelope.message.type) === false) return [];
-      const kind = fault === "loss" ? "lose" : "duplicate";
+      if (types?.includes(envelope.message.type) === false) continue;
       const { faults } = this.arrivalOf(envelope);
       const event: Event = faults[kind] ?? Object.freeze({ kind, node: this.node.identity.address, ...envelope });
       faults[kind] = event;
-      if (asked?.(event) === false) return [];
+      if (asked?.(event) === false) continue;
       const after = fault === "loss" ? inbox.toSpliced(place, 1) : inbox.toSpliced(place, 0, envelope);
       const writes = [[this.node.inbox, after]] as const;
-      return [{ event, effect: { event, action: fault, writes, updates: [] }, bounds: [] }];
-    });
+      results.push({ event, effect: { event, action: fault, writes, updates: [] }, bounds: [] });
+    }
+    return results;
   }
 
   /** Runs a reducer and returns its reaction, along with the updates caused by its messages and recorded events. */
@@ -217,15 +227,23 @@ export class NodeSteps {
     const reaction = reactInFull(this.node, local, stimulus, this.audit);
     for (const bound of reaction.reached) findings.reached.add(bound);
     for (const [subject, sentence] of reaction.warnings) memoised(findings.warnings, subject, () => sentence);
+    const updates = reaction.sent.length === 0 ? [] : this.sendsOf(reaction.sent);
+    if (reaction.recorded.length > 0)
+      for (const observer of observers)
+        if ((observer.definition.of ?? address) === address)
+          updates.push([observer.component, this.observation(observer, reaction.recorded)]);
+    return { reaction, updates };
+  }
+
+  /** Returns one update for each inbox that the messages go to. */
+  private sendsOf(sent: readonly Sent[]): (readonly [component: number, update: Update])[] {
     const envelopesTo = new Map<Address, Envelope[]>();
-    for (const { to, message } of reaction.sent) memoised(envelopesTo, to, () => []).push(this.envelopeOf(message));
-    const sends = [...envelopesTo].map(
-      ([to, envelopes]) => [this.inboxOf(to, `${address} sends to`), this.sendOf(envelopes)] as const,
-    );
-    const observations = observers
-      .filter(({ definition }) => reaction.recorded.length > 0 && (definition.of ?? address) === address)
-      .map((observer) => [observer.component, this.observation(observer, reaction.recorded)] as const);
-    return { reaction, updates: [...sends, ...observations] };
+    /** A broadcast sends one object to every receiver. */
+    const last = new LastEntry<Message, Envelope>();
+    for (const { to, message } of sent) memoised(envelopesTo, to, () => []).push(memoised(last, message, this.envelopeOf));
+    const updates: (readonly [number, Update])[] = [];
+    envelopesTo.forEach((envelopes, to) => void updates.push([this.inboxOf(to, "sends to"), this.sendOf(envelopes)]));
+    return updates;
   }
 
   /** Whether the node may handle its own messages inline, as part of the step that sends them. */
@@ -249,7 +267,7 @@ export class NodeSteps {
       const steps: OwnStep[] = [];
       for (const each of sequential.pending(local as object)) {
         if ("to" in each) {
-          this.inboxOf(each.to, `${node} calls`);
+          this.inboxOf(each.to, "calls");
           calls.push(each);
           continue;
         }
@@ -261,19 +279,21 @@ export class NodeSteps {
     });
   }
 
-  /**
-   * Returns the index of a node's inbox. Throws SYN006, with a message starting with `what`, if there is no such node.
-   */
-  private inboxOf(to: Address, what: string): number {
+  /** Returns the index of a node's inbox. Throws SYN006 if there is no such node. */
+  private inboxOf(to: Address, verb: "sends to" | "calls"): number {
     const { nodes } = this.shared;
     const receiver = nodes.find(({ identity }) => identity.address === to);
     if (receiver !== undefined) return receiver.inbox;
-    throw new SynodError("badDefinition", `${what} ${to}, which does not exist`, {
+    throw new SynodError("badDefinition", `${this.node.identity.address} ${verb} ${to}, which does not exist`, {
       hint: `The nodes are ${nodes.map(({ identity }) => identity.address).join(", ")}.`,
     });
   }
 
   private arrivalOf(envelope: Envelope): Arrival {
+    return this.arrivals.get(envelope) ?? this.newArrival(envelope);
+  }
+
+  private newArrival(envelope: Envelope): Arrival {
     return memoised(this.arrivals, envelope, () => ({
       envelope,
       faults: {},
@@ -288,8 +308,8 @@ export class NodeSteps {
 
   /** Memoises a result, which depends only on the local state and the cause, not on the rest of the inbox. */
   private resultOnce(local: Value, cause: object, result: () => Result): Result {
-    const known = memoised(this.results, local as object, () => new Map());
-    return memoised(known, cause, result);
+    const known = this.results.get(local as object) ?? memoised(this.results, local as object, () => new Map());
+    return known.get(cause) ?? memoised(known, cause, result);
   }
 
   private delivery(local: Value, envelope: Envelope): Result {
@@ -297,6 +317,7 @@ export class NodeSteps {
     const { event, take } = this.arrivalOf(envelope);
     const { message } = envelope;
     const { reaction, updates } = this.respond(local, deliveryTo(event.node, definition, envelope));
+    if (reaction.isNoop && this.shared.network.noop === "leave") return { event, bounds: reaction.reached };
     const toSelf = updates.find(([receiver]) => receiver === inbox)?.[1];
     // Unlike a plain send, a combined take and send does not commute with other updates.
     const taking: Update =
@@ -309,8 +330,7 @@ export class NodeSteps {
           };
     const others = updates.filter(([receiver]) => receiver !== inbox);
     const taken = { reaction, updates: [[inbox, taking] as const, ...others] };
-    const isIgnored = reaction.isNoop && this.shared.network.noop === "leave";
-    return this.resultOf(event, reaction.isNoop ? null : `${role}: ${message.type}`, taken, !isIgnored);
+    return this.resultOf(event, reaction.isNoop ? null : `${role}: ${message.type}`, taken, true);
   }
 
   private ownStep(local: Value, { event, action, definition: { enabled, run } }: OwnStep): Result {
@@ -344,10 +364,10 @@ export class NodeSteps {
     return { event, effect, bounds: reached, alsoEnabled: this.handlersWithin(response) };
   }
 
-  private envelopeOf(message: Message): Envelope {
+  private readonly envelopeOf = (message: Message): Envelope => {
     const from = this.node.identity.address;
-    return memoised(this.envelopes, canonicalText(message), () => Object.freeze({ from, message }));
-  }
+    return memoised(this.envelopes, transientText(message), () => Object.freeze({ from, message }));
+  };
 
   /** Returns the update that adds messages to an inbox. */
   private sendOf(envelopes: readonly Envelope[]): Update {

@@ -105,7 +105,9 @@ function reactionOf(identity: Identity, local: Value, stimulus: Stimulus, audit:
     differenceBetween,
   });
   const isNoop = outcome.sent.length === 0 && outcome.recorded.length === 0 && sameValue(outcome.local, base);
-  return { ...outcome, local: isNoop ? base : outcome.local, isNoop };
+  // Adding a field to a spread object takes longer than a small reducer.
+  const { sent, recorded, reached, warnings, answer } = outcome;
+  return { local: isNoop ? base : outcome.local, sent, recorded, reached, warnings, answer, isNoop };
 }
 
 const BLAME = { hint: "It may change only `self`." };
@@ -176,16 +178,14 @@ function recorderOf(identity: Identity, { from, heard, call }: Stimulus) {
     record: (event) => void recorded.push(given(event)),
     reached: (bound) => void reached.push(bound),
     warn: (sentence) => void warnings.push([sentence, sentence]),
-    ...(call && {
-      call: {
-        connection: call.connection,
-        choose: call.choose(),
-        answer: (value) => {
-          answer = given(value);
-        },
-      },
-    }),
   };
+  if (call !== undefined) {
+    const { connection } = call;
+    const reply = (value: Answer) => {
+      answer = given(value);
+    };
+    Object.assign(context, { call: { connection, choose: call.choose(), answer: reply } });
+  }
   const exchanged = () => [heard, ...sent.map(({ message }) => message), ...recorded];
   const outcomeWith = (local: Value): Outcome => ({ local, sent, recorded, reached, warnings, answer });
   return { context, warnings, exchanged, outcomeWith };
@@ -236,35 +236,35 @@ export function reactInFull(
   const isHandled = ({ to, message }: Sent) => to === address && handlesAtOnce(definition, message);
   if (!first.sent.some(isHandled)) return first;
   let { local } = first;
-  const reactions = [first];
+  let count = 1;
   const sent = [...first.sent];
+  const toOthers: Sent[] = [];
+  const recorded = [...first.recorded];
+  const reached = [...first.reached];
+  const warnings = [...first.warnings];
   const handledAtOnce: string[] = [];
   // This is a worklist: the loop appends to the array as it iterates.
-  for (const { to, message } of sent) {
-    if (!isHandled({ to, message })) continue;
-    if (reactions.length > MOST)
+  for (const each of sent) {
+    if (!isHandled(each)) {
+      toOthers.push(each);
+      continue;
+    }
+    if (count++ > MOST)
       throw new SynodError("badDefinition", `${stimulus.what} never stops sending messages to its own node`, {
         hint: 'With toSelf: "at once", they are all handled in one step, so there must be finitely many.',
       });
+    const { message } = each;
     const reaction = reactionOf(identity, local, deliveryTo(address, definition, { from: address, message }), audit);
-    reactions.push(reaction);
     if (!reaction.isNoop) handledAtOnce.push(message.type);
     sent.push(...reaction.sent);
+    recorded.push(...reaction.recorded);
+    reached.push(...reaction.reached);
+    warnings.push(...reaction.warnings);
     local = reaction.local;
   }
-  const toOthers = sent.filter((each) => !isHandled(each));
-  const recorded = reactions.flatMap((each) => each.recorded);
   const isNoop = toOthers.length === 0 && recorded.length === 0 && sameValue(local, before);
-  return {
-    local: isNoop ? before : local,
-    sent: toOthers,
-    recorded,
-    reached: reactions.flatMap((each) => each.reached),
-    warnings: reactions.flatMap((each) => each.warnings),
-    isNoop,
-    answer: first.answer,
-    handledAtOnce,
-  };
+  const { answer } = first;
+  return { local: isNoop ? before : local, sent: toOthers, recorded, reached, warnings, answer, isNoop, handledAtOnce };
 }
 
 /** Returns a node's initial state. Throws SYN017 if it is not an object, and SYN013 if it is not deterministic. */

@@ -14,14 +14,21 @@ const unchangeable = { add: refused, clear: refused, delete: refused, set: refus
 /** Freezes a value, recursively if `isDeep` is set. A value that is already frozen is assumed to be deeply frozen. */
 export function freeze<T>(value: T, isDeep = false): T {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
-  const isCollection = value instanceof Map || value instanceof Set;
-  if (!isCollection && !Array.isArray(value) && !isDraftable(value)) return value;
-  if (isCollection) Object.defineProperties(value, unchangeable);
+  if (value instanceof Map || value instanceof Set) Object.defineProperties(value, unchangeable);
+  else if (!Array.isArray(value) && !isDraftable(value)) return value;
   Object.freeze(value);
-  if (!isDeep) return value;
-  if (value instanceof Map) for (const key of value.keys()) freeze(key, true);
-  // This runs on every step, so the loops avoid allocating an array of values.
-  if (isCollection || Array.isArray(value)) for (const part of value.values()) freeze(part, true);
-  else for (const name of Object.keys(value)) freeze((value as Readonly<Record<string, unknown>>)[name], true);
+  if (isDeep) freezeParts(value);
   return value;
+}
+
+/** This runs on every step, so it avoids allocating arrays and iterators. */
+function freezeParts(value: object): void {
+  if (Array.isArray(value)) for (let at = 0; at < value.length; at++) freeze(value[at], true);
+  else if (value instanceof Map || value instanceof Set) value.forEach(freezeEntry);
+  else for (const name in value) freeze((value as Readonly<Record<string, unknown>>)[name], true);
+}
+
+function freezeEntry(item: unknown, key: unknown): void {
+  freeze(key, true);
+  freeze(item, true);
 }

@@ -76,10 +76,13 @@ export function detached<T>(value: T): T {
   // Copy a shared object only once, because there may be exponentially many paths to it.
   let copies: Map<object, Value> | undefined;
   const copyOf = (part: Value): Value => {
+    if (typeof part !== "object" || part === null) return part;
     if (isDraft(part)) return freeze(current(part), true);
-    if (typeof part !== "object" || part === null || Object.isFrozen(part)) return part;
+    if (Object.isFrozen(part)) return part;
+    if (part === value) return newCopyOf(part);
     copies ??= new Map();
-    return memoised(copies, part, () => freeze(isDraftable(part) ? mapParts(part, copyOf) : part, true));
+    return memoised(copies, part, newCopyOf);
   };
+  const newCopyOf = (part: object) => (isDraftable(part) ? freeze(mapParts(part, copyOf)) : part);
   return copyOf(value) as T;
 }

@@ -12,7 +12,6 @@ import { GroupTable } from "../../engine/group-table.ts";
 import { Steps } from "../../engine/single-steps.ts";
 import { Space } from "../../engine/space.ts";
 import type { KnownEvent } from "../../engine/traits.ts";
-import { fingerprintOf } from "./fingerprints.ts";
 import { type Block, Walk, type WalkEvaluator } from "./walk.ts";
 
 /** Rough sizes in bytes, including everything that is cached along with each item. */
@@ -33,7 +32,7 @@ export class CachedWalk<State> extends Walk<State, number> {
   private readonly tables: readonly GroupTable[];
   private readonly known: Block<number>[] = [];
   /** Fingerprints by component and id. */
-  private readonly fingerprints: readonly number[][];
+  private readonly hashesById: readonly number[][];
   private readonly evaluators: Evaluator<State>[] = [];
   /** The number of evaluations that the evaluators have taken over from others. */
   private inherited = 0;
@@ -48,7 +47,7 @@ export class CachedWalk<State> extends Walk<State, number> {
     this.idsBefore = new Int32Array(system.components.length);
     this.starts = system.initial.map((values) => space.idsOf(values));
     this.tables = system.groups.map(({ reads }) => new GroupTable(reads));
-    this.fingerprints = system.components.map(() => []);
+    this.hashesById = system.components.map(() => []);
   }
 
   get bytes(): number {
@@ -122,11 +121,10 @@ export class CachedWalk<State> extends Walk<State, number> {
 
   private setTo(component: number, id: number): void {
     const { values } = this.space.domains[component]!;
-    const fingerprints = this.fingerprints[component]!;
+    const hashes = this.hashesById[component]!;
     // Interned values are in stored form, so they have a fingerprint.
-    while (fingerprints.length <= id)
-      fingerprints.push(fingerprintOf(component, values[fingerprints.length]) as number);
-    this.set(component, values[id], fingerprints[id]!);
+    while (hashes.length <= id) hashes.push(this.fingerprints.of(component, values[hashes.length]) as number);
+    this.set(component, values[id], hashes[id]!);
   }
 
   /** Packs both states, after widening the layout if they do not fit. */

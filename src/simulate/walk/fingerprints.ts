@@ -2,6 +2,7 @@
  * Fingerprints of values. Unlike an id, a fingerprint does not depend on what a thread has seen before, so it can be
  * compared between threads and can guide a strategy. Equal fingerprints are never taken as proof of equal values.
  */
+import { freeze } from "../../define/purity/freeze.ts";
 import type { Value } from "../../define/value.ts";
 
 /** Arbitrary numbers that keep values of different types apart. */
@@ -15,71 +16,78 @@ const OTHER = 6;
 /** Deeper values are assumed to be cyclic. */
 const MAX_NESTING = 64;
 
-/** The fingerprints of frozen objects. Consecutive states share most of them. */
-const known = new WeakMap<object, number>();
+/** The number of objects whose hashes are remembered. They would otherwise have become garbage while still young. */
+const REMEMBERED = 2048;
 
-/** Set when a value turns out not to be plain data in stored form. */
-let isIrregular = false;
+export class Fingerprints {
+  /** Consecutive states share most of their objects. This is not a WeakMap, which slows down garbage collection. */
+  private readonly known = new Map<object, number>();
+  /** Set when a value turns out not to be plain data in stored form. */
+  private isIrregular = false;
 
-/**
- * Returns the fingerprint of a component's value, a 32-bit integer. Returns undefined if the value is not plain data,
- * or if `asKept` would change it.
- */
-export function fingerprintOf(component: number, value: Value): number | undefined {
-  isIrregular = false;
-  const hash = hashOf(value, 0);
-  return isIrregular ? undefined : combined(component + 1, hash);
-}
-
-function hashOf(value: Value, depth: number): number {
-  if (typeof value === "string") return hashOfText(value);
-  if (typeof value === "object" && value !== null) return known.get(value) ?? hashOfNew(value, depth + 1);
-  if (typeof value === "number" && (value | 0) === value) return combined(INTEGER, value | 0);
-  if (typeof value === "function" || typeof value === "symbol") return irregular();
-  if (typeof value === "number" && !Number.isFinite(value)) return irregular();
-  return combined(OTHER, hashOfText(String(value)));
-}
-
-function hashOfNew(object: object, depth: number): number {
-  if (isIrregular || depth > MAX_NESTING) return irregular();
-  const hash = Array.isArray(object) ? hashOfArray(object, depth) : hashOfEntries(object, depth);
-  if (!isIrregular && Object.isFrozen(object)) known.set(object, hash);
-  return hash;
-}
-
-function hashOfArray(items: readonly Value[], depth: number): number {
-  let hash = ARRAY;
-  for (let at = 0; at < items.length; at++) {
-    const item = items[at];
-    hash = item === undefined && !(at in items) ? irregular() : combined(hash, hashOf(item, depth));
+  /**
+   * Returns the fingerprint of a component's value, a 32-bit integer, and freezes the parts of the value. Returns
+   * undefined if the value is not plain data, or if `asKept` would change it.
+   */
+  of(component: number, value: Value): number | undefined {
+    if (this.known.size > REMEMBERED) this.known.clear();
+    this.isIrregular = false;
+    const hash = typeof value === "object" && value !== null ? this.hashOfParts(value, 0) : this.hashOf(value, 0);
+    return this.isIrregular ? undefined : combined(component + 1, hash);
   }
-  return hash;
-}
 
-/** The hashes of the entries are added, because their order is not part of a value. */
-function hashOfEntries(object: object, depth: number): number {
-  const prototype = Object.getPrototypeOf(object);
-  let sum = 0;
-  if (prototype === Map.prototype) {
-    for (const [key, item] of object as Map<Value, Value>)
-      sum = (sum + combined(hashOf(key, depth), hashOf(item, depth))) | 0;
-    return combined(MAP, sum);
+  private hashOf(value: Value, depth: number): number {
+    if (typeof value === "string") return hashOfText(value);
+    if (typeof value === "object" && value !== null) return this.known.get(value) ?? this.hashOfNew(value, depth + 1);
+    if (typeof value === "number" && (value | 0) === value) return combined(INTEGER, value | 0);
+    if (typeof value === "function" || typeof value === "symbol") return this.irregular();
+    if (typeof value === "number" && !Number.isFinite(value)) return this.irregular();
+    return combined(OTHER, hashOfText(String(value)));
   }
-  if (prototype === Set.prototype) {
-    for (const item of object as Set<Value>) sum = (sum + hashOf(item, depth)) | 0;
-    return combined(SET, sum);
-  }
-  if (prototype !== Object.prototype && prototype !== null) return irregular();
-  for (const name in object) {
-    const item = (object as Record<string, Value>)[name];
-    sum = item === undefined ? irregular() : (sum + combined(hashOfText(name), hashOf(item, depth))) | 0;
-  }
-  return combined(RECORD, sum);
-}
 
-function irregular(): number {
-  isIrregular = true;
-  return 0;
+  private hashOfNew(object: object, depth: number): number {
+    if (this.isIrregular || depth > MAX_NESTING) return this.irregular();
+    const hash = this.hashOfParts(object, depth);
+    if (!this.isIrregular) this.known.set(freeze(object), hash);
+    return hash;
+  }
+
+  private hashOfParts(object: object, depth: number): number {
+    return Array.isArray(object) ? this.hashOfItems(object, depth) : this.hashOfEntries(object, depth);
+  }
+
+  private hashOfItems(items: readonly Value[], depth: number): number {
+    let hash = ARRAY;
+    for (let at = 0; at < items.length; at++) {
+      const item = items[at];
+      hash = item === undefined && !(at in items) ? this.irregular() : combined(hash, this.hashOf(item, depth));
+    }
+    return hash;
+  }
+
+  /** The hashes of the entries are added, because their order is not part of a value. */
+  private hashOfEntries(object: object, depth: number): number {
+    const prototype = Object.getPrototypeOf(object);
+    let sum = 0;
+    if (prototype === Map.prototype || prototype === Set.prototype) {
+      const isMap = prototype === Map.prototype;
+      (object as Map<Value, Value>).forEach((item, key) => {
+        sum = (sum + combined(this.hashOf(key, depth), isMap ? this.hashOf(item, depth) : SET)) | 0;
+      });
+      return combined(isMap ? MAP : SET, sum);
+    }
+    if (prototype !== Object.prototype && prototype !== null) return this.irregular();
+    for (const name in object) {
+      const item = (object as Record<string, Value>)[name];
+      sum = item === undefined ? this.irregular() : (sum + combined(hashOfText(name), this.hashOf(item, depth))) | 0;
+    }
+    return combined(RECORD, sum);
+  }
+
+  private irregular(): number {
+    this.isIrregular = true;
+    return 0;
+  }
 }
 
 /** FNV-1a (Fowler, Noll and Vo), followed by a mixing step. */

@@ -9,7 +9,6 @@ import { cutOffsIn, type Effect, type System } from "../../define/system.ts";
 import { asKept, pathFrom, requireValue, sameValue, type Value } from "../../define/value.ts";
 import { eventTable, type KnownEvent } from "../../engine/traits.ts";
 import { applied, enabledIn, startOf } from "../../trace/interpret.ts";
-import { fingerprintOf } from "./fingerprints.ts";
 import { PlainEvaluator } from "./plain-evaluator.ts";
 import { type Block, Walk, type WalkEvaluator } from "./walk.ts";
 
@@ -56,13 +55,13 @@ export class PlainWalk<State> extends Walk<State, Effect> {
   /** Validates and normalises a value, as interning does, and makes it the value of a component. */
   private store(component: number, value: Value, when: "always" | "if changed"): void {
     const { name, inboxOf } = this.system.components[component]!;
-    // Frozen arrays are slow, and model code never sees an inbox itself.
-    if (inboxOf === undefined) freeze(value, true);
-    const hash = fingerprintOf(component, value);
+    const hash = this.fingerprints.of(component, value);
     if (hash === undefined) {
       requireValue(value, pathFrom(name));
       return this.store(component, asKept(value), when);
     }
+    // Frozen arrays are slow, and model code never sees an inbox itself.
+    if (inboxOf === undefined) freeze(value);
     const isSame = when === "if changed" && hash === this.hashes[component] && sameValue(value, this.values[component]);
     if (!isSame) this.set(component, value, hash);
   }

@@ -13,7 +13,7 @@ import type { Asked, Effect, System } from "../../define/system.ts";
 import type { Value } from "../../define/value.ts";
 import type { PropertyStatus } from "../../engine/evaluation/evaluator.ts";
 import type { EventTable, KnownEvent } from "../../engine/traits.ts";
-import { combined, joined } from "./fingerprints.ts";
+import { combined, Fingerprints, joined } from "./fingerprints.ts";
 
 /** The pending events of one group. A step is undefined until it is computed, and null if the event has none. */
 export interface Block<Step> {
@@ -62,6 +62,7 @@ export abstract class Walk<State, Step = unknown> {
   /** The event of the last step, and the number of steps taken in this run. */
   last: KnownEvent | undefined;
   depth = 0;
+  protected readonly fingerprints = new Fingerprints();
   /** The two halves of the state's fingerprint. Each is a sum over the components. */
   private low = 0;
   private high = 0;
@@ -218,7 +219,7 @@ export abstract class Walk<State, Step = unknown> {
       offered.push(this.events.of(event));
       return false;
     });
-    if (offered.length === 0 || effects.length > 0) this.noteEnabled(group, values, isKnownByEffect, effects);
+    if (effects.length > 0 || reads.length === 0) this.noteEnabled(group, values, isKnownByEffect, effects);
     if (effects.length === 0)
       return offered.length === 0 ? NO_EVENTS : { events: offered, steps: offered.map(unknown) };
     const known = effects.map(({ event }) => this.events.of(event));
@@ -235,7 +236,8 @@ export abstract class Walk<State, Step = unknown> {
     const asked = (event: Event) =>
       event === wanted.event || (isLike(event, wanted.event) && sameEvent(event, wanted.event));
     const effects = expand(values, asked);
-    this.noteEnabled(group, values, asked, effects);
+    if (effects.length > 0 || wanted.isSpontaneous) this.noteEnabled(group, values, asked, effects);
+    if (effects.length === 0) return null;
     // On a FIFO network, the loss of a message is pending once for each copy.
     let choice = 0;
     for (let earlier = 0; earlier < place; earlier++) if (events[earlier] === wanted) choice++;
