@@ -6,6 +6,7 @@ import fc from "fast-check";
 import { answeredRightly } from "./answered.ts";
 import { compareHistory, histories } from "./histories.ts";
 import { compareLiveness, livenessPlans } from "./liveness.ts";
+import { runRightly } from "./random-runs.ts";
 import { reducedAlike } from "./reduced.ts";
 import { repeatedAlike, repeatedPlans } from "./repeated.ts";
 import { foundInOrder, type How, keptAlike, searchedAlike } from "./searched.ts";
@@ -48,6 +49,7 @@ export const kinds = {
   "searches in stages": fc.asyncProperty(stagedPlans, stagedAlike),
   "liveness and terminal states": fc.asyncProperty(livenessPlans, compareLiveness),
   "replays and shrunk runs": fc.asyncProperty(plans, fc.nat(), walkedAlike),
+  "random runs": fc.asyncProperty(fc.oneof(plans, plansOfExtensions, plansOfRequests), fc.nat(), runRightly),
   "checks and simulations": fc.asyncProperty(
     allPlans,
     fc.nat(),

@@ -33,6 +33,7 @@ import { type Bounded, evaluateEnds, evaluateLiveness, graphOf, type Verdict } f
 import { textOf } from "../oracle/texts.ts";
 import { transitions } from "../oracle/transitions.ts";
 import { MAX_STATES } from "./searched.ts";
+import { sameOnAllWalks } from "./random-runs.ts";
 
 interface LivenessPlan<Of = ActorPlan | SystemPlan> {
   readonly of: Of;
@@ -111,6 +112,7 @@ async function livenessIn<State, View>(
     assert.equal(properties[0]?.status, expected, property.name);
   }
   const properties = claims.map(([property]) => property);
+  sameOnAllWalks({ system: system(), properties }, RUNS.seed);
   const { failures } = await simulate({ name: "random", parameters: {}, system: system(), properties }, RUNS);
   for (const { counterexample } of failures) {
     const [, expected] = claims.find(([{ name }]) => name === counterexample.property) ?? [];

@@ -38,7 +38,7 @@ function upTo({ states, steps }: Replay, length: number): Replay {
 }
 
 /** Whether a claim fires in the last of the given states or on the step that leads to it. */
-function isFoundAt<S, V>(claim: Claim<V>, places: readonly Known<S, V>[], at: number): boolean {
+export function isFoundAt<S, V>(claim: Claim<V>, places: readonly Known<S, V>[], at: number): boolean {
   const before = places[at - 1];
   const here = places[at] as Known<S, V>;
   if (claim.kind !== "step") return findingIn(claim, here) !== undefined;

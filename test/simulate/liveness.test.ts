@@ -28,7 +28,7 @@ test("the violations in a run do not depend on earlier runs", () => {
   const runner = new Runner({ system, properties }, { seed: 1, strategy: "uniform", depth: 200 });
   const lengths = [1, 1, 2, 1].map((seed) => {
     runner.playAlone(seed);
-    return runner.failures.map(({ schedule }) => schedule.positions.length);
+    return runner.failures.map(({ schedule }) => schedule.steps.length);
   });
   expect(lengths[0]).toHaveLength(1);
   expect([lengths[1], lengths[3]]).toEqual([lengths[0], lengths[0]]);

@@ -1,14 +1,15 @@
-// A seed must produce the same runs on encoded states and with the real reducers, regardless of earlier runs and of
-// sharding.
+// A seed must produce the same runs with and without caches, regardless of earlier runs and of sharding.
 
 import { action, always, type Checkable, canonicalText, simulate, transitionSystem, violation } from "synod";
 import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
+import { raft } from "../../models/raft/index.ts";
+import { replicatedLog } from "../../models/replicated-log/index.ts";
 import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
-import { ROUND, Runner, resolved } from "../../src/simulate/runner.ts";
-import { PORTFOLIO, STRATEGIES } from "../../src/simulate/strategies.ts";
-import { PlainWalker } from "./plain-walk.ts";
+import { ROUND, Runner } from "../../src/simulate/runner.ts";
+import { PORTFOLIO } from "../../src/simulate/strategies.ts";
+import { sameOnAllWalks } from "../differential/random-runs.ts";
 
 const DEPTH = 40;
 
@@ -19,22 +20,14 @@ function runnerOf(model: Checkable, strategy: string, seed: number) {
 const models: readonly Checkable[] = [
   basicPaxos({ restarts: 1, losses: 1, duplications: 1 }),
   multiPaxos.configured("dedupe-election"),
+  replicatedLog({ servers: 5, clients: 2, timeouts: 3, restarts: 1, losses: 1, duplications: 1, extension: "all" }),
+  raft(),
   twoPhaseCommit({ rms: 3 }),
 ];
-const cases = Object.keys(STRATEGIES).flatMap((name) => models.map((model) => [name, model.name, model] as const));
 
-test.each(cases)("%s produces the same runs of %s on encoded states and with the real reducers", (name, _, model) => {
-  const runner = runnerOf(model, name, 11);
-  const walker = new PlainWalker(model.system.fresh());
-  const scheduler = STRATEGIES[name]?.();
-  if (scheduler === undefined) throw new Error("no such strategy");
-  const system = model.system.fresh();
-  for (let run = 0; run < 4; run++) {
-    const end = runner.play(run);
-    const events = resolved(system, runner.schedule).steps.map(({ event }) => canonicalText(event));
-    expect(events.length).toBeGreaterThan(1);
-    expect({ events, end }).toEqual(walker.run(scheduler, 11, run, DEPTH));
-  }
+test.each(models)("every strategy produces the same runs of $name with and without caches", (model) => {
+  const runs = sameOnAllWalks(model, 11);
+  expect(Math.min(...runs.map(({ steps }) => steps.length))).toBeGreaterThan(1);
 });
 
 /** Returns the serialized schedules of the given rounds. */
@@ -43,7 +36,7 @@ function roundsOf(runner: Runner<unknown>, rounds: readonly number[], runs: numb
   for (const round of rounds) {
     for (let run = round * ROUND; run < round * ROUND + runs; run++) {
       const end = runner.play(run);
-      schedules.set(run, `${end} ${JSON.stringify(runner.schedule)}`);
+      schedules.set(run, `${end} ${canonicalText(runner.schedule)}`);
     }
   }
   return schedules;
