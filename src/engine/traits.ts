@@ -1,4 +1,5 @@
 /** Protocol-independent attributes of events: their fairness, and the features that scheduling strategies use. */
+import { hashOfText } from "../base/hash.ts";
 import { type Event, withoutAlternative } from "../define/event.ts";
 import type { Fairness } from "../define/liveness.ts";
 import { memoised } from "../define/memo.ts";
@@ -10,6 +11,8 @@ export interface KnownEvent {
   readonly event: Event;
   /** Its index in the table, which depends on what earlier runs have added. */
   readonly number: number;
+  /** Unlike the number, this depends only on the event. */
+  readonly hash: number;
   /** The number of the acting node. For transition-system actions, it is the node identified by the arguments. */
   readonly actor: number;
   /** The sender of the delivered message, or -1 for other events. */
@@ -34,17 +37,18 @@ export function eventTable(system: Pick<System<unknown>, "fairness">) {
   const of = (event: Event): KnownEvent => byIdentity.get(event) ?? lookedUp(event);
 
   function lookedUp(event: Event): KnownEvent {
-    const known = memoised(byText, canonicalText(event), () => added(event));
+    const known = memoised(byText, canonicalText(event), (text) => added(event, text));
     if (Object.isFrozen(event)) byIdentity.set(event, known);
     return known;
   }
 
-  function added(event: Event): KnownEvent {
+  function added(event: Event, text: string): KnownEvent {
     const plain = withoutAlternative(event);
     const known = {
       event,
       plain: plain === event ? undefined : of(plain),
       number: all.length,
+      hash: hashOfText(text),
       actor: numberOf(actorOf(event)),
       sender: event.kind === "deliver" ? numberOf(event.from) : -1,
       sort: sortOf(event),

@@ -7,7 +7,10 @@
 import type { Walk } from "./walk/walk.ts";
 
 /** Caching pays if the steps produce fewer new values than this, on average. */
-const NEW_VALUES_PER_STEP = Number(process.env.NV ?? 0.4);
+const NEW_PER_STEP = 0.5;
+/** Even a small model begins with mostly new values, so its first values are held to a looser standard. */
+const FIRST_VALUES = 4096;
+const NEW_PER_FIRST_STEP = 2;
 /** The average is taken over at least this many steps. */
 const WINDOW = 512;
 /** Values are forgotten after this many, because the caches could not hold more. */
@@ -15,22 +18,23 @@ const REMEMBERED = 1 << 16;
 /** The base-2 logarithm of the size of the table of values. A collision makes a new value look familiar. */
 const SLOTS = 20;
 
-/** Even if caching does not pay, the first steps are audited, and one in so many after that. */
-const FIRST_AUDITED = 512;
+/** Even if caching does not pay, one step in so many is taken on the cached walk, so that it is audited. */
 const ONE_AUDITED_IN = 256;
 
 export class CachePolicy {
-  /** Whether caching paid in the last window. */
-  pays = false;
+  /** Whether caching paid in the last window. It is assumed to pay at first. */
+  pays = true;
   private readonly seen = new Uint8Array(1 << SLOTS);
+  /** The number of new values in all windows, and since `seen` was last cleared. */
+  private values = 0;
   private remembered = 0;
   private readonly window = { steps: 0, newValues: 0 };
   /** The number of steps that are due to be audited. */
-  private owed = FIRST_AUDITED;
+  private owed = 0;
 
   /** Whether the next run should use the cached walk. */
   get isCached(): boolean {
-    return this.pays || this.owed > 0;
+    return this.pays || this.owed >= 1;
   }
 
   noteStep({ changed, hashes }: Walk<unknown>): void {
@@ -47,7 +51,8 @@ export class CachePolicy {
     const { window } = this;
     if (!this.pays) this.owed += wasCached ? -steps : steps / ONE_AUDITED_IN;
     if (window.steps < WINDOW) return;
-    this.pays = window.newValues < NEW_VALUES_PER_STEP * window.steps;
+    this.pays = window.newValues < window.steps * (this.values < FIRST_VALUES ? NEW_PER_FIRST_STEP : NEW_PER_STEP);
+    this.values += window.newValues;
     this.remembered += window.newValues;
     window.steps = window.newValues = 0;
     if (this.remembered < REMEMBERED) return;

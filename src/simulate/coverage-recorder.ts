@@ -24,7 +24,7 @@ export class CoverageRecorder<State> {
 
   constructor(system: System<State>) {
     const { components } = system;
-    this.locals = new Map(localComponents(system).map((component) => [components[component]!.name, component]));
+    this.locals = localComponents(system);
     this.roles = components.map(({ name }) => (this.locals.has(name) ? roleOf(name) : undefined));
   }
 

@@ -36,7 +36,7 @@ export interface CoverageResult {
   readonly states: number;
   /** Whether counting stopped at its limit, so that `states` is a lower bound. */
   readonly statesAreMore: boolean;
-  /** The number of distinct local states of all nodes or, in a plain system, distinct component values. Counting stops at 2^20. */
+  /** The number of distinct local states of all nodes or, in a plain system, of component values, up to 2^20. */
   readonly localStates: number;
   /** The Good-Turing estimate (0 to 1) of the fraction of states in the next run that will be new. */
   readonly newShare: number;

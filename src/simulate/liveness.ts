@@ -29,7 +29,7 @@ export interface Broken<State> {
 interface Monitor<State> {
   readonly property: RunProperty<State>;
   readonly evaluator: WalkEvaluator<State>;
-  /** The pending wait for the goal: the depth at which it began, and the depth at which each fingerprint was first seen. */
+  /** The pending wait for the goal: the depth at which it began, and the first depth of each state's fingerprint. */
   wait?: { readonly since: number; readonly visits: Map<number, number> } | undefined;
   /** The length of each wait that ended by reaching the goal. */
   met: number[];

@@ -3,6 +3,7 @@
  * arithmetic, so a seed produces the same run on every machine and every version of Node.
  */
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
+import { mixed } from "../base/hash.ts";
 
 /** The exclusive upper bound for seeds, which are non-negative integers. */
 export const SEEDS = 2 ** 32;
@@ -37,12 +38,4 @@ export class Random {
 /** Derives the seed of a run. Both mixing steps are invertible, so runs of one simulation never share a seed. */
 export function seedOfRun(seed: number, run: number): number {
   return mixed(mixed(seed) + run) >>> 0;
-}
-
-/** The finaliser of MurmurHash3 (Appleby, public domain). */
-function mixed(value: number): number {
-  let hash = value | 0;
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return hash ^ (hash >>> 16);
 }

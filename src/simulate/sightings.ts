@@ -1,6 +1,6 @@
 /** Counts how often fingerprints occur. A Map of millions of them would take several hundred megabytes. */
 
-/** The table grows when it is more than this full. It need not grow at the limit, since that is a power of two. */
+/** The table grows when it is more than this full. Its length is three times a power of two. */
 const LOAD = 2 / 3;
 
 export class Sightings {

@@ -5,36 +5,14 @@
  * messages and badly timed faults.
  */
 import { memoised } from "../define/memo.ts";
-import { canonicalText } from "../define/value.ts";
 import type { KnownEvent } from "../engine/traits.ts";
 import { SynodError } from "../errors.ts";
 import type { Random } from "./random.ts";
-import { combined, hashOfText } from "./walk/fingerprints.ts";
+import { novelty } from "./novelty.ts";
+import type { Scheduler } from "./scheduler.ts";
 
 /** Creates the scheduler for one round of runs. */
 type Strategy = () => Scheduler;
-
-/**
- * Starts a run and returns the function that chooses its steps. Choices may depend only on the random numbers, the
- * current run and earlier runs in the round, so that a round is identical in every thread.
- */
-export type Scheduler = (random: Random) => Choose;
-
-/**
- * Returns the index of the event to try. At least one event is always pending. If it does nothing, the function is
- * called again at the same depth, without that event.
- */
-export type Choose = (view: SchedulerView) => number;
-
-/** What a scheduler can see. The effects of the pending events are not known yet. */
-export interface SchedulerView {
-  readonly events: readonly KnownEvent[];
-  /** The event of the last step, and the number of steps so far. */
-  readonly last: KnownEvent | undefined;
-  readonly depth: number;
-  /** Returns a hash of each node's local state or, in a plain system, of each component. */
-  localStates(): ReadonlyMap<string, number>;
-}
 
 /** Base-2 logarithms of the maximum number of change points and of their maximum depth. */
 const POINTS = 4;
@@ -192,49 +170,6 @@ const swarm: Strategy = () => (random) => {
     let position = 0;
     while (left >= weights[position]!) left -= weights[position++]!;
     return position;
-  };
-};
-
-/** The number of candidate events compared. */
-const DRAWN = 6;
-/** The base-2 logarithm of the size of the table of situations. A collision makes a new situation look familiar. */
-const SITUATIONS = 20;
-
-/**
- * Novelty search. Samples a few events and takes the one that occurs in the most new situations. A situation is an
- * event, the state of its node and the state of one other node, and it is new if no run in this round has tried it.
- */
-const novelty: Strategy = () => {
-  const seen = new Uint8Array(1 << SITUATIONS);
-  const hashes = new WeakMap<KnownEvent, number>();
-  const hashOf = ({ event }: KnownEvent) => hashOfText(canonicalText(event));
-  /** Counts the new situations of an event, and records them if `isTried` is set. */
-  const newSituations = (known: KnownEvent, states: ReadonlyMap<string, number>, isTried: boolean) => {
-    const { event } = known;
-    const own = combined(memoised(hashes, known, hashOf), "node" in event ? (states.get(event.node) ?? 0) : 0);
-    let count = 0;
-    for (const other of states.values()) {
-      const situation = combined(own, other) >>> (32 - SITUATIONS);
-      if (seen[situation] === 0) count++;
-      if (isTried) seen[situation] = 1;
-    }
-    return count;
-  };
-  return (random) => (view) => {
-    const { events } = view;
-    const states = view.localStates();
-    let best = 0;
-    let most = -1;
-    for (let drawn = 0; drawn < DRAWN && drawn < events.length; drawn++) {
-      const position = random.below(events.length);
-      const count = newSituations(events[position]!, states, false);
-      if (count > most) {
-        best = position;
-        most = count;
-      }
-    }
-    newSituations(events[best]!, states, true);
-    return best;
   };
 };
 

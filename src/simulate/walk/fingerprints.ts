@@ -2,6 +2,7 @@
  * Fingerprints of values. Unlike an id, a fingerprint does not depend on what a thread has seen before, so it can be
  * compared between threads and can guide a strategy. Equal fingerprints are never taken as proof of equal values.
  */
+import { combined, hashOfText } from "../../base/hash.ts";
 import { freeze } from "../../define/purity/freeze.ts";
 import type { Value } from "../../define/value.ts";
 
@@ -88,24 +89,4 @@ export class Fingerprints {
     this.isIrregular = true;
     return 0;
   }
-}
-
-/** FNV-1a (Fowler, Noll and Vo), followed by a mixing step. */
-export function hashOfText(text: string): number {
-  let hash = 0x811c9dc5 | 0;
-  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
-  return combined(hash, text.length);
-}
-
-/** Mixes a number into a hash. The order of the arguments matters, and two zeros give zero. */
-export function combined(hash: number, number: number): number {
-  const sum = (Math.imul(hash, 0x9e3779b1) + number) | 0;
-  const half = Math.imul(sum ^ (sum >>> 16), 0x85ebca6b);
-  const mixed = Math.imul(half ^ (half >>> 13), 0xc2b2ae35);
-  return mixed ^ (mixed >>> 16);
-}
-
-/** Joins two hashes into one integer of 52 bits. */
-export function joined(low: number, high: number): number {
-  return (high >>> 12) * 2 ** 32 + (low >>> 0);
 }

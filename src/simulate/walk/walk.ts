@@ -13,7 +13,8 @@ import type { Asked, Effect, System } from "../../define/system.ts";
 import type { Value } from "../../define/value.ts";
 import type { PropertyStatus } from "../../engine/evaluation/evaluator.ts";
 import type { EventTable, KnownEvent } from "../../engine/traits.ts";
-import { combined, Fingerprints, joined } from "./fingerprints.ts";
+import { combined } from "../../base/hash.ts";
+import { Fingerprints } from "./fingerprints.ts";
 
 /** The pending events of one group. A step is undefined until it is computed, and null if the event has none. */
 export interface Block<Step> {
@@ -152,7 +153,7 @@ export abstract class Walk<State, Step = unknown> {
 
   /** The fingerprint of the current state, an integer of 52 bits. */
   get fingerprint(): number {
-    return joined(this.low, this.high);
+    return (this.high >>> 12) * 2 ** 32 + (this.low >>> 0);
   }
 
   /** Returns the pending events of a group in definition order. An event's index in that list is its place. */

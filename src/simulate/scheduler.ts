@@ -1,0 +1,29 @@
+/** The interface between a random run and the strategy that schedules it. */
+import type { KnownEvent } from "../engine/traits.ts";
+import type { Random } from "./random.ts";
+
+/**
+ * Starts a run and returns the function that chooses its steps. Choices may depend only on the random numbers, the
+ * current run and earlier runs in the round, so that a round is identical in every thread.
+ */
+export type Scheduler = (random: Random) => Choose;
+
+/**
+ * Returns the index of the event to try. At least one event is always pending. If it does nothing, the function is
+ * called again at the same depth, without that event.
+ */
+export type Choose = (view: SchedulerView) => number;
+
+/** What a scheduler can see. The effects of the pending events are not known yet. */
+export interface SchedulerView {
+  readonly events: readonly KnownEvent[];
+  /** The event of the last step, the components that it changed, and the number of steps so far. */
+  readonly last: KnownEvent | undefined;
+  readonly changed: readonly number[];
+  readonly depth: number;
+  /** The fingerprint of each component, now and before the last step. */
+  readonly hashes: Int32Array;
+  readonly hashesBefore: Int32Array;
+  /** The components that hold local states, by name. */
+  readonly locals: ReadonlyMap<string, number>;
+}
