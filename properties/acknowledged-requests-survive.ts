@@ -60,11 +60,15 @@ export const acknowledgedRequestsSurvive = alwaysEach<SurvivalView, readonly Sur
 function executedBy(quorum: readonly SurvivingReplica[], { requestIn }: SurvivalView): string[] {
   const sent = quorum.filter(({ base }) => base > 0).map(({ snapshot }) => snapshot);
   const { position, log, caches } = sent.toSorted((a, b) => b.position - a.position)[0] ?? NOTHING;
-  const votes = quorum.flatMap((replica) => replica.votes).filter(({ slot = 0 }) => slot >= position);
-  const slots = [...new Set(votes.map(({ slot = 0 }) => slot))].sort((a, b) => a - b);
-  const since = slots.flatMap((at) => {
-    const latest = votes.filter(({ slot = 0 }) => slot === at).toSorted((a, b) => b.epoch - a.epoch)[0];
-    const request = latest && requestIn(latest.value);
+  const latest = new Map<number, SurvivingReplica["votes"][number]>();
+  for (const vote of quorum.flatMap((replica) => replica.votes)) {
+    const { slot = 0, epoch } = vote;
+    const other = latest.get(slot);
+    if (slot >= position && (other === undefined || epoch > other.epoch)) latest.set(slot, vote);
+  }
+  const inOrder = [...latest].sort(([a], [b]) => a - b);
+  const since = inOrder.flatMap(([, { value }]) => {
+    const request = requestIn(value);
     return request && !isExecuted(caches, request) ? [request.id] : [];
   });
   return [...log.map(({ request }) => request), ...new Set(since)];

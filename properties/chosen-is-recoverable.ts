@@ -4,6 +4,7 @@
  * collection and the loss of a server.
  */
 import { alwaysEach, violation } from "synod";
+import { bySlot } from "./by-slot.ts";
 import { type Decision, inSlot, sentence } from "./decision.ts";
 import { namesOf, quorumsOf } from "./quorums.ts";
 
@@ -37,21 +38,13 @@ export const chosenIsRecoverable = alwaysEach<RecoverabilityView, readonly Remem
   ({ replicas, quorum }) => quorumsOf(replicas, quorum),
   (quorum, view) => {
     if (quorum.some(({ isRecovering }) => isRecovering)) return undefined;
-    for (const decision of view.chosen) {
-      const { slot = 0, value } = decision;
-      const members = view.membersIn?.(slot);
-      if (members !== undefined && !quorum.every(({ name }) => members.includes(name))) continue;
-      if (
-        quorum.some(
-          ({ base, position, votes }) =>
-            Math.min(base, position) > slot || votes.some((vote) => isFor(vote, slot, value)),
-        )
-      )
-        continue;
-      const what = `${sentence(decision)}, but ${namesOf(quorum)} have neither a vote for it nor a snapshot`;
-      return violation(inSlot(decision.slot, what), { decision, quorum: quorum.map(({ name }) => name) });
-    }
-    return undefined;
+    let missing = chosenAmong(quorum, view);
+    // Stop early, so that the other replicas are read only if necessary.
+    for (const replica of quorum) if (missing.length > 0) missing = unknownTo(replica, missing);
+    const [decision] = missing;
+    if (decision === undefined) return undefined;
+    const what = `${sentence(decision)}, but ${namesOf(quorum)} have neither a vote for it nor a snapshot`;
+    return violation(inSlot(decision.slot, what), { decision, quorum: quorum.map(({ name }) => name) });
   },
   {
     about: "Every quorum has a vote for each chosen value, or a snapshot that includes it.",
@@ -59,6 +52,18 @@ export const chosenIsRecoverable = alwaysEach<RecoverabilityView, readonly Remem
   },
 );
 
-function isFor(vote: RememberingReplica["votes"][number], slot: number, value: string): boolean {
-  return (vote.slot ?? 0) === slot && vote.value === value;
+/** Returns the decisions of the slots in which these replicas are all members. */
+function chosenAmong(quorum: readonly RememberingReplica[], view: RecoverabilityView): readonly Decision[] {
+  return view.chosen.filter(({ slot = 0 }) => {
+    const members = view.membersIn?.(slot);
+    return members === undefined || quorum.every(({ name }) => members.includes(name));
+  });
+}
+
+/** Returns the decisions for which a replica has neither a vote nor a snapshot. */
+function unknownTo({ base, position, votes }: RememberingReplica, decisions: readonly Decision[]): Decision[] {
+  const votesIn = bySlot(votes.map(({ slot = 0, value }) => ({ slot, value })));
+  const isKnown = ({ slot = 0, value }: Decision) =>
+    Math.min(base, position) > slot || votesIn(slot).some((vote) => vote.value === value);
+  return decisions.filter((decision) => !isKnown(decision));
 }

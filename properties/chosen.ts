@@ -13,34 +13,32 @@ export interface CastVote {
   readonly slot?: number;
 }
 
-/**
- * Returns the decisions implied by all votes ever cast. Most states have too few votes for any decision, and that case
- * is detected without allocating.
- */
+/** Returns the decisions implied by all votes ever cast, in the order of their first votes. */
 export function chosenBy(votes: readonly CastVote[], quorum: number): Decision[] {
   if (!(quorum >= 0)) throw new SynodError("badDefinition", `the size of a quorum cannot be ${quorum}`);
-  const decisions: Decision[] = [];
+  if (votes.length < quorum) return [];
+  return talliesOf(votes)
+    .filter(({ voters }) => voters.length >= quorum)
+    .map(({ first: { acceptor, ...what }, voters }) => ({ ...what, by: voters.join(" and ") }));
+}
+
+/** The acceptors that have voted for the same slot, epoch and value. */
+interface Tally {
+  readonly first: CastVote;
+  readonly voters: string[];
+}
+
+function talliesOf(votes: readonly CastVote[]): Tally[] {
+  const tallies: Tally[] = [];
+  const slots = new Map<number | undefined, readonly Tally[]>();
   for (const vote of votes) {
-    if (!isOfMany(vote, votes, quorum)) continue;
-    const voters = new Set(votes.filter((other) => isAlike(other, vote)).map(({ acceptor }) => acceptor));
-    if (voters.size < quorum) continue;
-    const { acceptor, ...what } = vote;
-    decisions.push({ ...what, by: [...voters].join(" and ") });
+    const inSlot = slots.get(vote.slot) ?? [];
+    const tally = inSlot.find(({ first }) => first.epoch === vote.epoch && first.value === vote.value);
+    if (tally === undefined) {
+      const added = { first: vote, voters: [vote.acceptor] };
+      tallies.push(added);
+      slots.set(vote.slot, [...inSlot, added]);
+    } else if (!tally.voters.includes(vote.acceptor)) tally.voters.push(vote.acceptor);
   }
-  return decisions;
-}
-
-/** Returns whether `vote` is the first of at least `many` votes for the same slot, epoch and value. */
-function isOfMany(vote: CastVote, votes: readonly CastVote[], many: number): boolean {
-  let count = 0;
-  for (const other of votes) {
-    if (!isAlike(other, vote)) continue;
-    if (count === 0 && other !== vote) return false;
-    count++;
-  }
-  return count >= many;
-}
-
-function isAlike(a: CastVote, b: CastVote): boolean {
-  return a.epoch === b.epoch && a.value === b.value && a.slot === b.slot;
+  return tallies;
 }

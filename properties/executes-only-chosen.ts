@@ -1,5 +1,6 @@
 /** Only chosen values may be executed. Execution cannot be undone, because a client may already have its reply. */
 import { alwaysEach, violation } from "synod";
+import { bySlot } from "./by-slot.ts";
 import type { Decision } from "./decision.ts";
 
 /** A learner with its execution progress. */
@@ -22,8 +23,10 @@ export const executesOnlyChosen = alwaysEach<ExecutingView, ExecutingLearner>(
   "executes-only-chosen",
   ({ learners }) => learners,
   ({ name, executed }, view) => {
+    if (executed === 0) return undefined;
+    const chosenIn = bySlot(view.chosen);
     for (let slot = 0; slot < executed; slot++) {
-      if (view.chosen.some((decision) => decision.slot === slot)) continue;
+      if (chosenIn(slot).length > 0) continue;
       return violation(`slot ${slot}: ${name} has executed it, but nothing is chosen there`, {
         learner: name,
         executed,

@@ -3,6 +3,7 @@
  * integrity constrains each one individually.
  */
 import { alwaysEach, step, stepEach, violation } from "synod";
+import { bySlot } from "./by-slot.ts";
 import { type Decision, inSlot, sentence } from "./decision.ts";
 
 /** A learner with the decisions it has learned. */
@@ -27,8 +28,11 @@ export interface IntegrityView extends LearnersView {
 export const decidesOnce = step<{ readonly learned: readonly Decision[] }>(
   "decides-once",
   (before, after) => {
-    for (const decision of before.learned) {
-      const now = after.learned.find(({ by, slot }) => by === decision.by && slot === decision.slot);
+    const { learned } = before;
+    if (learned.length === 0) return undefined;
+    const learnedIn = bySlot(after.learned);
+    for (const decision of learned) {
+      const now = learnedIn(decision.slot).find(({ by }) => by === decision.by);
       if (now?.value === decision.value) continue;
       const change = now === undefined ? "then forgot it" : `then ${now.value}`;
       return violation(inSlot(decision.slot, `${sentence(decision)}, ${change}`), {
@@ -46,8 +50,11 @@ export const neverLearnsOtherwise = stepEach<LearnersView, LearnerOfSlots>(
   "never-learns-otherwise",
   ({ learners }) => learners,
   (was, is) => {
-    for (const { slot, value } of was.learned) {
-      const now = is.learned.find((each) => each.slot === slot);
+    const { learned } = was;
+    if (learned.length === 0) return undefined;
+    const learnedIn = bySlot(is.learned);
+    for (const { slot, value } of learned) {
+      const now = learnedIn(slot)[0];
       if (now === undefined || now.value === value) continue;
       const decision = { by: was.name, value };
       return violation(inSlot(slot, `${sentence(decision)}, then ${now.value}`), { before: value, after: now.value });
@@ -65,10 +72,12 @@ export const learnsOnlyChosen = alwaysEach<IntegrityView, LearnerOfSlots>(
   "learns-only-chosen",
   ({ learners }) => learners,
   ({ name, learned }, view) => {
-    // Access `chosen` inside the loop, so that the votes are read only if something has been learned.
+    // Return early, so that the votes are read only if something has been learned.
+    if (learned.length === 0) return undefined;
+    const { chosen } = view;
+    const chosenIn = bySlot(chosen);
     for (const { slot, value } of learned) {
-      const { chosen } = view;
-      if (chosen.some((each) => each.slot === slot && each.value === value)) continue;
+      if (chosenIn(slot).some((each) => each.value === value)) continue;
       const decision = { by: name, value, ...(slot !== undefined && { slot }) };
       return violation(inSlot(slot, `${sentence(decision)}, which no quorum voted for`), { decision, chosen });
     }

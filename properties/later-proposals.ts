@@ -3,6 +3,7 @@
  * proposal, before anyone votes for the conflicting value.
  */
 import { always, violation } from "synod";
+import { bySlot } from "./by-slot.ts";
 import { type Decision, inSlot, sentence } from "./decision.ts";
 import type { Proposal } from "./one-value-per-epoch.ts";
 
@@ -19,14 +20,15 @@ export const laterProposalsCarryTheChosen = always<LaterProposalsView>(
   "later-proposals-carry-the-chosen",
   (view) => {
     const { proposals } = view;
+    const proposedIn = bySlot(proposals);
     // Votes are always for proposals, so only slots with conflicting proposals need to be checked.
-    const disputed = proposals.filter((one) =>
-      proposals.some((other) => other.slot === one.slot && other.value !== one.value),
-    );
-    if (disputed.length === 0) return undefined;
+    const isDisputed = (slot: number | undefined) =>
+      proposedIn(slot).some(({ value }, _, all) => value !== all[0]?.value);
+    if (!proposals.some(({ slot }) => isDisputed(slot))) return undefined;
     for (const decision of view.chosen) {
       const { slot, value, epoch = 0 } = decision;
-      const other = disputed.find((each) => each.slot === slot && each.epoch > epoch && each.value !== value);
+      if (!isDisputed(slot)) continue;
+      const other = proposedIn(slot).find((each) => each.epoch > epoch && each.value !== value);
       if (other === undefined) continue;
       return violation(inSlot(slot, `${sentence(decision)}, but ${other.value} was proposed in epoch ${other.epoch}`), {
         decision,

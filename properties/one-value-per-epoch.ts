@@ -3,6 +3,7 @@
  * single owner, which proposes in it only once, even across crashes.
  */
 import { always, violation } from "synod";
+import { bySlot } from "./by-slot.ts";
 import { inSlot } from "./decision.ts";
 
 /** A value proposed in an epoch. Single-decree protocols omit the slot. */
@@ -22,17 +23,15 @@ export interface ProposalsView {
 export const oneValuePerEpoch = always<ProposalsView>(
   "one-value-per-epoch",
   ({ proposals }) => {
-    const seen = new Map<string, Proposal>();
-    for (const proposal of proposals) {
-      const { slot, epoch, value } = proposal;
-      const other = seen.get(`${slot} ${epoch}`);
+    const proposedIn = bySlot(proposals);
+    for (const { slot, epoch, value } of proposals) {
+      const other = proposedIn(slot).find((each) => each.epoch === epoch);
       if (other !== undefined && other.value !== value) {
         return violation(inSlot(slot, `${other.value} and ${value} were both proposed in epoch ${epoch}`), {
           epoch,
           values: [other.value, value],
         });
       }
-      seen.set(`${slot} ${epoch}`, proposal);
     }
     return undefined;
   },

@@ -42,13 +42,16 @@ export function replay(
   meaning: LogMeaning,
 ): Replayed {
   const { program } = meaning;
-  const values = new Map(decided.map(({ slot = 0, value }) => [slot, value]));
+  const values = new Map<number, string>();
+  for (const { slot = 0, value } of decided) values.set(slot, value);
   const replies: { request: SeenRequest; slot: number; reply: string }[] = [];
+  const done = new Set<string>();
   let application = program.initial;
   let executed = 0;
   for (let value = values.get(0); value !== undefined; value = values.get(++executed)) {
     const request = meaning.requestIn(value);
-    if (request === null || replies.some((each) => each.request.id === request.id)) continue;
+    if (request === null || done.has(request.id)) continue;
+    done.add(request.id);
     const { state, reply } = program.apply(application, request.op);
     application = state;
     replies.push({ request, slot: executed, reply });

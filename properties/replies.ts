@@ -4,7 +4,7 @@
  */
 import { always, alwaysEach, type Finding, step, violation } from "synod";
 import type { Decision } from "./decision.ts";
-import { type LogMeaning, replay } from "./replay.ts";
+import { type LogMeaning, type Replayed, replay } from "./replay.ts";
 
 /** A reply in flight to a client. */
 export interface ReplyInFlight {
@@ -64,9 +64,12 @@ export const repliesFollowFromLogWhenSent = step<SentRepliesView>(
 );
 
 function findingAmong(replies: readonly ReplyInFlight[], view: ChosenLog): Finding {
+  if (replies.length === 0) return undefined;
+  const replayed = replay(view.chosen, view);
   for (const sent of replies) {
     const { by, client, seq, reply } = sent;
-    const finding = against(view, sent, `${by} replied ${JSON.stringify(reply)} to request ${seq} of ${client}`);
+    const what = () => `${by} replied ${JSON.stringify(reply)} to request ${seq} of ${client}`;
+    const finding = against(replayed, sent, what);
     if (finding !== undefined) return finding;
   }
   return undefined;
@@ -77,9 +80,11 @@ export const clientsGetTheirReplies = alwaysEach<ReturnedView, AnsweredClient>(
   "clients-get-their-replies",
   ({ clients }) => clients,
   ({ name: client, returned }, view) => {
+    if (returned.length === 0) return undefined;
+    const replayed = replay(view.chosen, view);
     for (const { seq, reply } of returned) {
-      const what = `${client} accepted ${JSON.stringify(reply)} as the reply to request ${seq}`;
-      const finding = against(view, { client, seq, reply }, what);
+      const what = () => `${client} accepted ${JSON.stringify(reply)} as the reply to request ${seq}`;
+      const finding = against(replayed, { client, seq, reply }, what);
       if (finding !== undefined) return finding;
     }
     return undefined;
@@ -90,13 +95,12 @@ export const clientsGetTheirReplies = alwaysEach<ReturnedView, AnsweredClient>(
 type ClientReply = Omit<ReplyInFlight, "by">;
 
 /** Compares a reply with the result of executing the log. */
-function against(view: ChosenLog, { client, seq, reply }: ClientReply, what: string): Finding {
-  const { replies, executed } = replay(view.chosen, view);
+function against({ replies, executed }: Replayed, { client, seq, reply }: ClientReply, what: () => string): Finding {
   const right = replies.find(({ request }) => request.client === client && request.seq === seq);
   if (right?.reply === reply) return undefined;
   const why =
     right === undefined
       ? `which cannot have been executed: it is in no slot before ${executed}`
       : `but executing the log gives ${JSON.stringify(right.reply)}`;
-  return violation(`${what}, ${why}`, { client, seq, got: reply, expected: right?.reply ?? null });
+  return violation(`${what()}, ${why}`, { client, seq, got: reply, expected: right?.reply ?? null });
 }

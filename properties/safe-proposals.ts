@@ -61,13 +61,12 @@ interface Witness {
 function witnessesOf({ slot, epoch }: Proposal, { votes, acceptors, membersIn }: SafetyView): Witness[] {
   const members = membersIn?.(slot ?? 0);
   const asked = members === undefined ? acceptors : acceptors.filter(({ name }) => members.includes(name));
+  const earlier = votes.filter((vote) => vote.slot === slot && vote.epoch < epoch).sort((a, b) => b.epoch - a.epoch);
   return asked.map(({ name, promised }) => ({
     name,
     // There is no epoch before 0, so epoch 0 needs no promises.
     hasLeft: epoch === 0 || promised >= epoch,
-    latest: votes
-      .filter((vote) => vote.acceptor === name && vote.slot === slot && vote.epoch < epoch)
-      .toSorted((a, b) => b.epoch - a.epoch)[0],
+    latest: earlier.find(({ acceptor }) => acceptor === name),
   }));
 }
 

@@ -3,6 +3,7 @@
  * moment of voting. They are cheap because they examine only new votes, and read the rest of the system only if there
  * are any.
  */
+import { bySlot } from "./by-slot.ts";
 
 /** A vote stored by an acceptor. Single-decree protocols omit the slot. */
 export interface SlotVote {
@@ -27,7 +28,11 @@ export function isSameVote(a: SlotVote, b: SlotVote): boolean {
 
 /** Returns the votes in `after` that are not in `before`. */
 export function newVotes<Vote extends SlotVote>(before: readonly SlotVote[], after: readonly Vote[]): readonly Vote[] {
-  return after.filter((vote) => !before.some((other) => isSameVote(other, vote)));
+  // A step leaves most votes where they were.
+  const moved = after.filter((vote, at) => before[at] === undefined || !isSameVote(before[at], vote));
+  if (moved.length === 0) return moved;
+  const earlierIn = bySlot(before);
+  return moved.filter((vote) => !earlierIn(vote.slot).some((other) => isSameVote(other, vote)));
 }
 
 /** Formats a vote, for example `a in epoch 1`. */

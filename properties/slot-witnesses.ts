@@ -3,6 +3,7 @@
  * noops that fill gaps. Without them, a check of Multi-Paxos might exercise nothing beyond basic Paxos.
  */
 import { sometimes } from "synod";
+import { bySlot } from "./by-slot.ts";
 import type { Decision } from "./decision.ts";
 import type { Proposal } from "./one-value-per-epoch.ts";
 import { NOOP } from "./replay.ts";
@@ -21,12 +22,14 @@ export interface ChosenProposalsView extends ChosenView {
 /** Witness: a value proposed by an earlier leader is chosen in a later leader's epoch. */
 export const anEarlierVoteIsAdopted = sometimes<ChosenProposalsView>(
   "an-earlier-vote-is-adopted",
-  (view) =>
-    view.chosen.some(
-      ({ slot, epoch = 0, value }) =>
-        value !== NOOP &&
-        view.proposals.some((each) => each.slot === slot && each.value === value && each.epoch < epoch),
-    ),
+  (view) => {
+    const requests = view.chosen.filter(({ value }) => value !== NOOP);
+    if (requests.length === 0) return false;
+    const proposedIn = bySlot(view.proposals);
+    return requests.some(({ slot, epoch = 0, value }) =>
+      proposedIn(slot).some((each) => each.value === value && each.epoch < epoch),
+    );
+  },
   { about: "A value proposed by an earlier leader is chosen in a later leader's epoch.", source: "lecture: epochs" },
 );
 
@@ -40,7 +43,10 @@ export const aNoopIsChosen = sometimes<ChosenView>(
 /** Witness: a slot is chosen before its predecessor. */
 export const aLaterSlotIsChosenFirst = sometimes<ChosenView>(
   "a-later-slot-is-chosen-first",
-  ({ chosen }) => chosen.some(({ slot = 0 }) => slot > 0 && !chosen.some((other) => (other.slot ?? 0) === slot - 1)),
+  ({ chosen }) => {
+    const decided = new Set(chosen.map(({ slot = 0 }) => slot));
+    return chosen.some(({ slot = 0 }) => slot > 0 && !decided.has(slot - 1));
+  },
   { about: "A slot is chosen before its predecessor.", source: "lecture: pipelining" },
 );
 

@@ -62,9 +62,12 @@ export const votesOnlyForRequests = alwaysEach<SubmittedView, Pick<Voter, "name"
   "votes-only-for-requests",
   ({ acceptors }) => acceptors,
   ({ name, votes }, view) => {
-    for (const vote of votes) {
+    const forRequests = votes.filter(({ value }) => value !== NOOP);
+    if (forRequests.length === 0) return undefined;
+    const submitted = new Set(view.submitted);
+    for (const vote of forRequests) {
       const { slot, value } = vote;
-      if (value === NOOP || view.submitted.includes(value)) continue;
+      if (submitted.has(value)) continue;
       return violation(inSlot(slot, `${name} voted for ${value}, which no client has sent`), { vote });
     }
     return undefined;

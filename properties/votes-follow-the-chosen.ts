@@ -3,6 +3,7 @@
  * the votes that each one stores.
  */
 import { alwaysEach, violation } from "synod";
+import { bySlot } from "./by-slot.ts";
 import { type Decision, inSlot, sentence } from "./decision.ts";
 import { type SlotVote, voteText } from "./slot-vote.ts";
 
@@ -26,11 +27,11 @@ export const votesFollowTheChosen = alwaysEach<FollowingView, FollowingVoter>(
   "votes-follow-the-chosen",
   ({ acceptors }) => acceptors,
   ({ name, votes }, view) => {
+    if (votes.length === 0) return undefined;
+    const chosenIn = bySlot(view.chosen);
     for (const vote of votes) {
       const { slot, epoch, value } = vote;
-      const decision = view.chosen.find(
-        (each) => each.slot === slot && epoch >= (each.epoch ?? 0) && each.value !== value,
-      );
+      const decision = chosenIn(slot).find((each) => epoch >= (each.epoch ?? 0) && each.value !== value);
       if (decision === undefined) continue;
       const what = `${sentence(decision)}, but ${name} has voted for ${voteText(vote)}`;
       return violation(inSlot(slot, what), { decision, vote });

@@ -3,6 +3,7 @@
  * determines a vote's value, which is what makes "the latest vote" well defined.
  */
 import { alwaysEach, violation } from "synod";
+import { bySlot } from "./by-slot.ts";
 import { inSlot } from "./decision.ts";
 import type { ProposalsView } from "./one-value-per-epoch.ts";
 import { isSameVote, type Voter, voteText } from "./slot-vote.ts";
@@ -17,11 +18,12 @@ export const votesWereProposed = alwaysEach<ProposedVotesView, Pick<Voter, "name
   "votes-were-proposed",
   ({ acceptors }) => acceptors,
   ({ name, votes }, view) => {
+    if (votes.length === 0) return undefined;
+    const proposedIn = bySlot(view.proposals);
     for (const vote of votes) {
-      const { proposals } = view;
-      if (proposals.some((proposal) => isSameVote(proposal, vote))) continue;
       const { slot, epoch } = vote;
-      const inEpoch = proposals.filter((proposal) => proposal.slot === slot && proposal.epoch === epoch);
+      if (proposedIn(slot).some((proposal) => isSameVote(proposal, vote))) continue;
+      const inEpoch = proposedIn(slot).filter((proposal) => proposal.epoch === epoch);
       const instead = inEpoch.map(({ value }) => value).join(" and ") || "nothing";
       return violation(inSlot(slot, `${name} voted for ${voteText(vote)}, in which ${instead} was proposed`), {
         vote,

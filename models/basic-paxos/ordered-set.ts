@@ -5,7 +5,21 @@
  */
 export function including<T>(set: readonly T[], item: T, keyOf: (item: T) => string): T[] {
   const key = keyOf(item);
-  if (set.some((each) => keyOf(each) === key)) return [...set];
+  const at = positionOf(key, set, keyOf);
+  const items = [...set];
   // Otherwise there would be more states but no new behaviour.
-  return [...set, item].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+  if (at === set.length || keyOf(set[at] as T) !== key) items.splice(at, 0, item);
+  return items;
+}
+
+/** Finds the first position whose key is not less than `key`, by binary search. A history can have many items. */
+function positionOf<T>(key: string, set: readonly T[], keyOf: (item: T) => string): number {
+  let low = 0;
+  let high = set.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (keyOf(set[middle] as T) < key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -3,8 +3,9 @@
  * something it has read changes.
  */
 import { type ActorState, type Address, canonicalText, type Observer, sharedBy } from "synod";
-import { type CastVote, chosenBy, type Program } from "synod/properties";
+import { type CastVote, chosenBy, type Decision, type Program } from "synod/properties";
 import { ownerOf } from "../basic-paxos/epoch.ts";
+import { memoised, memoisedArray } from "../basic-paxos/memoised.ts";
 import { including } from "../basic-paxos/ordered-set.ts";
 import { majority } from "../basic-paxos/quorum.ts";
 import type { Answered, client } from "./client.ts";
@@ -61,51 +62,18 @@ export type LogState = ActorState<
 export function viewOf(options: Options) {
   const { servers, requests, outstanding } = options;
   const quorum = majority(servers);
+  const names = Array.from({ length: servers }, (_, index) => `server ${index}`);
   return sharedBy(({ nodes, observed }: LogState) => {
-    const all = nodes.server.map((self: (typeof nodes.server)[number] & Partial<Snapshotting>, index) => ({
-      name: `server ${index}`,
-      get promised() {
-        return self.promised;
-      },
-      get votes() {
-        return inOrder([...self.votes].map(([slot, { epoch, value }]) => ({ slot, epoch, value: nameOf(value) })));
-      },
-      get votedIn() {
-        return Math.max(-1, ...this.votes.map(({ epoch }) => epoch));
-      },
-      /** The first slot that is not covered by a snapshot. */
-      get base() {
-        return self.snapshot?.executed ?? 0;
-      },
-      get executed() {
-        return self.executed;
-      },
-      /** Slots covered by a snapshot count as learned. */
-      get learned() {
-        const covered = this.base === 0 || !decidesByMajority(options) ? [] : chosenBy(observed.votes, quorum);
-        const known = [...self.chosen].map(([slot, value]) => ({ slot, value: nameOf(value) }));
-        return inOrder([...covered.filter(({ slot = 0 }) => slot < this.base), ...known]);
-      },
-      get application() {
-        return options.extension === "members" ? ((self.state as Membered).state as string) : (self.state as string);
-      },
-      get cache() {
-        return canonicalText(self.sessions);
-      },
-      get caches() {
-        return [...self.sessions].map(([client, { acknowledged, replies }]) => ({
-          client,
-          floor: acknowledged,
-          replies: [...replies].map(([seq, reply]) => ({ seq, reply })),
-        }));
-      },
-      get phase() {
-        return self.leadership?.phase ?? "following";
-      },
-      get epoch() {
-        return self.promised;
-      },
-    }));
+    const chosenIn = memoisedArray((votes: readonly CastVote[]) => chosenBy(votes, quorum));
+    const proposalsIn = memoisedArray((votes: readonly CastVote[]) =>
+      votes.filter(({ acceptor, epoch }) => acceptor === names[ownerOf(epoch as never, servers)]),
+    );
+    const submittedBy = memoisedArray((...counts: number[]) =>
+      counts.flatMap((sent, index) => Array.from({ length: sent }, (_, at) => commandOf(index, at + 1))),
+    );
+    const all = nodes.server.map((self, index) =>
+      serverView(`server ${index}`, self, options, () => chosenIn(observed.votes)),
+    );
     return {
       quorum,
       outstandingLimit: outstanding,
@@ -128,10 +96,10 @@ export function viewOf(options: Options) {
         return observed.votes;
       },
       get proposals() {
-        return this.votes.filter(({ acceptor, epoch }) => acceptor === `server ${ownerOf(epoch as never, servers)}`);
+        return proposalsIn(observed.votes);
       },
       get chosen() {
-        return chosenBy(this.votes, quorum);
+        return chosenIn(observed.votes);
       },
       get decisions() {
         const known = this.learners.flatMap(({ name, learned }) => learned.map((each) => ({ by: name, ...each })));
@@ -139,9 +107,7 @@ export function viewOf(options: Options) {
         return decidesByMajority(options) ? [...this.chosen, ...known] : known;
       },
       get submitted() {
-        return nodes.client.flatMap(({ sent }, index) =>
-          Array.from({ length: sent }, (_, at) => commandOf(index, at + 1)),
-        );
+        return submittedBy(...nodes.client.map(({ sent }) => sent));
       },
       get allAnswered() {
         return this.clients.every(({ returned }) => returned.length === requests);
@@ -149,6 +115,63 @@ export function viewOf(options: Options) {
       exhausted: false,
     };
   });
+}
+
+type ServerState = LogState["nodes"]["server"][number] & Partial<Snapshotting>;
+
+function serverView(name: string, self: ServerState, options: Options, chosen: () => readonly Decision[]) {
+  const votesIn = memoisedArray((votes: ServerState["votes"]) =>
+    inOrder([...votes].map(([slot, { epoch, value }]) => ({ slot, epoch, value: nameOf(value) }))),
+  );
+  const knownIn = memoisedArray((known: ServerState["chosen"]) =>
+    inOrder([...known].map(([slot, value]) => ({ slot, value: nameOf(value) }))),
+  );
+  const textOfCache = memoised(canonicalText);
+  return {
+    name,
+    get promised() {
+      return self.promised;
+    },
+    get votes() {
+      return votesIn(self.votes);
+    },
+    get votedIn() {
+      return this.votes.reduce((latest, { epoch }) => Math.max(latest, epoch), -1);
+    },
+    /** The first slot that is not covered by a snapshot. */
+    get base() {
+      return self.snapshot?.executed ?? 0;
+    },
+    get executed() {
+      return self.executed;
+    },
+    /** Slots covered by a snapshot count as learned. */
+    get learned() {
+      const { base } = this;
+      if (base === 0 || !decidesByMajority(options)) return knownIn(self.chosen);
+      const decisions = chosen().map(({ slot = 0, ...decision }) => ({ slot, ...decision }));
+      return inOrder([...decisions.filter(({ slot }) => slot < base), ...knownIn(self.chosen)]);
+    },
+    get application() {
+      return options.extension === "members" ? ((self.state as Membered).state as string) : (self.state as string);
+    },
+    get cache() {
+      return textOfCache(self.sessions);
+    },
+    get caches() {
+      return [...self.sessions].map(([client, { acknowledged, replies }]) => ({
+        client,
+        floor: acknowledged,
+        replies: [...replies].map(([seq, reply]) => ({ seq, reply })),
+      }));
+    },
+    get phase() {
+      return self.leadership?.phase ?? "following";
+    },
+    get epoch() {
+      return self.promised;
+    },
+  };
 }
 
 export type LogView = ReturnType<ReturnType<typeof viewOf>>;
@@ -172,6 +195,6 @@ function requestIn(command: string) {
   return { id: command, client: `client ${command.charCodeAt(0) - 97}`, seq: Number(command.slice(1)), op: command };
 }
 
-function inOrder<T extends { readonly slot?: number }>(entries: readonly T[]) {
-  return entries.map(({ slot = 0, ...entry }) => ({ slot, ...entry })).sort((a, b) => a.slot - b.slot);
+function inOrder<T extends { readonly slot: number }>(entries: T[]): T[] {
+  return entries.sort((a, b) => a.slot - b.slot);
 }

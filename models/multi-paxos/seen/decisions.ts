@@ -15,10 +15,10 @@ import type { Entry } from "./history.ts";
 /** Computes the decisions slot by slot, because the members of a slot depend on earlier decisions. */
 export function chosenByMembers(votes: readonly (Entry & Answer)[], membership: Membership): Decision[] {
   const log: SlotValue[] = [];
-  const slots = [...new Set(votes.map(({ slot }) => slot))].sort((a, b) => a - b);
-  return slots.flatMap((slot) => {
+  const slots = [...grouped(votes, ({ slot }) => slot)].sort(([a], [b]) => a - b);
+  return slots.flatMap(([slot, cast]) => {
     const members = membersIn(slot, log, membership);
-    const counted = votes.filter((vote) => vote.slot === slot && members.includes(vote.from));
+    const counted = cast.filter(({ from }) => members.includes(from));
     const decisions = chosenBy(
       counted.map((vote) => ({ acceptor: vote.from, ...readable(vote) })),
       majority(members.length),
@@ -52,10 +52,10 @@ export function changesIn(decisions: readonly Decision[], membership: Membership
 
 /** Computes the decisions with crash vectors, where some quorums of votes cannot be counted together. */
 export function chosenTogether(votes: readonly (Entry & Answer)[], quorum: number): Decision[] {
-  return votes.flatMap((vote) => {
-    const alike = votes.filter((other) => sameDecision(readable(other), readable(vote)));
-    const counted = alike[0] === vote ? quorumAmong(alike, quorum) : undefined;
-    return counted ? [{ ...readable(vote), by: counted.map(({ from }) => from).join(" and ") }] : [];
+  const groups = grouped(votes, (vote) => `${vote.slot} ${vote.epoch} ${nameOf(vote.value)}`);
+  return [...groups.values()].flatMap((alike) => {
+    const counted = quorumAmong(alike, quorum);
+    return counted ? [{ ...readable(alike[0]), by: counted.map(({ from }) => from).join(" and ") }] : [];
   });
 }
 
@@ -68,8 +68,16 @@ function quorumAmong<T extends Answer>(votes: readonly T[], quorum: number): rea
   return quorumsOf(votes, quorum).find((some) => areDifferent(some) && unrefuted(some).length === quorum);
 }
 
-function sameDecision(a: ReadableVote, b: ReadableVote): boolean {
-  return a.slot === b.slot && a.epoch === b.epoch && a.value === b.value;
+/** Groups items by key, in the order of their first appearance. */
+function grouped<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
+  const groups = new Map<Key, [Item, ...Item[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return groups;
 }
 
 const readables = new WeakMap<SlotVote, ReadableVote>();

@@ -4,6 +4,7 @@
  */
 import { type ActorState, type Address, sentBetween, sharedBy } from "synod";
 import { type CastVote, chosenBy, type Decision } from "synod/properties";
+import { memoised, memoisedArray } from "../../basic-paxos/memoised.ts";
 import { majority } from "../../basic-paxos/quorum.ts";
 import type { AcceptorState } from "../acceptor.ts";
 import { ackOf, type ClientState, outstandingOf } from "../client.ts";
@@ -57,18 +58,44 @@ export function viewOf(options: Options) {
     const clientViews = clients.map(clientView);
     const replicaViews = together.map(replicaView);
     let learnerViews: ReturnType<typeof learnerView>[] | undefined;
-    const votesCast = () => acceptors.map(({ name }) => observed[`votes of ${name}`] ?? NONE);
-    // Cached, because several properties read the same votes in turn.
-    const votesIn = sameAsBefore((lists: readonly (readonly Entry[])[]): CastVote[] =>
-      acceptors.flatMap(({ name }, at) => (lists[at] ?? NONE).map((vote) => ({ acceptor: name, ...readable(vote) }))),
+    const votesCast = historiesOf(
+      observed,
+      acceptors.map(({ name }) => `votes of ${name}` as const),
     );
-    const castIn = sameAsBefore((lists: readonly (readonly Entry[])[]): (Entry & Answer)[] =>
-      acceptors.flatMap(({ name }, at) => (lists[at] ?? NONE).map((vote) => ({ from: name, ...vote }))),
+    const proposalsMade = historiesOf(
+      observed,
+      leaders.map(({ name }) => `proposals of ${name}` as const),
+    );
+    const votesIn = memoisedArray((...lists: Histories): CastVote[] =>
+      joined(acceptors, lists, (vote, acceptor) => ({ acceptor, ...readable(vote) })),
+    );
+    const castIn = memoisedArray((...lists: Histories): (Entry & Answer)[] =>
+      joined(acceptors, lists, (vote, from) => ({ from, ...vote })),
+    );
+    const proposalsIn = memoisedArray((...lists: Histories) =>
+      joined(leaders, lists, (proposal, by) => ({ by, ...readable(proposal) })),
     );
     const quorum = majority(options.servers - options.spares);
-    const chosenIn = sameAsBefore((lists: readonly (readonly Entry[])[]): Decision[] => {
-      if (membership) return chosenByMembers(castIn(lists), membership);
-      return options.recovery === "vectors" ? chosenTogether(castIn(lists), quorum) : chosenBy(votesIn(lists), quorum);
+    const chosenIn = memoisedArray((...lists: Histories): Decision[] => {
+      if (membership) return chosenByMembers(castIn(...lists), membership);
+      if (options.recovery === "vectors") return chosenTogether(castIn(...lists), quorum);
+      return chosenBy(votesIn(...lists), quorum);
+    });
+    const membersGiven = memoised(
+      (...lists: Histories) => membership && membersByChosen(chosenIn(...lists), membership),
+    );
+    const learnedIn = memoisedArray((...lists: LearnerState["chosen"][]) =>
+      joined(leaders, lists, ({ slot, value }, by) => ({ by, slot, value: nameOf(value) })),
+    );
+    const submitters = clients.map(({ node }, client) => {
+      const namesUpTo = memoisedArray((sent: number, acknowledged: number) =>
+        numbersTo(sent).flatMap((seq) => {
+          const op = opOf(client, seq);
+          const acks = [0 as Seq, ...numbersTo(Math.min(acknowledged, seq - 1))];
+          return acks.map((ack) => nameOf({ client, seq, op, ack }));
+        }),
+      );
+      return () => namesUpTo(node.sent, acknowledges && node.sent > 0 ? ackOf(node) : 0);
     });
 
     return {
@@ -81,27 +108,23 @@ export function viewOf(options: Options) {
 
       /** Every vote ever cast. */
       get votes() {
-        return votesIn(votesCast());
+        return votesIn(...votesCast());
       },
       /** Every vote ever cast, with its acceptor's crash vector. */
       get cast() {
-        return castIn(votesCast());
+        return castIn(...votesCast());
       },
       /** Every proposal ever made. */
       get proposals() {
-        return leaders.flatMap(({ name }) =>
-          (observed[`proposals of ${name}`] ?? []).map((proposal) => ({ by: name, ...readable(proposal) })),
-        );
+        return proposalsIn(...proposalsMade());
       },
       /** The decisions that follow from the votes, whether or not any node knows them. */
       get chosen() {
-        return chosenIn(votesCast());
+        return chosenIn(...votesCast());
       },
       /** The decisions that learners know, whether or not they have executed them. */
       get learned() {
-        return leaders.flatMap(({ name, node }) =>
-          node.chosen.map(({ slot, value }) => ({ by: name, slot, value: nameOf(value) })),
-        );
+        return learnedIn(...leaders.map(({ node }) => node.chosen));
       },
       get decisions(): Decision[] {
         return [...this.chosen, ...this.learned];
@@ -111,13 +134,7 @@ export function viewOf(options: Options) {
        * original.
        */
       get submitted() {
-        return clients.flatMap(({ node }, client) =>
-          numbersTo(node.sent).flatMap((seq) => {
-            const op = opOf(client, seq);
-            const acks = [0 as Seq, ...numbersTo(acknowledges ? Math.min(ackOf(node), seq - 1) : 0)];
-            return acks.map((ack) => nameOf({ client, seq, op, ack }));
-          }),
-        );
+        return submitters.flatMap((submitted) => submitted());
       },
       get acceptors() {
         return acceptorViews;
@@ -139,7 +156,7 @@ export function viewOf(options: Options) {
         return together.slice(options.servers - options.spares).map(({ name }) => name);
       },
       get membersIn() {
-        return membership && membersByChosen(this.chosen, membership);
+        return membership && membersGiven(...votesCast());
       },
       /** The chosen membership changes that add a member. */
       get changes() {
@@ -201,13 +218,14 @@ function requestIn(value: string) {
 type Acceptor = AcceptorState & Pick<AnyServerState, "base"> & Partial<Pick<AnyServerState, "recovery">>;
 
 function acceptorView({ name, node }: Named<Acceptor>) {
+  const votesIn = memoisedArray((votes: Acceptor["votes"]) => votes.map(readable));
   return {
     name,
     get promised(): number {
       return node.promised;
     },
     get votes() {
-      return node.votes.map(readable);
+      return votesIn(node.votes);
     },
     /** The first slot that it has not deleted. */
     get base() {
@@ -225,6 +243,14 @@ function acceptorView({ name, node }: Named<Acceptor>) {
 }
 
 function learnerView({ name, node }: Named<AnyLeaderState>, isCutOff: boolean, chosen: () => readonly Decision[]) {
+  const knownIn = memoisedArray((known: LearnerState["chosen"]) =>
+    known.map(({ slot, value }) => ({
+      slot: slot as number,
+      value: nameOf(value),
+      request: value === NOOP ? null : idOf(value),
+    })),
+  );
+  const textOfCache = memoised(textOf);
   return {
     name,
     isCutOff,
@@ -242,14 +268,11 @@ function learnerView({ name, node }: Named<AnyLeaderState>, isCutOff: boolean, c
     },
     /** The decisions that it knows, including those covered by its snapshot. */
     get learned() {
-      const known = node.chosen.map(({ slot, value }) => ({
-        slot: slot as number,
-        value: nameOf(value),
-        request: value === NOOP ? null : idOf(value),
-      }));
+      const known = knownIn(node.chosen);
       const { position } = node.snapshot;
       if (position === 0) return known;
-      const covered = chosen().filter(({ slot = 0 }) => slot < position && !known.some((each) => each.slot === slot));
+      const slots = new Set(known.map(({ slot }) => slot));
+      const covered = chosen().filter(({ slot = 0 }) => slot < position && !slots.has(slot));
       const read = covered.map(({ slot = 0, value }) => ({ slot, value, request: requestIn(value)?.id ?? null }));
       return [...read, ...known].sort((a, b) => a.slot - b.slot);
     },
@@ -263,7 +286,7 @@ function learnerView({ name, node }: Named<AnyLeaderState>, isCutOff: boolean, c
       return cachesOf(node.cache);
     },
     get cache() {
-      return textOf(node.cache);
+      return textOfCache(node.cache);
     },
   };
 }
@@ -293,15 +316,25 @@ function clientView({ name, node }: Named<ClientState>) {
   };
 }
 
-const NONE: readonly Entry[] = [];
+/** The votes or proposals of each node. */
+type Histories = (readonly Entry[])[];
 
-/** Memoizes the last result, and returns it again if the same arrays are passed. */
-function sameAsBefore<List, Result>(make: (lists: readonly List[]) => Result): (lists: readonly List[]) => Result {
-  let last: { readonly lists: readonly List[]; readonly result: Result } | undefined;
-  return (lists) => {
-    if (!last?.lists.every((list, at) => list === lists[at])) last = { lists, result: make(lists) };
-    return last.result;
-  };
+const NONE: readonly Entry[] = Object.freeze([]);
+
+function historiesOf(
+  observed: MultiPaxosState["observed"],
+  observers: readonly `${"votes" | "proposals"} of ${string}`[],
+) {
+  return (): Histories => observers.map((observer) => observed[observer] ?? NONE);
+}
+
+/** Joins the nodes' arrays into one, converting each item with the name of its node. */
+function joined<Item, Seen>(
+  nodes: readonly { readonly name: Address }[],
+  lists: readonly (readonly Item[])[],
+  convert: (item: Item, node: Address) => Seen,
+): Seen[] {
+  return nodes.flatMap(({ name }, at) => (lists[at] ?? []).map((item) => convert(item, name)));
 }
 
 /** Names the nodes of a role. `nodes` is undefined if the role has none. */
