@@ -38,7 +38,7 @@ export function longRuns(small: Checkable, large: Checkable, property: Evaluable
   const walked = walkedRuns(large, property);
   const hidden: Failure[] = [];
   const sources = shortRuns(small, property.name, count);
-  const runner = new Runs<unknown>(large.system, property, 0);
+  const runner = new Runs<unknown>(large.system, [property], 0);
   for (let seed = 1; seed <= 2 * count && walked.length + hidden.length < count; seed++) {
     const source = sources[seed % sources.length];
     const steps = source && hiddenIn(runner, source, seed);

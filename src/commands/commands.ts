@@ -55,6 +55,7 @@ Exit codes: 0 held, 1 violated, 2 usage or internal error,
     notes: `
 Reporters: text, json, junit, github, or a file that exports one.
 With --time, the simulation continues until the time limit.
+A failing run is shrunk, and saved both as it was found and as it is shown.
 Ctrl-C stops the simulation and prints the partial results.
 Exit codes: 0 no failure found (not a proof), 1 violated,
             2 usage or internal error, 3 inconclusive or vacuous,

@@ -54,6 +54,8 @@ const servers = wholeNumber(1, 9, "a number of servers from 1 to 9");
 const clients = wholeNumber(1, 100, "a number of clients from 1 to 100");
 const threads = wholeNumber(1, 64, "a number of threads from 1 to 64");
 
+const timeOrZero = (given: Given, name: string) => (/^0+s?$/.test(last(given) ?? "") ? 0 : TIME(given, name));
+
 const MOST_SHARDS = 1000;
 const shard = valueReader(
   `a shard number and a shard count, such as 1/4, with at most ${MOST_SHARDS} shards`,
@@ -120,6 +122,7 @@ const OPTIONS = {
   to: option("--to WITNESS", "stop counting at this witness; repeatable", "costs", names, "every witness"),
   full: option("--full", "include the large configurations", "check simulate mutants", isGiven),
   ...LIMITS,
+  shrinkTime: option("--shrink-time T", "time for shrinking a failure, or 0 for none", "simulate", timeOrZero, "10s"),
   workers: option("--workers N", "number of threads", "check simulate mutants", threads, "one per core for long jobs"),
   shard: option("--shard I/N", "run shard I of N; combine the results with synod merge", "check simulate", shard),
   weightsFile: option("--costs FILE", "balance shards using a file from --reporter costs", "check", last),

@@ -66,6 +66,10 @@ export function printerFor(
       status.show(name, `${states}${count(done)} of ${count(chosen.length)} done  ${seconds(total)}`, total);
     },
 
+    shrinking({ name }: Chosen, elapsed: number): void {
+      status.show(name, `shrinking a failure  ${seconds(elapsed)}`, elapsed);
+    },
+
     /** Called for each outcome that an earlier thread already printed. */
     recall(): void {
       last = isOverview ? "line" : "block";

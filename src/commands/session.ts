@@ -8,7 +8,15 @@ import { setImmediate } from "node:timers";
 import { count } from "../base/numbers.ts";
 import { errorFrom, SynodError } from "../errors.ts";
 import { printable, wrapped } from "../report/parts/layout.ts";
-import { type Answer, type AnyOutcome, errorData, resultsIn, TOOL } from "../report/run.ts";
+import {
+  type Answer,
+  type AnyOutcome,
+  errorData,
+  resultsIn,
+  type ShownFailure,
+  type ShownResult,
+  TOOL,
+} from "../report/run.ts";
 import { replayLine } from "../report/trace/trace-of.ts";
 import type * as Keep from "../shrink/keep.ts";
 import { baseOf, isAbout, KEPT, type SavedFailure, savedIn } from "../trace/saved.ts";
@@ -28,6 +36,8 @@ import { savedOf } from "./traces.ts";
 export interface Source {
   /** Called for each configuration in order. */
   find(chosen: Chosen, onProgress: OnProgress): Promise<Answer>;
+  /** Returns the failures of a simulation, shrunk. */
+  shrink?(chosen: Chosen, result: ShownResult, onProgress: (seconds: number) => void): Promise<readonly ShownFailure[]>;
   end?(): Promise<unknown>;
 }
 
@@ -131,11 +141,24 @@ class Session {
       await new Promise(setImmediate);
       const late = terminal.late?.();
       if (late !== undefined) throw late;
-      return { name, about, command, ...answer, ...this.saver.saveFailures(chosen, answer) };
+      // Save the originals first, so that they survive even if shrinking has to be killed.
+      const files = this.saver.saveFailures(chosen, answer);
+      const described = { name, about, command };
+      if ("gone" in answer || answer.result.failures.length === 0) return { ...described, ...answer, ...files };
+      const shrunk = await this.shrunk(chosen, answer.result, source);
+      return { ...described, ...answer, ...files, result: this.saver.saveShrunk(chosen, shrunk, files) };
     } catch (thrown) {
       this.fail(thrown, name);
       return { name, about, command, ...this.saver.saveError(chosen, thrown) };
     }
+  }
+
+  /** Shrinks only what the report shows, so that simulating many seeded bugs stays fast. */
+  private async shrunk(chosen: Chosen, result: ShownResult, source: Source): Promise<ShownResult> {
+    if (source.shrink === undefined || !this.saver.isShownInFull(result)) return result;
+    const failures = await source.shrink(chosen, result, (seconds) => this.printer.shrinking(chosen, seconds));
+    await awaitSignal(this.job.terminal.signal);
+    return { ...result, failures };
   }
 
   private async report(reporter: NamedReporter, seconds: number, left: readonly string[]): Promise<void> {

@@ -12,6 +12,7 @@ import { retriedOn } from "../trace/saved.ts";
 import type { Options } from "./options.ts";
 import { type Chosen, choose } from "./selection.ts";
 import { runSession } from "./session.ts";
+import { shrunkFailures } from "./shrink-failures.ts";
 import type { Terminal } from "./terminal.ts";
 import { workerCount } from "./threads/side-by-side.ts";
 import { savedOf } from "./traces.ts";
@@ -52,6 +53,7 @@ export async function simulateCommand(terminal: Terminal, options: Options): Pro
         const settings = { ...limits, crew, ...(shard && { shard }), seed, signal, onProgress };
         return { result: withSavedRuns(await simulate(model, settings), retried), retried };
       },
+      shrink: (each, result, onProgress) => shrunkFailures(each, result, options, signal, onProgress),
     }),
   });
 }

@@ -2,11 +2,23 @@
 import { join, resolve } from "node:path";
 import { accountOf, shortestText } from "../report/account.ts";
 import type { Explanation, Picture } from "../report/page/picture.ts";
-import { type Answer, type Broken, errorData, type Found, isOfRuns } from "../report/run.ts";
+import { present } from "../report/parts/layout.ts";
+import {
+  type Answer,
+  type Broken,
+  errorData,
+  type Found,
+  isOfRuns,
+  type Result,
+  type ShownFailure,
+  type ShownResult,
+  type ShrunkFailure,
+} from "../report/run.ts";
 import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../report/trace/trace-of.ts";
 import type { keepFailure } from "../shrink/keep.ts";
 import { ModelError } from "../trace/exception.ts";
 import type { ReplayedStep } from "../trace/replay.ts";
+import { textOfEvents } from "../trace/retrace.ts";
 import { KEPT } from "../trace/saved.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
 import type { Options } from "./options.ts";
@@ -30,6 +42,7 @@ interface SaveOptions extends Partial<Pick<Picture, "notes" | "stages">> {
   /** Whether `--save` applies to this failure. */
   readonly isKept: boolean;
   readonly hasPage: boolean;
+  readonly isShrunk?: boolean;
 }
 
 /** What was saved for one failure. A path is absent if its file was not written. */
@@ -48,15 +61,19 @@ export class TraceSaver {
     this.context = context;
   }
 
+  /** Returns whether the report shows a result's counterexample, rather than just a summary. */
+  isShownInFull({ asExpected }: Result): boolean {
+    return !asExpected || this.context.isSingle || this.context.options.verbose;
+  }
+
   /** Saves the failures in a result, and returns their files keyed by property. */
   saveFailures(
     chosen: Chosen,
     { result, explanations }: Answer,
   ): Required<Pick<Found, "traces" | "replays" | "pictures" | "explanations">> {
-    const { terminal, options, isSingle } = this.context;
-    const isShownInFull = !result.asExpected || isSingle || options.verbose;
+    const { terminal, options } = this.context;
     // The HTML overview links to the page of every run.
-    const hasPage = isShownInFull || options.reporters.includes("html");
+    const hasPage = this.isShownInFull(result) || options.reporters.includes("html");
     const saved = accountOf(result).failures.map(({ counterexample, random }) => {
       const origin = { ...originOf(terminal.folder, chosen), random };
       return this.save(chosen, traceOf(result, counterexample, origin), counterexample.steps, {
@@ -72,6 +89,37 @@ export class TraceSaver {
       pictures: byProperty(saved, (files) => files.picture),
       explanations: explanations ?? byProperty(saved, (files) => files.explanation),
     };
+  }
+
+  /** Saves the shrunk runs of a result next to the originals, and returns the result with their files. */
+  saveShrunk(chosen: Chosen, result: ShownResult, originals: ReturnType<TraceSaver["saveFailures"]>): ShownResult {
+    const filesOf = ({ counterexample: original, run, strategy }: ShownFailure, { counterexample }: ShrunkFailure) => {
+      const { property, steps } = counterexample;
+      if (textOfEvents(counterexample) === textOfEvents(original)) {
+        const { traces, replays, pictures, explanations } = originals;
+        const explanation = explanations?.get(property);
+        return {
+          trace: traces.get(property),
+          replay: replays.get(property),
+          picture: pictures.get(property),
+          explanation,
+        };
+      }
+      const origin = {
+        ...originOf(this.context.terminal.folder, chosen),
+        random: { seed: result.seed, run, strategy },
+      };
+      const how = { isKept: false, hasPage: true, isShrunk: true };
+      return this.save(chosen, traceOf(result, counterexample, origin), steps, how);
+    };
+    const failures = result.failures.map((failure) => {
+      const { shrunk } = failure;
+      if (shrunk === undefined) return failure;
+      // A merged result has no model, so it keeps the explanation from its shard.
+      const { trace, replay, picture, explanation = shrunk.explanation } = filesOf(failure, shrunk);
+      return { ...failure, shrunk: { ...shrunk, trace, replay, picture, explanation } };
+    });
+    return { ...result, failures };
   }
 
   /** Describes the error that aborted a configuration. If model code threw it, also saves the run that led to it. */
@@ -90,7 +138,7 @@ export class TraceSaver {
     { build, whole = build, file }: Chosen,
     trace: Trace,
     steps: readonly ReplayedStep[],
-    { isKept, hasPage, ...notes }: SaveOptions,
+    { isKept, hasPage, isShrunk, ...notes }: SaveOptions,
   ): SavedFiles {
     const { terminal, options, keepFailure, canWrite, onWriteError } = this.context;
     const { folder } = terminal;
@@ -99,7 +147,11 @@ export class TraceSaver {
     if (!canWrite()) return files;
     try {
       // The suffix keeps the traces of random runs from replacing those of a search.
-      const name = traceFileName(trace.model, trace.property, ...(trace.random ? ["random"] : []));
+      const name = traceFileName(
+        trace.model,
+        trace.property,
+        ...present(trace.random && "random", isShrunk && "shrunk"),
+      );
       const path = join(options.out, "traces", name);
       writeTrace(resolve(folder, path), trace);
       files.trace = path;

@@ -6,7 +6,7 @@ import { type SimulatedProperty, typicalOf } from "../simulate/result.ts";
 import type { Chance } from "../trace/exception.ts";
 import { present, printable } from "./parts/layout.ts";
 import { lengthText, type Mark } from "./parts/trace-text.ts";
-import { isOfRuns, type Result, statusOf } from "./run.ts";
+import { isOfRuns, type Result, type ShrunkFailure, statusOf } from "./run.ts";
 
 /** A property or a witness with its result. */
 export interface Point {
@@ -19,7 +19,11 @@ export interface Point {
 }
 
 /** A counterexample, and the random run that found it. `random` is absent if it came from a search or a saved trace. */
-export type Failure = { readonly counterexample: Counterexample; readonly random?: Chance | undefined };
+export interface Failure {
+  readonly counterexample: Counterexample;
+  readonly random?: Chance | undefined;
+  readonly shrunk?: ShrunkFailure | undefined;
+}
 
 const MARKS = { held: "✓", caught: "✓", failed: "✗", violated: "✗", open: "?", unknown: "?" } as const;
 
@@ -60,9 +64,10 @@ function missingIn(result: Result, failures: readonly Failure[]): string | undef
 function failuresIn(result: Result): Failure[] {
   if (!isOfRuns(result))
     return result.properties.flatMap(({ counterexample }) => (counterexample ? { counterexample } : []));
-  return result.failures.map(({ counterexample, run, strategy }) => {
+  return result.failures.map(({ counterexample, run, strategy, shrunk }) => {
     return {
       counterexample,
+      shrunk,
       random: counterexample.saved === undefined ? { seed: result.seed, run, strategy } : undefined,
     };
   });

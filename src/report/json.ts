@@ -4,10 +4,10 @@ import type { Evidence } from "../define/evidence.ts";
 import { placeless } from "../define/site.ts";
 import { reasonOf } from "../errors.ts";
 import type { Shrunk } from "../shrink/shrink.ts";
-import { type SimulatedProperty, type SimulationResult, typicalOf } from "../simulate/result.ts";
+import { type SimulatedProperty, typicalOf } from "../simulate/result.ts";
 import { decoded, replacer, withTypes } from "../trace/encoding.ts";
 import type { Replayed } from "./parts/failure.ts";
-import type { AnyOutcome, CommandRun, Report, Setting } from "./run.ts";
+import type { AnyOutcome, CommandRun, Report, Setting, ShownResult, ShrunkFailure } from "./run.ts";
 import { goneIn, isFound, isOfRuns, TOOL, verdictOn } from "./run.ts";
 
 const REPORT_VERSION = 1;
@@ -35,7 +35,7 @@ export function documentText(contents: object): string {
   return `${JSON.stringify({ reportVersion: REPORT_VERSION, tool: TOOL, ...contents }, withTypes, 2)}\n`;
 }
 
-type OwnFields = Partial<Pick<CheckResult, "stages"> & Pick<SimulationResult, "failures" | "coverage">>;
+type OwnFields = Partial<Pick<CheckResult, "stages"> & Pick<ShownResult, "failures" | "coverage">>;
 
 /** Result fields that the document omits or represents differently. */
 const LEFT_OUT = ["definedAt", "changed", "covered", "enabled", "neverEnabled", "delays", "rounds", "seconds", "rate"];
@@ -55,13 +55,18 @@ function resultData(outcome: AnyOutcome): object {
       const { counterexample, goalTimes, ...property } = placeless(each);
       return {
         ...property,
-        ...(counterexample && { saved: counterexample.saved, ...runData(counterexample, traces) }),
+        ...(counterexample && {
+          saved: counterexample.saved,
+          ...runData(counterexample, traces.get(counterexample.property)),
+        }),
         ...(goalTimes && { goalTimes: { ...typicalOf(goalTimes), open: goalTimes.open } }),
       };
     }),
     witnesses: (witnesses as CheckResult["witnesses"]).map(placeless),
-    failures: failures?.map(({ counterexample, run, strategy }) => {
-      return { property: counterexample.property, run, strategy, ...runData(counterexample, traces) };
+    failures: failures?.map(({ counterexample, run, strategy, shrunk }) => {
+      const { property } = counterexample;
+      const original = runData(counterexample, traces.get(property));
+      return { property, run, strategy, ...original, shrunk: shrunk && shrunkData(shrunk) };
     }),
     ...(coverage && { coverage: { ...coverage, curve } }),
     stages: stages.length > 0 ? stages : undefined,
@@ -71,9 +76,12 @@ function resultData(outcome: AnyOutcome): object {
   };
 }
 
-function runData(counterexample: Counterexample, traces: ReadonlyMap<string, string>): object {
-  const { property, start, steps, loop, evidence } = counterexample;
-  return { start, steps: steps.length, loop, evidence: writable(evidence), trace: traces.get(property) };
+function runData({ start, steps, loop, evidence }: Counterexample, trace: string | undefined): object {
+  return { start, steps: steps.length, loop, evidence: writable(evidence), trace };
+}
+
+function shrunkData({ counterexample, trace, isShortest, stoppedBy, error }: ShrunkFailure): object {
+  return { ...runData(counterexample, trace), isShortest, stoppedBy, error };
 }
 
 /** `shrunk` and `trace` (the shrunk trace's path) are given if shrinking was attempted and the trace still fails. */

@@ -49,12 +49,12 @@ function suiteOf(outcome: AnyOutcome): Suite {
   const troubles = troublesOf(outcome);
   if (!isFound(outcome))
     return { name: outcome.name, cases: troubles.map(({ messages, render }) => errorCase(messages[0], render?.())) };
-  const { result, replays, explanations } = outcome;
+  const { result, traces, replays, explanations } = outcome;
   const { failures, points } = accountOf(result);
   const caseOf = (name?: string, mark = ""): Case => {
     const about = troubles.filter(({ property }) => property === name);
     const failure = failures.find(({ counterexample }) => counterexample.property === name);
-    const text = failure && failureText({ result, replays, explanations }, failure, PAGE);
+    const text = failure && failureText({ result, traces, replays, explanations }, failure, PAGE);
     const message = about.flatMap((each) => each.messages).join("; ");
     const open = { "?": "undecided: the search stopped early", "◇": "not reached so far" }[mark];
     const outcome = about.length > 0 ? "failure" : open === undefined ? "passed" : "skipped";

@@ -4,10 +4,11 @@
  */
 import { relative } from "node:path";
 import manifest from "../../package.json" with { type: "json" };
-import type { CheckResult } from "../check/result.ts";
+import type { CheckResult, Counterexample } from "../check/result.ts";
 import type { Site } from "../define/site.ts";
 import { SynodError } from "../errors.ts";
-import type { SimulationResult } from "../simulate/result.ts";
+import type { Shrunk } from "../shrink/shrink.ts";
+import type { RunFailure, SimulationResult } from "../simulate/result.ts";
 import { type ExceptionRun, ModelError } from "../trace/exception.ts";
 import type { Retried } from "../trace/saved.ts";
 import type { Explanation } from "./page/picture.ts";
@@ -16,9 +17,9 @@ import type { Status } from "./page/survey.ts";
 /** The name and version of the tool. */
 export const TOOL = `synod ${manifest.version}`;
 
-export type Result = CheckResult | SimulationResult;
+export type Result = CheckResult | ShownResult;
 
-export const isOfRuns = (result: Result): result is SimulationResult => "runs" in result;
+export const isOfRuns = (result: Result): result is ShownResult => "runs" in result;
 
 export interface ErrorData {
   /** The error code, such as `SYN010`. Unexpected errors have the code `SYN999`. */
@@ -65,7 +66,33 @@ export interface Checked extends Found<CheckResult> {
   readonly gone: readonly Retried[];
 }
 
-export interface Simulated extends Found<SimulationResult> {
+/** What `synod simulate` made of a failing run by shrinking it. */
+export interface ShrunkFailure {
+  readonly counterexample: Counterexample;
+  /** Whether a search proved that no shorter run violates the property. */
+  readonly isShortest: boolean;
+  readonly stoppedBy?: Shrunk["stoppedBy"] | undefined;
+  /** The option that set the time limit, if that was reached. */
+  readonly timeOption?: string;
+  /** The first error in a run that the shrinker tried. Such runs are skipped. */
+  readonly error?: string | undefined;
+  readonly explanation?: Explanation | undefined;
+  /** The paths of the trace and its page, and the command that replays it. */
+  readonly trace?: string | undefined;
+  readonly picture?: string | undefined;
+  readonly replay?: string | undefined;
+}
+
+/** A failure of `synod simulate`. Its `counterexample` is always the original run. */
+export interface ShownFailure extends RunFailure {
+  readonly shrunk?: ShrunkFailure;
+}
+
+export interface ShownResult extends SimulationResult {
+  readonly failures: readonly ShownFailure[];
+}
+
+export interface Simulated extends Found<ShownResult> {
   /** Every saved failure that was replayed. */
   readonly retried: readonly Retried[];
 }

@@ -4,7 +4,7 @@ import { count, plural } from "../base/numbers.ts";
 import type { Site } from "../define/site.ts";
 import { accountOf, type Failure, gapsIn } from "./account.ts";
 import { breakTexts } from "./explanation.ts";
-import { exceptionText, failureText } from "./parts/failure.ts";
+import { exceptionText, failureText, shownOf } from "./parts/failure.ts";
 import { PAGE } from "./parts/layout.ts";
 import { lengthText, startText } from "./parts/trace-text.ts";
 import { type Broken, type Found, isFound, isOfRuns, type Result } from "./run.ts";
@@ -27,7 +27,7 @@ export interface Trouble {
 
 export function troublesOf(outcome: Found | Broken): Trouble[] {
   if (!isFound(outcome)) return [troubleOfError(outcome)];
-  const { result, replays, explanations } = outcome;
+  const { result, traces, replays, explanations } = outcome;
   if (result.asExpected) return [];
   const { failures, missing } = accountOf(result);
   const extent = isOfRuns(result)
@@ -38,16 +38,16 @@ export function troublesOf(outcome: Found | Broken): Trouble[] {
   return [
     ...(missing === undefined ? [] : [trouble(result, "not violated", [`${missing} (${extent})`], absent)]),
     ...(verdict === "violated" ? failures : []).map((failure) => {
-      const { counterexample } = failure;
+      const { counterexample, explanation, replay } = shownOf(outcome, failure);
       const { property, evidence, start } = counterexample;
       const length = `violated ${lengthText(counterexample)}${originText(result, failure)}${afterStart(start)}`;
-      const breaks = breakTexts(explanations?.get(property)?.breaks ?? [{ property, message: evidence.message }]);
+      const breaks = breakTexts(explanation?.breaks ?? [{ property, message: evidence.message }]);
       const messages = [...breaks.slice(0, -1), `${breaks.at(-1)} (${length}; ${extent})`];
       return {
         ...trouble(result, "violated", messages, property),
-        replay: replays.get(property),
+        replay,
         run: { ...counterexample, ending: `${property}: ${evidence.message}` },
-        render: () => failureText({ result, replays, explanations }, failure, PAGE),
+        render: () => failureText({ result, traces, replays, explanations }, failure, PAGE),
       };
     }),
     ...(inconclusive?.kind === "missed" ? [] : gapsIn(result)).map(({ property, message }) =>

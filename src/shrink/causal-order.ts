@@ -9,13 +9,13 @@ import type { Runs, Step } from "./runs.ts";
 /** Longer runs are not reordered, because the number of orders to try is quadratic in the length. */
 const LONGEST_ORDERED = 150;
 
-/** Returns the steps in causal order, or unchanged if time runs out. */
+/** Returns the steps in causal order, or unchanged if the budget is spent first. */
 export function inCausalOrder(runs: Runs<unknown>, given: readonly Step[], isSpent = () => false): readonly Step[] {
   if (given.length > LONGEST_ORDERED) return given;
   const ordered: Step[] = [];
   let rest = given;
   while (rest.length > 0) {
-    const next = isSpent() ? undefined : nextOf(runs, ordered, rest);
+    const next = isSpent() ? undefined : runs.guarded(() => nextOf(runs, ordered, rest));
     if (next === undefined) return given;
     ordered.push(next);
     rest = rest.toSpliced(rest.indexOf(next), 1);
@@ -34,7 +34,7 @@ function nextOf(runs: Runs<unknown>, ordered: readonly Step[], rest: readonly St
     .sort((a, b) => a.rank - b.rank || a.place - b.place)
     .find(({ step }) => {
       const others = rest.toSpliced(rest.indexOf(step), 1);
-      return runs.run([...ordered, step, ...others], "exact")?.steps.length === ordered.length + rest.length;
+      return runs.candidate([...ordered, step, ...others], "exact")?.steps.length === ordered.length + rest.length;
     })?.step;
 }
 

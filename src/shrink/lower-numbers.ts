@@ -6,24 +6,33 @@ import { type Address, type Event, numberOf, roleOf } from "../define/event.ts";
 import { nodesByComponent } from "../define/system.ts";
 import type { Runs, Step } from "./runs.ts";
 
-/** Returns the smallest failing run found before time runs out. */
+/** Returns the smallest failing run found before the budget is spent. */
 export function withLowerNumbers(runs: Runs<unknown>, given: readonly Step[], isSpent = () => false): readonly Step[] {
-  const nodes = [...new Set(nodesByComponent(runs.walk.space.system))].filter((node) => node !== undefined);
   let best = given;
   let isSmaller = true;
   while (isSmaller) {
     isSmaller = false;
-    const steps = best;
-    for (const names of [...transpositions(steps), ...rotations(nodes as Address[])]) {
+    for (const steps of renamingsOf(runs, best)) {
       if (isSpent()) return best;
-      const found = runs.run(runs.stepsOf(steps.map((step) => renamed(step, names))))?.steps;
-      if (found === undefined || found.length > best.length) continue;
-      if (found.length === best.length && weightOf(found) >= weightOf(best)) continue;
+      const found = runs.candidate(steps)?.steps;
+      if (found === undefined || !isLower(found, best)) continue;
       best = found;
       isSmaller = true;
     }
   }
   return best;
+}
+
+/** Yields the schedules that result from permuting nodes. */
+export function* renamingsOf(runs: Runs<unknown>, steps: readonly Step[]): Generator<Step[]> {
+  const nodes = [...new Set(nodesByComponent(runs.walk.system))].filter((node) => node !== undefined);
+  for (const names of [...transpositions(steps), ...rotations(nodes as Address[])])
+    yield runs.stepsOf(steps.map((step) => renamed(step, names)));
+}
+
+/** Returns whether a run is shorter than another, or has the same length and lower numbers. */
+export function isLower(steps: readonly Step[], others: readonly Step[]): boolean {
+  return steps.length === others.length ? weightOf(steps) < weightOf(others) : steps.length < others.length;
 }
 
 /** Returns every swap of two nodes in the same role, up to the highest-numbered node that occurs in the steps. */

@@ -17,8 +17,20 @@ import type { Events } from "../trace/retrace.ts";
 /** A step whose event is the walk's interned event object. See `stepsOf`. */
 export type Step = TraceStep;
 
-/** A run up to the violation. */
-export type Run = Omit<Events, "initial">;
+/** A property that a single run can violate. */
+export type Shrinkable<State> = Evaluable<State> | RunProperty<State>;
+
+/** A run up to the first violation. */
+export interface Run<State> extends Omit<Events, "initial"> {
+  readonly violated?: Shrinkable<State> | undefined;
+}
+
+interface RunsOptions {
+  /** Which runs to return: only those that violate a property (the default), or any. */
+  readonly wants?: "failing" | "any";
+  /** Called with an exception that the model throws in a candidate, which is then rejected. The default rethrows it. */
+  readonly onException?: ((thrown: unknown) => void) | undefined;
+}
 
 /** A step that is enabled in the walk's current state, with its encoding and its position there. */
 interface Enabled extends Step {
@@ -27,21 +39,38 @@ interface Enabled extends Step {
   readonly step: number;
 }
 
+type Matching = "exact" | "similar";
+
+function rethrow(thrown: unknown): never {
+  throw thrown;
+}
+
 export class Runs<State> {
   readonly walk: CachedWalk<State>;
   initial: number;
   /** The number of schedules executed. */
   tries = 0;
+  /** The number of steps in those schedules, including skipped ones, up to the violation. */
+  stepsTried = 0;
+  readonly onException: (thrown: unknown) => void;
+  private readonly wants: "failing" | "any";
   /** Caches each event's similarity key (see `kindOf`). */
   private readonly kinds = new Map<Event, string>();
   private readonly steps = new Map<string, Step>();
-  /** Returns the violation in the walk's current state, if there is one. */
-  readonly failure: () => Omit<Run, "steps"> | undefined;
+  /** For each property, a function that returns its violation in the walk's current state, if there is one. */
+  private readonly monitors: readonly (() => Omit<Run<State>, "steps"> | undefined)[];
 
-  constructor(system: System<State>, property: Evaluable<State> | RunProperty<State>, initial: number) {
+  constructor(
+    system: System<State>,
+    properties: readonly Shrinkable<State>[],
+    initial: number,
+    { wants = "failing", onException = rethrow }: RunsOptions = {},
+  ) {
     this.walk = new CachedWalk(system);
     this.initial = initial;
-    this.failure = isEvaluable(property) ? this.tracked(property) : this.endless(property);
+    this.wants = wants;
+    this.onException = onException;
+    this.monitors = properties.map((each) => (isEvaluable(each) ? this.tracked(each) : this.endless(each)));
   }
 
   /** Interns the events of the steps, so that equal events are the same object. The other methods require this. */
@@ -49,8 +78,8 @@ export class Runs<State> {
     return steps.map(({ event, choice }) => ({ event: this.walk.events.of(event).event, choice }));
   }
 
-  /** Returns the steps taken up to the violation, or undefined if the run does not fail. */
-  run(steps: readonly Step[], matching: "exact" | "similar" = "similar"): Run | undefined {
+  /** Returns the steps taken up to the first violation, or undefined if the run is not wanted. */
+  run(steps: readonly Step[], matching: Matching = "similar"): Run<State> | undefined {
     const { walk } = this;
     this.tries++;
     walk.start(this.initial);
@@ -58,13 +87,37 @@ export class Runs<State> {
     let failure = this.failure();
     for (const step of steps) {
       if (failure !== undefined) break;
+      this.stepsTried++;
       const found = this.exactly(step) ?? (matching === "similar" ? this.mostSimilarTo(step) : undefined);
       if (found === undefined) continue;
       taken.push(this.stepFor(found));
       walk.take(found.group, found.place);
       failure = this.failure();
     }
-    return failure && { ...failure, steps: taken };
+    return failure !== undefined || this.wants === "any" ? { ...failure, steps: taken } : undefined;
+  }
+
+  /** Like `run`, but for a schedule that the shrinker has made up, in which the model may throw. */
+  candidate(steps: readonly Step[], matching: Matching = "similar"): Run<State> | undefined {
+    return this.guarded(() => this.run(steps, matching));
+  }
+
+  /** Returns the result of `work`, or undefined if it throws and `onException` accepts that. */
+  guarded<Result>(work: () => Result): Result | undefined {
+    try {
+      return work();
+    } catch (thrown) {
+      this.onException(thrown);
+      return undefined;
+    }
+  }
+
+  private failure(): Omit<Run<State>, "steps"> | undefined {
+    for (const monitor of this.monitors) {
+      const failure = monitor();
+      if (failure !== undefined) return failure;
+    }
+    return undefined;
   }
 
   /** Executes steps, which must be enabled. Returns the steps enabled just before and just after the last one. */
@@ -75,16 +128,22 @@ export class Runs<State> {
     let before: Step[] = [];
     for (const [at, step] of steps.entries()) {
       if (at === steps.length - 1) before = enabled();
-      const { group, place } = this.exactly(step)!;
-      walk.take(group, place);
+      this.take(step);
     }
     return { before, now: enabled() };
   }
 
   /** Returns the state reached by executing the steps, which must be enabled. */
   valuesAfter(steps: readonly Step[]): readonly Value[] {
-    this.enabledAfter(steps);
-    return [...this.walk.values];
+    const { walk } = this;
+    walk.start(this.initial);
+    for (const step of steps) this.take(step);
+    return [...walk.values];
+  }
+
+  private take(step: Step): void {
+    const { group, place } = this.exactly(step)!;
+    this.walk.take(group, place);
   }
 
   /** Returns the enabled steps of the wanted events in definition order. Only their reducers are run. */
@@ -119,8 +178,9 @@ export class Runs<State> {
     const { walk } = this;
     const evaluator = new Evaluator(walk.space, [property]);
     const fails = (before: Int32Array) => evaluator.fails(evaluator.properties[0]!, before, 0, walk.row, 0);
+    const failure = { violated: property };
     return () =>
-      (property.kind === "step" ? walk.hasChanged && fails(walk.rowBefore) : fails(walk.row)) ? {} : undefined;
+      (property.kind === "step" ? walk.hasChanged && fails(walk.rowBefore) : fails(walk.row)) ? failure : undefined;
   }
 
   private endless(property: RunProperty<State>) {
@@ -128,7 +188,7 @@ export class Runs<State> {
     return () => {
       progress.startAfresh();
       const [broken] = progress.look();
-      return broken && { loop: broken.loop };
+      return broken && { violated: property, loop: broken.loop };
     };
   }
 }

@@ -1,12 +1,12 @@
 /**
- * `synod/fast-check`: exposes random runs as a fast-check arbitrary. fast-check only draws the number that identifies a
- * run, and does not shrink it (docs/decisions/0010-fast-check-does-not-shrink-schedules.md).
+ * `synod/fast-check`: exposes random runs as a fast-check arbitrary. fast-check draws the number that identifies a run,
+ * and shrinks a failing run by trying the candidates that Synod proposes (docs/decisions/0010-shrinking-events.md).
  */
 import { createRequire } from "node:module";
 // biome-ignore lint/suspicious/noTsIgnore: the import is an error only if fast-check is not installed.
 /** @ts-ignore `synod` re-exports `schedules`, so these types must compile without fast-check. */
 import type * as fc from "fast-check";
-import { plural } from "../base/numbers.ts";
+import { count, plural } from "../base/numbers.ts";
 import { reproduced } from "../check/counterexample.ts";
 import type { Counterexample } from "../check/result.ts";
 import type { Event } from "../define/event.ts";
@@ -15,9 +15,10 @@ import { type Checkable, isSystem, requireCheckable } from "../define/model.ts";
 import type { System } from "../define/system.ts";
 import { exceptionText } from "../report/parts/failure.ts";
 import { PAGE } from "../report/parts/layout.ts";
-import { briefSettings, type TraceView, traceText } from "../report/parts/trace-text.ts";
+import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
 import { errorData } from "../report/run.ts";
 import { exceptionTraceOf, traceOf } from "../report/trace/trace-of.ts";
+import { type Candidate, candidatesOf, violable } from "../shrink/candidates.ts";
 import { SEEDS } from "../simulate/random.ts";
 import { Runner, resolved } from "../simulate/runner.ts";
 import { ModelError, withTrace } from "../trace/exception.ts";
@@ -48,6 +49,7 @@ export interface Run<State> {
 /**
  * Returns an arbitrary that generates runs of a model, or of a bare system with no properties. For example:
  * `fc.property(schedules(raft()), ({ holds }) => holds)`.
+ * A failing run shrinks to shorter runs of the model, whether it violates a property or fails the caller's predicate.
  *
  * Throws SYN004 for an unknown strategy. If model code throws while a run is being generated, the exception propagates
  * together with the trace that led to it.
@@ -66,14 +68,35 @@ export function schedules<State>(
   const { strategy, depth } = options;
   const runner = new Runner(checkable, { strategy, depth });
   // Load lazily, because applications that import `synod` may not have fast-check installed.
-  const { integer, noBias, noShrink }: typeof fc = createRequire(import.meta.url)("fast-check");
-  let runs = 0;
-  const generate = (seed: number) => {
-    const run = runOf(checkable, runner, seed);
-    if (++runs === RUNS_BEFORE_WARNINGS) emitWarnings(warningsAfterRuns(checkable.name, runner));
-    return run;
-  };
-  return noShrink(noBias(integer({ min: 0, max: SEEDS - 1 })).map(generate));
+  const { Arbitrary, Stream, Value, integer }: typeof fc = createRequire(import.meta.url)("fast-check");
+  const seeds = integer({ min: 0, max: SEEDS - 1 });
+
+  function* valuesAfter(context: unknown): Generator<fc.Value<Run<State>>> {
+    if (!(context instanceof Drawn)) return;
+    for (const drawn of (context as Drawn<State>).simpler()) yield new Value(drawn.run, drawn);
+  }
+
+  class Schedules extends Arbitrary<Run<State>> {
+    private runs = 0;
+
+    generate(random: fc.Random): fc.Value<Run<State>> {
+      const drawn = generated(checkable, runner, seeds.generate(random, undefined).value);
+      if (++this.runs === RUNS_BEFORE_WARNINGS) emitWarnings(warningsAfterRuns(checkable.name, runner));
+      return new Value(drawn.run, drawn);
+    }
+
+    /** The events of a run do not identify it, since they omit its initial state and its choices. */
+    canShrinkWithoutContext(_value: unknown): _value is Run<State> {
+      return false;
+    }
+
+    shrink(_run: Run<State>, context: unknown): ReturnType<fc.Arbitrary<Run<State>>["shrink"]> {
+      const values = valuesAfter(context);
+      // fast-check 5 replaced its streams with plain iterators.
+      return Stream === undefined ? (values as never) : new Stream(values);
+    }
+  }
+  return new Schedules();
 }
 
 /**
@@ -90,29 +113,11 @@ function warningsAfterRuns<State>(model: string, runner: Runner<State>): string[
   ];
 }
 
-function runOf<State>(model: Checkable<State>, runner: Runner<State>, seed: number): Run<State> {
-  const { system } = model;
+function generated<State>(model: Checkable<State>, runner: Runner<State>, seed: number): Drawn<State> {
   try {
     runner.playAlone(seed);
     const [found] = runner.failures;
-    const { schedule } = runner;
-    const { initial } = schedule;
-    let replayed: Replay | undefined;
-    // Most tests read only `holds`, which needs no replay.
-    const made = () => (replayed ??= replay(system.fresh(), initial, resolved(system.fresh(), schedule).steps));
-    const failure = found && reproduced(system.fresh(), found.property, { ...made(), initial, loop: found.loop });
-    return {
-      failure,
-      holds: failure === undefined,
-      get events() {
-        return made().steps.map(({ event }) => event);
-      },
-      get states() {
-        return made().states.map((values) => stateOf(system, values));
-      },
-      // fast-check calls this to print the value. A trace is saved only for runs that get printed.
-      [Symbol.for("fast-check/toStringMethod")]: () => `\n${runText(model, failure, failure ?? made())}\n`,
-    };
+    return new Drawn(model, { ...runner.schedule, loop: found?.loop, violated: found?.property });
   } catch (thrown) {
     const error = withTrace(model, thrown);
     if (error instanceof ModelError) {
@@ -124,23 +129,96 @@ function runOf<State>(model: Checkable<State>, runner: Runner<State>, seed: numb
   }
 }
 
-function runText<State>(
-  model: Checkable<State>,
-  failure: Counterexample | undefined,
-  { start, steps }: Pick<Replay, "start" | "steps">,
-): string {
-  const length = plural(steps.length, "step");
-  const { notes = [], commands = {} } = failure === undefined ? {} : followUpOf(model, traceOf(model, failure));
-  const view: TraceView = {
-    mark: "✗",
-    model: model.name,
-    property: failure?.property ?? "a run",
-    ending: failure === undefined ? `of ${length}` : `violated after ${length}`,
-    evidence: failure?.evidence,
-    start,
-    steps,
-    notes: [briefSettings(model), ...notes],
-    commands,
-  };
-  return traceText(view, PAGE);
+/** A run as fast-check sees it, together with what is needed to shrink and print it. */
+class Drawn<State> {
+  readonly run: Run<State>;
+  private readonly model: Checkable<State>;
+  private readonly candidate: Candidate<State>;
+  /** The run that this one is a candidate for, and the length of the generated run. */
+  private readonly parent: Drawn<State> | undefined;
+  private readonly lengthAtFirst: number;
+  private replayed: Replay | undefined;
+  /** Whether shrinking has moved on to another run. In verbose mode, fast-check prints such runs too. */
+  private isPassed = false;
+
+  /** Throws SYN023 if the run's violation does not reproduce. */
+  constructor(model: Checkable<State>, candidate: Candidate<State>, parent?: Drawn<State>) {
+    const { system } = model;
+    const { violated, initial, loop, steps } = candidate;
+    this.model = model;
+    this.candidate = candidate;
+    this.parent = parent;
+    this.lengthAtFirst = parent?.lengthAtFirst ?? steps.length;
+    const made = () => this.replay();
+    const failure = violated && reproduced(system.fresh(), violated, { ...made(), initial, loop });
+    this.run = {
+      failure,
+      get holds() {
+        // Warn only here, because a model needs no properties if the predicate examines the events or states.
+        if (violable(model).length === 0) emitWarnings([`${model.name}: ${ALWAYS_HOLDS}`]);
+        return failure === undefined;
+      },
+      get events() {
+        return made().steps.map(({ event }) => event);
+      },
+      get states() {
+        return made().states.map((values) => stateOf(system, values));
+      },
+      // fast-check calls this to print the value. A trace is saved only for runs that get printed.
+      [Symbol.for("fast-check/toStringMethod")]: () => `\n${this.text()}\n`,
+    };
+  }
+
+  /** Yields simpler runs. fast-check asks for them once this run has failed, and stops at the first that fails too. */
+  *simpler(): Generator<Drawn<State>> {
+    if (this.parent !== undefined) this.parent.isPassed = true;
+    for (const candidate of candidatesOf(this.model, this.candidate)) {
+      const drawn = this.confirmed(candidate);
+      if (drawn === undefined) continue;
+      yield drawn;
+      drawn.isPassed = true;
+    }
+  }
+
+  /** Rejects a candidate that cannot be replayed, because an error here would hide the failure being shrunk. */
+  private confirmed(candidate: Candidate<State>): Drawn<State> | undefined {
+    try {
+      return new Drawn(this.model, candidate, this);
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Most tests read only `holds`, which needs no replay unless it is false. */
+  private replay(): Replay {
+    const { system } = this.model;
+    const { candidate } = this;
+    this.replayed ??= replay(system.fresh(), candidate.initial, resolved(system.fresh(), candidate).steps);
+    return this.replayed;
+  }
+
+  private text(): string {
+    const { model, lengthAtFirst } = this;
+    const { failure } = this.run;
+    const { start, steps } = failure ?? this.replay();
+    const isSaved = failure !== undefined && !this.isPassed;
+    const { notes = [], commands = {} } = isSaved ? followUpOf(model, traceOf(model, failure)) : {};
+    const ending = failure === undefined ? `of ${plural(steps.length, "step")}` : `violated ${lengthText(failure)}`;
+    const view: TraceView = {
+      mark: "✗",
+      model: model.name,
+      property: failure?.property ?? "a run",
+      ending: steps.length < lengthAtFirst ? `${ending}, down from ${count(lengthAtFirst)}` : ending,
+      evidence: failure?.evidence,
+      start,
+      steps,
+      loop: failure?.loop,
+      notes: [briefSettings(model), ...notes],
+      commands: this.parent === undefined ? commands : { replay: commands.replay },
+    };
+    return traceText(view, PAGE);
+  }
 }
+
+const ALWAYS_HOLDS =
+  "`holds` is always true, because there is no property that a run can violate; pass a model with properties to schedules, or test `events` or `states`";

@@ -53,7 +53,7 @@ test("shrinks a long walk that delays its first violation to the minimal length"
   const { failure } = new RandomWalks(model, target).untilFailure(1, { walks: 100, depth: 200, putOff: 40 });
   if (failure === undefined) throw new Error("no walk fails");
   expect(failure.steps.length).toBeGreaterThan(40);
-  const runner = new Runs(model.system, target, 0);
+  const runner = new Runs(model.system, [target], 0);
   expect(runner.run(runner.stepsOf(failure.steps))?.steps).toHaveLength(failure.steps.length);
   const shrunk = await shrink(model, failure);
   expect(shrunk?.steps.length).toBeLessThanOrEqual(9);

@@ -27,7 +27,7 @@ export class RandomWalks<State> {
 
   /** All walks share one cache. */
   constructor({ system }: Checkable<State>, property: Evaluable<State>) {
-    this.runs = new Runs(system, property, 0);
+    this.runs = new Runs(system, [property], 0);
     this.property = property.name;
   }
 
@@ -44,23 +44,16 @@ export class RandomWalks<State> {
 
   private walk(random: () => number, depth: number, putOff: number): Step[] | undefined {
     const { runs } = this;
-    const { walk } = runs;
     const taken: Step[] = [];
-    walk.start(0);
-    if (runs.failure()) return taken;
-    let left = [...walk.events.keys()];
+    if (runs.run(taken) !== undefined) return taken;
+    let left = [...runs.enabledAfter(taken).now];
     while (taken.length < depth && left.length > 0) {
-      const [position] = left.splice(Math.floor(random() * left.length), 1) as [number];
-      const step = runs.stepAt(position);
-      walk.take(position);
-      const fails = runs.failure() !== undefined;
-      if (fails && taken.length < putOff) {
-        runs.run(taken, "exact");
-        continue;
-      }
+      const [step] = left.splice(Math.floor(random() * left.length), 1) as [Step];
+      const fails = runs.run([...taken, step], "exact") !== undefined;
+      if (fails && taken.length < putOff) continue;
       taken.push(step);
       if (fails) return taken;
-      left = [...walk.events.keys()];
+      left = [...runs.enabledAfter(taken).now];
     }
     return undefined;
   }

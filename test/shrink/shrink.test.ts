@@ -264,7 +264,7 @@ const hear = (from: number, round: number): TraceStep => ({
 });
 
 const scheduled = (steps: readonly TraceStep[]) => {
-  const runner = new Runs(pings, heardTwice, 0);
+  const runner = new Runs(pings, [heardTwice], 0);
   return { runner, schedule: runner.run(runner.stepsOf(steps))?.steps ?? [] };
 };
 

@@ -9,31 +9,55 @@ import type { Retried } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
 import { type Failure, reducedText, shortestText, stagesText } from "../account.ts";
 import type { Explanation } from "../page/picture.ts";
-import { type Exception, type Found, isOfRuns, placeIn, type Result } from "../run.ts";
+import { type Exception, type Found, isOfRuns, placeIn, type Result, type ShrunkFailure } from "../run.ts";
 import { type Layout, PAGE, present, printable, wrapped } from "./layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "./trace-text.ts";
 
-export type Saved = Pick<Found, "result" | "replays" | "pictures" | "explanations">;
+export type Saved = Pick<Found, "result" | "replays" | "pictures" | "explanations"> & Partial<Pick<Found, "traces">>;
+
+/** Returns the counterexample to show, which is the shrunk one if there is one, with its explanation and files. */
+export function shownOf({ replays, pictures, explanations }: Saved, { counterexample, shrunk }: Failure) {
+  const { property } = counterexample;
+  const explanation = explanations?.get(property);
+  return shrunk ?? { counterexample, explanation, replay: replays.get(property), picture: pictures?.get(property) };
+}
 
 /** Renders a failure. `more` contains additional notes. */
-export function failureText(
-  { result, replays, pictures, explanations }: Saved,
-  { counterexample, random }: Failure,
-  options: Layout,
-  more: readonly string[] = [],
-): string {
-  const { property } = counterexample;
-  const isExpected = property === result.expected;
+export function failureText(saved: Saved, failure: Failure, options: Layout, more: readonly string[] = []): string {
+  const { result, traces } = saved;
+  const { shrunk, counterexample: original } = failure;
+  const { counterexample, explanation, replay, picture } = shownOf(saved, failure);
+  const isExpected = original.property === result.expected;
+  const isShorter = counterexample.steps.length < original.steps.length;
+  const trace = traces?.get(original.property);
   const view: TraceView = {
     ...counterexample,
     mark: isExpected ? "✓" : "✗",
     model: result.name,
-    ending: `violated ${lengthText(counterexample)}${isExpected ? ", as expected" : ""}`,
-    explanation: explanations?.get(property),
-    notes: [...notesOn(result, { counterexample, random }), briefSettings(result), ...more],
-    commands: { replay: replays.get(property), page: pictures?.get(property) },
+    ending: present(
+      `violated ${lengthText(counterexample)}`,
+      isShorter && `down from ${plural(original.steps.length, "step")}`,
+      isExpected && "as expected",
+    ).join(", "),
+    explanation,
+    notes: [...notesOn(result, failure), ...(shrunk ? shrinkingNotes(shrunk) : []), briefSettings(result), ...more],
+    commands: {
+      replay,
+      page: saved.pictures && picture,
+      original: shrunk?.trace && shrunk.trace !== trace ? trace : undefined,
+    },
   };
   return traceText(view, options);
+}
+
+function shrinkingNotes({ isShortest, stoppedBy, timeOption, error }: ShrunkFailure): string[] {
+  const reasons = {
+    time: `ran out of time (${timeOption})`,
+    memory: "ran out of memory (--max-memory)",
+    interrupted: "was interrupted",
+  };
+  const doubt = present(stoppedBy && `shrinking ${reasons[stoppedBy]}`, "a shorter trace may exist").join(": ");
+  return present(isShortest ? "no shorter trace exists" : doubt, error && `error while shrinking: ${error}`);
 }
 
 /** Describes how a failure was found. */

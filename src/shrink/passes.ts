@@ -1,0 +1,131 @@
+/**
+ * The passes that shrink a failing schedule to a short, readable one. Delta debugging removes events, a search looks
+ * for shorter runs, numbers are lowered, and the remaining steps are put in causal order. The result violates the same
+ * property, though possibly with different evidence. The passes read no clock: only their caller can cut them short.
+ */
+import type { Checkable } from "../define/model.ts";
+import { isEvaluable, isLiveness } from "../define/property.ts";
+import { begunAt, type System } from "../define/system.ts";
+import type { Limits } from "../engine/limits.ts";
+import { inCausalOrder } from "./causal-order.ts";
+import { withLowerNumbers } from "./lower-numbers.ts";
+import { MOST_PAIRED, removalsFrom, without } from "./removals.ts";
+import type { Run, Runs, Shrinkable } from "./runs.ts";
+import { type Searched, shorterRun, type Work } from "./shorter-run.ts";
+
+const MAX_STATES = 50_000;
+/** How many states the search for a shorter suffix may visit from each state of the run. */
+const TAIL_STATES = 1_000;
+
+export interface PassOptions {
+  /** The maximum number of states that the search for a shorter run may visit. */
+  readonly maxStates?: number | undefined;
+  /** Returns the limits on time and memory for a search that starts now. */
+  readonly limits?: () => Partial<Limits>;
+  /** Called if one of those limits or an interrupt stops a search. */
+  readonly onStopped?: (limit: "time" | "memory" | "interrupted") => void;
+  /** Returns whether to abandon the last passes, which only improve readability and never pause. */
+  readonly isSpent: () => boolean;
+  readonly narrate?: ((sentence: string) => void) | undefined;
+}
+
+/** A failing run, and whether a search proved that no shorter one exists. */
+interface Shortest<State> {
+  readonly run: Run<State>;
+  readonly isProved: boolean;
+}
+
+export class Passes<State> {
+  private readonly model: Checkable<State>;
+  private readonly property: Shrinkable<State>;
+  private readonly runs: Runs<State>;
+  private readonly options: PassOptions;
+
+  /** `runs` must check only this property. Its `initial` changes if a shorter run starts in another state. */
+  constructor(model: Checkable<State>, property: Shrinkable<State>, runs: Runs<State>, options: PassOptions) {
+    this.model = model;
+    this.property = property;
+    this.runs = runs;
+    this.options = options;
+  }
+
+  *shrink(given: Run<State>): Work<Shortest<State>> {
+    const { runs, property } = this;
+    const { isSpent, narrate } = this.options;
+    const report = (stage: string, { steps }: Run<State>) => narrate?.(`${stage}: ${steps.length} steps`);
+    report("up to the violation", given);
+    const fewer = yield* this.withFewerEvents(given);
+    report("without redundant events", fewer);
+    let { run, isProved } = yield* this.shortest(fewer);
+    while (isEvaluable(property) && !isProved && run.steps.length <= MOST_PAIRED) {
+      const other = yield* this.withOtherEnd(run);
+      if (other === undefined) break;
+      run = yield* this.withFewerEvents(other);
+    }
+    report("after a search for shorter runs", run);
+    if (isEvaluable(property))
+      run = { steps: inCausalOrder(runs, withLowerNumbers(runs, run.steps, isSpent), isSpent) };
+    return { run, isProved };
+  }
+
+  /** Removes groups of events until no removal shortens the run any further. */
+  private *withFewerEvents(given: Run<State>): Work<Run<State>> {
+    let best = given;
+    let isShorter = true;
+    while (isShorter) {
+      isShorter = false;
+      for (const removal of removalsFrom(best.steps)) {
+        if (yield) return best;
+        const steps = without(best.steps, removal);
+        const found = steps.length < best.steps.length ? this.runs.candidate(steps) : undefined;
+        if (found === undefined) continue;
+        best = found;
+        isShorter = true;
+      }
+    }
+    return best;
+  }
+
+  /** Searches for a shorter run from the initial states. */
+  private *shortest(best: Run<State>): Work<Shortest<State>> {
+    const { runs } = this;
+    const { length } = best.steps;
+    if (length === 0) return { run: best, isProved: true };
+    const { found, isComplete } = yield* this.search(runs.walk.system, length, this.options.maxStates ?? MAX_STATES);
+    // For liveness properties the search reports a short lasso, but not necessarily the shortest.
+    const isInOrder = !isLiveness(this.property);
+    if (found === undefined) return { run: best, isProved: isComplete && isInOrder };
+    if (found.steps.length > length) return { run: best, isProved: false };
+    runs.initial = found.initial;
+    return { run: { steps: runs.stepsOf(found.steps), loop: found.loop }, isProved: isInOrder };
+  }
+
+  /** Searches for a shorter suffix from each state of the run, working backwards from the end. */
+  private *withOtherEnd({ steps }: Run<State>): Work<Run<State> | undefined> {
+    const { runs } = this;
+    for (let at = steps.length - 2; at > 0; at--) {
+      if (yield) return undefined;
+      const head = steps.slice(0, at);
+      const system = begunAt(runs.walk.system, runs.valuesAfter(head));
+      const { found } = yield* this.search(system, steps.length - at, TAIL_STATES);
+      if (found !== undefined) return { steps: [...head, ...runs.stepsOf(found.steps)] };
+    }
+    return undefined;
+  }
+
+  private *search(system: System<State>, length: number, maxStates: number): Work<Searched> {
+    if (yield) return { isComplete: false };
+    const { name, parameters } = this.model;
+    const limits = () => ({ ...this.options.limits?.(), maxStates });
+    try {
+      const searched = yield* shorterRun({ name, parameters, system }, this.property, length, limits);
+      const { stoppedBy } = searched;
+      if (stoppedBy !== undefined && stoppedBy !== "states" && stoppedBy !== "depth")
+        this.options.onStopped?.(stoppedBy);
+      return searched;
+    } catch (thrown) {
+      this.runs.onException(thrown);
+      return { isComplete: false };
+    }
+  }
+}

@@ -1,0 +1,70 @@
+/** An exhaustive search, within limits, for a run that violates a property in fewer steps than a known one. */
+import { never, thrownIn } from "../check/counterexample.ts";
+import { findingsOf } from "../check/findings.ts";
+import { ProgressCheck } from "../check/liveness/liveness.ts";
+import type { Counterexample } from "../check/result.ts";
+import type { Checkable } from "../define/model.ts";
+import { isEnding, isLiveness, type Property } from "../define/property.ts";
+import type { Evaluator } from "../engine/evaluation/evaluator.ts";
+import { type LimitKind, type Limits, limitsFrom } from "../engine/limits.ts";
+import { Search } from "../engine/search.ts";
+import { withTrace } from "../trace/exception.ts";
+
+/**
+ * Work that pauses often, so that it can run either synchronously or in time slices. It is resumed with true if it must
+ * finish as soon as possible.
+ */
+export type Work<Result> = Generator<void, Result, boolean>;
+
+/** How many milliseconds a search runs between pauses. This does not affect what it finds. */
+const SLICE = 30;
+
+export interface Searched {
+  readonly found?: Counterexample | undefined;
+  /** Whether every shorter run was covered. */
+  readonly isComplete: boolean;
+  readonly stoppedBy?: LimitKind | undefined;
+}
+
+/** Searches for a violation in fewer than `length` steps. Throws a ModelError if a function of the model throws. */
+export function* shorterRun<State>(
+  { name, parameters, system }: Pick<Checkable<State>, "name" | "parameters" | "system">,
+  property: Property<State>,
+  length: number,
+  given: () => Partial<Limits>,
+): Work<Searched> {
+  // A deadlock is detected only when its state is expanded, and a cycle only after all states have been.
+  const maxDepth = isLiveness(property) ? Number.POSITIVE_INFINITY : isEnding(property) ? length : length - 1;
+  const limits = () => limitsFrom({ ...given(), maxDepth });
+  const properties = [property.kind === "sometimes" ? never(property) : property];
+  let search: Search<State> | undefined;
+  try {
+    search = new Search(system, properties, { limits: limits() });
+    yield* finish(search, search, [search, ...search.ends]);
+    const progress = new ProgressCheck(search, limits());
+    yield* finish(progress, search, progress.all);
+    const { properties: results, stoppedBy } = findingsOf(search, progress);
+    const isComplete = results[0]?.status === "held" || stoppedBy === "depth";
+    return { found: results[0]?.counterexample, isComplete, stoppedBy };
+  } catch (thrown) {
+    throw withTrace({ name, parameters, system, properties }, thrown);
+  } finally {
+    search?.leave();
+  }
+}
+
+/** Runs `work` to completion. If it throws, one of the `evaluators` may know in which state. */
+function* finish<State>(
+  work: Search<State> | ProgressCheck<State>,
+  search: Search<State>,
+  evaluators: readonly { evaluator: Evaluator<State> }[],
+): Work<void> {
+  while (!work.isDone) {
+    try {
+      work.run(SLICE);
+    } catch (thrown) {
+      throw thrownIn(search, evaluators.find(({ evaluator }) => evaluator.unanswered)?.evaluator.unanswered, thrown);
+    }
+    if ((yield) && !work.isDone) work.interrupt();
+  }
+}
