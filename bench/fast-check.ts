@@ -18,7 +18,7 @@ const { values: options, positionals } = parseArgs({
 });
 const SEEDS = Number(options.seeds);
 if (!Number.isInteger(SEEDS) || SEEDS < 1) throw new Error("--seeds must be a positive integer");
-const RUNS = 20_000;
+const RUNS = 5000;
 
 /**
  * The bugs, and overrides that make their runs longer. They add only requests and faults, and no nodes, so the shortest
@@ -77,11 +77,14 @@ const ratios: number[] = [];
 for (const { model, set, bugs } of BUGS)
   for (const bug of bugs.filter((each) => `${model}/${each}`.includes(wanted))) {
     const name = `${model}/${bug}`;
-    const whole = models.find((each) => each.modelName === model)?.configured(bug, set);
+    const defined = models.find((each) => each.modelName === model);
     const known = searched.get(name);
-    if (whole === undefined || known === undefined) throw new Error(`there is no seeded bug ${name}`);
+    if (defined === undefined || known === undefined) throw new Error(`there is no seeded bug ${name}`);
+    const whole = defined.configured(bug, set);
     // Other properties may fail sooner, so keep only the one that the known length refers to.
-    const properties = whole.properties.filter((each) => each.name === whole.expect?.violates);
+    const expected = defined.configured(bug).expect?.violates;
+    const properties = whole.properties.filter((each) => each.name === expected);
+    if (properties.length === 0) throw new Error(`${name} has no property ${expected}`);
     const found = Array.from({ length: SEEDS }, (_, at) => measured({ ...whole, properties }, at + 1)).flat();
     const all = (field: "before" | "after" | "seconds") => found.map((each) => each[field]);
     const shortest = Math.min(known, ...all("after"));

@@ -23,7 +23,7 @@ import { SEEDS } from "../simulate/random.ts";
 import { Runner, resolved } from "../simulate/runner.ts";
 import { ModelError, withTrace } from "../trace/exception.ts";
 import { stateOf } from "../trace/interpret.ts";
-import { type Replay, replay } from "../trace/replay.ts";
+import { type Replay, replay, type TraceStep } from "../trace/replay.ts";
 import { followUpOf } from "./follow-up.ts";
 
 export interface ScheduleOptions {
@@ -137,6 +137,7 @@ class Drawn<State> {
   /** The run that this one is a candidate for, and the length of the generated run. */
   private readonly parent: Drawn<State> | undefined;
   private readonly lengthAtFirst: number;
+  private taken: readonly TraceStep[] | undefined;
   private replayed: Replay | undefined;
   /** Whether shrinking has moved on to another run. In verbose mode, fast-check prints such runs too. */
   private isPassed = false;
@@ -149,8 +150,9 @@ class Drawn<State> {
     this.candidate = candidate;
     this.parent = parent;
     this.lengthAtFirst = parent?.lengthAtFirst ?? steps.length;
+    const taken = () => this.steps();
     const made = () => this.replay();
-    const failure = violated && reproduced(system.fresh(), violated, { ...made(), initial, loop });
+    const failure = violated && reproduced(system.fresh(), violated, { steps: taken(), initial, loop });
     this.run = {
       failure,
       get holds() {
@@ -159,7 +161,7 @@ class Drawn<State> {
         return failure === undefined;
       },
       get events() {
-        return made().steps.map(({ event }) => event);
+        return taken().map(({ event }) => event);
       },
       get states() {
         return made().states.map((values) => stateOf(system, values));
@@ -190,10 +192,13 @@ class Drawn<State> {
   }
 
   /** Most tests read only `holds`, which needs no replay unless it is false. */
+  private steps(): readonly TraceStep[] {
+    this.taken ??= resolved(this.model.system.fresh(), this.candidate).steps;
+    return this.taken;
+  }
+
   private replay(): Replay {
-    const { system } = this.model;
-    const { candidate } = this;
-    this.replayed ??= replay(system.fresh(), candidate.initial, resolved(system.fresh(), candidate).steps);
+    this.replayed ??= replay(this.model.system.fresh(), this.candidate.initial, this.steps());
     return this.replayed;
   }
 

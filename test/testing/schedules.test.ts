@@ -1,4 +1,4 @@
-// Runs as fast-check values. They replay from its seed, are not shrunk by it, and print as a trace on failure.
+// Runs as fast-check values. They replay from its seed, and print as a trace on failure. See also shrinking.test.ts.
 import { join } from "node:path";
 import fc from "fast-check";
 import { canonicalText, type Run, schedules, sometimes } from "synod";
@@ -16,37 +16,36 @@ test("a correct model holds in all runs", () => {
   fc.assert(fc.property(schedules(basicPaxos()), ({ holds, failure }) => holds && failure === undefined));
 });
 
-test("a failing property prints the trace of the run instead of a list of numbers", () => {
+test("a failing property prints the shrunk trace instead of a list of numbers", () => {
   const details = fc.check(
     fc.property(schedules(broken), ({ holds }) => holds),
     { seed: 3 },
   );
-  expect(fc.defaultReportMessage(details)).toMatchInlineSnapshot(`
-    "Property failed after 1 tests
-    { seed: 3, path: "0", endOnFailure: true }
+  // The search for a shorter run covers this model, so the rest does not depend on the generated run.
+  const report = fc.defaultReportMessage(details)?.replace(/(after|path:|, down from) [\d":]+( tests|,|\n)/g, "$1 N$2");
+  expect(report?.replace(/, down from N/, "")).toMatchInlineSnapshot(`
+    "Property failed after N tests
+    { seed: 3, path: N, endOnFailure: true }
     Counterexample: [
-    ✗ agreement  primary-backup  violated after 11 steps
+    ✗ agreement  primary-backup  violated after 10 steps
         primary 0 decided a, but primary 1 decided b
 
-       1  primary 1              start           phase: idle → storing
-       2  primary 1 → backup 0   store value b   value: – → b
-       3  backup 0  → primary 1  stored          stored gains backup 0
-       4  primary 1 → backup 1   store value b   value: – → b
-       5  backup 1  → primary 1  stored          phase: storing → committed; stored gains backup 1
-       6  primary 1 → backup 2   store value b   value: – → b
-       7  primary 0              start           phase: idle → storing
-       8  primary 0 → backup 1   store value a   value: b → a
-       9  backup 1  → primary 0  stored          stored gains backup 1
-      10  primary 0 → backup 2   store value a   value: b → a
-      11  backup 2  → primary 0  stored          phase: storing → committed; stored gains backup 2
+       1  primary 0              start           phase: idle → storing
+       2  primary 0 → backup 0   store value a   value: – → a
+       3  backup 0  → primary 0  stored          stored gains backup 0
+       4  primary 0 → backup 1   store value a   value: – → a
+       5  backup 1  → primary 0  stored          phase: storing → committed; stored gains backup 1
+       6  primary 1              start           phase: idle → storing
+       7  primary 1 → backup 0   store value b   value: a → b
+       8  backup 0  → primary 1  stored          stored gains backup 0
+       9  primary 1 → backup 1   store value b   value: a → b
+      10  backup 1  → primary 1  stored          phase: storing → committed; stored gains backup 1
 
         with primaries=2 backups=3 commit=majority
         replay:
-    npm run replay -- reports/traces/primary-backup.agreement.dc42709c.json models/primary-backup/index.ts
-        shrink:
-    npm run shrink -- reports/traces/primary-backup.agreement.dc42709c.json models/primary-backup/index.ts
+    npm run replay -- reports/traces/primary-backup.agreement.2cc3a064.json models/primary-backup/index.ts
     ]
-    Shrunk 0 time(s)
+    Shrunk 1 time(s)
 
     Hint: Enable verbose mode in order to have the list of all failing values encountered during the run"
   `);
@@ -69,17 +68,16 @@ function thrownBy(call: () => void): string {
   return "";
 }
 
-test("the commands in the report replay and shrink the trace of a failing run", async () => {
+test("the commands in the report replay and shrink the trace of a run that was not shrunk", async () => {
   const seen = fc.property(schedules(broken), schedules(broken), (one, other) => one.holds && other.holds);
-  const report = fc.defaultReportMessage(fc.check(seen, { seed: 7 })) ?? "";
+  const report = fc.defaultReportMessage(fc.check(seen, { seed: 7, endOnFailure: true })) ?? "";
   const [replay = [], shrink = [], ...others] = commandsIn(report);
-  expect(others).toHaveLength(2);
-  for (const words of [replay, others[0] ?? []]) {
+  for (const words of [replay, ...others.filter(([command]) => command === "replay")]) {
     const { code, stdout } = await run(root, words);
     expect(code).toBe(1);
     expect(report).toContain(stepsIn(stdout));
   }
-  expect((await run(root, shrink)).stdout).toMatch(/violated after 10 steps, down from 12/);
+  expect((await run(root, shrink)).stdout).toMatch(/violated after 10 steps, /);
 });
 
 test("the commands in the report also work for a run that ends in an exception", async () => {
@@ -98,17 +96,7 @@ test("prints a run that fails a custom assertion without violating any model pro
     fc.property(runs, ({ events }) => events.length < 9),
     { seed: 3 },
   );
-  expect(fc.defaultReportMessage(details)).toMatch(/\n✗ a run {2}a system {2}of \d+ steps\n\n {3}1 {2}primary \d/);
-});
-
-test("fast-check does not shrink a run, so the original failing value is shown", () => {
-  const details = fc.check(
-    fc.property(schedules(broken), ({ holds }) => holds),
-    { seed: 3 },
-  );
-  expect(details).toMatchObject({ failed: true, numShrinks: 0 });
-  const [run] = details.counterexample ?? [];
-  expect(run?.holds).toBe(false);
+  expect(fc.defaultReportMessage(details)).toMatch(/\n✗ a run {2}a system {2}of 9 steps.*\n\n {3}1 {2}primary \d/);
 });
 
 const textOf = ({ events, holds }: Run<unknown>) => `${holds} ${canonicalText(events)}`;
@@ -125,8 +113,9 @@ test("a fast-check seed gives the same runs with a fresh or a reused arbitrary",
 test("the seed and path in a report reproduce the failing run", () => {
   const runs = schedules(basicPaxos.configured("promise-reports-nothing"));
   const property = fc.property(runs, ({ holds }) => holds);
-  const { seed, counterexamplePath, counterexample } = fc.check(property, { seed: 5, numRuns: 1000 });
+  const { seed, counterexamplePath, counterexample, numShrinks } = fc.check(property, { seed: 5, numRuns: 1000 });
   const again = fc.check(property, { seed, path: counterexamplePath ?? "", numRuns: 1000 });
+  expect(numShrinks).toBeGreaterThan(0);
   expect(again.numRuns).toBe(1);
   expect(again.counterexample?.map(textOf)).toEqual(counterexample?.map(textOf));
 });

@@ -36,11 +36,11 @@ export function failureText(saved: Saved, failure: Failure, options: Layout, mor
     model: result.name,
     ending: present(
       `violated ${lengthText(counterexample)}`,
-      isShorter && `down from ${plural(original.steps.length, "step")}`,
+      isShorter && `down from ${count(original.steps.length)}`,
       isExpected && "as expected",
     ).join(", "),
     explanation,
-    notes: [...notesOn(result, failure), ...(shrunk ? shrinkingNotes(shrunk) : []), briefSettings(result), ...more],
+    notes: [...notesOn(result, failure), briefSettings(result), ...more],
     commands: {
       replay,
       page: saved.pictures && picture,
@@ -50,22 +50,24 @@ export function failureText(saved: Saved, failure: Failure, options: Layout, mor
   return traceText(view, options);
 }
 
-function shrinkingNotes({ isShortest, stoppedBy, timeOption, error }: ShrunkFailure): string[] {
+function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure): string {
+  if (isShortest) return "no shorter trace exists";
   const reasons = {
     time: `ran out of time (${timeOption})`,
     memory: "ran out of memory (--max-memory)",
     interrupted: "was interrupted",
   };
-  const doubt = present(stoppedBy && `shrinking ${reasons[stoppedBy]}`, "a shorter trace may exist").join(": ");
-  return present(isShortest ? "no shorter trace exists" : doubt, error && `error while shrinking: ${error}`);
+  return stoppedBy === undefined ? "a shorter trace may exist" : `shrinking ${reasons[stoppedBy]}`;
 }
 
 /** Describes how a failure was found. */
-function notesOn(result: Result, { counterexample, random }: Failure): string[] {
+function notesOn(result: Result, { counterexample, random, shrunk }: Failure): string[] {
   const { saved } = counterexample;
   if (isOfRuns(result)) {
     const how = random ? chanceText(random) : `saved in ${saved}; no run with seed ${result.seed} found it`;
-    return [how, `${plural(result.steps, "step")} in ${seconds(result.seconds)}`];
+    const effort = `${plural(result.steps, "step")} in ${seconds(result.seconds)}`;
+    const error = shrunk?.error && `error while shrinking: ${shrunk.error}`;
+    return present(how, present(effort, shrunk && certaintyOf(shrunk)).join(", "), error);
   }
   const effort = `${plural(result.distinct, "state")} in ${seconds(result.seconds)}`;
   const found = saved === undefined ? effort : `saved in ${saved}; the search found none in ${effort}`;
