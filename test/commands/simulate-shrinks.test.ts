@@ -27,7 +27,11 @@ test("shows the shrunk run and saves both", async () => {
   for (const text of [`after 3 steps, down from ${length}`, "no shorter trace exists", `original: ${ORIGINAL}`])
     expect(stdout).toContain(text);
   expect(stdout).toContain(`synod replay ${SHRUNK}`);
-  expect(failure).toMatchObject({ steps: length, trace: ORIGINAL, shrunk: { steps: 3, trace: SHRUNK, isShortest: true } });
+  expect(failure).toMatchObject({
+    steps: length,
+    trace: ORIGINAL,
+    shrunk: { steps: 3, trace: SHRUNK, isShortest: true },
+  });
   expect(readFileSync(join(folder, "reports/simulate.junit.xml"), "utf8")).toContain("violated after 3 steps in run 1");
   const replayed = await run(folder, ["replay", SHRUNK, SIMULATE[1] ?? ""]);
   expect(replayed).toMatchObject({ code: 1, stdout: expect.stringContaining("violated after 3 steps") });
@@ -79,7 +83,15 @@ test("merge shows and saves the run that a shard shrank", async () => {
 
 test("expected violations that are only summarised are not shrunk", async () => {
   const folder = newFolder();
-  const { code } = await run(folder, ["simulate", "basic-paxos/amnesia", "basic-paxos/lose-vote", "--runs", "20k", "--seed", "1"]);
+  const { code } = await run(folder, [
+    "simulate",
+    "basic-paxos/amnesia",
+    "basic-paxos/lose-vote",
+    "--runs",
+    "20k",
+    "--seed",
+    "1",
+  ]);
   expect(code).toBe(0);
   expect(readdirSync(join(folder, "reports/traces")).join()).not.toContain("shrunk");
 });

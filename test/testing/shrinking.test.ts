@@ -61,8 +61,8 @@ test("every candidate is a run of the model with the right verdict", () => {
 });
 
 test("a lasso shrinks to a lasso", () => {
-  const { value, report } = shrunk(schedules(leaderElection.configured("timeout-fixed")), holds);
-  expect(value.failure).toMatchObject({ loop: expect.any(Number), steps: { length: 11 } });
+  const { value, report } = shrunk(schedules(leaderElection.configured("duel-without-patience")), holds);
+  expect(value.failure).toMatchObject({ loop: expect.any(Number), steps: { length: 14 } });
   expect(report()).toContain("repeats forever from step");
 });
 
@@ -113,7 +113,10 @@ test("saves only the last run, even if fast-check prints all of them", () => {
 test("warns if `holds` is read although no property can be violated", () => {
   const emitted = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   const runs = uniform({ ...tally(), name: "unchecked", properties: [] });
-  fc.assert(fc.property(runs, ({ events }) => events.length > 0), { seed: 1, numRuns: 2 });
+  fc.assert(
+    fc.property(runs, ({ events }) => events.length > 0),
+    { seed: 1, numRuns: 2 },
+  );
   expect(emitted).not.toHaveBeenCalled();
   fc.assert(fc.property(runs, holds), { seed: 1, numRuns: 2 });
   expect(emitted.mock.calls).toEqual([[expect.stringContaining("`holds` is always true"), "SynodWarning"]]);
