@@ -185,7 +185,8 @@ function sameItems(a: readonly Value[], b: readonly Value[]): boolean {
 }
 
 function sameFields(a: Readonly<Record<string, Value>>, b: Readonly<Record<string, Value>>): boolean {
-  for (const name of Object.keys(a)) if (!sameValue(a[name], Object.hasOwn(b, name) ? b[name] : undefined)) return false;
+  for (const name of Object.keys(a))
+    if (!sameValue(a[name], Object.hasOwn(b, name) ? b[name] : undefined)) return false;
   // An undefined property counts as absent.
   for (const name of Object.keys(b)) if (b[name] !== undefined && !Object.hasOwn(a, name)) return false;
   return true;

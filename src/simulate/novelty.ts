@@ -4,10 +4,11 @@
  * it. The next state is predicted from what the event did earlier in the round. An event that was never taken counts as
  * entirely new.
  */
+
+import { combined } from "../base/hash.ts";
 import type { KnownEvent } from "../engine/traits.ts";
 import type { Random } from "./random.ts";
 import type { Choose, Scheduler, SchedulerView } from "./scheduler.ts";
-import { combined } from "../base/hash.ts";
 
 /** The number of candidate events compared. */
 const DRAWN = 6;

@@ -7,8 +7,8 @@
 import { memoised } from "../define/memo.ts";
 import type { KnownEvent } from "../engine/traits.ts";
 import { SynodError } from "../errors.ts";
-import type { Random } from "./random.ts";
 import { novelty } from "./novelty.ts";
+import type { Random } from "./random.ts";
 import type { Scheduler } from "./scheduler.ts";
 
 /** Creates the scheduler for one round of runs. */

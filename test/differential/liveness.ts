@@ -32,8 +32,8 @@ import { Actors } from "../oracle/actors.ts";
 import { type Bounded, evaluateEnds, evaluateLiveness, graphOf, type Verdict } from "../oracle/runs.ts";
 import { textOf } from "../oracle/texts.ts";
 import { transitions } from "../oracle/transitions.ts";
-import { MAX_STATES } from "./searched.ts";
 import { sameOnAllWalks } from "./random-runs.ts";
+import { MAX_STATES } from "./searched.ts";
 
 interface LivenessPlan<Of = ActorPlan | SystemPlan> {
   readonly of: Of;

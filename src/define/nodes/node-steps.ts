@@ -14,7 +14,15 @@ import { sameValue, transientText, type Value } from "../value.ts";
 import type { AnyNode, Node, PlacedObserver } from "./actors.ts";
 import { type Envelope, type Inbox, type Network, placesOf } from "./network.ts";
 import type { Pending, Spontaneous } from "./node.ts";
-import { beginningOf, deliveryTo, type Reaction, reactInFull, type Sent, type Stimulus, survivorOf } from "./reaction.ts";
+import {
+  beginningOf,
+  deliveryTo,
+  type Reaction,
+  reactInFull,
+  type Sent,
+  type Stimulus,
+  survivorOf,
+} from "./reaction.ts";
 
 /** The parts of a system that all of its nodes share. */
 export interface Surroundings {
@@ -240,7 +248,8 @@ export class NodeSteps {
     const envelopesTo = new Map<Address, Envelope[]>();
     /** A broadcast sends one object to every receiver. */
     const last = new LastEntry<Message, Envelope>();
-    for (const { to, message } of sent) memoised(envelopesTo, to, () => []).push(memoised(last, message, this.envelopeOf));
+    for (const { to, message } of sent)
+      memoised(envelopesTo, to, () => []).push(memoised(last, message, this.envelopeOf));
     const updates: (readonly [number, Update])[] = [];
     envelopesTo.forEach((envelopes, to) => void updates.push([this.inboxOf(to, "sends to"), this.sendOf(envelopes)]));
     return updates;

@@ -6,6 +6,8 @@
  * There are two implementations, which behave identically. `CachedWalk` remembers every step and verdict, and
  * `PlainWalk` remembers none.
  */
+
+import { combined } from "../../base/hash.ts";
 import { type Event, sameEvent } from "../../define/event.ts";
 import type { Fairness } from "../../define/liveness.ts";
 import type { Evaluable } from "../../define/property.ts";
@@ -13,7 +15,6 @@ import type { Asked, Effect, System } from "../../define/system.ts";
 import type { Value } from "../../define/value.ts";
 import type { PropertyStatus } from "../../engine/evaluation/evaluator.ts";
 import type { EventTable, KnownEvent } from "../../engine/traits.ts";
-import { combined } from "../../base/hash.ts";
 import { Fingerprints } from "./fingerprints.ts";
 
 /** The pending events of one group. A step is undefined until it is computed, and null if the event has none. */
