@@ -91,7 +91,9 @@ interface Candidate {
 
 /** Skips configurations that are expected to fail, because they may fail in the same way with a rule disabled. */
 async function testRules(model: Model, own: readonly number[]): Promise<void> {
-  let unknown = model.configurations.filter(({ full, expect }) => !full && expect === undefined);
+  let unknown = model.configurations.filter(
+    ({ full, simulateOnly, expect }) => !full && !simulateOnly && expect === undefined,
+  );
   let open = own;
   for (const size of SIZES) {
     // Explained rules are allowed to survive, so do not spend the large configurations on them.

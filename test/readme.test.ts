@@ -1,4 +1,4 @@
-// Extracts and checks the model in the README, since that is what users try first.
+// Extracts and checks the examples in the README, since they are what users try first.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -12,7 +12,8 @@ const folder = temporaryFolder("readme", IN_REPOSITORY);
 
 async function snippet(name: string): Promise<Record<string, unknown>> {
   const code = readme.split(`\`\`\`ts file=${name}\n`)[1]?.split("```")[0];
-  writeFileSync(join(folder, name), code ?? "");
+  if (code === undefined) throw new Error(`the README has no example ${name}`);
+  writeFileSync(join(folder, name), code);
   return await import(pathToFileURL(join(folder, name)).href);
 }
 
@@ -22,3 +23,6 @@ test("the README's example protocol has a 3-step counterexample", async () => {
   expect(verdict).toBe("violated");
   expect(properties[0]?.counterexample?.steps).toHaveLength(3);
 });
+
+// This example is itself a test, which importing it adds to this file.
+await snippet("multi-paxos.test.ts");

@@ -1,6 +1,6 @@
 /**
- * The configurations of basic Paxos. Each is a bounded state space that is searched exhaustively, so its verdict is
- * conclusive, but only for that space. `about` describes what it covers and what it leaves out.
+ * The configurations of basic Paxos. Each but `large` is a bounded state space that is searched exhaustively, so its
+ * verdict is conclusive, but only for that space. `about` describes what it covers and what it leaves out.
  */
 import type { Configuration } from "synod";
 import { bugs } from "./bugs.ts";
@@ -109,6 +109,12 @@ const sound: readonly PaxosConfiguration[] = [
     about: "Duelling proposers and five acceptors, so two quorums may share only one acceptor. No learners.",
     set: { ...votesOnly, acceptors: 5 },
     full: true,
+  },
+  {
+    name: "large",
+    about: "Five acceptors, three proposers with two epochs each, nacks, crashes, and lost and duplicated messages.",
+    set: { acceptors: 5, proposers: 3, learners: 2, epochs: 6, nacks: true, restarts: 2, losses: 2, duplications: 2 },
+    simulateOnly: true,
   },
 ];
 

@@ -28,6 +28,12 @@ export const lamportPaxos = defineModel({
     { name: "", about: "3 acceptors, 2 values, ballots 0 and 1" },
     { name: "three-ballots", about: "ballots 0 to 2", set: { ballots: 3 } },
     { name: "four-ballots", about: "ballots 0 to 3: more than eight million states", set: { ballots: 4 }, full: true },
+    {
+      name: "large",
+      about: "5 acceptors, 3 values, ballots 0 to 4",
+      set: { acceptors: 5, values: 3, ballots: 5 },
+      simulateOnly: true,
+    },
   ],
   build: (size) => ({
     system: transitionSystem<Components>({ initial: initialState(size), actions: actionsOf(size) }),

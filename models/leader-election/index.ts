@@ -102,6 +102,13 @@ export const leaderElection = defineModel({
       about: "Two servers preempt each other but back off each time, so eventually one of them has enough time.",
       set: { gone: "0", counted: "from-the-lowest" },
     },
+    {
+      name: "large",
+      about:
+        "Five values in sequence, messages that may take eight times the initial timeout, and a leader that may crash.",
+      set: { delay: 8, values: 5, stops: "2", epochs: 60 },
+      simulateOnly: true,
+    },
     ...Object.entries(bugs).map(([name, { about, topic, needs, violates }]) => ({
       name,
       about: `Seeded bug (${topic}): ${about}`,

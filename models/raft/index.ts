@@ -67,6 +67,12 @@ export const raft = defineModel({
       set: { timeouts: 2, members: "change" },
       full: true,
     },
+    {
+      name: "large",
+      about: "Five servers, four terms, two commands for each leader, and two crashes.",
+      set: { servers: 5, terms: 4, timeouts: 9, commands: 4, commandsPerTerm: 2, restarts: 2 },
+      simulateOnly: true,
+    },
     ...Object.entries<Bug>(bugs).map(([name, { about, source, violates, needs, stages }]) => ({
       name,
       about: `Seeded bug (${source}): ${about}`,

@@ -43,6 +43,7 @@ export const registerPaxos = defineModel({
     { name: "fifo", about: "1 client, an ordered network", set: { clients: 1, network: "fifo" } },
     { name: "set", about: "1 client, a duplicating network", set: { clients: 1, network: "set" } },
     { name: "two-clients-set", about: "2 clients, a duplicating network", set: { network: "set" } },
+    { name: "large", about: "5 servers, 4 clients", set: { servers: 5, clients: 4 }, simulateOnly: true },
   ],
   build: (values) => ({
     system: systemOf(values),

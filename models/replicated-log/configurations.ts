@@ -1,6 +1,6 @@
 /**
- * The parameters and configurations of the replicated log. Each configuration is a bounded state space that is searched
- * exhaustively, so its verdict is conclusive, but only for that space. `about` describes what it covers.
+ * The parameters and configurations of the replicated log. Each configuration but `large` is a bounded state space that
+ * is searched exhaustively, so its verdict is conclusive, but only for that space. `about` describes what it covers.
  */
 import { type Configuration, choice, integer, type Values } from "synod";
 import { type Bug, type BugName, bugs } from "./bugs.ts";
@@ -146,6 +146,23 @@ const sound: readonly Configuration<typeof parameters>[] = [
     about: "A membership change runs concurrently with two requests, which the old members may have in flight.",
     set: { servers: 2, clients: 3, timeouts: 1, impatient: "server 1", window: 2, extension: "members" },
     full: true,
+  },
+  {
+    name: "large",
+    about: "Five servers with snapshots, nine pipelined requests, timeouts, crashes, and lost and duplicated messages.",
+    set: {
+      servers: 5,
+      clients: 3,
+      requests: 3,
+      outstanding: 3,
+      ownVotes: "apart",
+      extension: "snapshots",
+      timeouts: 6,
+      restarts: 2,
+      losses: 2,
+      duplications: 2,
+    },
+    simulateOnly: true,
   },
 ];
 

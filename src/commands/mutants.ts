@@ -82,8 +82,12 @@ export async function chosenMutants(folder: string, words: readonly string[]): P
     const named = entries
       .filter((entry) => entry.model === model)
       .map((entry) => all.find(({ name }) => entry.configuration !== undefined && name === nameOf(entry)));
-    // Naming a configuration that is not a mutant selects all mutants of its model.
-    return named.includes(undefined) ? all : all.filter((mutant) => named.includes(mutant));
+    const unsearchable = model.configurations
+      .filter(({ simulateOnly }) => simulateOnly)
+      .map(({ name }) => nameOf({ model, configuration: name }));
+    // Naming a configuration that is not a mutant selects all mutants of its model that can be searched.
+    const isWhole = named.includes(undefined);
+    return all.filter((mutant) => named.includes(mutant) || (isWhole && !unsearchable.includes(mutant.name)));
   });
   if (mutants.length > 0) return mutants;
   throw new SynodError("noModels", `there are no seeded bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, {

@@ -79,8 +79,8 @@ function wholeName([first, other]: readonly Model[], part: string): string {
 }
 
 /**
- * Returns the selected configurations. With `sound`, seeded bugs are included only if named explicitly. Throws SYN001
- * to SYN005.
+ * Returns the selected configurations. Unless they are named explicitly, a search (`all`) skips the configurations that
+ * are for simulation only, and a simulation (`sound`) skips seeded bugs. Throws SYN001 to SYN005.
  */
 export async function choose(folder: string, options: Options, which: "all" | "sound" = "all") {
   const { words, set, full, properties } = options;
@@ -95,15 +95,19 @@ export async function choose(folder: string, options: Options, which: "all" | "s
     const isNamed = (name: string) => words.includes(`${modelName}/${name}`) || (!name && words.includes(modelName));
     return configurations
       .filter((each) => full || !each.full)
-      .filter(({ name, expect }) => which === "all" || expect === undefined || isNamed(name))
+      .filter(({ name, expect, simulateOnly }) =>
+        which === "all" ? !simulateOnly : expect === undefined || isNamed(name),
+      )
       .map(({ name }) => ({ ...entry, configuration: name }));
   });
   const isSame = (a: Entry, b: Entry) => a.model === b.model && a.configuration === b.configuration;
   const entries = all.filter((each, at) => all.findIndex((other) => isSame(each, other)) === at);
   const chosen = entries.map((each) => chosenFrom(each, nameAmong(entries, each, folder), set));
   if (chosen.length > 0) return properties.length === 0 ? chosen : withProperties(chosen, properties);
-  if (which === "all") throw new SynodError("noModels", "there is nothing to check: all configurations need --full");
-  const problem = "there is nothing to simulate: all configurations need --full or have a seeded bug";
+  const problem =
+    which === "all"
+      ? "there is nothing to check: all configurations need --full or are for simulation only"
+      : "there is nothing to simulate: all configurations need --full or have a seeded bug";
   throw new SynodError("noModels", problem, { hint: "Name a configuration; `synod list` lists them all." });
 }
 

@@ -11,7 +11,7 @@ const PARAMETER: Fields = { required: { default: "a value", parse: "a function" 
 
 const CONFIGURATION: Fields = {
   required: { name: "a string" },
-  optional: { set: "an object", expect: "an object", stages: "a list" },
+  optional: { set: "an object", expect: "an object", stages: "a list", simulateOnly: "a boolean" },
   harmless: ["about", "control", "full"],
 };
 

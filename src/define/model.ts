@@ -80,6 +80,11 @@ export interface Configuration<P extends Parameters = Parameters> {
   readonly stages?: readonly Stage<P>[];
   /** Marks a configuration as too large for routine checks. It runs only with `--full` or when named explicitly. */
   readonly full?: boolean;
+  /**
+   * Marks a configuration as too large for any search. `synod simulate` runs it like any other, but the other commands
+   * skip it, even with `--full`, unless it is named explicitly.
+   */
+  readonly simulateOnly?: boolean;
 }
 
 /** The argument of `defineModel`: a model's parameters and configurations, and the function that builds it. */

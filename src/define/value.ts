@@ -290,6 +290,7 @@ const kinds = {
   "an object": (value: unknown) => isObject(value) && opaqueClassOf(value) === undefined,
   "a string": (value: unknown) => typeof value === "string",
   "a number": (value: unknown) => typeof value === "number" && !Number.isNaN(value),
+  "a boolean": (value: unknown) => typeof value === "boolean",
   "a value": (value: unknown) => value !== undefined,
 };
 

@@ -26,15 +26,21 @@ export function modelData(model: Model) {
 /** The length limit for a list of names. It is generous because the list must not be truncated. */
 const NAMES = 20_000;
 
+const GROUPS = ["hold", "must fail", "only --full", "random runs"] as const;
+type Group = (typeof GROUPS)[number];
+
+function groupOf({ expect, full, simulateOnly }: Configuration): Group {
+  if (simulateOnly) return "random runs";
+  if (full) return "only --full";
+  return expect ? "must fail" : "hold";
+}
+
 export function overviewText({ name, about, configurations }: ModelData, layout: Layout): string {
-  const names = (belongs: (configuration: Configuration) => boolean) =>
-    configurations.filter(belongs).map((each) => printable(each.name.slice(each.name === name ? 0 : name.length), 100));
-  const groups: readonly Row[] = [
-    ["hold", names(({ expect, full }) => !expect && !full).join(", ")],
-    ["must fail", names(({ expect, full }) => expect !== undefined && !full).join(", ")],
-    ["only --full", names(({ full }) => full ?? false).join(", ")],
-  ];
-  const rows = groups.filter(([, members]) => members !== "");
+  const names = (group: Group) =>
+    configurations
+      .filter((each) => groupOf(each) === group)
+      .map((each) => printable(each.name.slice(each.name === name ? 0 : name.length), 100));
+  const rows = GROUPS.map((group): Row => [group, names(group).join(", ")]).filter(([, members]) => members !== "");
   return [layout.style.bold(name), ...below(about, layout), ...table(rows, layout, NAMES)].join("\n");
 }
 
@@ -65,8 +71,12 @@ export function modelText(model: ModelData, layout: Layout): string {
 type Configuration = ModelData["configurations"][number];
 type Row = readonly [name: string, about: string];
 
-function configurationRow({ name, about, expect, full }: Configuration): Row {
-  const remarks = [...(expect ? [`must violate ${expect.violates}`] : []), ...(full ? ["only with --full"] : [])];
+function configurationRow({ name, about, expect, full, simulateOnly }: Configuration): Row {
+  const remarks = [
+    ...(expect ? [`must violate ${expect.violates}`] : []),
+    ...(full ? ["only with --full"] : []),
+    ...(simulateOnly ? ["only for synod simulate"] : []),
+  ];
   return [name, remarks.length === 0 ? about : `${about} (${remarks.join("; ")})`];
 }
 

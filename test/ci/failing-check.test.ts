@@ -88,6 +88,32 @@ test("GitHub: runs shards and merges them into one report", () => {
   expect(unwrapped(stdout)).toMatch(FIXED);
 });
 
+test("GitHub: the nightly job shards random runs, merges them and keeps the failing traces", () => {
+  const { folder, fix } = brokenProject();
+  const server = new Server(temp, folder);
+  const { simulate, report } = parse(recipe("github-nightly.yml").replace("--runs 100k", "--runs 512")).jobs;
+  const run = (job: Job, night: string, shard = 0) =>
+    runJob(server, job, {
+      "github.run_id": `900000000${night}`,
+      "github.run_number": night,
+      "github.run_attempt": "1",
+      "strategy.job-total": "2",
+      "matrix.shard": String(shard),
+    });
+  expect([1, 2].map((shard) => run(simulate, "1", shard).hasFailed)).toEqual([true, true]);
+  expect(run(report, "1").hasFailed).toBe(true);
+  const reports = server.artifacts.get("reports") ?? "";
+  expect(readFileSync(join(reports, "simulate.junit.xml"), "utf8")).toContain(FAILURE);
+  expect(readdirSync(join(reports, "traces"))).toEqual(
+    expect.arrayContaining(["lock.mutual-exclusion.random.json", "lock.mutual-exclusion.random.html"]),
+  );
+  fix();
+  const shards = [1, 2].map((shard) => run(simulate, "2", shard));
+  expect(shards.map(({ hasFailed }) => hasFailed)).toEqual([false, false]);
+  expect(unwrapped(shards[0]?.stdout ?? "")).toMatch(/✓ traces\/lock\.\S+ no longer violates mutual-exclusion/);
+  expect(run(report, "2").hasFailed).toBe(false);
+});
+
 const ENDLESS = `import { always, defineModel, transitionSystem } from "synod";
 const next = ({ n }) => ({ n: n + 1 });
 const system = transitionSystem({ initial: { n: 0 }, actions: [{ name: "add", reads: ["n"], next }] });

@@ -8,6 +8,7 @@ import { recipe, starterWorkflow } from "./recipes.ts";
 const root = join(import.meta.dirname, "../..");
 
 const github = recipe("github.yml");
+const nightly = recipe("github-nightly.yml");
 const gitlab = recipe("gitlab.yml");
 
 /** Returns the errors that GitHub's parser finds in each workflow. */
@@ -27,7 +28,8 @@ function yamlFaults(text: string): string[] {
 test("GitHub's parser accepts the workflows and rejects invalid keys and expressions", () => {
   for (const workflow of [github, starterWorkflow]) expect(workflow).toContain("synod check");
   const broken = github.replace("fail-fast:", "fail-fats:").replace("matrix.shard }}/", "matrx.shard }}/");
-  expect(githubFaults(github, starterWorkflow, broken)).toEqual([
+  expect(githubFaults(github, nightly, starterWorkflow, broken)).toEqual([
+    [],
     [],
     [],
     [
@@ -39,12 +41,14 @@ test("GitHub's parser accepts the workflows and rejects invalid keys and express
 
 test.each([
   ["GitHub", github, /timeout-minutes: (\d+)/, 60],
+  ["GitHub, nightly", nightly, /timeout-minutes: (\d+)/, 60],
   ["synod init", starterWorkflow, /timeout-minutes: (\d+)/, 60],
   ["GitLab", gitlab, /timeout: (\d+)h/, 3600],
   ["Kubernetes", recipe("kubernetes/synod-check.yaml"), /activeDeadlineSeconds: (\d+)/, 1],
   ["Slurm", recipe("slurm/synod.sbatch"), /--time=(\d+):00:00/, 3600],
 ])("the time limit of the check is shorter than the job timeout: %s", (_server, text, limit, unit) => {
-  const [, minutes, each] = /timeout (\d+)m node_modules\/\.bin\/synod check --time (\d+)m/.exec(text) ?? [];
+  const [, minutes, each] =
+    /timeout (\d+)m node_modules\/\.bin\/synod (?:check|simulate) --time (\d+)m/.exec(text) ?? [];
   expect(60 * Number(minutes)).toBeLessThan(unit * Number(limit.exec(text)?.[1]));
   expect(Number(each)).toBeLessThan(Number(minutes));
 });

@@ -23,7 +23,7 @@ const [MOST, FEW, EACH] = process.env.SYNOD_FULL ? [300_000, 5_000, Number.POSIT
 /** Returns the small configurations with their state counts. */
 async function smallOnes({ configurations, configured }: Model): Promise<[string, number][]> {
   const small: [string, number][] = [];
-  for (const { name } of configurations) {
+  for (const { name } of configurations.filter(({ simulateOnly }) => !simulateOnly)) {
     if (small.length === EACH) break;
     const limits = { maxStates: MOST, maxMemory: MEMORY };
     const { inconclusive, distinct } = await check({ ...configured(name), properties: [] }, limits);

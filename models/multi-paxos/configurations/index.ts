@@ -1,6 +1,6 @@
 /**
- * The complete list of Multi-Paxos configurations: every base configuration with the correct protocol, and every seeded
- * bug in the configuration that exposes it.
+ * The complete list of Multi-Paxos configurations: every base configuration with the correct protocol, a large one for
+ * random runs, and every seeded bug in the configuration that exposes it.
  */
 import type { Configuration } from "synod";
 import { type Bug, bugs } from "../bugs/bugs.ts";
@@ -25,6 +25,30 @@ const sound = Object.entries(typed).map(
   }),
 );
 
+const large: MultiPaxosConfiguration = {
+  name: "large",
+  about:
+    "Five servers with snapshots, six requests, four epochs, crashes, a lost disk, and lost and duplicated messages.",
+  set: {
+    servers: 5,
+    clients: 3,
+    requests: 2,
+    outstanding: 2,
+    epochs: 4,
+    slots: 9,
+    snapshots: "own",
+    catchUp: true,
+    recovery: "vectors",
+    resends: 2,
+    retransmissions: 2,
+    restarts: 2,
+    destroys: 1,
+    losses: 2,
+    duplications: 2,
+  },
+  simulateOnly: true,
+};
+
 const seeded = Object.entries<Bug>(bugs).map(
   ([name, { about, topic, configuration, violates }]): MultiPaxosConfiguration => {
     const { set, full = false, stages } = typed[configuration];
@@ -39,4 +63,4 @@ const seeded = Object.entries<Bug>(bugs).map(
   },
 );
 
-export const configurations = [...sound, ...seeded];
+export const configurations = [...sound, large, ...seeded];

@@ -26,7 +26,7 @@ function labelOf(name: Name, options: Readonly<Record<string, ParameterValue>>):
 
 /** The values of each configuration that is checked by default, in parameter order. */
 const scenes = multiPaxos.configurations
-  .filter(({ full, set = {} }) => !full && !("bug" in set))
+  .filter(({ full, simulateOnly, set = {} }) => !full && !simulateOnly && !("bug" in set))
   .map(({ name }) => multiPaxos.configured(name).parameters)
   .map((options) => names.map((name) => labelOf(name, options)));
 

@@ -28,7 +28,7 @@ const lengths: Readonly<Record<BugName, number>> = {
   "changes-members-too-soon": 18,
 };
 
-const sound = raft.configurations.filter(({ expect: fails }) => fails === undefined);
+const sound = raft.configurations.filter(({ expect: fails, simulateOnly }) => fails === undefined && !simulateOnly);
 /** The default run only checks the small configurations. */
 const today = sound.filter(({ name }) => process.env.SYNOD_FULL || (spaces[name]?.[0] ?? 0) < 30_000);
 

@@ -76,7 +76,7 @@ test.each(Object.entries(lengths).filter(([, length]) => isFull || length < 9))(
 
 test("every configuration has an expected result, and every bug breaks one rule", () => {
   expect([...Object.keys(spaces), ...Object.keys(lengths)]).toEqual(
-    replicatedLog.configurations.map(({ name }) => name),
+    replicatedLog.configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name),
   );
   for (const { breaks } of Object.values(bugs)) expect(Object.keys(breaks)).toHaveLength(1);
 });
