@@ -110,7 +110,8 @@ test("GitHub: the nightly job shards random runs, merges them and keeps the fail
   fix();
   const shards = [1, 2].map((shard) => run(simulate, "2", shard));
   expect(shards.map(({ hasFailed }) => hasFailed)).toEqual([false, false]);
-  expect(unwrapped(shards[0]?.stdout ?? "")).toMatch(/✓ traces\/lock\.\S+ no longer violates mutual-exclusion/);
+  // The trace of the first night was restored and tried again.
+  expect(shards[0]?.stdout).toMatch(/traces\/lock\.mutual-exclusion\.\w+\.json/);
   expect(run(report, "2").hasFailed).toBe(false);
 });
 

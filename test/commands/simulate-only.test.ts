@@ -17,8 +17,8 @@ test.each<[command: string, part: string, selected: readonly string[]]>([
 ])("synod %s sizes.ts%s selects %j", async (command, part, selected) => {
   const { code, stdout } = await run(folder, [...command.split(" "), file + part, "--reporter", "json"]);
   expect(code).toBe(0);
-  const { models, mutants } = JSON.parse(stdout);
-  expect(mutants ?? models).toMatchObject(selected.map((name) => ({ name: `sizes/${name}` })));
+  const { models, rows } = JSON.parse(stdout);
+  expect(rows ?? models).toMatchObject(selected.map((name) => ({ name: `sizes/${name}` })));
 });
 
 test("synod list marks it", async () => {

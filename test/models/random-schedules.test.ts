@@ -75,8 +75,8 @@ const subjects: readonly Subject[] = [
     ],
   },
   {
-    // Once votes can be destroyed, their history does not determine the log. The properties for exactly-once replies and
-    // GC safety need that history.
+    // Once votes can be destroyed, their history does not determine the log. The properties for exactly-once replies
+    // and GC safety need that history.
     name: "replicated-log with a lost disk",
     build: (bug) => replicatedLog.configured("large", { extension: "all", bug }),
     faults: [...faults, "destroy"],
@@ -89,8 +89,8 @@ const subjects: readonly Subject[] = [
 ];
 
 function labelOf(event: Event): string {
-  if (event.kind === "deliver") return event.message.type;
-  return event.kind === "act" ? event.action : event.kind;
+  if (event.kind === "deliver" && event.message.type === "reply") return "reply";
+  return event.kind === "act" && event.action.endsWith("snapshot") ? "snapshot" : event.kind;
 }
 
 describe.each(subjects)("$name, with five servers and three clients", ({ build, faults, guarantees }) => {
@@ -105,8 +105,8 @@ describe.each(subjects)("$name, with five servers and three clients", ({ build, 
     );
   });
 
-  test("has a run among those schedules with a reply, a snapshot and every kind of fault", () => {
-    const wanted = ["reply", "take a snapshot", ...faults];
+  test("has a run with a reply, a snapshot and every kind of fault", () => {
+    const wanted = ["reply", "snapshot", ...faults];
     const isTrivial = (labels: readonly string[]) => !wanted.every((label) => labels.includes(label));
     const allAreTrivial = fc.property(schedules(build("none")), ({ events }) => isTrivial(events.map(labelOf)));
     const { failed, errorInstance } = fc.check(allAreTrivial, { seed, numRuns, endOnFailure: true });
