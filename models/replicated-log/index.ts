@@ -112,11 +112,15 @@ const bounded = ({ late, impatient }: Options): NodeExtension<Server, object, Me
 });
 
 /** Lists the timers and handlers that are not expected to run in a configuration. */
-function idleIn({ timeouts, impatient, extension }: Options): readonly string[] {
+function idleIn(options: Options): readonly string[] {
+  const { servers, clients, requests, outstanding, window, timeouts, impatient, late, extension } = options;
+  // A follower asks for a slot only if it can learn a later one first, and its timer can then fire.
+  const isPipelined = servers > 1 && window > 1 && clients * Math.min(requests, outstanding) > 1;
+  const asks = isPipelined && late === "nothing" && timeouts > 0 && impatient === "all";
   return [
     ...(timeouts === 0 || impatient === "learners" ? ["server: timeout"] : []),
     ...(timeouts === 0 || impatient !== "all" ? ["client: resend"] : []),
-    ...(extension === "snapshots" || extension === "all" ? ["server: ask", "server: missing"] : []),
+    ...((extension === "snapshots" || extension === "all") && !asks ? ["server: ask", "server: missing"] : []),
     ...(extension === "snapshots" || extension === "members" ? ["server: recover"] : []),
     ...(extension === "members" && timeouts < 2 ? ["server: join"] : []),
     ...(extension === "members" && impatient !== "all" ? ["server: tell"] : []),

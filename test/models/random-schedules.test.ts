@@ -20,7 +20,7 @@ const seed = 1;
 const numRuns = isFull ? 3000 : 40;
 
 /** `replicated-log` has no properties for GC safety, so this adds those from the catalogue. */
-function withGcSafety(model: Checkable<LogState>): Checkable<LogState> {
+function withGcSafety(model: Checkable): Checkable {
   const logView = viewOf(model.parameters as Options);
   const gcView = (state: LogState): RecoverabilityView & TruncationView => {
     const view = logView(state);
