@@ -45,7 +45,7 @@ const layerRules = Object.entries(layers).map(([layer, below]) => ({
 }));
 
 /** The modules of basic Paxos that other models may import. */
-const sharedPaxosModules = "^models/basic-paxos/(?:epoch|quorum|ordered-set)\\.ts$";
+const sharedPaxosModules = "^models/basic-paxos/(?:epoch|quorum|ordered-set|memoised)\\.ts$";
 
 const rule = (name, comment, from, to) => ({ name, comment, severity: "error", from, to });
 
