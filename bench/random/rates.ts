@@ -12,7 +12,7 @@ const large = ["replicated-log", ...Object.entries(LARGE).flatMap(([name, size])
 const ROWS = [
   { name: "large, one property", args: [...large, "--property", "caches-are-bounded"], share: 1 },
   { name: "large, all properties", args: large, share: 1 },
-  ...["basic-paxos/restart", "multi-paxos/snapshots", "replicated-log/restart", "raft/restart"].map((name) => ({
+  ...["basic-paxos/restart", "multi-paxos/snapshots", "replicated-log/restart", "raft/overwritten"].map((name) => ({
     name,
     args: [name],
     share: 0.2,
@@ -35,7 +35,10 @@ export function measureRates({ against, seconds, repeats, row, folder }: RateOpt
   };
   const simulated = (root: string, args: readonly string[], time: number) => {
     const options = ["--seed", "1", "--time", `${time}`, "--workers", "1", "--reporter", "json", "--out", folder];
-    return rateOf([join(root, "dist/cli.cjs"), "simulate", ...args, ...options], (text) => JSON.parse(text).models[0].steps);
+    return rateOf(
+      [join(root, "dist/cli.cjs"), "simulate", ...args, ...options],
+      (text) => JSON.parse(text).models[0].steps,
+    );
   };
   const floor = ["--conditions=synod-source", "--import", "tsx", "bench/random/floor.ts", `${seconds}`];
   const lines = ROWS.filter(({ name }) => name.includes(row)).map((each) => {

@@ -321,9 +321,11 @@ export function mapParts(value: object, part: (item: Value) => Value): object {
   if (Array.isArray(value)) return Array.from(value, (item) => part(item));
   if (value instanceof Map) return new Map([...value].map(([key, item]) => [part(key), part(item)]));
   if (value instanceof Set) return new Set([...value].map(part));
-  // Spreading is much faster than `Object.fromEntries`, and it also keeps a field that is named `__proto__`.
-  const copy: Record<string, Value> = { ...value };
-  for (const key of Object.keys(copy)) copy[key] = part(copy[key]);
+  // `Object.fromEntries` is several times slower, but assignment cannot create a field named `__proto__`.
+  if (Object.hasOwn(value, "__proto__"))
+    return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, part(item)]));
+  const copy: Record<string, Value> = {};
+  for (const key of Object.keys(value)) copy[key] = part((value as Record<string, Value>)[key]);
   return copy;
 }
 

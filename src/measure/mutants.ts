@@ -6,7 +6,6 @@
 import { type CheckOptions, check } from "../check/check.ts";
 import type { CheckResult } from "../check/result.ts";
 import type { Checkable, Model } from "../define/model.ts";
-import { heapIsFull } from "../engine/limits.ts";
 import { Deadline, shrink } from "../shrink/shrink.ts";
 import { ROUND, Runner, resolved } from "../simulate/runner.ts";
 import { PORTFOLIO } from "../simulate/strategies.ts";
@@ -134,19 +133,16 @@ export async function metAtRandom(
   const model = build();
   const property = model.properties.find(({ name }) => name === expected);
   if (property === undefined || property.kind === "possible") return undefined;
-  const newRunner = () => new Runner({ system: model.system.fresh(), properties: [property] });
+  const runner = new Runner({ system: model.system, properties: [property] });
   const deadline = new Deadline(Number.POSITIVE_INFINITY, signal);
   /** Maps each seed to the number of its first failing run. */
   const met = new Map<number, number>();
   const lengths: number[] = [];
-  // The runner can be replaced at any time, because runs do not depend on its caches.
-  let runner = newRunner();
   let within = 0;
   const isMedianKnown = () => met.size > Math.floor(seeds / 2);
   while (!isMedianKnown() && within < most && !(await deadline.isOver())) {
     for (let seed = 1; seed <= seeds; seed++) {
       if (met.has(seed)) continue;
-      if (heapIsFull()) runner = newRunner();
       runner.startAfresh(seed);
       for (let run = within; run < within + ROUND && !met.has(seed) && !(await deadline.isOver()); run++) {
         if (runner.play(run) !== "violated") continue;

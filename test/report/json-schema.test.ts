@@ -102,7 +102,7 @@ test("the reports for replaying and shrinking an infinite run are valid", async 
   await run(folder, ["simulate", fixture("key.ts"), "--set", "serves=last", "--seed", "1"]);
   const trace = ["reports/traces/key.the-first-gets-in.random.json", fixture("key.ts")];
   const documents = [await documentOf("replay", ...trace), await documentOf("shrink", ...trace)];
-  expect(documents).toMatchObject([{ loop: 24 }, { loop: 4 }]);
+  expect(documents).toMatchObject([{ loop: 26 }, { loop: 4 }]);
   expect(documents.flatMap(faultsOf)).toEqual([]);
 });
 

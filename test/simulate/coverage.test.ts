@@ -112,17 +112,17 @@ test("the coverage report fits the line width", async () => {
   const lines = coverageLines(coverage, { ...PAGE, width: 70 });
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(70);
   expect(lines.join("\n")).toMatchInlineSnapshot(`
-    "    coverage: 5,011 new states per 1,000 runs at the end,
+    "    coverage: 5,133 new states per 1,000 runs at the end,
         26 % of the states in a run are new,
-        at least 9.20k states are reachable by such runs
-        states by number of runs: 64: 731  128: 1.28k  192: 1.73k
-        256: 2.08k  320: 2.53k  384: 2.89k  448: 3.18k  500: 3.43k
-        accept    acceptor 1.85k
-        accepted  proposer proposing 1.27k,
+        at least 8.76k states are reachable by such runs
+        states by number of runs: 64: 762  128: 1.31k  192: 1.75k
+        256: 2.19k  320: 2.61k  384: 2.96k  448: 3.27k  500: 3.54k
+        accept    acceptor 1.88k
+        accepted  proposer proposing 1.29k,
                   never proposer preparing or proposer
         learn     learner 500
-        prepare   acceptor 2.21k
-        promise   proposer preparing 1.56k,
+        prepare   acceptor 2.25k
+        promise   proposer preparing 1.59k,
                   never proposer proposing or proposer
         start     proposer 1.00k,
                   never proposer proposing or proposer preparing"

@@ -10,7 +10,9 @@ const isFull = process.env.SYNOD_FULL === "1";
 /** Bugs whose median over 20 seeds is more than a thousand runs or a large fraction of a second. */
 const rare = [
   "basic-paxos/accept-no-bump",
+  "basic-paxos/adopt-any",
   "basic-paxos/adopt-lowest",
+  "basic-paxos/count-messages-not-senders",
   "basic-paxos/single-epoch-variable",
   "basic-paxos/reuse-epoch",
   "multi-paxos/adopt-lowest",

@@ -124,6 +124,11 @@ export class Evaluator<State> {
     return this.properties.reduce((sum, { evaluations }) => sum + evaluations, 0);
   }
 
+  /** The size of the memoised results in bytes. */
+  get bytes(): number {
+    return this.trees.bytes;
+  }
+
   /** Resets all properties to undecided in preparation for another run. Memoised results are kept. */
   startAfresh(): void {
     for (const tracked of this.properties) {
@@ -359,6 +364,10 @@ class VerdictTrees {
     this.projections = projections;
     this.pools = Array.from({ length: parts }, () => new Int32Array(FIRST_NODE));
     this.ends = this.pools.map(() => FIRST_NODE);
+  }
+
+  get bytes(): number {
+    return this.pools.reduce((sum, { byteLength }) => sum + byteLength, 0);
   }
 
   /** Looks up the verdict for a step, or for a state if both rows are the same. Returns UNKNOWN on a miss. */

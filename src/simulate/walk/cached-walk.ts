@@ -3,6 +3,7 @@
  * computed once and then looked up. This is many times faster than running the model as long as values repeat, and
  * several times slower when they do not.
  */
+import { sum } from "../../base/numbers.ts";
 import type { Fairness } from "../../define/liveness.ts";
 import type { Evaluable } from "../../define/property.ts";
 import type { Effect, System } from "../../define/system.ts";
@@ -17,7 +18,6 @@ import { type Block, Walk, type WalkEvaluator } from "./walk.ts";
 /** Rough sizes in bytes, including everything that is cached along with each item. */
 const VALUE = 1500;
 const BLOCK = 300;
-const VERDICT = 60;
 
 export class CachedWalk<State> extends Walk<State, number> {
   readonly space: Space<State>;
@@ -34,8 +34,6 @@ export class CachedWalk<State> extends Walk<State, number> {
   /** Fingerprints by component and id. */
   private readonly hashesById: readonly number[][];
   private readonly evaluators: Evaluator<State>[] = [];
-  /** The number of evaluations that the evaluators have taken over from others. */
-  private inherited = 0;
 
   constructor(system: System<State>) {
     const space = new Space(system);
@@ -51,11 +49,11 @@ export class CachedWalk<State> extends Walk<State, number> {
   }
 
   get bytes(): number {
-    const verdicts = this.evaluators.reduce((sum, { evaluations }) => sum + evaluations, -this.inherited);
-    return VALUE * this.space.interner.values.length + BLOCK * this.known.length + VERDICT * verdicts;
+    const verdicts = sum(this.evaluators.map(({ bytes }) => bytes));
+    return VALUE * this.space.interner.values.length + BLOCK * this.known.length + verdicts;
   }
 
-  /** The evaluator is returned too, because warnings and the shrinker need more of it. */
+  /** `inner` is the search's evaluator, from which warnings about properties are derived. */
   evaluatorOf(properties: readonly Evaluable<State>[]): WalkEvaluator<State> & { readonly inner: Evaluator<State> } {
     const inner = new Evaluator(this.space, properties);
     this.evaluators.push(inner);
@@ -65,11 +63,7 @@ export class CachedWalk<State> extends Walk<State, number> {
       evaluate: () => this.evaluateWith(inner),
       decides: (property) => inner.fails(inner.properties[property]!, this.row, 0),
       startAfresh: () => inner.startAfresh(),
-      continueFrom: (others) => {
-        this.inherited -= inner.evaluations;
-        inner.continueFrom(others);
-        this.inherited += inner.evaluations;
-      },
+      continueFrom: (others) => inner.continueFrom(others),
     };
   }
 
@@ -122,8 +116,7 @@ export class CachedWalk<State> extends Walk<State, number> {
   private setTo(component: number, id: number): void {
     const { values } = this.space.domains[component]!;
     const hashes = this.hashesById[component]!;
-    // Interned values are in stored form, so they have a fingerprint.
-    while (hashes.length <= id) hashes.push(this.fingerprints.of(component, values[hashes.length]) as number);
+    while (hashes.length <= id) hashes.push(this.fingerprints.of(component, values[hashes.length]) ?? 0);
     this.set(component, values[id], hashes[id]!);
   }
 

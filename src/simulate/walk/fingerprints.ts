@@ -15,7 +15,7 @@ const INTEGER = 5;
 const OTHER = 6;
 
 /** Deeper values are assumed to be cyclic. */
-const MAX_NESTING = 64;
+const MAX_NESTING = 1000;
 
 /** The number of objects whose hashes are remembered. They would otherwise have become garbage while still young. */
 const REMEMBERED = 2048;

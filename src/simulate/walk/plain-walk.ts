@@ -53,12 +53,14 @@ export class PlainWalk<State> extends Walk<State, Effect> {
   }
 
   /** Validates and normalises a value, as interning does, and makes it the value of a component. */
-  private store(component: number, value: Value, when: "always" | "if changed"): void {
+  private store(component: number, given: Value, when: "always" | "if changed"): void {
     const { name, inboxOf } = this.system.components[component]!;
-    const hash = this.fingerprints.of(component, value);
+    let value = given;
+    let hash = this.fingerprints.of(component, value);
     if (hash === undefined) {
       requireValue(value, pathFrom(name));
-      return this.store(component, asKept(value), when);
+      value = asKept(value);
+      hash = this.fingerprints.of(component, value) ?? 0;
     }
     // Frozen arrays are slow, and model code never sees an inbox itself.
     if (inboxOf === undefined) freeze(value);

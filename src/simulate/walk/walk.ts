@@ -221,6 +221,7 @@ export abstract class Walk<State, Step = unknown> {
       offered.push(this.events.of(event));
       return false;
     });
+    // The group of the `start` handlers reads nothing and has no steps.
     if (effects.length > 0 || reads.length === 0) this.noteEnabled(group, values, isKnownByEffect, effects);
     if (effects.length === 0)
       return offered.length === 0 ? NO_EVENTS : { events: offered, steps: offered.map(unknown) };
@@ -238,6 +239,7 @@ export abstract class Walk<State, Step = unknown> {
     const asked = (event: Event) =>
       event === wanted.event || (isLike(event, wanted.event) && sameEvent(event, wanted.event));
     const effects = expand(values, asked);
+    // A fault may count as enabled although it changes nothing. An ignored message never does.
     if (effects.length > 0 || wanted.isSpontaneous) this.noteEnabled(group, values, asked, effects);
     if (effects.length === 0) return null;
     // On a FIFO network, the loss of a message is pending once for each copy.

@@ -1,0 +1,146 @@
+// Random runs of a model whose values never repeat, so that most of them run on plain values without caches.
+
+import {
+  actorSystem,
+  always,
+  alwaysEach,
+  bag,
+  defineNode,
+  ModelError,
+  type Property,
+  simulate,
+  violation,
+} from "synod";
+import { expect, test } from "vitest";
+import { Runner } from "../../src/simulate/runner.ts";
+import { CachedWalk } from "../../src/simulate/walk/cached-walk.ts";
+import { PlainWalk } from "../../src/simulate/walk/plain-walk.ts";
+
+interface Peer {
+  digest: number;
+  heard: number;
+  name: string;
+  extra?: unknown;
+}
+type Gossip = { type: "gossip"; digest: number };
+
+const PEERS = 6;
+
+/** Every peer passes on a digest of what it has heard, so about thirty messages are in flight at all times. */
+function gossip(also: (self: Peer) => void = () => {}) {
+  const peer = defineNode<Peer, Gossip>({
+    name: "peer",
+    initial: (index) => ({ digest: index, heard: 0, name: `peer ${index}` }),
+    start: ({ digest }, { broadcast }) => broadcast("peer", { type: "gossip", digest }),
+    on: {
+      gossip(self, { digest }, { from, send }) {
+        self.digest = (31 * self.digest + digest + 1) % 1_000_003;
+        self.heard++;
+        also(self);
+        send(from, { type: "gossip", digest: self.digest });
+      },
+    },
+  });
+  return actorSystem({ nodes: { peer: Array.from({ length: PEERS }, () => peer) }, network: bag({ noop: "leave" }) });
+}
+type State = ReturnType<ReturnType<typeof gossip>["state"]>;
+
+const named = always<State>("named", ({ nodes }) => (nodes.peer[0]?.name ? undefined : violation("no name")));
+
+function simulated(system: ReturnType<typeof gossip>, properties: readonly Property<State>[] = [named], runs = 100) {
+  return simulate({ name: "gossip", parameters: {}, system, properties }, { seed: 1, runs, depth: 100 });
+}
+
+/** Returns a function that starts to store random numbers after so many calls, when the first audited runs are over. */
+function impureAfter(calls: number) {
+  let left = calls;
+  return (self: Peer) => {
+    if (--left < 0) self.extra = Math.random();
+  };
+}
+
+test("a step runs one reducer, however many events are pending", async () => {
+  let calls = 0;
+  const { steps, verdict } = await simulated(gossip(() => void calls++));
+  expect({ steps, verdict }).toEqual({ steps: 10_000, verdict: "no-failure" });
+  expect(calls).toBeLessThan(1.2 * steps);
+});
+
+test("a property, or one of its members, runs again only if something that it read has changed", async () => {
+  const counts = alwaysEach<State, Peer>(
+    "counts",
+    ({ nodes }) => nodes.peer,
+    ({ digest }) => (digest >= 0 ? undefined : violation("negative")),
+  );
+  const { properties, steps } = await simulated(gossip(), [named, counts]);
+  const [ofNamed, ofCounts] = properties.map(({ evaluations }) => evaluations);
+  expect(ofNamed).toBeLessThan(5);
+  expect(ofCounts).toBeGreaterThan(0.8 * steps);
+  expect(ofCounts).toBeLessThan(1.2 * steps);
+});
+
+test("a small model stays cached, and a large one is cached only for a sample of its runs", () => {
+  const cachedAmong = (runs: number, depth: number) => {
+    const runner = new Runner({ system: gossip(), properties: [named] }, { seed: 1, depth });
+    return Array.from({ length: runs }, (_, run) => {
+      runner.play(run);
+      return runner.walks.current.walk instanceof CachedWalk;
+    });
+  };
+  expect(cachedAmong(1000, 1)).not.toContain(false);
+  const sampled = cachedAmong(700, 20).slice(250).filter(Boolean);
+  expect(sampled.length).toBeGreaterThan(0);
+  expect(sampled.length).toBeLessThan(5);
+});
+
+test.each(["cached", "plain"] as const)("the caches of the %s walk stay near their limit", (walk) => {
+  const maxBytes = 1e6;
+  const runner = new Runner({ system: gossip(), properties: [named] }, { depth: 20, caches: { walk, maxBytes } });
+  for (let run = 0; run < 100; run++) {
+    runner.play(run);
+    expect(runner.walks.current.walk).toBeInstanceOf(walk === "cached" ? CachedWalk : PlainWalk);
+    expect(runner.walks.current.walk.bytes).toBeLessThan(1.5 * maxBytes);
+  }
+});
+
+test.each([
+  ["NaN", Number.NaN],
+  ["an instance of Date", new Date(0)],
+  ["a function", Math.abs],
+])("%s in the state is an error in an unaudited run too", (what, value) => {
+  const system = gossip((self) => {
+    if (self.heard === 3) self.extra = [value];
+  });
+  const runner = new Runner({ system, properties: [named] }, { caches: { walk: "plain" } });
+  expect(() => runner.play(0)).toThrow(`extra[0] is ${what}, which cannot be part of a state`);
+});
+
+test("a property that changes the state is an error in an unaudited run too", () => {
+  const system = gossip((self) => {
+    self.extra = [2, 1];
+  });
+  const sorting = always<State>("sorts", ({ nodes }) => void (nodes.peer[0]?.extra as number[] | undefined)?.sort());
+  const runner = new Runner({ system, properties: [sorting] }, { strategy: "uniform", caches: { walk: "plain" } });
+  expect(() => runner.play(0)).toThrow("property sorts changes the state");
+});
+
+test("an exception in an unaudited run comes with the run that leads to it", async () => {
+  const system = gossip(({ digest, heard }) => {
+    if (heard > 5 && digest % 5000 === 0) throw new Error("unlucky");
+  });
+  const error = await simulated(system, [named], 1000).catch((thrown) => thrown);
+  expect(error).toBeInstanceOf(ModelError);
+  expect(error.run.random.run).toBeGreaterThan(10);
+  expect(error.run.steps.at(-1).throws).toBe("unlucky");
+});
+
+test("the sampled audit finds a reducer that becomes impure late", async () => {
+  const system = gossip(impureAfter(5000));
+  await expect(simulated(system, [named], 400)).rejects.toMatchObject({ code: "SYN013" });
+});
+
+test("a failure that an impure reducer causes in an unaudited run is an error, not a violation", async () => {
+  const system = gossip(impureAfter(5000));
+  const plain = always<State>("plain", ({ nodes }) => (nodes.peer[0]?.extra ? violation("extra") : undefined));
+  await expect(simulated(system, [plain])).rejects.toMatchObject({ code: "SYN013" });
+});
