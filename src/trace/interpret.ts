@@ -5,8 +5,9 @@
 import type { Views } from "../define/evaluate.ts";
 import { askingFor, type Event, sameEvent } from "../define/event.ts";
 import { freeze } from "../define/purity/freeze.ts";
+import { asStored } from "../define/stored-form.ts";
 import type { Asked, Effect, Read, System } from "../define/system.ts";
-import { asKept, sameValue, type Value } from "../define/value.ts";
+import { sameValue, type Value } from "../define/value.ts";
 import { frozen } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
 
@@ -37,8 +38,8 @@ export function enabledIn({ groups }: System<unknown>, values: Values, asked?: A
 /** Returns the state after an effect. */
 export function applied({ writes, updates }: Effect, values: Values): Values {
   const after = [...values];
-  for (const [component, value] of writes) after[component] = asKept(value);
-  for (const [component, update] of updates) after[component] = asKept(update.apply(after[component]));
+  for (const [component, value] of writes) after[component] = asStored(value);
+  for (const [component, update] of updates) after[component] = asStored(update.apply(after[component]));
   return after;
 }
 
@@ -60,7 +61,7 @@ export function stepsWith(system: System<unknown>, values: Values, event: Event)
 
 /** Returns the initial state with this index. Throws SYN022 if there is none. */
 export function startOf({ initial }: System<unknown>, number: number): Values {
-  const values = initial[number]?.map((value) => asKept(value));
+  const values = initial[number]?.map((value) => asStored(value));
   if (values !== undefined) return values;
   throw new SynodError("stepNotEnabled", `the model has no initial state number ${number}`);
 }

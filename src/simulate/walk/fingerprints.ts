@@ -28,7 +28,7 @@ export class Fingerprints {
 
   /**
    * Returns the fingerprint of a component's value, a 32-bit integer, and freezes the parts of the value. Returns
-   * undefined if the value is not plain data, or if `asKept` would change it.
+   * undefined if the value is not plain data, or if `asStored` might change it.
    */
   of(component: number, value: Value): number | undefined {
     if (this.known.size > REMEMBERED) this.known.clear();
@@ -69,20 +69,32 @@ export class Fingerprints {
   /** The hashes of the entries are added, because their order is not part of a value. */
   private hashOfEntries(object: object, depth: number): number {
     const prototype = Object.getPrototypeOf(object);
-    let sum = 0;
-    if (prototype === Map.prototype || prototype === Set.prototype) {
-      const isMap = prototype === Map.prototype;
-      (object as Map<Value, Value>).forEach((item, key) => {
-        sum = (sum + combined(this.hashOf(key, depth), isMap ? this.hashOf(item, depth) : SET)) | 0;
-      });
-      return combined(isMap ? MAP : SET, sum);
-    }
+    if (prototype === Map.prototype || prototype === Set.prototype)
+      return this.hashOfCollection(object as Map<Value, Value> | Set<Value>, depth);
     if (prototype !== Object.prototype && prototype !== null) return this.irregular();
+    let sum = 0;
     for (const name in object) {
       const item = (object as Record<string, Value>)[name];
       sum = item === undefined ? this.irregular() : (sum + combined(hashOfText(name), this.hashOf(item, depth))) | 0;
     }
     return combined(RECORD, sum);
+  }
+
+  private hashOfCollection(collection: Map<Value, Value> | Set<Value>, depth: number): number {
+    const isMap = collection instanceof Map;
+    let sum = 0;
+    /** A collection can hold two objects that are equal, whereas a state holds them once. */
+    let objects: Set<number> | undefined;
+    collection.forEach((item, key) => {
+      const hash = this.hashOf(key, depth);
+      if (typeof key === "object") {
+        objects ??= new Set();
+        if (objects.has(hash)) this.irregular();
+        objects.add(hash);
+      }
+      sum = (sum + combined(hash, isMap ? this.hashOf(item, depth) : SET)) | 0;
+    });
+    return combined(isMap ? MAP : SET, sum);
   }
 
   private irregular(): number {

@@ -5,8 +5,9 @@
 import type { Fairness } from "../../define/liveness.ts";
 import type { Evaluable } from "../../define/property.ts";
 import { freeze } from "../../define/purity/freeze.ts";
+import { asStored } from "../../define/stored-form.ts";
 import { cutOffsIn, type Effect, type System } from "../../define/system.ts";
-import { asKept, pathFrom, requireValue, sameValue, type Value } from "../../define/value.ts";
+import { pathFrom, requireValue, sameValue, type Value } from "../../define/value.ts";
 import { eventTable, type KnownEvent } from "../../engine/traits.ts";
 import { applied, enabledIn, startOf } from "../../trace/interpret.ts";
 import { PlainEvaluator } from "./plain-evaluator.ts";
@@ -54,12 +55,13 @@ export class PlainWalk<State> extends Walk<State, Effect> {
 
   /** Validates and normalises a value, as interning does, and makes it the value of a component. */
   private store(component: number, given: Value, when: "always" | "if changed"): void {
-    const { name, inboxOf } = this.system.components[component]!;
+    const { name, definition, inboxOf } = this.system.components[component]!;
     let value = given;
     let hash = this.fingerprints.of(component, value);
     if (hash === undefined) {
-      requireValue(value, pathFrom(name));
-      value = asKept(value);
+      const isOfNode = definition !== undefined || inboxOf !== undefined;
+      requireValue(value, pathFrom(name), isOfNode ? "are refused" : "are one");
+      value = freeze(asStored(value), true);
       hash = this.fingerprints.of(component, value) ?? 0;
     }
     // Frozen arrays are slow, and model code never sees an inbox itself.

@@ -1,0 +1,33 @@
+/** Brings a value into the form that interning would give it, for code that runs a system on plain values. */
+import { asKept, canonicalText, mapParts, type Value } from "./value.ts";
+
+/** Like `asKept`, and also merges the equal members of a Set and the equal keys of a Map. */
+export function asStored<T extends Value>(value: T): T {
+  return asKept(merged(value) as T);
+}
+
+/** Frozen values that are known to have nothing to merge. States share most of their structure. */
+const distinct = new WeakSet<object>();
+
+function merged(value: Value): Value {
+  return hasDuplicates(value) ? withoutDuplicates(mapParts(value as object, merged)) : value;
+}
+
+function hasDuplicates(value: Value): boolean {
+  if (typeof value !== "object" || value === null || distinct.has(value)) return false;
+  const isCollection = value instanceof Map || value instanceof Set;
+  const keys = isCollection ? [...value.keys()].filter((key) => typeof key === "object") : [];
+  if (keys.length > 1 && new Set(keys.map((key) => canonicalText(key))).size < keys.length) return true;
+  const parts = value instanceof Map ? [...keys, ...value.values()] : isCollection ? keys : Object.values(value);
+  if (parts.some(hasDuplicates)) return true;
+  if (Object.isFrozen(value)) distinct.add(value);
+  return false;
+}
+
+/** If several keys of a Map are equal, the last one wins. */
+function withoutDuplicates(value: object): object {
+  const lastOfEach = <Item>(items: Iterable<Item>, keyOf: (item: Item) => Value) =>
+    new Map([...items].map((item) => [canonicalText(keyOf(item)), item])).values();
+  if (value instanceof Set) return new Set(lastOfEach(value, (member) => member));
+  return value instanceof Map ? new Map(lastOfEach(value, ([key]) => key)) : value;
+}
