@@ -7,7 +7,7 @@ import { roleOf } from "../define/event.ts";
 import { memoised } from "../define/memo.ts";
 import type { Effect, System } from "../define/system.ts";
 import type { Domain } from "./interner.ts";
-import { phaseOf, sortOf } from "./traits.ts";
+import { phaseIn, phaseName, sortOf } from "./traits.ts";
 
 export interface CoveredStep {
   /** The kind of step, such as `prepare` or `timeout election`. */
@@ -17,7 +17,7 @@ export interface CoveredStep {
 }
 
 /** Returns a function that looks up a node's phase from the ids of a state. Results are memoised by local state. */
-export function phasesIn({ components }: Pick<System<unknown>, "components">, domains: readonly Domain[]) {
+function phasesIn({ components }: Pick<System<unknown>, "components">, domains: readonly Domain[]) {
   const componentOf = new Map(components.map(({ name }, component) => [name, component]));
   const phases = components.map((): string[] => []);
   return (node: string, ids: ArrayLike<number>): string => {
@@ -25,7 +25,7 @@ export function phasesIn({ components }: Pick<System<unknown>, "components">, do
     if (component === undefined) return node;
     const known = phases[component]!;
     const id = ids[component]!;
-    known[id] ??= phaseOf(roleOf(node), domains[component]?.values[id]);
+    known[id] ??= phaseName(roleOf(node), phaseIn(domains[component]?.values[id]));
     return known[id];
   };
 }

@@ -87,11 +87,18 @@ export function sortOf(event: Event): string {
   }
 }
 
-/**
- * Returns a node's role, followed by the string `phase` field of its state (or of an object directly in it), if any.
- */
-export function phaseOf(role: string, local: Value): string {
-  const records = [local, ...Object.values(local ?? {})] as readonly ({ readonly phase?: unknown } | undefined)[];
-  const phase = records.map((record) => record?.phase).find((each) => typeof each === "string");
+/** Returns the string `phase` field of a node's state, or of an object directly in it, if there is one. */
+export function phaseIn(local: Value): string | undefined {
+  const fields = (local ?? {}) as Readonly<Record<string, { readonly phase?: unknown } | undefined>>;
+  if (typeof fields.phase === "string") return fields.phase;
+  for (const name in fields) {
+    const phase = fields[name]?.phase;
+    if (typeof phase === "string") return phase;
+  }
+  return undefined;
+}
+
+/** Returns a node's role, followed by its phase if it has one. */
+export function phaseName(role: string, phase: string | undefined): string {
   return phase === undefined ? role : `${role} ${phase}`;
 }

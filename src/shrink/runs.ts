@@ -35,7 +35,7 @@ interface RunsOptions {
 /** A step that is enabled in the walk's current state, with its encoding and its position there. */
 interface Enabled extends Step {
   readonly group: number;
-  readonly place: number;
+  readonly index: number;
   readonly step: number;
 }
 
@@ -91,7 +91,7 @@ export class Runs<State> {
       const found = this.exactly(step) ?? (matching === "similar" ? this.mostSimilarTo(step) : undefined);
       if (found === undefined) continue;
       taken.push(this.stepFor(found));
-      walk.take(found.group, found.place);
+      walk.take(found.group, found.index);
       failure = this.failure();
     }
     return failure !== undefined || this.wants === "any" ? { ...failure, steps: taken } : undefined;
@@ -142,17 +142,17 @@ export class Runs<State> {
   }
 
   private take(step: Step): void {
-    const { group, place } = this.exactly(step)!;
-    this.walk.take(group, place);
+    const { group, index } = this.exactly(step)!;
+    this.walk.take(group, index);
   }
 
   /** Returns the enabled steps of the wanted events in definition order. Only their reducers are run. */
   private enabledAmong(isWanted: (event: Event) => boolean): Enabled[] {
     const enabled: Enabled[] = [];
-    this.walk.someEvent(({ event }, group, place) => {
-      const step = isWanted(event) ? this.walk.stepAt(group, place) : null;
+    this.walk.someEvent(({ event }, group, index) => {
+      const step = isWanted(event) ? this.walk.stepAt(group, index) : null;
       if (step === null) return;
-      enabled.push({ event, choice: enabled.filter((each) => each.event === event).length, step, group, place });
+      enabled.push({ event, choice: enabled.filter((each) => each.event === event).length, step, group, index });
     });
     return enabled;
   }

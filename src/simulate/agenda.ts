@@ -4,13 +4,17 @@
  *
  * A dropped event may have an effect later, so it is tried again when the state that it reads changes. Most dropped
  * messages are obsolete for good, and a long run collects dozens of them. A change to a node therefore retries only
- * one of its messages, in turn. All of them are retried before the run is declared finished.
+ * one of its messages, in turn. The others are retried one at a time as the run goes on, and all of them before the run
+ * is declared finished.
  *
  * None of this depends on which steps are cached, so a seed always gives the same run.
  */
 import type { KnownEvent } from "../engine/traits.ts";
 import type { TraceStep } from "../trace/replay.ts";
 import type { Walk } from "./walk/walk.ts";
+
+/** One more dropped message is retried every so many steps, so that none is forgotten while other nodes stay busy. */
+const RETRY_INTERVAL = 4;
 
 /** The dropped events of one group, oldest first. The first `stale` of them were last tried in another state. */
 interface Dropped {
@@ -21,12 +25,14 @@ interface Dropped {
 export class Agenda<State> {
   /** The pending events that have not been dropped, in definition order. */
   readonly events: KnownEvent[] = [];
-  /** The group of each of those events, and its place in the group. */
+  /** The group of each of those events, and its index in the group. */
   private readonly groups: number[] = [];
-  private readonly places: number[] = [];
+  private readonly indices: number[] = [];
   private readonly dropped: readonly Dropped[];
   /** Indexed by event number. */
   private readonly isDropped: boolean[] = [];
+  /** The group whose turn it is for the next periodic retry. */
+  private turn = 0;
   private readonly walk: Walk<State>;
   /** For each component, the groups whose dropped events it may revive. The rest of an inbox affects no delivery. */
   private readonly revives: readonly (readonly number[])[];
@@ -43,13 +49,14 @@ export class Agenda<State> {
    * once in every state of a run.
    */
   draw(choose: () => number): number {
-    const { walk, groups, places } = this;
+    const { walk, groups, indices } = this;
     if (walk.depth === 0) this.forgetDropped();
     this.retrySome();
+    if (walk.depth % RETRY_INTERVAL === 0) this.retryInTurn();
     this.list();
     while (this.events.length > 0 || this.retryAll()) {
       const position = choose();
-      if (walk.stepAt(groups[position]!, places[position]!) !== null) return position;
+      if (walk.stepAt(groups[position]!, indices[position]!) !== null) return position;
       this.drop(position);
     }
     return -1;
@@ -65,27 +72,27 @@ export class Agenda<State> {
   }
 
   take(position: number): void {
-    this.walk.take(this.groups[position]!, this.places[position]!);
+    this.walk.take(this.groups[position]!, this.indices[position]!);
   }
 
   private list(): void {
-    const { walk, events, groups, places, isDropped } = this;
+    const { walk, events, groups, indices, isDropped } = this;
     let length = 0;
     for (let group = 0; group < this.dropped.length; group++) {
       const pending = walk.eventsOf(group);
-      for (let place = 0; place < pending.length; place++) {
-        const event = pending[place]!;
+      for (let index = 0; index < pending.length; index++) {
+        const event = pending[index]!;
         if (event.number < isDropped.length && isDropped[event.number]) continue;
         events[length] = event;
         groups[length] = group;
-        places[length++] = place;
+        indices[length++] = index;
       }
     }
     while (events.length > length) events.pop();
   }
 
   private drop(position: number): void {
-    const { events, groups, places, isDropped } = this;
+    const { events, groups, indices, isDropped } = this;
     const event = events[position]!;
     while (isDropped.length <= event.number) isDropped.push(false);
     isDropped[event.number] = true;
@@ -93,7 +100,7 @@ export class Agenda<State> {
     for (let at = position + 1; at < events.length; at++) {
       events[at - 1] = events[at]!;
       groups[at - 1] = groups[at]!;
-      places[at - 1] = places[at]!;
+      indices[at - 1] = indices[at]!;
     }
     events.pop();
   }
@@ -106,6 +113,14 @@ export class Agenda<State> {
         dropped.stale = dropped.events.length;
         if (dropped.stale > 0) this.retry(group, dropped.events[0]!.isSpontaneous ? dropped.stale : 1);
       }
+  }
+
+  private retryInTurn(): void {
+    const { length } = this.dropped;
+    for (let left = length; left > 0; left--) {
+      const group = this.turn++ % length;
+      if (this.dropped[group]!.stale > 0) return this.retry(group, 1);
+    }
   }
 
   /** Retries every event that was dropped in another state, and returns whether the agenda has any events now. */
@@ -122,13 +137,14 @@ export class Agenda<State> {
     for (let left = count; left > 0; left--) {
       const event = dropped.events.shift()!;
       dropped.stale--;
-      const place = walk.eventsOf(group).indexOf(event);
-      if (place >= 0 && walk.stepAt(group, place) === null) dropped.events.push(event);
+      const index = walk.eventsOf(group).indexOf(event);
+      if (index >= 0 && walk.stepAt(group, index) === null) dropped.events.push(event);
       else this.isDropped[event.number] = false;
     }
   }
 
   private forgetDropped(): void {
+    this.turn = 0;
     for (const dropped of this.dropped) {
       while (dropped.events.length > 0) this.isDropped[dropped.events.pop()!.number] = false;
       dropped.stale = 0;

@@ -2,7 +2,7 @@
  * Decides for each run whether it uses the cached walk or the plain one. Both produce the same run, so the decision
  * affects only the speed, and which reactions are audited: those of the cached walk.
  *
- * Caching pays while the values of components repeat. Their fingerprints tell how often they do, in either walk.
+ * Caching pays while the values of components repeat. Their fingerprints show how often they do, in either walk.
  */
 import type { Walk } from "./walk/walk.ts";
 
@@ -23,18 +23,18 @@ const ONE_AUDITED_IN = 256;
 
 export class CachePolicy {
   /** Whether caching paid in the last window. It is assumed to pay at first. */
-  pays = true;
+  isWorthwhile = true;
   private readonly seen = new Uint8Array(1 << SLOTS);
   /** The number of new values in all windows, and since `seen` was last cleared. */
   private values = 0;
   private remembered = 0;
   private readonly window = { steps: 0, newValues: 0 };
   /** The number of steps that are due to be audited. */
-  private owed = 0;
+  private stepsToAudit = 0;
 
   /** Whether the next run should use the cached walk. */
   get isCached(): boolean {
-    return this.pays || this.owed >= 1;
+    return this.isWorthwhile || this.stepsToAudit >= 1;
   }
 
   noteStep({ changed, hashes }: Walk<unknown>): void {
@@ -49,9 +49,10 @@ export class CachePolicy {
 
   noteRun(steps: number, wasCached: boolean): void {
     const { window } = this;
-    if (!this.pays) this.owed += wasCached ? -steps : steps / ONE_AUDITED_IN;
+    if (!this.isWorthwhile) this.stepsToAudit += wasCached ? -steps : steps / ONE_AUDITED_IN;
     if (window.steps < WINDOW) return;
-    this.pays = window.newValues < window.steps * (this.values < FIRST_VALUES ? NEW_PER_FIRST_STEP : NEW_PER_STEP);
+    this.isWorthwhile =
+      window.newValues < window.steps * (this.values < FIRST_VALUES ? NEW_PER_FIRST_STEP : NEW_PER_STEP);
     this.values += window.newValues;
     this.remembered += window.newValues;
     window.steps = window.newValues = 0;

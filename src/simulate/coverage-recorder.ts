@@ -2,21 +2,26 @@
 import { roleOf } from "../define/event.ts";
 import { memoised } from "../define/memo.ts";
 import { localComponents, type System } from "../define/system.ts";
-import { phaseOf } from "../engine/traits.ts";
+import type { Value } from "../define/value.ts";
+import { phaseIn, phaseName } from "../engine/traits.ts";
 import type { RoundCoverage } from "./coverage.ts";
 import type { Walk } from "./walk/walk.ts";
 
 /** Local states are forgotten after this many. The tally ignores those that are reported again. */
 const REMEMBERED = 1 << 16;
 
+/** The number of steps of each type. */
+type Counts = Map<string, { count: number }>;
+
 export class CoverageRecorder<State> {
-  /** The component of each local state, by name, and the role of each component that holds a local state. */
+  /** The components that hold local states, by name, and whether each component is one of them. */
   private readonly locals: ReadonlyMap<string, number>;
-  private readonly roles: readonly (string | undefined)[];
-  /** Step counts, keyed by phase and then by step type. */
-  private readonly times = new Map<string, Map<string, { count: number }>>();
-  /** Maps the fingerprint of each reported local state to the step counts of its phase. */
-  private readonly reported = new Map<number, Map<string, { count: number }>>();
+  private readonly isLocal: readonly boolean[];
+  /** Step counts by the name of the phase, and the same counts by node and phase. */
+  private readonly times = new Map<string, Counts>();
+  private readonly timesOf = new Map<string, Map<string | undefined, Counts>>();
+  /** The fingerprints of the local states that have been reported. */
+  private readonly reported = new Set<number>();
   /** The states of the current run, and those of the completed runs. */
   private readonly present: number[] = [];
   private readonly runs: Float64Array[] = [];
@@ -25,32 +30,37 @@ export class CoverageRecorder<State> {
   constructor(system: System<State>) {
     const { components } = system;
     this.locals = localComponents(system);
-    this.roles = components.map(({ name }) => (this.locals.has(name) ? roleOf(name) : undefined));
+    this.isLocal = components.map(({ name }) => this.locals.has(name));
   }
 
   /** Records the current state and the step that led to it. */
   note(walk: Walk<State>): void {
-    const { last, hashes, values } = walk;
+    const { last, hashes } = walk;
     this.present.push(walk.fingerprint);
     if (last === undefined && this.reported.size > REMEMBERED) this.reported.clear();
     for (const component of last === undefined ? [...hashes.keys()] : walk.changed) {
-      const role = this.roles[component];
-      if (role === undefined || this.reported.has(hashes[component]!)) continue;
-      this.reported.set(hashes[component]!, this.timesIn(phaseOf(role, values[component])));
+      if (!this.isLocal[component] || this.reported.has(hashes[component]!)) continue;
+      this.reported.add(hashes[component]!);
       this.localStates.push(hashes[component]!);
     }
-    if (last !== undefined) memoised(this.timesBefore(walk), last.sort, newCounter).count++;
+    if (last === undefined) return;
+    const counts = last.event.kind === "action" ? this.countsIn("") : this.countsOf(last.event.node, walk.valuesBefore);
+    (counts.get(last.sort) ?? memoised(counts, last.sort, () => ({ count: 0 }))).count++;
   }
 
-  /** Returns the step counts of the phase in which the last step was taken. */
-  private timesBefore({ last, hashesBefore }: Walk<State>) {
-    const { event } = last!;
-    if (event.kind === "action") return this.timesIn("");
-    const component = this.locals.get(event.node);
-    return component === undefined ? this.timesIn(event.node) : this.reported.get(hashesBefore[component]!)!;
+  /** Returns the step counts of the phase that a node is in. */
+  private countsOf(node: string, values: readonly Value[]): Counts {
+    const component = this.locals.get(node);
+    if (component === undefined) return this.countsIn(node);
+    const phase = phaseIn(values[component]);
+    const known = this.timesOf.get(node)?.get(phase);
+    if (known !== undefined) return known;
+    const counts = this.countsIn(phaseName(roleOf(node), phase));
+    memoised(this.timesOf, node, () => new Map()).set(phase, counts);
+    return counts;
   }
 
-  private timesIn(phase: string) {
+  private countsIn(phase: string): Counts {
     return memoised(this.times, phase, () => new Map());
   }
 
@@ -71,5 +81,3 @@ export class CoverageRecorder<State> {
     return { runs: this.runs.splice(0), localStates: this.localStates.splice(0), exercised };
   }
 }
-
-const newCounter = () => ({ count: 0 });

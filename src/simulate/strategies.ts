@@ -60,7 +60,7 @@ function uniformAmong(events: readonly KnownEvent[], random: Random, ...tests: (
 /** The number of distinct priorities. */
 const PRIORITIES = 1 << 30;
 
-/** Every enabled step is equally likely. */
+/** Every pending event is equally likely. */
 const uniform: Strategy = () => (random) => (view) => random.below(view.events.length);
 
 /**

@@ -22,7 +22,7 @@ export interface CacheOptions {
 
 /** The limits on a walk's caches in bytes, if caching pays and otherwise. They are enforced between runs. */
 const MAX_BYTES = 160e6;
-const MAX_IDLE_BYTES = 20e6;
+const MAX_UNCACHED_BYTES = 20e6;
 
 /** A walk, with everything that refers to it. */
 export interface Observed<State> {
@@ -50,8 +50,8 @@ export class Walks<State> {
   private readonly options: CacheOptions;
   private cached: ReturnType<typeof observed<State, CachedWalk<State>>>;
   private plain: Observed<State> | undefined;
-  /** The warnings from before the cached walk was first replaced. */
-  private firstWarnings: readonly string[] | undefined;
+  /** The warnings of the walks that have been replaced. */
+  private earlierWarnings: readonly string[] = [];
 
   constructor(model: Subject<State>, options: CacheOptions = {}) {
     this.model = model;
@@ -79,19 +79,21 @@ export class Walks<State> {
     this.cached.walk.space.audit.end();
   }
 
-  /** Returns warnings about likely mistakes in the model that the first runs have revealed. */
+  /** Returns warnings about likely mistakes in the model that the runs have revealed. */
   warnings(): readonly string[] {
     const { walk, evaluator } = this.cached;
-    const ofCached = this.firstWarnings ?? warningsOn(walk.space, evaluator.inner, false);
+    const ofCached = warningsOn(walk.space, evaluator.inner, false);
     const ofPlain = this.plain?.walk.system.warnings?.(walk.space.valuesHad, false) ?? [];
-    return [...new Set([...ofCached, ...ofPlain])];
+    return [...new Set([...this.earlierWarnings, ...ofCached, ...ofPlain])];
   }
 
   private cachedWithRoom(): Observed<State> {
-    if (this.cached.walk.bytes <= (this.options.maxBytes ?? (this.policy.pays ? MAX_BYTES : MAX_IDLE_BYTES)))
+    if (
+      this.cached.walk.bytes <= (this.options.maxBytes ?? (this.policy.isWorthwhile ? MAX_BYTES : MAX_UNCACHED_BYTES))
+    )
       return this.cached;
     this.audit();
-    this.firstWarnings ??= this.warnings();
+    this.earlierWarnings = this.warnings();
     this.cached = this.newCached();
     return this.cached;
   }
@@ -101,8 +103,11 @@ export class Walks<State> {
   }
 
   private plainWithRoom(): Observed<State> {
-    if (this.plain === undefined || this.plain.walk.bytes > (this.options.maxBytes ?? MAX_IDLE_BYTES))
-      this.plain = observed(new PlainWalk(this.model.system.fresh("uncached")), this.model);
+    if (this.plain !== undefined) {
+      if (this.plain.walk.bytes <= (this.options.maxBytes ?? MAX_UNCACHED_BYTES)) return this.plain;
+      this.earlierWarnings = this.warnings();
+    }
+    this.plain = observed(new PlainWalk(this.model.system.fresh("uncached")), this.model);
     return this.plain;
   }
 }

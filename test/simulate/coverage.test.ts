@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
-import { phaseOf } from "../../src/engine/traits.ts";
+import { phaseIn } from "../../src/engine/traits.ts";
 import { PAGE } from "../../src/report/parts/layout.ts";
 import { coverageLines, coverageSvg } from "../../src/report/runs-covered.ts";
 import { CoverageTally } from "../../src/simulate/coverage.ts";
@@ -101,10 +101,10 @@ test("a transition system has step kinds but no phases", async () => {
 });
 
 test("the phase is a string field called phase, at the top level or one level down", () => {
-  expect(phaseOf("server", { phase: "leading" })).toBe("server leading");
-  expect(phaseOf("server", { leadership: { phase: "following" }, log: [] })).toBe("server following");
-  expect(phaseOf("server", { phase: 3, vote: null })).toBe("server");
-  expect(phaseOf("counter", 7)).toBe("counter");
+  expect(phaseIn({ phase: "leading" })).toBe("leading");
+  expect(phaseIn({ leadership: { phase: "following" }, log: [] })).toBe("following");
+  expect(phaseIn({ phase: 3, vote: null })).toBe(undefined);
+  expect(phaseIn(7)).toBe(undefined);
 });
 
 test("the coverage report fits the line width", async () => {

@@ -9,12 +9,16 @@ import {
   ModelError,
   type Property,
   simulate,
+  step,
+  transitionSystem,
   violation,
 } from "synod";
 import { expect, test } from "vitest";
 import { Runner } from "../../src/simulate/runner.ts";
 import { CachedWalk } from "../../src/simulate/walk/cached-walk.ts";
 import { PlainWalk } from "../../src/simulate/walk/plain-walk.ts";
+import { sameOnAllWalks } from "../differential/random-runs.ts";
+import { replay } from "../steps.ts";
 
 interface Peer {
   digest: number;
@@ -143,4 +147,81 @@ test("a failure that an impure reducer causes in an unaudited run is an error, n
   const system = gossip(impureAfter(5000));
   const plain = always<State>("plain", ({ nodes }) => (nodes.peer[0]?.extra ? violation("extra") : undefined));
   await expect(simulated(system, [plain])).rejects.toMatchObject({ code: "SYN013" });
+});
+
+test("a transition system holds equal members of a Set, and equal keys of a Map, only once", () => {
+  type Sent = { readonly sent: ReadonlySet<object>; readonly last: ReadonlyMap<object, number>; readonly at: number };
+  const system = transitionSystem<Sent>({
+    initial: { sent: new Set(), last: new Map(), at: 0 },
+    actions: ["a", "b"].map((type) => ({
+      name: type,
+      reads: ["sent", "last", "at"],
+      next: ({ sent, last, at }) => ({
+        sent: new Set([...sent, { type }]),
+        last: new Map([...last, [{ type }, at]]),
+        at: at + 1,
+      }),
+    })),
+  });
+  const few = always<Sent>("few", ({ sent, last }) => (sent.size + last.size <= 4 ? undefined : violation("many")));
+  const runs = sameOnAllWalks({ system, properties: [few] }, 1);
+  expect(runs.flatMap(({ failures }) => failures)).toEqual([]);
+  const [{ steps = [] } = {}] = runs;
+  const [sent] = replay(system, 0, steps).states.at(-1) ?? [];
+  expect(sent).toEqual(new Set([{ type: "a" }, { type: "b" }]));
+});
+
+test("a node that keeps two equal members in a Set is an error in an unaudited run too", () => {
+  const system = gossip((self) => {
+    self.extra = new Set([{ a: 1 }, { a: 1 }]);
+  });
+  const runner = new Runner({ system, properties: [named] }, { caches: { walk: "plain" } });
+  expect(() => runner.play(0)).toThrow("a Set with two equal members");
+});
+
+test("a step property sees a field that did not change as the same object", () => {
+  const system = gossip((self) => {
+    self.extra = ["constant"];
+  });
+  const same = step<State>("same", (before, after) => {
+    const [old, now] = [before.nodes.peer[0], after.nodes.peer[0]];
+    return old?.heard === now?.heard || !old?.extra || old.extra === now?.extra ? undefined : violation("changed");
+  });
+  expect(sameOnAllWalks({ system, properties: [same] }, 1).flatMap(({ failures }) => failures)).toEqual([]);
+});
+
+test("a message that was ignored is delivered later, although obsolete ones precede it and another node is busy", () => {
+  type Note = { type: "old"; n: number } | { type: "go" | "key" };
+  const door = defineNode<{ isOpen: boolean; isGone: boolean }, Note>({
+    name: "door",
+    initial: () => ({ isOpen: false, isGone: false }),
+    on: {
+      old() {},
+      key(self) {
+        self.isOpen = true;
+      },
+      go(self) {
+        self.isGone ||= self.isOpen;
+      },
+    },
+  });
+  const clock = defineNode<{ ticks: number }, Note>({
+    name: "clock",
+    initial: () => ({ ticks: 0 }),
+    start(_, { send }) {
+      for (const n of [1, 2, 3, 4, 5]) send("door 0", { type: "old", n });
+      for (const type of ["go", "key"] as const) send("door 0", { type });
+    },
+    on: {},
+    timers: { tick: { run: (self) => void self.ticks++ } },
+  });
+  const system = actorSystem({ nodes: { door: [door], clock: [clock] }, network: bag({ noop: "leave" }) });
+  const runner = new Runner({ system, properties: [] }, { seed: 1, strategy: "uniform", depth: 80 });
+  for (let run = 0; run < 30; run++) {
+    runner.play(run);
+    expect(runner.schedule.steps).toContainEqual({
+      event: expect.objectContaining({ message: { type: "go" } }),
+      choice: 0,
+    });
+  }
 });

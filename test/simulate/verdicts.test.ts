@@ -1,6 +1,16 @@
 // A simulation can report a violation or that no run failed, but never that a property holds.
 
-import { always, type Checkable, type Property, simulate, sometimes, step, transitionSystem, violation } from "synod";
+import {
+  always,
+  type Checkable,
+  type Property,
+  possible,
+  simulate,
+  sometimes,
+  step,
+  transitionSystem,
+  violation,
+} from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { evidenceAtEnd, replay } from "../steps.ts";
@@ -56,6 +66,12 @@ test("a step property violation fails the run that takes the step", async () => 
 test("a violation in an initial state is a failure with no steps", async () => {
   const result = await simulated([below(0)]);
   expect(result).toMatchObject({ verdict: "violated", runs: 1, failures: [{ counterexample: { steps: [] } }] });
+});
+
+test("refuses a model whose properties no run can check", async () => {
+  const returns = possible<State>("returns", ({ at }) => at === 0);
+  await expect(simulated([returns, reaches(5)])).rejects.toMatchObject({ code: "SYN025" });
+  expect(await simulated([returns, below(6)])).toMatchObject({ verdict: "no-failure" });
 });
 
 test("an unreached witness makes the simulation vacuous", async () => {

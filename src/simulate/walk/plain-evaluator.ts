@@ -70,7 +70,7 @@ export class PlainEvaluator<State> implements WalkEvaluator<State> {
       return this.isStep ? this.valueBefore(place) : this.valueOf(place);
     };
     const after: Read = (component, projection) => this.valueOf(this.read(component, projection));
-    const hasChanged = (place: Place) => !sameValue(this.valueBefore(place), this.valueOf(place));
+    const hasChanged = (place: Place) => this.valueBefore(place) !== this.valueOf(place);
     this.views = {
       before: frozen(system.state(before)),
       after: frozen(system.state(after)),
@@ -151,10 +151,14 @@ export class PlainEvaluator<State> implements WalkEvaluator<State> {
     return place.value;
   }
 
+  /** As in the search, a place that the step did not change holds the same object before and after. */
   private valueBefore(place: Place): Value {
     const { values, valuesBefore } = this.walk;
     const source = valuesBefore[place.component];
-    return source === values[place.component] ? this.valueOf(place) : projected(place, source);
+    const now = this.valueOf(place);
+    if (source === values[place.component]) return now;
+    const before = projected(place, source);
+    return sameValue(before, now) ? now : before;
   }
 }
 

@@ -71,7 +71,7 @@ export abstract class Walk<State, Step = unknown> {
   /** Each group's block in the current state, once it has been looked up. */
   private readonly blocks: (Block<Step> | undefined)[];
   /** For each event number, the last run in which the event did nothing. */
-  private readonly idleIn: number[] = [];
+  private readonly ignoredIn: number[] = [];
   private run = 0;
 
   protected constructor(system: System<State>, events: EventTable) {
@@ -120,9 +120,9 @@ export abstract class Walk<State, Step = unknown> {
   }
 
   /** Takes the step of a pending event, which must have one. */
-  take(group: number, place: number): void {
-    const step = this.stepAt(group, place) as Step;
-    this.last = this.eventsOf(group)[place];
+  take(group: number, index: number): void {
+    const step = this.stepAt(group, index) as Step;
+    this.last = this.eventsOf(group)[index];
     this.depth++;
     this.settle();
     this.apply(step);
@@ -157,17 +157,17 @@ export abstract class Walk<State, Step = unknown> {
     return (this.high >>> 12) * 2 ** 32 + (this.low >>> 0);
   }
 
-  /** Returns the pending events of a group in definition order. An event's index in that list is its place. */
+  /** Returns the pending events of a group in definition order. An event is addressed by its group and its index. */
   eventsOf(group: number): readonly KnownEvent[] {
     return this.blockOf(group).events;
   }
 
   /** Returns the step of a pending event, or null if the event does nothing in the current state. */
-  stepAt(group: number, place: number): Step | null {
+  stepAt(group: number, index: number): Step | null {
     const { events, steps } = this.blockOf(group);
-    if (steps[place] === undefined) steps[place] = this.computeStep(group, events, place);
-    const step = steps[place] as Step | null;
-    if (step === null) this.noteIdle(events[place]!);
+    if (steps[index] === undefined) steps[index] = this.computeStep(group, events, index);
+    const step = steps[index] as Step | null;
+    if (step === null) this.noteIgnored(events[index]!);
     return step;
   }
 
@@ -176,16 +176,16 @@ export abstract class Walk<State, Step = unknown> {
     return this.blocks[group];
   }
 
-  private noteIdle({ number }: KnownEvent): void {
-    while (this.idleIn.length <= number) this.idleIn.push(0);
-    this.idleIn[number] = this.run;
+  private noteIgnored({ number }: KnownEvent): void {
+    while (this.ignoredIn.length <= number) this.ignoredIn.push(0);
+    this.ignoredIn[number] = this.run;
   }
 
   /** Calls `visit` with the pending events in definition order until it returns true, and returns whether it did. */
-  someEvent(visit: (event: KnownEvent, group: number, place: number) => unknown): boolean {
+  someEvent(visit: (event: KnownEvent, group: number, index: number) => unknown): boolean {
     for (let group = 0; group < this.blocks.length; group++) {
       const events = this.eventsOf(group);
-      for (let place = 0; place < events.length; place++) if (visit(events[place]!, group, place) === true) return true;
+      for (let index = 0; index < events.length; index++) if (visit(events[index]!, group, index) === true) return true;
     }
     return false;
   }
@@ -202,10 +202,10 @@ export abstract class Walk<State, Step = unknown> {
 
   /** Events that did nothing earlier in the run are tried last, because most of them are obsolete messages. */
   private someStep(isWanted: (event: KnownEvent) => boolean, passes: (step: Step) => boolean): boolean {
-    const among = (wasIdle: boolean) =>
-      this.someEvent((event, group, place) => {
-        if ((this.idleIn[event.number] === this.run) !== wasIdle || !isWanted(event)) return false;
-        const step = this.stepAt(group, place);
+    const among = (wasIgnored: boolean) =>
+      this.someEvent((event, group, index) => {
+        if ((this.ignoredIn[event.number] === this.run) !== wasIgnored || !isWanted(event)) return false;
+        const step = this.stepAt(group, index);
         return step !== null && passes(step);
       });
     return among(false) || among(true);
@@ -232,10 +232,10 @@ export abstract class Walk<State, Step = unknown> {
     return { events: [...known, ...others], steps: [...steps, ...others.map(unknown)] };
   }
 
-  private computeStep(group: number, events: readonly KnownEvent[], place: number): Step | null {
+  private computeStep(group: number, events: readonly KnownEvent[], index: number): Step | null {
     const { reads, expand } = this.system.groups[group]!;
     const values = reads.map((component) => this.values[component]);
-    const wanted = events[place]!;
+    const wanted = events[index]!;
     const asked = (event: Event) =>
       event === wanted.event || (isLike(event, wanted.event) && sameEvent(event, wanted.event));
     const effects = expand(values, asked);
@@ -244,7 +244,7 @@ export abstract class Walk<State, Step = unknown> {
     if (effects.length === 0) return null;
     // On a FIFO network, the loss of a message is pending once for each copy.
     let choice = 0;
-    for (let earlier = 0; earlier < place; earlier++) if (events[earlier] === wanted) choice++;
+    for (let earlier = 0; earlier < index; earlier++) if (events[earlier] === wanted) choice++;
     const effect = effects.filter(({ event }) => asked(event))[choice];
     return effect === undefined ? null : this.stepOf(effect);
   }
