@@ -46,6 +46,9 @@ export function answeredRightly(plan: Plan, seed: number, share: number): Promis
       expectRight(await check(model(), { ...whole, maxDepth }), known, model(), maxDepth);
       expectSound(await check(model(), { ...whole, maxStates }), known, maxStates >= distinct);
     }
+    const kinds = new Set(subject.properties().map(({ kind }) => kind));
+    // A simulation refuses a model that has nothing for a run to violate.
+    if (kinds.has("possible") && !kinds.has("always") && !kinds.has("step")) return;
     const seesOrder = subject.claims.some(({ name }) => name.startsWith(ORDER));
     const simulated = await simulate(model(), { runs: 30, seed, depth: 2 * depth }).catch((thrown) => {
       // Random runs can go deeper than an incomplete naive search and hit an order dependence there.
