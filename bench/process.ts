@@ -28,7 +28,7 @@ export interface Run {
  * Runs in the repository root so that the import `synod` resolves. Nothing is written there unless the checker finds a
  * violation.
  */
-export function run({ program, args }: Command, folder: string): Run {
+export function run({ program, args }: Command, folder: string, exitCodes: readonly number[] = [0]): Run {
   const costs = join(folder, "cost.txt");
   const { status, error, stdout, stderr } = spawnSync(TIME.program, ["-f", FORMAT, "-o", costs, program, ...args], {
     cwd: ROOT,
@@ -36,7 +36,8 @@ export function run({ program, args }: Command, folder: string): Run {
     maxBuffer: 2 ** 28,
   });
   if (error !== undefined) throw new BenchFailure(`cannot run ${program}: ${error.message}`);
-  if (status !== 0) throw new BenchFailure(`${program} exited with code ${status}:\n${stdout}${stderr}`);
+  if (!exitCodes.includes(status ?? -1))
+    throw new BenchFailure(`${program} exited with code ${status}:\n${stdout}${stderr}`);
   return { cost: costIn(readFileSync(costs, "utf8")), printed: stdout };
 }
 

@@ -19,6 +19,9 @@ const ROWS = [
   })),
 ];
 
+/** A slow version makes too few runs to reach every witness, which is inconclusive. */
+const EXIT_CODES = [0, 3];
+
 export interface RateOptions {
   /** A built checkout of another version. */
   readonly against: string;
@@ -30,7 +33,7 @@ export interface RateOptions {
 
 export function measureRates({ against, seconds, repeats, row, folder }: RateOptions): string {
   const rateOf = (args: readonly string[], stepsIn: (printed: string) => number) => {
-    const { cost, printed } = run({ program: process.execPath, args }, folder);
+    const { cost, printed } = run({ program: process.execPath, args }, folder, EXIT_CODES);
     return stepsIn(printed) / cost.cpu;
   };
   const simulated = (root: string, args: readonly string[], time: number) => {
