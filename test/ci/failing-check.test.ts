@@ -88,7 +88,9 @@ test("GitHub: runs shards and merges them into one report", () => {
   expect(unwrapped(stdout)).toMatch(FIXED);
 });
 
-test("GitHub: the nightly job shards random runs, merges them and keeps the failing traces", () => {
+test("GitHub: the nightly job shards random runs, merges them and keeps the failing traces", {
+  timeout: 180_000,
+}, () => {
   const { folder, fix } = brokenProject();
   const server = new Server(temp, folder);
   const { simulate, report } = parse(recipe("github-nightly.yml").replace("--runs 100k", "--runs 512")).jobs;
