@@ -15,7 +15,7 @@ const ROWS = [
   ...["basic-paxos/restart", "multi-paxos/snapshots", "replicated-log/restart", "raft/overwritten"].map((name) => ({
     name,
     args: [name],
-    share: 0.2,
+    share: 0.4,
   })),
 ];
 

@@ -27,6 +27,8 @@ export class CachedWalk<State> extends Walk<State, number> {
   private readonly steps: Steps<State>;
   private readonly ids: Int32Array;
   private readonly idsBefore: Int32Array;
+  /** The index of the current run's initial state, and the ids of all initial states. */
+  private initial = 0;
   private readonly starts: readonly Int32Array[];
   /** Each group's table maps the ids that it reads to an index in `known`, plus 1. */
   private readonly tables: readonly GroupTable[];
@@ -57,22 +59,39 @@ export class CachedWalk<State> extends Walk<State, number> {
   evaluatorOf(properties: readonly Evaluable<State>[]): WalkEvaluator<State> & { readonly inner: Evaluator<State> } {
     const inner = new Evaluator(this.space, properties);
     this.evaluators.push(inner);
+    /** The initial states that have been evaluated since the properties were last reset. */
+    const evaluated = new Set<number>();
     return {
       inner,
       properties: inner.properties,
-      evaluate: () => this.evaluateWith(inner),
+      evaluate: () => (this.depth === 0 ? this.evaluateStart(inner, evaluated) : this.evaluateStep(inner)),
       decides: (property) => inner.fails(inner.properties[property]!, this.row, 0),
-      startAfresh: () => inner.startAfresh(),
-      continueFrom: (others) => inner.continueFrom(others),
+      startAfresh: () => {
+        evaluated.clear();
+        inner.startAfresh();
+      },
+      continueFrom: (others) => {
+        evaluated.clear();
+        inner.continueFrom(others);
+      },
     };
   }
 
-  private evaluateWith(evaluator: Evaluator<State>): boolean {
+  /** An initial state affects every part of every property, which costs as much as the rest of a short run. */
+  private evaluateStart(evaluator: Evaluator<State>, evaluated: Set<number>): boolean {
+    if (evaluated.has(this.initial)) return false;
+    const isViolated = evaluator.evaluateState(0, this.row, 0, evaluator.allParts);
+    evaluated.add(this.initial);
+    return isViolated;
+  }
+
+  private evaluateStep(evaluator: Evaluator<State>): boolean {
     const { row, rowBefore } = this;
-    if (this.depth === 0) return evaluator.evaluateState(0, row, 0, evaluator.allParts);
-    const affected = () => evaluator.affectedBy(row, 0, rowBefore, 0);
-    const onStep = evaluator.evaluatesSteps && evaluator.evaluateStep(0, rowBefore, 0, row, 0, affected());
-    return evaluator.evaluateState(0, row, 0, affected()) || onStep;
+    const { generation } = evaluator.readSets;
+    let affected = evaluator.affectedBy(row, 0, rowBefore, 0);
+    const onStep = evaluator.evaluatesSteps && evaluator.evaluateStep(0, rowBefore, 0, row, 0, affected);
+    if (evaluator.readSets.generation !== generation) affected = evaluator.affectedBy(row, 0, rowBefore, 0);
+    return evaluator.evaluateState(0, row, 0, affected) || onStep;
   }
 
   changes(step: number): boolean {
@@ -89,6 +108,7 @@ export class CachedWalk<State> extends Walk<State, number> {
 
   protected enter(initial: number): void {
     const { ids } = this;
+    this.initial = initial;
     ids.set(this.starts[initial]!);
     this.idsBefore.set(ids);
     for (let component = 0; component < ids.length; component++) this.setTo(component, ids[component]!);

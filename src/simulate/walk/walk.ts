@@ -172,8 +172,13 @@ export abstract class Walk<State, Step = unknown> {
   }
 
   private blockOf(group: number): Block<Step> {
-    this.blocks[group] ??= this.lookUp(group);
-    return this.blocks[group];
+    return this.blocks[group] ?? this.enterBlock(group);
+  }
+
+  private enterBlock(group: number): Block<Step> {
+    const block = this.lookUp(group);
+    this.blocks[group] = block;
+    return block;
   }
 
   private noteIgnored({ number }: KnownEvent): void {
