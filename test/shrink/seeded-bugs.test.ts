@@ -76,7 +76,8 @@ describe("a failing random run", () => {
       seconds: Math.max(...found.map(({ seconds }) => seconds)),
     };
     rows.push(row);
-    const ratios = row.after.map((after) => after / row.shortest);
+    // A bug may show in the initial state, so both lengths can be 0.
+    const ratios = row.after.map((after) => (after === row.shortest ? 1 : after / row.shortest));
     expect(median(ratios)).toBeLessThanOrEqual(1.1);
     expect(Math.max(...ratios)).toBeLessThanOrEqual(1.5);
     expect(Math.min(...ratios)).toBeGreaterThanOrEqual(1);
