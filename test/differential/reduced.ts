@@ -41,11 +41,7 @@ export async function standsForAll<View>({ system, properties }: Searched<View>,
   const kept = statesOf(reduced, numbers);
   assert.deepEqual(except(states, kept), [], "states with no representative");
   assert.deepEqual(except(kept, states), [], "states that the full search does not have");
-  // Without `possible`, a reduced search may skip a state that differs from a visited one only by a fault that was
-  // spent on an inert message.
-  const hasMessageFaults = reduced.space.system.actions.some((action) => action === "loss" || action === "duplication");
-  const hasGoals = properties().some(({ kind }) => kind === "possible");
-  if (reduced.isComplete && (hasGoals || !hasMessageFaults)) requireClosed(reduced);
+  if (reduced.isComplete) requireClosed(reduced);
   const sizes = { full: full.visited.size, reduced: reduced.visited.size };
   reduced.leave();
   if (full.isComplete) assert.equal(await orbitsOf(system(), room), sizes.full, "sum of the orbits");

@@ -38,7 +38,7 @@ test("matches the oracle on random wide systems", () => {
     if (search.space.layout.words > 1) seen.severalWords++;
     if (plan.domains.length > 31) seen.manyComponents++;
   });
-  const runs = isFull ? 60 : 6;
+  const runs = isFull ? 1000 : 6;
   fc.assert(alike, { numRuns: runs, seed: 4 });
   for (const times of Object.values(seen)) expect(times).toBeGreaterThan(runs / 8);
 });

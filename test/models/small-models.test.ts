@@ -18,7 +18,7 @@ const MEMORY = 2 ** 32;
  * The state limit for the comparison, the state limit for the naive explorer, and the number of configurations per
  * model. The default run only takes the first configuration.
  */
-const [MOST, FEW, EACH] = process.env.SYNOD_FULL ? [20_000, 2_000, Number.POSITIVE_INFINITY] : [4_000, 1_000, 1];
+const [MOST, FEW, EACH] = process.env.SYNOD_FULL ? [300_000, 5_000, Number.POSITIVE_INFINITY] : [4_000, 1_000, 1];
 
 /** Returns the small configurations with their state counts. */
 async function smallOnes({ configurations, configured }: Model): Promise<[string, number][]> {

@@ -1,4 +1,4 @@
-// Failing random runs of every seeded bug must shrink to the minimal length or close to it. Full mode uses 3 seeds,
+// Failing random runs of every seeded bug must shrink to the minimal length or close to it. Full mode uses 20 seeds,
 // and the default run only covers a few bugs.
 
 import { type Checkable, check, type Model, shrink } from "synod";
@@ -8,7 +8,7 @@ import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { type Evaluable, RandomWalks } from "./random-walk.ts";
 
 const isFull = process.env.SYNOD_FULL !== undefined;
-const SEEDS = isFull ? 3 : 1;
+const SEEDS = isFull ? 20 : 1;
 const WALKS = { walks: 20_000, depth: 400 };
 
 /** Bugs whose shortest counterexample takes long to find. */
