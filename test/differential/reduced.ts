@@ -7,7 +7,7 @@ import { foundInRounds } from "../../src/check/check.ts";
 import { graphOf } from "../../src/check/state-graph.ts";
 import { textOnce } from "../oracle/texts.ts";
 import { limitsFrom, Search, type SearchOptions } from "../search.ts";
-import { decidedBy, except, LITTLE, lostIn } from "./searched.ts";
+import { decidedBy, except, lostIn } from "./searched.ts";
 import { about, type Plan } from "./subjects.ts";
 
 /** For larger state spaces, only the levels that fit within these limits are compared. */
@@ -15,10 +15,8 @@ export interface Room {
   readonly maxStates: number;
   /** With unbounded inboxes, a search soon stops finding anything new while scanning ever more messages. */
   readonly maxDepth?: number;
-  /** In bytes. */
-  readonly maxMemory: number;
 }
-const SMALL: Room = { maxStates: 1_000, maxDepth: 60, maxMemory: LITTLE };
+const SMALL: Room = { maxStates: 1_000, maxDepth: 60 };
 
 export async function reducedAlike(plan: Plan): Promise<void> {
   await about(plan, (subject) => standsForAll(subject, SMALL));
@@ -34,7 +32,7 @@ interface Searched<View> {
 export async function standsForAll<View>({ system, properties }: Searched<View>, room: Room) {
   const numbers = new Map<string, number>();
   const full = levelsOf(system(), properties(), room);
-  const { found, reduced } = await reducedTo(system(), properties(), full, room);
+  const { found, reduced } = await reducedTo(system(), properties(), full);
   assert.deepEqual(found, foundBy(full, full.isComplete));
   if (full.isComplete) assert.ok(reduced.isComplete);
   const states = statesOf(full, numbers);
@@ -44,7 +42,7 @@ export async function standsForAll<View>({ system, properties }: Searched<View>,
   if (reduced.isComplete) requireClosed(reduced);
   const sizes = { full: full.visited.size, reduced: reduced.visited.size };
   reduced.leave();
-  if (full.isComplete) assert.equal(await orbitsOf(system(), room), sizes.full, "sum of the orbits");
+  if (full.isComplete) assert.equal(await orbitsOf(system()), sizes.full, "sum of the orbits");
   full.leave();
   return sizes;
 }
@@ -56,9 +54,9 @@ function requireClosed<View>(search: Search<View>): void {
 }
 
 /** Returns the number of states up to permutations of symmetric nodes. */
-async function orbitsOf<View>(system: System<View>, { maxMemory }: Room): Promise<number> {
+async function orbitsOf<View>(system: System<View>): Promise<number> {
   return await foundInRounds({ system, properties: [] }, ["nodes"], async (reduction) => {
-    const search = ended(new Search(system, [], { ...optionsFor({ maxMemory }), reduction }));
+    const search = ended(new Search(system, [], { ...optionsFor({}), reduction }));
     const { standsFor = search.visited.size } = reduction.resultFor(search);
     search.leave();
     if (reduction.isWrong) return undefined;
@@ -72,21 +70,15 @@ function levelsOf<View>(system: System<View>, properties: readonly Property<View
   const whole = ended(new Search(system, properties, optionsFor(room)));
   if (whole.stoppedBy === undefined) return whole;
   whole.leave();
-  const { maxMemory } = room;
   // Use a fresh system, because the old one remembers bounds reached on the level that is now dropped.
-  return ended(new Search(system.fresh(), properties, optionsFor({ maxMemory, maxDepth: whole.coverage.depth - 1 })));
+  return ended(new Search(system.fresh(), properties, optionsFor({ maxDepth: whole.coverage.depth - 1 })));
 }
 
-async function reducedTo<View>(
-  system: System<View>,
-  properties: readonly Property<View>[],
-  full: Search<View>,
-  { maxMemory }: Room,
-) {
+async function reducedTo<View>(system: System<View>, properties: readonly Property<View>[], full: Search<View>) {
   const { isComplete, coverage } = full;
   // A depth-limited search finds states one step beyond the last level that it expands. A complete search may be deeper
   // when reduced, because it spends no faults on messages that have no effect.
-  const limits = { maxMemory, ...(!isComplete && { maxDepth: coverage.depth - 1 }) };
+  const limits = isComplete ? {} : { maxDepth: coverage.depth - 1 };
   return await foundInRounds({ system, properties }, ["messages", "nodes"], async (reduction) => {
     const reduced = ended(new Search(system, properties, { ...optionsFor(limits), reduction }));
     assert.notEqual(reduced.stoppedBy, "memory", "not enough memory for this comparison");

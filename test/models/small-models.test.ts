@@ -4,16 +4,12 @@
 import { check, type Model } from "synod";
 import { expect, test } from "vitest";
 import { models } from "../../models/index.ts";
+import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { isEnding, isLiveness } from "../../src/define/property.ts";
 import { standsForAll } from "../differential/reduced.ts";
 import { fast } from "../engine/fast.ts";
 import { naive } from "../oracle/naive.ts";
 
-/**
- * The serialized states used for comparison need more memory than the states themselves. All searches get the same
- * amount, so that each can reuse the previous one's memory.
- */
-const MEMORY = 2 ** 32;
 /**
  * The state limit for the comparison, the state limit for the naive explorer, and the number of configurations per
  * model. The default run only takes the first configuration.
@@ -25,12 +21,18 @@ async function smallOnes({ configurations, configured }: Model): Promise<[string
   const small: [string, number][] = [];
   for (const { name } of configurations.filter(({ simulateOnly }) => !simulateOnly)) {
     if (small.length === EACH) break;
-    const limits = { maxStates: MOST, maxMemory: MEMORY };
+    const limits = { maxStates: MOST };
     const { inconclusive, distinct } = await check({ ...configured(name), properties: [] }, limits);
     if (inconclusive === undefined) small.push([name, distinct]);
   }
   return small;
 }
+
+test("a reduced search is closed when a timeout makes a duplicated message inert", async () => {
+  const { system } = multiPaxos.configured("duplication");
+  const subject = { system: () => system.fresh(), properties: () => [] };
+  expect(await standsForAll(subject, { maxStates: 20_000 })).toMatchObject({ full: 11_574 });
+});
 
 for (const model of models) {
   // Each test rebuilds its configuration, because the caches of all of them would not fit in one process.
@@ -44,20 +46,16 @@ for (const model of models) {
       const { system, properties } = model.configured(name);
       // Liveness properties have their own reference explorer (test/oracle/liveness.ts).
       const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
-      expect(fast(system.fresh(), claims, { memory: MEMORY })).toEqual(naive(system.fresh(), claims));
+      expect(fast(system.fresh(), claims)).toEqual(naive(system.fresh(), claims));
     },
   );
 
-  test.each(small)(
-    `${model.modelName}/%s: the reduced search matches the full search`,
-    { timeout: 600_000 },
-    async (name) => {
-      const { system, properties } = model.configured(name);
-      // Liveness and terminal-state properties need the full search.
-      const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
-      const subject = { system: () => system.fresh(), properties: () => claims };
-      const { full, reduced } = await standsForAll(subject, { maxStates: MOST, maxMemory: MEMORY });
-      expect(reduced).toBeLessThanOrEqual(full);
-    },
-  );
+  test.each(small)(`${model.modelName}/%s: the reduced search matches the full search`, async (name) => {
+    const { system, properties } = model.configured(name);
+    // Liveness and terminal-state properties need the full search.
+    const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
+    const subject = { system: () => system.fresh(), properties: () => claims };
+    const { full, reduced } = await standsForAll(subject, { maxStates: MOST });
+    expect(reduced).toBeLessThanOrEqual(full);
+  });
 }

@@ -41,6 +41,11 @@ export class Reduction<State> {
   private readonly messages: InertMessages;
   /** Whether one state can get two representatives, because different messages were removed at symmetric nodes. */
   private readonly isAmbiguous: boolean;
+  /**
+   * The groups of the faults that hit inboxes from which messages are removed. Such a fault commutes with no step of
+   * the receiver, because that step may make the message inert, and a removed message cannot be hit.
+   */
+  private readonly faults: ReadonlySet<number>;
   /** The reason why each pair of nodes is not symmetric. */
   private readonly differences: ReadonlyMap<string, string>;
   /** The number of states expanded in this round, and the maximum allowed. */
@@ -70,6 +75,7 @@ export class Reduction<State> {
       reactions.recordIn(group, ids);
       this.messages.learn(effects, ids);
     };
+    this.faults = new Set(reduced.flatMap(({ faults }) => faults));
     this.isAmbiguous = this.nodes !== undefined && reduced.length > 0;
   }
 
@@ -140,7 +146,8 @@ export class Reduction<State> {
       const isImage = nodes?.canonicalise(ids) === true;
       space.layout.pack(ids, this.rows, each * batch.words);
       // What is known about the step to a successor may not hold for its representative.
-      if (isImage || this.isAmbiguous || nodes?.evaluatesSteps) batch.via[each] = 0;
+      const isFault = this.faults.has(batch.via[each]! - 1);
+      if (isImage || isFault || this.isAmbiguous || nodes?.evaluatesSteps) batch.via[each] = 0;
       this.affected[each] = isImage ? UNSURE : batch.affected[each]!;
     }
     if (nodes?.holds === false) this.doubt("nothing");
