@@ -3,9 +3,11 @@
  * for shorter runs, numbers are lowered, and the remaining steps are put in causal order. The result violates the same
  * property, though possibly with different evidence. The passes read no clock: only their caller can cut them short.
  */
+import type { Event } from "../define/event.ts";
 import type { Checkable } from "../define/model.ts";
 import { isEvaluable, isLiveness } from "../define/property.ts";
-import { begunAt, type System } from "../define/system.ts";
+import { begunAt, restrictedTo, type System } from "../define/system.ts";
+import { canonicalText } from "../define/value.ts";
 import type { Limits } from "../engine/limits.ts";
 import { inCausalOrder } from "./causal-order.ts";
 import { withLowerNumbers } from "./lower-numbers.ts";
@@ -40,6 +42,7 @@ export class Passes<State> {
   private readonly property: Shrinkable<State>;
   private readonly runs: Runs<State>;
   private readonly options: PassOptions;
+  private readonly maxStates: number;
 
   /** `runs` must check only this property. Its `initial` changes if a shorter run starts in another state. */
   constructor(model: Checkable<State>, property: Shrinkable<State>, runs: Runs<State>, options: PassOptions) {
@@ -47,6 +50,7 @@ export class Passes<State> {
     this.property = property;
     this.runs = runs;
     this.options = options;
+    this.maxStates = options.maxStates ?? MAX_STATES;
   }
 
   *shrink(given: Run<State>): Work<Shortest<State>> {
@@ -58,7 +62,7 @@ export class Passes<State> {
     report("without redundant events", fewer);
     let { run, isProved } = yield* this.shortest(fewer);
     while (isEvaluable(property) && !isProved && run.steps.length <= MOST_PAIRED) {
-      const other = yield* this.withOtherEnd(run);
+      const other = (yield* this.withOtherEnd(run)) ?? (yield* this.withFewerCauses(run));
       if (other === undefined) break;
       run = yield* this.withFewerEvents(other);
     }
@@ -91,7 +95,7 @@ export class Passes<State> {
     const { runs } = this;
     const { length } = best.steps;
     if (length === 0) return { run: best, isProved: true };
-    const { found, isComplete } = yield* this.search(runs.walk.system, length, this.options.maxStates ?? MAX_STATES);
+    const { found, isComplete } = yield* this.search(runs.walk.system, length, this.maxStates);
     // For liveness properties the search reports a short lasso, but not necessarily the shortest.
     const isInOrder = !isLiveness(this.property);
     if (found === undefined) return { run: best, isProved: isComplete && isInOrder };
@@ -109,6 +113,24 @@ export class Passes<State> {
       const system = begunAt(runs.walk.system, runs.valuesAfter(head));
       const { found } = yield* this.search(system, steps.length - at, TAIL_STATES);
       if (found !== undefined) return { steps: [...head, ...runs.stepsOf(found.steps)] };
+    }
+    return undefined;
+  }
+
+  /**
+   * Looks for a way to do without one of the run's faults, timeouts or actions. Each search allows only the others, and
+   * only the run's types of message, so it gets much deeper than a search of the whole model.
+   */
+  private *withFewerCauses({ steps }: Run<State>): Work<Run<State> | undefined> {
+    const { runs } = this;
+    const keyOf = (event: Event) => (event.kind === "deliver" ? event.message.type : canonicalText(event));
+    const events = steps.map(({ event }) => event);
+    const used = new Set(events.map(keyOf));
+    const start = begunAt(runs.walk.system, runs.valuesAfter([]));
+    for (const cause of new Set(events.filter(({ kind }) => kind !== "deliver").map(keyOf))) {
+      const system = restrictedTo(start, (event) => keyOf(event) !== cause && used.has(keyOf(event)));
+      const { found } = yield* this.search(system, steps.length, Math.ceil(this.maxStates / 2));
+      if (found !== undefined) return { steps: runs.stepsOf(found.steps) };
     }
     return undefined;
   }

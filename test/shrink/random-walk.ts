@@ -1,7 +1,9 @@
 /** Seeded, reproducible random walks that choose uniformly among the enabled steps. */
 import type { Checkable, Failure } from "synod";
 import type { Evaluable } from "../../src/define/property.ts";
+import { Evaluator } from "../../src/engine/evaluation/evaluator.ts";
 import { Runs, type Step } from "../../src/shrink/runs.ts";
+import { CachedWalk } from "../../src/simulate/walk/cached-walk.ts";
 import { randomNumbers } from "./random-numbers.ts";
 
 export { type Evaluable, Runs };
@@ -21,40 +23,72 @@ export interface Walked {
   readonly failure: Failure | undefined;
 }
 
+/** An enabled step, with its position among the pending events of the walk. */
+interface Enabled extends Step {
+  readonly group: number;
+  readonly index: number;
+}
+
 export class RandomWalks<State> {
-  private readonly runs: Runs<State>;
-  private readonly property: string;
+  private readonly walk: CachedWalk<State>;
+  private readonly evaluator: Evaluator<State>;
+  private readonly property: Evaluable<State>;
 
   /** All walks share one cache. */
   constructor({ system }: Checkable<State>, property: Evaluable<State>) {
-    this.runs = new Runs(system, [property], 0);
-    this.property = property.name;
+    this.walk = new CachedWalk(system);
+    this.evaluator = new Evaluator(this.walk.space, [property]);
+    this.property = property;
   }
 
   /** Takes walks from the first initial state until one violates the property. */
   untilFailure(seed: number, { walks, depth, putOff = 0 }: WalkLimits): Walked {
     const random = randomNumbers(seed);
     for (let walk = 1; walk <= walks; walk++) {
-      const taken = this.walk(random, depth, putOff);
-      if (taken === undefined) continue;
-      return { walks: walk, failure: { property: this.property, initial: 0, steps: taken } };
+      const steps = this.failingWalk(random, depth, putOff)?.map(({ event, choice }) => ({ event, choice }));
+      if (steps !== undefined) return { walks: walk, failure: { property: this.property.name, initial: 0, steps } };
     }
     return { walks, failure: undefined };
   }
 
-  private walk(random: () => number, depth: number, putOff: number): Step[] | undefined {
-    const { runs } = this;
-    const taken: Step[] = [];
-    if (runs.run(taken) !== undefined) return taken;
-    let left = [...runs.enabledAfter(taken).now];
+  private failingWalk(random: () => number, depth: number, putOff: number): Enabled[] | undefined {
+    const taken: Enabled[] = [];
+    this.replay(taken);
+    if (this.isViolated()) return taken;
+    let left = this.enabled();
     while (taken.length < depth && left.length > 0) {
-      const [step] = left.splice(Math.floor(random() * left.length), 1) as [Step];
-      const fails = runs.run([...taken, step], "exact") !== undefined;
-      if (fails && taken.length < putOff) continue;
+      const [step] = left.splice(Math.floor(random() * left.length), 1) as [Enabled];
+      this.walk.take(step.group, step.index);
+      const fails = this.isViolated();
+      if (fails && taken.length < putOff) {
+        this.replay(taken);
+        continue;
+      }
       taken.push(step);
       if (fails) return taken;
-      left = [...runs.enabledAfter(taken).now];
+      left = this.enabled();
     }
     return undefined;
+  }
+
+  private replay(steps: readonly Enabled[]): void {
+    this.walk.start(0);
+    for (const { group, index } of steps) this.walk.take(group, index);
+  }
+
+  private enabled(): Enabled[] {
+    const enabled: Enabled[] = [];
+    this.walk.someEvent(({ event }, group, index) => {
+      if (this.walk.stepAt(group, index) === null) return;
+      enabled.push({ event, choice: enabled.filter((each) => each.event === event).length, group, index });
+    });
+    return enabled;
+  }
+
+  private isViolated(): boolean {
+    const { walk, evaluator } = this;
+    const fails = (before: Int32Array) =>
+      evaluator.properties.some((tracked) => evaluator.fails(tracked, before, 0, walk.row, 0));
+    return this.property.kind === "step" ? walk.hasChanged && fails(walk.rowBefore) : fails(walk.row);
   }
 }

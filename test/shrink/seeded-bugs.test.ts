@@ -1,7 +1,7 @@
 // Failing random runs of every seeded bug must shrink to the minimal length or close to it. Full mode uses 20 seeds,
 // and the default run only covers a few bugs.
 
-import { type Checkable, check, type Model, shrink } from "synod";
+import { type Checkable, check, type Failure, type Model, shrink } from "synod";
 import { afterAll, describe, expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
@@ -59,7 +59,7 @@ async function shrunkFrom(model: Checkable, walks: RandomWalks<unknown>, seed: n
 }
 
 describe("a failing random run", () => {
-  test.each(bugs)("of $name shrinks to a near-minimal length", { timeout: 600_000 }, async ({ name, build }) => {
+  test.each(bugs)("of $name shrinks to a near-minimal length", async ({ name, build }) => {
     const model = build();
     const walks = new RandomWalks(model, expectedOf(model) as Evaluable<unknown>);
     const found = [];
@@ -82,6 +82,13 @@ describe("a failing random run", () => {
     expect(Math.max(...ratios)).toBeLessThanOrEqual(1.5);
     expect(Math.min(...ratios)).toBeGreaterThanOrEqual(1);
   });
+});
+
+test("a run that needs a timeout shrinks to a run of other nodes that needs none", async () => {
+  const model = multiPaxos.configured("stale-memory") as Checkable;
+  const { failure } = new RandomWalks(model, expectedOf(model) as Evaluable<unknown>).untilFailure(2, WALKS);
+  expect(failure?.steps.map(({ event }) => event.kind)).toContain("timeout");
+  expect((await shrink(model, failure as Failure))?.steps).toHaveLength(13);
 });
 
 function median(values: readonly number[]): number {
