@@ -135,7 +135,9 @@ test.each([
 test.runIf(process.env.SYNOD_FULL)(
   "each seed needs as many runs as a standalone simulation, and the median is reported",
   async () => {
-    const mutant = mutantsOf(basicPaxos as unknown as Model).find(({ name }) => name === "basic-paxos/adopt-lowest");
+    const mutant = mutantsOf(basicPaxos as unknown as Model).find(
+      ({ name }) => name === "basic-paxos/single-epoch-variable",
+    );
     if (mutant === undefined) throw new Error("the bug has another name");
     const model = mutant.build();
     const properties = model.properties.filter(({ name }) => name === mutant.expected);

@@ -35,9 +35,9 @@ export const oldFaults: readonly OldFault[] = [
   {
     what: "only the first message of an ordered channel could be lost or duplicated",
     file: "src/define/nodes/node-steps.ts",
-    right: "placesOf(inbox).flatMap((place)",
+    right: "for (const place of placesOf(inbox)) {",
     wrong:
-      "placesOf(inbox).filter((at) => this.shared.network.deliverable(inbox).includes(inbox[at] as Envelope)).flatMap((place)",
+      "for (const place of placesOf(inbox).filter((at) => this.shared.network.deliverable(inbox).includes(inbox[at]))) {",
     test: DIFFERENTIAL,
   },
   {
