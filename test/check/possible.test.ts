@@ -15,7 +15,7 @@ import {
 } from "synod";
 import { describe, expect, test, vi } from "vitest";
 import { counters } from "../engine/counters.ts";
-import { explored, LARGE } from "../engine/fast.ts";
+import { explored } from "../engine/fast.ts";
 import type { Components } from "../engine/random-systems.ts";
 import { type Limits, limitsFrom, ProgressCheck } from "../search.ts";
 
@@ -176,7 +176,7 @@ describe("the reachability passes", () => {
 
   /** Runs the passes after a completed search. */
   function decided(goals: readonly Possible<Components>[], limits: Partial<Limits> = {}) {
-    const search = explored(counters(ends), goals, LARGE);
+    const search = explored(counters(ends), goals);
     const expand = vi.spyOn(search.space, "expand");
     const progress = new ProgressCheck(search, limitsFrom(limits));
     while (!progress.isDone) progress.run(1000);

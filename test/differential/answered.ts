@@ -15,7 +15,7 @@ import {
 } from "synod";
 import { ORDER } from "../engine/random-properties.ts";
 import { type Explored, explore } from "../oracle/explorer.ts";
-import { LITTLE, MAX_STATES } from "./searched.ts";
+import { MAX_STATES } from "./searched.ts";
 import { about, type Plan } from "./subjects.ts";
 import { shrunkRightly } from "./walked.ts";
 
@@ -32,7 +32,7 @@ export function answeredRightly(plan: Plan, seed: number, share: number): Promis
       system: subject.system(),
       properties: subject.properties(),
     });
-    const whole = { maxMemory: LITTLE, maxDepth: known.maxDepth };
+    const whole = { maxDepth: known.maxDepth };
     if (Object.keys(known.hits).some((name) => name.startsWith(ORDER))) {
       for (const reduce of [false, true]) await expectRefused(model(), { ...whole, reduce }, known);
       return;

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { test, vi } from "vitest";
 import { kinds } from "./kinds.ts";
 
-vi.setConfig({ testTimeout: 1_000_000 });
+vi.setConfig({ testTimeout: process.env.SYNOD_FULL ? 3_600_000 : 1_000_000 });
 
 /** Paste printed counterexamples here to have them tried first. */
 const pasted: { readonly [kind in keyof typeof kinds]?: readonly (readonly unknown[])[] } = {};

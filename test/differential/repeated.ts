@@ -7,7 +7,6 @@ import fc from "fast-check";
 import { actorSystem, defineNode, possible, set } from "synod";
 import { fingerprint } from "../engine/fingerprint.ts";
 import { standsForAll } from "./reduced.ts";
-import { LITTLE } from "./searched.ts";
 
 interface RepeatedPlan {
   readonly rounds: number;
@@ -67,5 +66,5 @@ export async function repeatedAlike({ rounds, caps, seed }: RepeatedPlan): Promi
     "goal",
     ({ nodes }) => fingerprint(seed, nodes.server.map(({ count }) => count).join()) % 3 > 0,
   );
-  await standsForAll({ system, properties: () => [goal] }, { maxStates: 1_000, maxMemory: LITTLE });
+  await standsForAll({ system, properties: () => [goal] }, { maxStates: 1_000 });
 }

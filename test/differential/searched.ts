@@ -23,9 +23,6 @@ export interface How extends Pick<SearchOptions, "batch" | "buildAll" | "long"> 
 
 /** For larger state spaces, only the levels that fit within this limit are compared. */
 export const MAX_STATES = 120;
-/** Reserving memory takes longer than most of these searches. A second thread needs a larger reservation. */
-export const LITTLE = 2 ** 22;
-const MORE = 2 ** 24;
 
 /**
  * The same comparison with a second thread. The order of discovery is then nondeterministic, and a violation needs a
@@ -71,7 +68,7 @@ async function searched<View>(
   maxDepth: number,
   { isKept, ...how }: How,
 ): Promise<Search<View>> {
-  const limits = limitsFrom({ maxMemory: isKept ? MORE : LITTLE, maxDepth });
+  const limits = limitsFrom({ maxDepth });
   const search = new Search(system, properties, { limits, until: ["what never happens"], ...how });
   const keeper = isKept ? new SharedStore() : undefined;
   while (keeper?.state === "loading") await new Promise((resolve) => setTimeout(resolve, 1));

@@ -10,7 +10,6 @@ import { fingerprint } from "../engine/fingerprint.ts";
 import { type ActorPlan, actorPlans } from "../engine/random-actors.ts";
 import { textOf } from "../oracle/texts.ts";
 import type { View } from "../oracle/worlds.ts";
-import { LITTLE } from "./searched.ts";
 
 interface SentPlan {
   readonly of: ActorPlan;
@@ -35,7 +34,6 @@ export async function sentAlike({ of, seed, type }: SentPlan): Promise<void> {
       reduce,
       maxDepth: 7,
       maxStates: 3_000,
-      maxMemory: LITTLE,
     });
     fc.pre(inconclusive?.kind !== "limit" || inconclusive.limit === "depth");
     return properties.map(({ counterexample }) => counterexample?.steps.length);

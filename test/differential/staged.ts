@@ -18,7 +18,7 @@ import { claimsOf, type PropertyPlan, propertiesOf, propertyPlans } from "../eng
 import { type Components, definitionOf, looksAt, type SystemPlan, systemPlans } from "../engine/random-systems.ts";
 import { type Claim, type Explored, explore } from "../oracle/explorer.ts";
 import { transitions } from "../oracle/transitions.ts";
-import { LITTLE, MAX_STATES } from "./searched.ts";
+import { MAX_STATES } from "./searched.ts";
 
 interface StagedPlan {
   readonly of: SystemPlan;
@@ -53,7 +53,7 @@ export async function stagedAlike(plan: StagedPlan): Promise<void> {
   const first = explore(machine, [...claims, reaching], MAX_STATES);
   const last = explore(transitions(part(plan, plan.stages[1], goal)), claims, MAX_STATES);
   fc.pre(first.isComplete && last.isComplete);
-  expectRight(await check(modelOf(plan, isThere), { maxMemory: LITTLE }), first, last);
+  expectRight(await check(modelOf(plan, isThere)), first, last);
 }
 
 /** Returns the system restricted to some of its actions, optionally with a different initial state. */

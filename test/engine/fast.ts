@@ -9,25 +9,19 @@ import { counterexampleOf, limitsFrom, ProgressCheck, Search, stepsTo } from "..
 
 export interface Size {
   readonly batch?: number;
-  /**
-   * Bytes to reserve for the visited set. Even unused memory takes time to reserve, and there are hundreds of searches.
-   */
-  readonly memory?: number;
+  readonly maxStates?: number;
 }
 
 /**
- * Enough memory for the first 2048 states, after which the search starts checking the memory use of the whole process.
+ * Explores the whole space, continuing past violations. The memory limit is the default, because it applies to the
+ * whole test process, and because a search reuses the memory of the previous one only if their limits are equal.
  */
-const SMALL = 2 ** 21;
-export const LARGE = { memory: 2 ** 30 };
-
-/** Explores the whole space, continuing past violations. */
 export function explored<State>(
   system: System<State>,
   properties: readonly Property<State>[] = [],
-  { batch = 512, memory = SMALL }: Size = {},
+  { batch = 512, ...given }: Size = {},
 ): Search<State> {
-  const limits = limitsFrom({ maxMemory: memory });
+  const limits = limitsFrom(given);
   const search = new Search(system, properties, { limits, until: ["what never happens"], batch });
   while (!search.isDone) search.run(1000);
   return search;

@@ -4,10 +4,6 @@ import { canonicalText, type Property, type System } from "synod";
 import { limitsFrom, Search, type SearchOptions } from "../search.ts";
 
 const LARGEST = 10_000;
-/** Reserving memory takes longer than most of these searches, so they are first tried with a small amount. */
-const LITTLE = 2 ** 21;
-/** The limit applies to the whole test process, so this is more than that process ever needs. */
-const MUCH = 2 ** 31;
 
 /** The search strategy and depth limit. */
 interface How extends Pick<SearchOptions, "buildAll" | "long"> {
@@ -19,23 +15,21 @@ export interface Run {
   readonly built: number;
 }
 
-function searched<State>(
-  system: System<State>,
-  properties: readonly Property<State>[],
-  how: How,
-  maxMemory: number,
-): Search<State> {
+function searched<State>(system: System<State>, properties: readonly Property<State>[], how: How): Search<State> {
   const { maxDepth = Number.POSITIVE_INFINITY, ...options } = how;
-  const limits = limitsFrom({ maxMemory, maxStates: LARGEST, maxDepth });
+  const limits = limitsFrom({ maxStates: LARGEST, maxDepth });
   const search = new Search(system, properties, { limits, until: ["what never happens"], ...options });
   while (!search.isDone) search.run(1000);
-  return search.stoppedBy === "memory" && maxMemory < MUCH ? searched(system, properties, how, MUCH) : search;
+  return search;
 }
 
 export function run<State>(system: System<State>, properties: readonly Property<State>[], options: How): Run {
-  const search = searched(system, properties, options, LITTLE);
+  const search = searched(system, properties, options);
   // The exact point at which a limit stops a search depends on the number of pending successors.
-  fc.pre(search.stoppedBy === undefined || search.stoppedBy === "depth");
+  if (search.stoppedBy !== undefined && search.stoppedBy !== "depth") {
+    search.leave();
+    fc.pre(false);
+  }
   const { space, visited } = search;
   const { rows, parents, size } = visited;
   // Compare by value, because skipping a successor can change the order in which ids are assigned.

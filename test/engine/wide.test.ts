@@ -2,16 +2,14 @@
 // and a visited set that grows repeatedly. The expected results come from the oracle or from arithmetic.
 import fc from "fast-check";
 import { transitionSystem } from "synod";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { Space } from "../../src/engine/space.ts";
 import { naive } from "../oracle/naive.ts";
 import type { Search } from "../search.ts";
 import { counters } from "./counters.ts";
-import { explored, fast, LARGE, resultOf } from "./fast.ts";
+import { explored, fast, resultOf } from "./fast.ts";
 import { propertiesOf, propertyPlans } from "./random-properties.ts";
 import { type Components, looksAt, systemOf, widePlans } from "./random-systems.ts";
-
-vi.setConfig({ testTimeout: 600_000 });
 
 const isFull = Boolean(process.env.SYNOD_FULL);
 
@@ -30,9 +28,11 @@ test("matches the oracle on random wide systems", () => {
   const seen = { repacked: 0, hashed: 0, severalWords: 0, manyComponents: 0 };
   const alike = fc.property(widePlans, propertyPlans, fc.constantFrom(1, 7, 512), (plan, properties, batch) => {
     const checked = propertiesOf(properties, looksAt(plan));
-    const search = explored(systemOf(plan), checked, { batch });
-    fc.pre(search.stoppedBy === undefined && search.visited.size < 700);
-    expect(resultOf(search)).toEqual(naive(systemOf(plan), checked));
+    const search = explored(systemOf(plan), checked, { batch, maxStates: 700 });
+    const result = search.stoppedBy === undefined && search.visited.size < 700 ? resultOf(search) : undefined;
+    search.leave();
+    fc.pre(result !== undefined);
+    expect(result).toEqual(naive(systemOf(plan), checked));
     if (isRepacked(search)) seen.repacked++;
     if (isHashed(search)) seen.hashed++;
     if (search.space.layout.words > 1) seen.severalWords++;
@@ -53,13 +53,13 @@ test.each([[[9, 9, 9, 9]], [[99, 99]], [[40, 3, 40, 3]], [[5, 5, 5, 5, 5]], [isF
     const distinct = ends.reduce((product, end) => product * (end + 1), 1);
     const generated = 1 + ends.reduce((sum, end) => sum + (distinct / (end + 1)) * end, 0);
     const depth = 1 + ends.reduce((sum, end) => sum + end, 0);
-    expect(fast(counters(ends), [], LARGE)).toEqual({ distinct, generated, depth, terminal: 1, verdicts: {} });
+    expect(fast(counters(ends))).toEqual({ distinct, generated, depth, terminal: 1, verdicts: {} });
   },
 );
 
 test("a component can outgrow its field many times", () => {
   const ends = names(40).map((_, at) => (at === 20 ? 5000 : 0));
-  const search = explored(counters(ends), [], LARGE);
+  const search = explored(counters(ends));
   expect(resultOf(search)).toMatchObject({ distinct: 5001, generated: 5001, depth: 5001, terminal: 1 });
   expect(new Space(counters(ends)).layout.width[20]).toBeLessThan(4);
   expect(search.space.layout.width[20]).toBeGreaterThan(12);
