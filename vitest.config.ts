@@ -4,10 +4,16 @@ import { defineConfig, type Plugin } from "vitest/config";
 import { alone, apart, starting } from "./test/apart.ts";
 import { LongestFirst } from "./test/longest-first.ts";
 
-const execArgv = [
-  // Most code runs too briefly in a test for optimization to pay off. Later Node versions lack the second flag.
+/**
+ * In the default suite, most code runs too briefly for optimization to pay off. Later Node versions lack the second
+ * flag.
+ */
+const briefRuns = [
   "--no-turbo-inlining",
   ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
+];
+
+const execArgv = [
   // Most objects die young, and there is no idle core to help collect them.
   "--min-semi-space-size=32",
   "--initial-old-space-size=512",
@@ -52,9 +58,9 @@ export default defineConfig(({ mode }) => ({
     env: mode === "full" ? { SYNOD_FULL: "1" } : {},
     // Server and browser tests mostly wait, so one worker per core would leave some cores idle.
     maxWorkers: availableParallelism() + 1,
-    execArgv,
+    execArgv: isFull(mode) ? execArgv : [...briefRuns, ...execArgv],
     // A long search may have to share its core with two others.
-    testTimeout: isFull(mode) ? 600_000 : 60_000,
+    testTimeout: isFull(mode) ? 3_600_000 : 60_000,
     hookTimeout: 60_000,
   },
 }));

@@ -12,8 +12,20 @@ export class LongestFirst extends BaseSequencer {
   }
 }
 
-/** Files that are not listed in apart.ts keep their order and run after those that are. */
+/** Files that take many minutes in the full suite. */
+const longest = [
+  "shrink/seeded-bugs",
+  "differential/differential",
+  "models/small-models",
+  "simulate/seeded-bugs",
+  "models/random-schedules",
+  "services/calls",
+  "engine/wide",
+].map((name) => `test/${name}.test.ts`);
+
+/** Files that are not listed keep their order and run after those that are. */
 function rank({ moduleId }: TestSpecification): number {
-  const place = apart.findIndex((path) => moduleId.endsWith(`/${path}`));
-  return place < 0 ? apart.length : place;
+  const listed = process.env.SYNOD_FULL ? [...longest, ...apart] : apart;
+  const place = listed.findIndex((path) => moduleId.endsWith(`/${path}`));
+  return place < 0 ? listed.length : place;
 }

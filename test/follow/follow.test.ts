@@ -61,14 +61,19 @@ interface Line {
 const literal = (model: Checkable, isUnlogged?: (event: Event) => boolean) =>
   defineLog<unknown, Line>({ model: () => model, tells: (line) => line, ...(isUnlogged && { isUnlogged }) });
 
-/** Returns the length of the longest prefix of the log that matches some run. */
+/** The steps of each state. The random logs visit the same few states thousands of times. */
+const stepsByState = new Map<string, ReturnType<typeof enabledIn>>();
+
+/** Returns the length of the longest prefix of the log that matches some run. It must always get the same model. */
 function explainedBy({ system }: Checkable, lines: readonly Line[], isUnlogged: (event: Event) => boolean): number {
   const names = system.components.map(({ name }) => name);
   let states = new Map(system.initial.map((values) => [canonicalText(values), values]));
   const next = (fits: (event: Event, after: readonly unknown[]) => boolean) =>
-    [...states.values()].flatMap((values) =>
-      enabledIn(system, values).flatMap(({ event, after }) => (fits(event, after) ? [after] : [])),
-    );
+    [...states].flatMap(([text, values]) => {
+      const enabled = stepsByState.get(text) ?? enabledIn(system, values);
+      stepsByState.set(text, enabled);
+      return enabled.flatMap(({ event, after }) => (fits(event, after) ? [after] : []));
+    });
   for (const [at, line] of lines.entries()) {
     for (let size = -1; size < states.size; ) {
       size = states.size;
@@ -93,7 +98,7 @@ const steps = fc.array(
 );
 const damage = fc.option(fc.record({ line: fc.nat(8), what: fc.constantFrom("dropped", "twice", "swapped") }));
 
-test("accepts exactly the same prefix of a log as a naive search", { timeout: 600_000 }, () => {
+test("accepts exactly the same prefix of a log as a naive search", () => {
   const model = twoPhaseCommit({ rms: 3 });
   const { components, initial } = model.system;
   const isUnlogged = (event: Event) => "action" in event && event.action === "TMRcvPrepared";

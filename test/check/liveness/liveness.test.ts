@@ -96,4 +96,4 @@ test(`verdicts and loop lengths match the naive algorithm on ${RUNS} random grap
     }
   }
   expect(Math.min(...Object.values(found))).toBeGreaterThan(RUNS / 10);
-}, 600_000);
+});
