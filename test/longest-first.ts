@@ -14,13 +14,13 @@ export class LongestFirst extends BaseSequencer {
 
 /** Files that take many minutes in the full suite. */
 const longest = [
-  "shrink/seeded-bugs",
   "differential/differential",
   "models/small-models",
-  "simulate/seeded-bugs",
   "models/random-schedules",
-  "services/calls",
+  "simulate/seeded-bugs",
   "engine/wide",
+  "services/calls",
+  "shrink/seeded-bugs",
 ].map((name) => `test/${name}.test.ts`);
 
 /** Files that are not listed keep their order and run after those that are. */

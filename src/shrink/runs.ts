@@ -112,7 +112,8 @@ export class Runs<State> {
     }
   }
 
-  private failure(): Omit<Run<State>, "steps"> | undefined {
+  /** Returns the violation in the walk's current state, if there is one. */
+  failure(): Omit<Run<State>, "steps"> | undefined {
     for (const monitor of this.monitors) {
       const failure = monitor();
       if (failure !== undefined) return failure;

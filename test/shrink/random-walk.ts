@@ -1,9 +1,8 @@
 /** Seeded, reproducible random walks that choose uniformly among the enabled steps. */
 import type { Checkable, Failure } from "synod";
 import type { Evaluable } from "../../src/define/property.ts";
-import { Evaluator } from "../../src/engine/evaluation/evaluator.ts";
 import { Runs, type Step } from "../../src/shrink/runs.ts";
-import { CachedWalk } from "../../src/simulate/walk/cached-walk.ts";
+import type { CachedWalk } from "../../src/simulate/walk/cached-walk.ts";
 import { randomNumbers } from "./random-numbers.ts";
 
 export { type Evaluable, Runs };
@@ -30,14 +29,14 @@ interface Enabled extends Step {
 }
 
 export class RandomWalks<State> {
+  private readonly runs: Runs<State>;
   private readonly walk: CachedWalk<State>;
-  private readonly evaluator: Evaluator<State>;
   private readonly property: Evaluable<State>;
 
   /** All walks share one cache. */
   constructor({ system }: Checkable<State>, property: Evaluable<State>) {
-    this.walk = new CachedWalk(system);
-    this.evaluator = new Evaluator(this.walk.space, [property]);
+    this.runs = new Runs(system, [property], 0);
+    this.walk = this.runs.walk;
     this.property = property;
   }
 
@@ -86,9 +85,6 @@ export class RandomWalks<State> {
   }
 
   private isViolated(): boolean {
-    const { walk, evaluator } = this;
-    const fails = (before: Int32Array) =>
-      evaluator.properties.some((tracked) => evaluator.fails(tracked, before, 0, walk.row, 0));
-    return this.property.kind === "step" ? walk.hasChanged && fails(walk.rowBefore) : fails(walk.row);
+    return this.runs.failure() !== undefined;
   }
 }
