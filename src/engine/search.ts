@@ -155,7 +155,7 @@ export class Search<State> {
       limit = exceeded();
       return limit !== undefined;
     });
-    if (limit === undefined) this.evaluator.auditOrder(this.visited.rows, this.coverage.distinct);
+    if (limit === undefined) this.evaluator.auditOrder(this.visited.rows, this.coverage.distinct, this.expanded);
     this.stoppedBy ??= limit;
   }
 

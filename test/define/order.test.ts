@@ -272,3 +272,18 @@ test("rejects a property whose order dependence only affects the result in anoth
   const texts = ends.map((end) => (end.status === "rejected" ? String(end.reason) : end.value.verdict));
   expect(texts.sort()).toEqual([expect.stringContaining("closed is not deterministic"), "violated"]);
 });
+
+test("a step property is refused if the order decides which end of a step it reads", async () => {
+  type State = { readonly members: ReadonlySet<number>; readonly count: number };
+  const system = transitionSystem<State>({
+    initial: { members: new Set([1, 2]), count: 0 },
+    actions: [{ name: "count", reads: ["count"], next: ({ count }) => (count === 0 ? { count: 1 } : undefined) }],
+  });
+  const staysLow = step<State>("stays low", (before, after) => {
+    const [first] = before.members;
+    const count = first === 1 ? before.count : after.count;
+    return count > 0 ? violation("it has counted") : undefined;
+  });
+  const checked = check({ name: "counter", parameters: {}, system, properties: [staysLow] });
+  await expect(checked).rejects.toMatchObject({ code: "SYN013" });
+});

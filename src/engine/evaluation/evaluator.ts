@@ -232,11 +232,16 @@ export class Evaluator<State> {
     return false;
   }
 
-  /** Throws SYN013 if a state property depends on the order of keys or members in the visited states. */
-  auditOrder(rows: Int32Array, states: number): void {
-    for (const tracked of this.properties)
-      if (tracked.property.kind !== "step" && tracked.decidedAt < 0)
-        this.audit.requireSameInReverse(tracked, rows, states, (base) => this.fails(tracked, rows, base));
+  /**
+   * Throws SYN013 if a property depends on the order of keys or members, in the visited states or in the steps from
+   * those that were expanded.
+   */
+  auditOrder(rows: Int32Array, states: number, expanded: number): void {
+    for (const tracked of this.properties) {
+      if (tracked.decidedAt >= 0) continue;
+      if (tracked.property.kind === "step") this.audit.requireSameInSteps(tracked, rows, expanded);
+      else this.audit.requireSameInStates(tracked, rows, states, (base) => this.fails(tracked, rows, base));
+    }
   }
 
   /** The ids of the two ends of the step on which a property threw. For a state, both ends are the same. */
@@ -292,8 +297,7 @@ export class Evaluator<State> {
       this.readSets.note(part, place % AFTER, when);
       tracked.reads.add(place % AFTER);
     }
-    const ends = this.isStep ? [this.before, this.after] : [this.after];
-    this.audit.note(tracked, span, verdict === FAILS, () => ends.map((end) => this.idsIn(end)));
+    this.audit.note(tracked, span, verdict === FAILS, this.lastEvaluation);
     if (this.trees.add(part, this.reads, verdict)) return verdict;
     throw new SynodError(
       "impure",
@@ -303,6 +307,14 @@ export class Evaluator<State> {
       },
     );
   }
+
+  private readonly lastEvaluation = () => ({
+    ends: (this.isStep ? [this.before, this.after] : [this.after]).map((end) => this.idsIn(end)),
+    reads: this.reads.map(([place]) => {
+      const { component, projection } = this.space.projections.places[place % AFTER]!;
+      return { component, projection, isAfter: place >= AFTER };
+    }),
+  });
 
   /**
    * Returns whether the property has read a place that the step changes. The answer depends on both ends of the step,

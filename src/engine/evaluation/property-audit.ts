@@ -5,12 +5,11 @@
  */
 
 import { decides, type Span, type Views } from "../../define/evaluate.ts";
-import { memoised } from "../../define/memo.ts";
 import type { Evaluable } from "../../define/property.ts";
 import { notDeterministic } from "../../define/purity/audit.ts";
 import { largestCollectionIn, ordersFor, REVERSED, reordered } from "../../define/purity/orders.ts";
 import type { Value } from "../../define/value.ts";
-import { viewsOf } from "../../trace/interpret.ts";
+import { enabledIn, type StateRead, viewsOf } from "../../trace/interpret.ts";
 import type { Space } from "../space.ts";
 
 /** The part of a property's status that the audit needs. */
@@ -24,13 +23,20 @@ export interface Audited<State> {
   readonly reads: Set<number>;
 }
 
+/** One evaluation of a property. */
+interface Evaluation {
+  /** The ids of the state, or of both ends of the step. */
+  readonly ends: readonly Int32Array[];
+  readonly reads: readonly StateRead[];
+}
+
 /**
  * The audit samples the first `FIRST` results (split among the properties), one in every `ONE_OF` after that, and every
  * violation.
  */
 const FIRST = 2048;
 const ONE_OF = 64;
-/** The maximum number of states that are rechecked in other orders. */
+/** The maximum number of states or steps that are rechecked in other orders. */
 const COMPARED = 1024;
 
 export class PropertyAudit<State> {
@@ -40,9 +46,10 @@ export class PropertyAudit<State> {
   private readonly after: Value[] = [];
   /** Views of `before` and `after`, shared by all properties. */
   private readonly views: Views<State>;
-  /** The components that each property reads when values are reordered. */
-  private readonly reads = new Map<Audited<State>, Set<number>>();
-  private reading = new Set<number>();
+  /** What the property being audited has read from reordered values. */
+  private reads: StateRead[] = [];
+  /** The properties that read something in another order that they had not read when their result was memoised. */
+  private readonly readingMore = new Set<Audited<State>>();
   /** The order in which the views present values, and the size of the largest collection presented so far. */
   private order = REVERSED;
   private largest = 0;
@@ -52,20 +59,27 @@ export class PropertyAudit<State> {
   constructor(space: Space<State>, properties: number) {
     this.space = space;
     this.first = FIRST / properties;
-    this.views = viewsOf(space.system, this.before, this.after, (value, component) => {
-      this.reading.add(component);
+    const shown = (value: Value) => {
       this.largest = Math.max(this.largest, largestCollectionIn(value));
       return reordered(value, this.order);
-    });
+    };
+    this.views = viewsOf(space.system, this.before, this.after, shown, (read) => this.reads.push(read));
   }
 
-  /** Records a result for auditing, given the ids of the state or of both ends of the step. */
-  note(tracked: Audited<State>, span: Span, hasDecided: boolean, idsOfEnds: () => Int32Array[]): void {
+  /** Records a result for auditing, if it falls within the sample. */
+  note(tracked: Audited<State>, span: Span, hasDecided: boolean, evaluation: () => Evaluation): void {
     const { property, evaluations } = tracked;
     if (!hasDecided && evaluations > this.first && evaluations % ONE_OF !== 0) return;
     const { space } = this;
-    const [first = [], last = first] = idsOfEnds().map((ids) => space.valuesOf(ids));
-    const isSame = () => this.agrees(tracked, [span], first, last, hasDecided);
+    const { ends, reads } = evaluation();
+    const [first = [], last = first] = ends.map((ids) => space.valuesOf(ids));
+    const wasRead = ({ component, projection, isAfter }: StateRead) =>
+      reads.some((each) => each.component === component && each.projection === projection && each.isAfter === isAfter);
+    const isSame = () => {
+      const agrees = this.agrees(tracked, [span], first, last, hasDecided);
+      if (!this.reads.every(wasRead)) this.readingMore.add(tracked);
+      return agrees;
+    };
     space.audit.note({ what: `property ${property.name}`, isSame });
   }
 
@@ -77,12 +91,12 @@ export class PropertyAudit<State> {
     last: readonly Value[],
     hasDecided: boolean,
   ): boolean {
-    const { before, after, reads } = this;
+    const { before, after } = this;
     for (let component = 0; component < first.length; component++) {
       before[component] = first[component];
       after[component] = last[component];
     }
-    this.reading = memoised(reads, tracked, () => new Set());
+    this.reads = [];
     const agreesIn = (order: number) => {
       this.order = order;
       return spans.some((span) => decides(tracked.property, span, this.views)) === hasDecided;
@@ -93,20 +107,36 @@ export class PropertyAudit<State> {
 
   /**
    * Throws SYN013 if a state property depends on the order of keys or members. Its results are memoised on what it
-   * reads in one order, so if it read additional components in another order, the earliest states are rechecked one by
+   * reads in one order, so if it read anything else in another order, the earliest states are rechecked one by
    * one. `fails` returns the memoised result for the row at a given offset.
    */
-  requireSameInReverse(tracked: Audited<State>, rows: Int32Array, states: number, fails: (base: number) => boolean) {
-    const { projections, layout } = this.space;
-    const known = new Set([...tracked.reads].map((place) => projections.places[place]?.component));
-    if ([...(this.reads.get(tracked) ?? [])].every((component) => known.has(component))) return;
+  requireSameInStates(tracked: Audited<State>, rows: Int32Array, states: number, fails: (base: number) => boolean) {
+    if (!this.readingMore.has(tracked)) return;
+    const { layout } = this.space;
     for (let base = 0; base < Math.min(states, COMPARED) * layout.words; base += layout.words) {
       const values = this.space.valuesOf(layout.unpack(rows, base));
-      if (!this.agrees(tracked, tracked.spans, values, values, fails(base)))
-        throw notDeterministic(
-          `property ${tracked.property.name}`,
-          "on an equal state in another order, it returns a different result",
-        );
+      this.requireSame(tracked, values, values, fails(base));
     }
+  }
+
+  /** Like `requireSameInStates`, for a step property that held in all steps from the first `expanded` states. */
+  requireSameInSteps(tracked: Audited<State>, rows: Int32Array, expanded: number): void {
+    if (!this.readingMore.has(tracked)) return;
+    const { layout, system } = this.space;
+    for (let state = 0, compared = 0; state < expanded && compared < COMPARED; state++) {
+      const values = this.space.valuesOf(layout.unpack(rows, state * layout.words));
+      for (const { after } of enabledIn(system, values)) {
+        this.requireSame(tracked, values, after, false);
+        compared++;
+      }
+    }
+  }
+
+  private requireSame(tracked: Audited<State>, first: readonly Value[], last: readonly Value[], hasDecided: boolean) {
+    if (this.agrees(tracked, tracked.spans, first, last, hasDecided)) return;
+    throw notDeterministic(
+      `property ${tracked.property.name}`,
+      "on an equal state in another order, it returns a different result",
+    );
   }
 }
