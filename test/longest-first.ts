@@ -25,7 +25,7 @@ const longest = [
 
 /** Files that are not listed keep their order and run after those that are. */
 function rank({ moduleId }: TestSpecification): number {
-  const listed = process.env.SYNOD_FULL ? [...longest, ...apart] : apart;
+  const listed = process.env.SYNOD_FULL ? [...apart, ...longest] : apart;
   const place = listed.findIndex((path) => moduleId.endsWith(`/${path}`));
   return place < 0 ? listed.length : place;
 }
