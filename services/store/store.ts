@@ -87,8 +87,9 @@ function begin(work: Work, statement: Changing): Progress {
 /** Locks and updates rows one at a time until the statement blocks or completes. */
 function proceed(work: Work, at: Progress, statement: Changing): Answer {
   const { store, me } = work;
-  for (const key of [...at.rest]) {
+  for (const [done, key] of [...at.rest].entries()) {
     if (statement.does === "select" && at.found.length === statement.limit) break;
+    if (done > 0 && isOvertaken(work, statement)) return later;
     const isFound = step(work, at, key, statement);
     if (isFound === later) return later;
     if (isFound) at.found.push(key);
@@ -98,6 +99,18 @@ function proceed(work: Work, at: Progress, statement: Changing): Answer {
   const rows = at.found.flatMap((key) => newest(store, me, key) ?? []);
   if (statement.does !== "insert") read(work, scanOf(work, statement, rows), "finds nothing");
   return statement.does === "select" ? rows : at.found.length;
+}
+
+/**
+ * Returns whether a statement pauses between two rows. Statements that stop waiting at the same time run concurrently,
+ * so they can lock their rows in turns, and deadlock.
+ */
+function isOvertaken({ store, connection, server }: Work, statement: Changing): boolean {
+  // A paused statement counts as waiting for its next row, which this one never does.
+  if (statement.does === "select" && statement.lock === "for update skip locked") return false;
+  const canResume = (other: string) =>
+    other !== connection && store.open[other]?.statement !== undefined && blockerOf(store, other, server) === undefined;
+  return Object.keys(store.open).some(canResume) && server.choose(["goes on", "pauses"]) === "pauses";
 }
 
 type Step = boolean | typeof later;

@@ -74,3 +74,23 @@ compare("a serializable transaction may commit after it saw a deleted row and it
   }
   expect(states).not.toEqual([]);
 });
+
+// PostgreSQL 15 shows both deadlocks in about 1 of 150 attempts under load, which is too rare to compare in a test.
+test("two statements that stop waiting at the same time can deadlock", () => {
+  const levels: Level[] = ["read committed", "read committed", "read committed"];
+  const statements: [number, Statement][] = [
+    [1, { does: "update", table: "t", where: {}, set: { v: 0 } }],
+    [0, { does: "update", table: "t", where: { id: 1 }, set: { u: 0 } }],
+    [2, { does: "update", table: "t", where: { id: [0, 1] }, set: { v: 0 } }],
+    [1, { does: "rollback" }],
+  ];
+  let ways = waysOf(firstState(), new Map(), levels);
+  for (const next of statements)
+    ways = ways.flatMap(({ state, pending }) => waysOf(state, new Map([...pending, next]), levels));
+  expect(ways.map(({ answers }) => answers)).toEqual(
+    expect.arrayContaining([
+      { 0: "!deadlock", 1: "ended", 2: "2" },
+      { 0: "!unique violation", 1: "ended", 2: "!deadlock" },
+    ]),
+  );
+});
