@@ -13,19 +13,24 @@ import { choose, sameAmong } from "../selection.ts";
 import type { RunsInput } from "../simulate.ts";
 import type { News } from "./side-by-side.ts";
 
-startHeartbeat();
-const input = givenData() as SearchInput | MutantInput | SimulationInput;
-if ("plan" in input) {
-  const { folder, options, ...wanted } = input.model as RunsInput;
-  await joinSimulation(async () => sameAmong(await choose(folder, options, "sound"), wanted).build());
-} else if ("effort" in input) {
-  const mutants = await chosenMutants(input.folder, input.words);
-  joinPool<unknown, News>((at, send, signal) =>
-    madeRow(mutants[at] as Mutant, input.effort, { signal, onProgress: (...news) => send(news) }),
-  );
-} else {
-  const chosen = await choose(input.folder, input.options);
-  joinPool<unknown, News>(async (at, send, signal) =>
-    searchOne(sameAmong(chosen, input.names[at]), input, { signal, onProgress: (...news) => send(news) }),
-  );
+async function join(input: SearchInput | MutantInput | SimulationInput): Promise<void> {
+  if ("plan" in input) {
+    const { folder, options, ...wanted } = input.model as RunsInput;
+    await joinSimulation(async () => sameAmong(await choose(folder, options, "sound"), wanted).build());
+  } else if ("effort" in input) {
+    const mutants = await chosenMutants(input.folder, input.words);
+    joinPool<unknown, News>((at, send, signal) =>
+      madeRow(mutants[at] as Mutant, input.effort, { signal, onProgress: (...news) => send(news) }),
+    );
+  } else {
+    const chosen = await choose(input.folder, input.options);
+    joinPool<unknown, News>(async (at, send, signal) =>
+      searchOne(sameAmong(chosen, input.names[at]), input, { signal, onProgress: (...news) => send(news) }),
+    );
+  }
 }
+
+startHeartbeat();
+// A top-level await would be unsafe: V8 aborts the process if a thread is terminated just as such a module starts.
+// A rejection ends the thread like any other uncaught error.
+void join(givenData() as SearchInput | MutantInput | SimulationInput);
