@@ -23,8 +23,6 @@ const rare = [
   "multi-paxos/members-count-at-once",
   "multi-paxos/vectors-on-promises-only",
   "multi-paxos/leads-again",
-  "multi-paxos/install-goes-back",
-  "multi-paxos/stale-memory",
 ];
 
 /** `possible` is a property of the whole state space, so a single run cannot check it. */
