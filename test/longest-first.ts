@@ -15,12 +15,12 @@ export class LongestFirst extends BaseSequencer {
 /** Files that take many minutes in the full suite. */
 const longest = [
   "differential/differential",
-  "models/small-models",
-  "models/random-schedules",
-  "simulate/seeded-bugs",
-  "engine/wide",
-  "services/calls",
   "shrink/seeded-bugs",
+  "simulate/seeded-bugs",
+  "models/small-models",
+  "services/calls",
+  "models/random-schedules",
+  "engine/wide",
 ].map((name) => `test/${name}.test.ts`);
 
 /** Files that are not listed keep their order and run after those that are. */
