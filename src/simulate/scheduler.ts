@@ -2,6 +2,9 @@
 import type { KnownEvent } from "../engine/traits.ts";
 import type { Random } from "./random.ts";
 
+/** Creates the scheduler for one round of runs. */
+export type Strategy = () => Scheduler;
+
 /**
  * Starts a run and returns the function that chooses its steps. Choices may depend only on the random numbers, the
  * current run and earlier runs in the round, so that a round is identical in every thread.

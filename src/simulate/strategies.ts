@@ -9,10 +9,8 @@ import type { KnownEvent } from "../engine/traits.ts";
 import { SynodError } from "../errors.ts";
 import { novelty } from "./novelty.ts";
 import type { Random } from "./random.ts";
-import type { Scheduler } from "./scheduler.ts";
-
-/** Creates the scheduler for one round of runs. */
-type Strategy = () => Scheduler;
+import type { Strategy } from "./scheduler.ts";
+import { spaced } from "./spacing.ts";
 
 /** Base-2 logarithms of the maximum number of change points and of their maximum depth. */
 const POINTS = 4;
@@ -260,18 +258,21 @@ const few: Strategy = () => (random) => {
   };
 };
 
-/** All strategies except the portfolio, keyed by name. */
+/**
+ * All strategies except the portfolio, keyed by name. Those that are not spaced are the baseline, `uniform`, and those
+ * with their own rule for repeating an event. They find the bugs that need a quick repetition.
+ */
 export const STRATEGIES: Readonly<Record<string, Strategy>> = {
   uniform,
-  pct,
-  "pct-messages": pctMessages,
+  pct: spaced(pct),
+  "pct-messages": spaced(pctMessages),
   pos,
   delays,
-  hold,
-  starve,
+  hold: spaced(hold),
+  starve: spaced(starve),
   bursts,
   few,
-  swarm,
+  swarm: spaced(swarm),
   novelty,
 };
 

@@ -112,17 +112,17 @@ test("the coverage report fits the line width", async () => {
   const lines = coverageLines(coverage, { ...PAGE, width: 70 });
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(70);
   expect(lines.join("\n")).toMatchInlineSnapshot(`
-    "    coverage: 5,133 new states per 1,000 runs at the end,
+    "    coverage: 5,122 new states per 1,000 runs at the end,
         26 % of the states in a run are new,
-        at least 8.76k states are reachable by such runs
-        states by number of runs: 64: 762  128: 1.31k  192: 1.75k
-        256: 2.19k  320: 2.61k  384: 2.96k  448: 3.27k  500: 3.54k
-        accept    acceptor 1.88k
-        accepted  proposer proposing 1.29k,
+        at least 9.00k states are reachable by such runs
+        states by number of runs: 64: 757  128: 1.32k  192: 1.74k
+        256: 2.15k  320: 2.54k  384: 2.92k  448: 3.23k  500: 3.46k
+        accept    acceptor 1.87k
+        accepted  proposer proposing 1.28k,
                   never proposer preparing or proposer
         learn     learner 500
-        prepare   acceptor 2.25k
-        promise   proposer preparing 1.59k,
+        prepare   acceptor 2.23k
+        promise   proposer preparing 1.57k,
                   never proposer proposing or proposer
         start     proposer 1.00k,
                   never proposer proposing or proposer preparing"
