@@ -225,7 +225,7 @@ const MOST_HELD = 3;
 const APPEARS = 6;
 const HELD = 8;
 
-/** Delays one to three steps, usually deliveries, until their delay expires or nothing else is enabled. */
+/** Delays one to three steps, usually deliveries, until their delay expires or nothing else can be chosen. */
 const hold: Strategy = () => (random) => {
   /** The depth until which each event is delayed. */
   const until = new Map<KnownEvent, number>();
@@ -259,8 +259,8 @@ const few: Strategy = () => (random) => {
 };
 
 /**
- * All strategies except the portfolio, keyed by name. Those that are not spaced are the baseline, `uniform`, and those
- * with their own rule for repeating an event. They find the bugs that need a quick repetition.
+ * All strategies except the portfolio, keyed by name. Only some are spaced, because other bugs need an event to be
+ * repeated quickly.
  */
 export const STRATEGIES: Readonly<Record<string, Strategy>> = {
   uniform,
