@@ -5,9 +5,13 @@
  */
 export function count(value: number): string {
   const whole = Math.round(value);
-  if (!Number.isSafeInteger(whole)) return whole.toLocaleString("en-US");
-  return String(whole).replace(/\B(?=(?:\d{3})+$)/g, ",");
+  return Number.isSafeInteger(whole) ? withSeparators(String(whole)) : whole.toLocaleString("en-US");
 }
+
+export const withSeparators = (digits: string): string => digits.replace(/\B(?=(?:\d{3})+$)/g, ",");
+
+/** Returns a figure of a result, or undefined if it is NaN because the search does not know it. */
+export const ifKnown = (figure: number): number | undefined => (Number.isNaN(figure) ? undefined : figure);
 
 export const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0);
 

@@ -3,16 +3,19 @@ import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
 import { type Fields, validateFields } from "../define/fields.ts";
 import { type Checkable, preparedModel, propertyNamed, requireCheckable } from "../define/model.ts";
+import { requireKnown } from "../define/names.ts";
 import { isEnding, isLiveness, type Property } from "../define/property.ts";
 import { isObject } from "../define/value.ts";
+import { DiagramSearch, ThrownOnRun } from "../engine/diagrams/search.ts";
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";
 import { type Limits, limitsFrom } from "../engine/limits.ts";
 import { type Part, type Reducible, Reduction } from "../engine/reduce/reduction.ts";
 import { Search } from "../engine/search.ts";
 import { SharedStore } from "../engine/second-thread/shared-store.ts";
-import { withTrace } from "../trace/exception.ts";
+import { ThrownAfter, withTrace } from "../trace/exception.ts";
 import { resultOf } from "./conclusion.ts";
-import { thrownIn } from "./counterexample.ts";
+import { eventsAlong, thrownIn } from "./counterexample.ts";
+import { coverageOf, diagramFindings } from "./diagram-findings.ts";
 import { type Findings, findingsOf } from "./findings.ts";
 import { LongSearch } from "./growth.ts";
 import { ProgressCheck } from "./liveness/liveness.ts";
@@ -31,6 +34,10 @@ const STATES_ALONE = 1 << 17;
 /** Whether to reduce the state space. `"nodes"` applies only symmetry reduction. */
 export type Reduce = boolean | "nodes";
 
+/** The ways to store the visited states: one by one, or as decision diagrams. */
+export const ENGINES = ["explicit", "diagrams"] as const;
+export type Engine = (typeof ENGINES)[number];
+
 /** Options for `check`: search limits, state-space reduction, progress reporting and cancellation. */
 export interface CheckOptions extends Partial<Limits> {
   /**
@@ -45,6 +52,11 @@ export interface CheckOptions extends Partial<Limits> {
    * full state space, so this option is ignored if the model has any.
    */
   readonly reduce?: Reduce | undefined;
+  /**
+   * With `"diagrams"`, sets of states are stored as decision diagrams. They can hold billions of states, but cannot
+   * decide liveness properties, and some figures of the result are NaN. The default is `"explicit"`.
+   */
+  readonly engine?: Engine | undefined;
   /** Aborting this signal stops the search. The result then reports the coverage so far. */
   readonly signal?: AbortSignal;
   /** When to start a second thread to maintain the visited set. By default, the search is single-threaded. */
@@ -54,7 +66,7 @@ export interface CheckOptions extends Partial<Limits> {
 /** For most options, a misspelled name is harmless: ignoring the option cannot reduce the coverage of the search. */
 const OPTIONS: Fields = {
   optional: { maxStates: "a number", maxDepth: "a number", maxMemory: "a number", time: "a number", until: "a list" },
-  harmless: ["maxStates", "maxDepth", "maxMemory", "time", "reduce", "onProgress", "signal", "keeper"],
+  harmless: ["maxStates", "maxDepth", "maxMemory", "time", "reduce", "engine", "onProgress", "signal", "keeper"],
 };
 
 /**
@@ -66,7 +78,8 @@ export async function check<State>(given: Checkable<State>, wanted: CheckOptions
   requireCheckable("check", given, isObject);
   const model = preparedModel(given, validateFields("the options argument of check", wanted, OPTIONS));
   for (const name of wanted.until ?? []) propertyNamed(model, name);
-  const notReduced = wanted.reduce ? whyInFull(model.properties) : undefined;
+  requireKnown("the options argument of check names the engine", wanted.engine ?? "explicit", ENGINES);
+  const notReduced = wanted.reduce ? whyInFull(model.properties, wanted.engine) : undefined;
   const options = notReduced === undefined ? wanted : { ...wanted, reduce: false };
   const startedAt = performance.now();
   const seconds = () => (performance.now() - startedAt) / 1000;
@@ -78,8 +91,9 @@ export async function check<State>(given: Checkable<State>, wanted: CheckOptions
       return limitsFrom({ ...options, time: Math.max(time - seconds(), 0) });
     },
     async onTurn(search) {
-      const growth = options.onProgress && long.growthIfDue(search, seconds());
-      options.onProgress?.({ ...search.coverage, ...(growth && { growth }) }, seconds());
+      const growth = options.onProgress && search instanceof Search && long.growthIfDue(search, seconds());
+      const coverage = search instanceof Search ? search.coverage : coverageOf(search, search.found);
+      options.onProgress?.({ ...coverage, ...(growth && { growth }) }, seconds());
       await new Promise(setImmediate);
       return options.signal?.aborted ?? false;
     },
@@ -102,7 +116,7 @@ interface CheckContext {
   /** Returns the limits for the next search. The time limit applies to the check as a whole. */
   limits(): Limits;
   /** Yields to the event loop after a time slice. Returns whether the check has been aborted. */
-  onTurn<State>(search: Search<State>): Promise<boolean>;
+  onTurn<State>(search: Search<State> | DiagramSearch<State>): Promise<boolean>;
 }
 
 /**
@@ -117,6 +131,7 @@ async function searchWithSecondThread<State>(
 ): Promise<Findings | undefined> {
   const { keeper: start, until = model.expect, reduce = false } = options;
   if (reduce || start === undefined || until !== undefined || model.stages !== undefined) return undefined;
+  if (options.engine === "diagrams") return undefined;
   let sharedStore = start === "at once" ? new SharedStore() : undefined;
   const search = new Search(model.system, model.properties, { limits: context.limits() });
   try {
@@ -144,7 +159,10 @@ async function searchAlone<State>(
   const reducible = (["messages", "nodes"] as const).filter((each) =>
     each === "messages" ? reduce === true : reduce && stages === undefined,
   );
-  const find: Find<State> = async (part, wanted) => {
+  const find: Find<State> = async (part, wanted, isLastStage) => {
+    // The state at which a stage ends determines the rest of the search, so it must not depend on the engine.
+    if (options.engine === "diagrams" && isLastStage && part.system.components.length > 0)
+      return foundInDiagrams(part, { until: wanted, isPart: stages !== undefined }, options, context);
     const search = (reduction?: Reduction<State>) => {
       const how = { limits: context.limits(), isPart: stages !== undefined, until: wanted, reduction };
       return foundBy(new Search(part.system, part.properties, how), context);
@@ -152,11 +170,34 @@ async function searchAlone<State>(
     // An unreduced, single-threaded search always returns findings.
     return reducible.length === 0 ? (await search())! : foundInRounds(part, reducible, search);
   };
-  return stages === undefined ? find(model, until) : searchInStages(model, until, find);
+  return stages === undefined ? find(model, until, true) : searchInStages(model, until, find);
 }
 
-/** Returns the reason, if any, why reduction is unsound: some property depends on runs that it might omit. */
-function whyInFull(properties: readonly Property<never>[]): string | undefined {
+/** Runs a search with decision diagrams. */
+async function foundInDiagrams<State>(
+  { system, properties }: Part<State>,
+  how: { readonly until: readonly string[] | undefined; readonly isPart: boolean },
+  { maxStates = Number.POSITIVE_INFINITY }: CheckOptions,
+  context: CheckContext,
+): Promise<Findings> {
+  // The default state limit is the capacity of the explicit search, which does not apply here.
+  const search = new DiagramSearch(system, properties, { ...how, limits: { ...context.limits(), maxStates } });
+  while (!search.isDone) {
+    try {
+      search.run(SLICE);
+    } catch (thrown) {
+      throw thrown instanceof ThrownOnRun
+        ? new ThrownAfter(thrown.cause, eventsAlong(search.space, thrown.run))
+        : thrown;
+    }
+    if ((await context.onTurn(search)) && !search.isDone) search.interrupt();
+  }
+  return diagramFindings(search, properties, how.isPart);
+}
+
+/** Returns the reason, if any, why reduction cannot be used, such as a property that depends on runs it might omit. */
+function whyInFull(properties: readonly Property<never>[], engine: Engine | undefined): string | undefined {
+  if (engine === "diagrams") return "decision diagrams hold the full state space";
   const found = properties.find((each) => isLiveness(each) || isEnding(each));
   return found && `${found.name} ${isLiveness(found) ? "is a liveness property" : "checks terminal states"}`;
 }

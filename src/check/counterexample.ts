@@ -127,6 +127,11 @@ function* runsTo<State>(search: Search<State>, state: number, stepTo?: Int32Arra
       yield { initial, steps: stepsAlong(space, arranged), end: arranged.at(-1)! };
 }
 
+/** Returns the events of a run, given the ids of its states. */
+export function eventsAlong<State>(space: Space<State>, path: readonly Int32Array[]): Events {
+  return { initial: initialLike(space, path[0]!), steps: stepsAlong(space, path) };
+}
+
 /** Returns the index of the initial state whose representative has the given ids. */
 function initialLike<State>(space: Space<State>, wanted: Int32Array, standFor = (ids: Int32Array) => ids): number {
   return space.system.initial.findIndex((values) => sameIds(standFor(space.idsOf(values)), wanted));

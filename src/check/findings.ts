@@ -15,7 +15,7 @@ import { counterexampleOf, endlessCounterexampleOf, type Found, stepsTo } from "
 import { growthIn } from "./growth.ts";
 import type { ProgressCheck } from "./liveness/liveness.ts";
 import type { CheckResult, Delays, Growth, PropertyResult, WitnessResult } from "./result.ts";
-import { mistakesInViews } from "./view-fields.ts";
+import { mistakesInViews, sampleOf } from "./view-fields.ts";
 
 type Reported = "properties" | "witnesses" | "stages" | "bounds" | "warnings" | "engine" | "delays";
 
@@ -54,7 +54,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
     warnings: [
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete ? uselessBounds(search, open) : []),
-      ...(isFine ? mistakesInViews(search) : []),
+      ...(isFine ? mistakesInViews(evaluator, (most) => sampleOf(search, most)) : []),
     ],
     engine: {
       built: search.built,
@@ -140,7 +140,7 @@ function witnessResults<State>(search: Search<State>): WitnessResult[] {
 const NOTICEABLE = 0.1;
 
 /** Returns the slowest property, if its evaluation time is worth reporting. */
-function slowestIn<State>(properties: readonly TrackedProperty<State>[]): Pick<Delays, "slowest"> {
+export function slowestIn<State>(properties: readonly TrackedProperty<State>[]): Pick<Delays, "slowest"> {
   const seconds = Math.max(0, ...properties.map(({ elapsed }) => elapsed)) / 1000;
   const slowest = properties.find(({ elapsed }) => elapsed / 1000 === seconds);
   if (slowest === undefined || seconds < NOTICEABLE) return {};

@@ -22,7 +22,7 @@ export type Inconclusive =
    * Some witness was never reached, some goal was always exempt or never triggered, or some action was never enabled.
    */
   | ({ readonly kind: "vacuous" } & Missed)
-  /** Progress properties need an exhaustive search, but a staged search covers only part of the state space. */
+  /** A staged search cannot decide progress properties, and decision diagrams cannot decide liveness properties. */
   | ({ readonly kind: "unjudged"; readonly properties: readonly string[] } & Missed)
   /** A bound cuts off runs before they reach the goal of a progress property. */
   | ({ readonly kind: "cut off"; readonly properties: readonly string[] } & Missed);
@@ -82,6 +82,8 @@ export interface EngineFigures extends Learned {
   readonly relayouts: number;
   /** The number of threads in use when the search finished. */
   readonly threads: number;
+  /** The number of levels of the decision diagrams. It is absent after an explicit search. */
+  readonly levels?: number;
 }
 
 /** The time spent on parts of the search, in seconds. */
@@ -93,7 +95,7 @@ export interface Delays {
 
 export interface WitnessResult extends Pick<PropertyResult, "name" | "about" | "definedAt"> {
   readonly reached: boolean;
-  /** The length of a shortest run that reaches the witness. */
+  /** The length of a shortest run that reaches the witness. Decision diagrams may not know it. */
   readonly steps?: number;
 }
 

@@ -18,7 +18,11 @@ import type { Findings } from "./findings.ts";
 import type { PropertyResult } from "./result.ts";
 
 /** Runs a search that stops once the properties in `until` are violated, and returns its findings. */
-export type Find<State> = (part: Part<State>, until: readonly string[] | undefined) => Promise<Findings>;
+export type Find<State> = (
+  part: Part<State>,
+  until: readonly string[] | undefined,
+  isLastStage: boolean,
+) => Promise<Findings>;
 
 /** Returns the name of the invariant that ends a stage. Unlike a witness, an invariant stops the search immediately. */
 function endOf<State>({ reach }: BuiltStage<State>): string | undefined {
@@ -93,7 +97,7 @@ export async function searchInStages<State>(
       steps: [...(passed?.steps ?? []), ...steps],
     });
     const part = { system: systemOf(model, stage.system, passed), properties: propertiesOf(model, stage) };
-    const own = await find(part, end === undefined ? until : [end]).catch((thrown: unknown) => {
+    const own = await find(part, end === undefined ? until : [end], end === undefined).catch((thrown: unknown) => {
       if (!(thrown instanceof ThrownAfter) || !passed?.steps.length) throw thrown;
       throw new ThrownAfter(thrown.thrown, continued(thrown.after));
     });
@@ -166,12 +170,19 @@ function inWholeRun<State>(model: Checkable<State>, result: PropertyResult, cont
 function joined({ found: before, steps: { length } }: Passed, found: Findings): Findings {
   const sum = (field: "distinct" | "generated" | "terminal") => before.coverage[field] + found.coverage[field];
   const counts = { distinct: sum("distinct"), generated: sum("generated"), terminal: sum("terminal") };
+  const exact = found.coverage.exactDistinct;
+  const earlier = BigInt(before.coverage.distinct);
   return {
     ...found,
-    coverage: { ...found.coverage, ...counts, depth: found.coverage.depth + length },
+    coverage: {
+      ...found.coverage,
+      ...counts,
+      ...(exact && { exactDistinct: String(BigInt(exact) + earlier) }),
+      depth: found.coverage.depth + length,
+    },
     witnesses: found.witnesses.map((witness) => {
-      const earlier = before.witnesses.find(({ name, reached }) => reached && name === witness.name)?.steps;
-      const steps = earlier ?? (witness.steps === undefined ? undefined : length + witness.steps);
+      const known = before.witnesses.find(({ name, reached }) => reached && name === witness.name)?.steps;
+      const steps = known ?? (witness.steps === undefined ? undefined : length + witness.steps);
       return steps === undefined ? witness : { ...witness, reached: true, steps };
     }),
     stages: before.stages,

@@ -8,6 +8,7 @@ import { memoised } from "../define/memo.ts";
 import { nearest } from "../define/names.ts";
 import { type Property, type Viewed, viewedBy } from "../define/property.ts";
 import { callUserCode } from "../define/purity/call.ts";
+import type { Evaluator } from "../engine/evaluation/evaluator.ts";
 import type { Search } from "../engine/search.ts";
 import { stateOf } from "../trace/interpret.ts";
 
@@ -15,17 +16,17 @@ import { stateOf } from "../trace/interpret.ts";
 const EXAMINED = 2;
 const CONFIRMED = 64;
 
-/** Returns a warning for each mistake. */
-export function mistakesInViews<State>(search: Search<State>): string[] {
-  const examined = sampleOf(search, EXAMINED);
-  return search.evaluator.properties.flatMap(({ property }) => {
+/** Returns a warning for each mistake. `sample` returns at most a given number of reachable states. */
+export function mistakesInViews<State>(evaluator: Evaluator<State>, sample: (most: number) => State[]): string[] {
+  const examined = sample(EXAMINED);
+  return evaluator.properties.flatMap(({ property }) => {
     if (mistakesIn(property, examined).length === 0) return [];
-    return mistakesIn(property, sampleOf(search, CONFIRMED));
+    return mistakesIn(property, sample(CONFIRMED));
   });
 }
 
 /** Returns evenly spaced states, ending with the last one. */
-function sampleOf<State>({ space, visited, coverage }: Search<State>, most: number): State[] {
+export function sampleOf<State>({ space, visited, coverage }: Search<State>, most: number): State[] {
   const { layout, system } = space;
   const count = Math.min(most, coverage.distinct);
   return Array.from({ length: count }, (_, at) => {

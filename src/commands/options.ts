@@ -1,5 +1,6 @@
 /** The command-line options. Each is declared once, and the declaration drives both parsing and the help text. */
 import { isDeepStrictEqual, parseArgs } from "node:util";
+import { ENGINES } from "../check/check.ts";
 import { suggestion } from "../define/names.ts";
 import type { SetTo } from "../define/parameters.ts";
 import { SynodError } from "../errors.ts";
@@ -54,6 +55,8 @@ const servers = wholeNumber(1, 9, "a number of servers from 1 to 9");
 const clients = wholeNumber(1, 100, "a number of clients from 1 to 100");
 const threads = wholeNumber(1, 64, "a number of threads from 1 to 64");
 
+const engine = valueReader(ENGINES.join(" or "), (text) => ENGINES.find((name) => name === text.trim()));
+
 const timeOrZero = (given: Given, name: string) => (/^0+s?$/.test(last(given) ?? "") ? 0 : TIME(given, name));
 
 const MOST_SHARDS = 1000;
@@ -104,6 +107,7 @@ const LIMITS = {
     "check",
     (given) => isGiven(given) || undefined,
   ),
+  engine: option("--engine NAME", "explicit, or diagrams for billions of states", "check", engine, "explicit"),
   runs: option("--runs N", "number of runs per configuration", "simulate", COUNT, "1,000"),
   seed: option("--seed N", "random seed, for reproducing an earlier run", "simulate torture", seed),
   strategy: option("--strategy NAME", STRATEGIES, "simulate", last),

@@ -126,7 +126,9 @@ function isReport(report: unknown): report is Report {
  * the same on every machine.
  */
 function weightsReporter({ outcomes }: CheckRun): Report {
-  const weights = outcomes.flatMap((outcome) => (isFound(outcome) ? [[outcome.name, outcome.result.generated]] : []));
+  const weights = outcomes.flatMap((outcome) =>
+    isFound(outcome) && !Number.isNaN(outcome.result.generated) ? [[outcome.name, outcome.result.generated]] : [],
+  );
   return { files: { "costs.json": `${JSON.stringify(Object.fromEntries(weights), null, 2)}\n` } };
 }
 

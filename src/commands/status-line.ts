@@ -83,6 +83,7 @@ function figuresOf(covered: Covered, elapsed: number): string {
     return `${rough(runs)}${goal} runs  ${rough(steps / elapsed)} steps/s  ${rough(states)} states  ${usage}`;
   }
   const { distinct, frontier, depth } = covered;
+  if (Number.isNaN(covered.generated)) return `${count(distinct)} states  decision diagrams  ${usage}`;
   const rate = `${rough(distinct / elapsed)}/s`;
   return `${count(distinct)} states  ${rate}  ${rough(frontier)} queued  depth ${depth}  ${usage}`;
 }

@@ -17,9 +17,11 @@ export interface Limits {
 
 export type LimitKind = "states" | "depth" | "time" | "memory" | "interrupted";
 
-/** A snapshot of search statistics. */
+/** A snapshot of search statistics. Those that a search with decision diagrams does not know are NaN. */
 export interface Coverage {
   readonly distinct: number;
+  /** All digits of `distinct`, if it exceeds 2^53 and so may be rounded. */
+  readonly exactDistinct?: string;
   /** The number of states generated, counting initial states and duplicates. */
   readonly generated: number;
   /** The number of states on the longest shortest path. An initial state has depth 1. */

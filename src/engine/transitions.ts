@@ -130,7 +130,7 @@ export class Transitions {
 }
 
 /** Composes multiple updates to the same component, so that a step changes each component at most once. */
-function composed(updates: Effect["updates"]): Effect["updates"] {
+export function composed(updates: Effect["updates"]): Effect["updates"] {
   if (updates.length < 2) return updates;
   const components = new Set(updates.map(([component]) => component));
   if (components.size === updates.length) return updates;

@@ -1,6 +1,6 @@
 /** The content shared by all reports on a search or simulation: the verdict, properties, failures and coverage gaps. */
 
-import { count, plural } from "../base/numbers.ts";
+import { count, plural, withSeparators } from "../base/numbers.ts";
 import type { CheckResult, Counterexample, CutOffRun, Growth, PropertyResult } from "../check/result.ts";
 import { type SimulatedProperty, typicalOf } from "../simulate/result.ts";
 import type { Chance } from "../trace/exception.ts";
@@ -28,11 +28,18 @@ export interface Failure {
 const MARKS = { held: "✓", caught: "✓", failed: "✗", violated: "✗", open: "?", unknown: "?" } as const;
 
 export function accountOf(result: Result) {
-  const properties = isOfRuns(result) ? result.properties.map(simulatedPoint) : result.properties.map(searchedPoint);
+  const properties = isOfRuns(result)
+    ? result.properties.map(simulatedPoint)
+    : result.properties.map((each) => searchedPoint(each, result));
   const failures = mostTellingFirst(result, failuresIn(result));
   const missing = missingIn(result, failures);
   const points = [...properties, ...result.witnesses.map((each) => witnessPoint(each, result))];
   return { mark: MARKS[statusOf(result)], words: wordsOf(result, missing), points, failures, missing };
+}
+
+/** Formats the number of states, with all of its digits. */
+export function statesText({ distinct, exactDistinct }: CheckResult): string {
+  return exactDistinct === undefined ? plural(distinct, "state") : `${withSeparators(exactDistinct)} states`;
 }
 
 function wordsOf(result: Result, missing: string | undefined): string {
@@ -88,12 +95,13 @@ function mostTellingFirst({ expected, properties }: Result, failures: readonly F
 
 const ALWAYS_EMPTY = "its list was always empty";
 
-function searchedPoint(property: PropertyResult): Point {
+function searchedPoint(property: PropertyResult, { engine }: CheckResult): Point {
   const { name, about, kind, status, counterexample, cutOff, saysNothing, isEmpty, restsOn = [] } = property;
   const remarkOn = () => {
     if (cutOff !== undefined) return cutOffText(cutOff);
     if (counterexample !== undefined) return `violated ${lengthText(counterexample)}`;
     if (saysNothing !== undefined) return "vacuous";
+    if (kind === "eventually" && engine.levels !== undefined) return "unknown: requires --engine explicit";
     if (status !== "held")
       return ["possible", "eventually"].includes(kind)
         ? "unknown: requires the full state space"
@@ -128,6 +136,7 @@ function witnessPoint(witness: Result["witnesses"][number], result: Result): Poi
     const isOpen = isSearched && result.inconclusive?.kind === "limit";
     return { mark: "◇", name, remark: `not reached${isOpen ? " so far" : ""}`, about };
   }
+  if (isSearched && witness.steps === undefined) return { mark: "◆", name, remark: "reached", about };
   const distance = isSearched ? plural(witness.steps ?? 0, "step") : `run ${count(witness.run ?? 0)}`;
   return { mark: "◆", name, remark: `reached in ${distance}`, distance, about };
 }
@@ -152,6 +161,12 @@ const OPEN = {
   unjudged: "this requires the full state space, but a staged search explores only part of it",
   "cut off": "the model omits steps beyond a bound; to check only up to that bound, list it in `upTo`",
 } as const;
+
+function whyOpen(result: Result, kind: keyof typeof OPEN): string {
+  if (kind !== "unjudged" || isOfRuns(result) || result.stages.length > 0 || result.engine.levels === undefined)
+    return OPEN[kind];
+  return `liveness needs --engine explicit; the properties marked ✓ hold in all ${statesText(result)}`;
+}
 
 /** Returns the reasons a result is inconclusive. Some refer to a specific property or witness. */
 export function gapsIn(result: Result): { readonly property?: string; readonly message: string }[] {
@@ -186,7 +201,7 @@ export function gapsIn(result: Result): { readonly property?: string; readonly m
     case "cut off":
       return inconclusive.properties.map((name) => {
         const cutOff = isOfRuns(result) ? undefined : result.properties.find((each) => each.name === name)?.cutOff;
-        const reason = cutOff === undefined ? OPEN.unjudged : `${cutOffText(cutOff)}: ${OPEN["cut off"]}`;
+        const reason = cutOff === undefined ? whyOpen(result, "unjudged") : `${cutOffText(cutOff)}: ${OPEN["cut off"]}`;
         return { property: name, message: reason };
       });
   }
@@ -195,7 +210,7 @@ export function gapsIn(result: Result): { readonly property?: string; readonly m
 export function inconclusiveText(result: Result): string {
   const { inconclusive } = result;
   if (inconclusive !== undefined && "properties" in inconclusive)
-    return `${printable(inconclusive.properties.join(", "))}: ${OPEN[inconclusive.kind]}`;
+    return `${printable(inconclusive.properties.join(", "))}: ${whyOpen(result, inconclusive.kind)}`;
   const gaps = gapsIn(result).map(({ message }) => printable(message));
   return inconclusive?.kind === "vacuous" ? `the result is vacuous: ${gaps.join("; ")}` : gaps.join("; ");
 }
@@ -221,9 +236,9 @@ export function stagesText({ stages }: CheckResult): string {
 }
 
 /** Describes the reduction that was applied, or why none was. Returns an empty string without `--reduce`. */
-export function reducedText({ reduction, notReduced }: CheckResult): string {
-  if (notReduced !== undefined)
-    return printable(`not reduced: ${notReduced} (select other properties with --property)`, 300);
+export function reducedText({ reduction, notReduced, engine }: CheckResult): string {
+  const advice = engine.levels === undefined ? " (select other properties with --property)" : "";
+  if (notReduced !== undefined) return printable(`not reduced: ${notReduced}${advice}`, 300);
   if (reduction === undefined) return "";
   const { messages, alike, standsFor } = reduction;
   const parts = present(

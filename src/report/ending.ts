@@ -1,6 +1,6 @@
 /** The final summary of a command that ran several configurations, and the per-model lines of the overview. */
 import { stripVTControlCharacters } from "node:util";
-import { count, plural, seconds, sum } from "../base/numbers.ts";
+import { count, plural, seconds, sum, withSeparators } from "../base/numbers.ts";
 import { columnsOf, flowed, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import { type AnyOutcome, type CommandRun, isFound, isOfRuns, PAST, type Result, resultsIn, statusOf } from "./run.ts";
 
@@ -69,7 +69,9 @@ function figuresOf({ outcomes, seconds: elapsed, isOverview = false }: Ending): 
 }
 
 function statesIn(results: readonly Result[]): string {
-  return plural(sum(results.map((result) => (isOfRuns(result) ? 0 : result.distinct))), "state");
+  const counts = results.map((result) => (isOfRuns(result) ? 0n : BigInt(result.exactDistinct ?? result.distinct)));
+  const total = counts.reduce((all, each) => all + each, 0n);
+  return total === 1n ? "1 state" : `${withSeparators(String(total))} states`;
 }
 
 /** Column widths that fit typical values, such as "123 held, 45 bugs caught", "12,345,678 states" and "12 min 34 s". */

@@ -1,6 +1,6 @@
 /** The GitHub Actions reporter. It annotates the definition of each failing property and writes a job summary. */
 import { isAbsolute, relative, resolve, sep } from "node:path";
-import { count, plural, seconds } from "../base/numbers.ts";
+import { count, plural, seconds, withSeparators } from "../base/numbers.ts";
 import { printable } from "../base/printable.ts";
 import type { Site } from "../define/site.ts";
 import { accountOf } from "./account.ts";
@@ -131,7 +131,9 @@ function tableOf({ outcomes, left, command = "check" }: CommandRun): string {
 function figureCells(result: Result): string[] {
   const time = seconds(result.seconds);
   if (isOfRuns(result)) return [count(result.runs), count(result.steps), String(result.seed), time];
-  return [`${count(result.distinct)}${result.reduction === undefined ? "" : " (reduced)"}`, count(result.depth), time];
+  const { distinct, exactDistinct = String(distinct), reduction, depth } = result;
+  const states = `${withSeparators(exactDistinct)}${reduction === undefined ? "" : " (reduced)"}`;
+  return [states, Number.isNaN(depth) ? "" : count(depth), time];
 }
 
 function sectionOf({ model, property, messages, run, render }: Trouble): string {

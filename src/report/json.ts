@@ -50,7 +50,7 @@ function resultData(outcome: AnyOutcome): object {
   const { stages = [], failures, coverage }: OwnFields = result;
   const curve = coverage?.curve.map(({ runs, states }) => [runs, states]);
   return {
-    ...Object.fromEntries(names.map((name) => [name, result[name]])),
+    ...Object.fromEntries(names.flatMap((name) => (Number.isNaN(result[name]) ? [] : [[name, result[name]]]))),
     properties: (properties as readonly (PropertyResult & SimulatedProperty)[]).map((each) => {
       const { counterexample, goalTimes, ...property } = placeless(each);
       return {

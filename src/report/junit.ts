@@ -2,6 +2,7 @@
  * The JUnit XML reporter. Each configuration is a suite, with one test case per property and witness and one for the
  * search or simulation as a whole. CI servers identify test cases by name, so names are stable across runs.
  */
+import { ifKnown } from "../base/numbers.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { accountOf, reducedText } from "./account.ts";
 import { failureText } from "./parts/failure.ts";
@@ -81,7 +82,12 @@ function propertiesXml(result: Result): string[] {
   const { verdict, depth, parameters, warnings } = result;
   const figures = isOfRuns(result)
     ? { seed: result.seed, runs: result.runs, steps: result.steps, strategy: result.strategy, depth }
-    : { states: result.distinct, generated: result.generated, depth, reduced: reducedText(result) || undefined };
+    : {
+        states: result.exactDistinct ?? result.distinct,
+        generated: ifKnown(result.generated),
+        depth: ifKnown(depth),
+        reduced: reducedText(result) || undefined,
+      };
   const all = { verdict, ...figures, parameters: settingsText(parameters), warnings: warnings.join("; ") || undefined };
   const lines = Object.entries(all).flatMap(([name, value]) =>
     value === undefined ? [] : element("property", { name, value: printable(String(value), MESSAGE) }),

@@ -2,7 +2,7 @@
 
 import { count, plural } from "../base/numbers.ts";
 import type { Site } from "../define/site.ts";
-import { accountOf, type Failure, gapsIn } from "./account.ts";
+import { accountOf, type Failure, gapsIn, statesText } from "./account.ts";
 import { breakTexts } from "./explanation.ts";
 import { exceptionText, failureText, shownOf } from "./parts/failure.ts";
 import { PAGE } from "./parts/layout.ts";
@@ -32,7 +32,7 @@ export function troublesOf(outcome: Found | Broken): Trouble[] {
   const { failures, missing } = accountOf(result);
   const extent = isOfRuns(result)
     ? `seed ${result.seed}, ${plural(result.runs, "run")}, ${plural(result.steps, "step")}`
-    : `${plural(result.distinct, "state")}, depth ${count(result.depth)}`;
+    : `${statesText(result)}${Number.isNaN(result.depth) ? "" : `, depth ${count(result.depth)}`}`;
   const { inconclusive, verdict, properties, expected } = result;
   const absent = properties.find(({ name }) => name === expected)?.name;
   return [

@@ -10,6 +10,7 @@ import { isEvaluable, type Property, sometimes } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { requireKind } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
+import { statesText } from "../report/account.ts";
 import { lengthText } from "../report/parts/trace-text.ts";
 import type { MatcherResult, MatcherState } from "./running-test.ts";
 import { matcherResult, type SearchLimits, searchForTest } from "./search-for-test.ts";
@@ -137,7 +138,9 @@ export async function toHaveStates(
   const names = Object.keys(counts) as (keyof Counts)[];
   const actual = Object.fromEntries(names.map((name) => [name, result[name]]));
   const name = printable(result.name);
-  const figures = `${plural(result.distinct, "state")} (${count(result.generated)} generated, depth ${count(result.depth)})`;
+  const more =
+    limits.engine === "diagrams" ? "" : ` (${count(result.generated)} generated, depth ${count(result.depth)})`;
+  const figures = `${statesText(result)}${more}`;
   const sentence = `${name} has more than ${figures}`;
   if (result.inconclusive?.kind === "limit")
     return await matcherResult(this, { isTrue: undefined, sentence, result, model: whole, limits });
@@ -207,7 +210,7 @@ function isAnother(own: Property<never>, { definedAt }: Property<never>): boolea
 
 const OPTIONS = ["maxStates", "maxDepth", "maxMemory", "time", "reduce"];
 /** Additional options that are passed through to `check`. */
-const PASSED_ON = ["until", "onProgress", "signal", "keeper"];
+const PASSED_ON = ["until", "onProgress", "signal", "keeper", "engine"];
 const COUNTS = ["distinct", "generated", "depth"];
 
 /** Throws SYN006 if a limit is negative or not a number, which could let a negated matcher pass without searching. */
@@ -220,7 +223,7 @@ function requireLimits(matcher: string, limits: Within): void {
 }
 
 /** Throws SYN006 if the counts are missing or invalid, or include one that a reduced search cannot report. */
-function requireCounts(counts: unknown, { reduce = false }: SearchLimits): void {
+function requireCounts(counts: unknown, { reduce = false, engine }: SearchLimits): void {
   const given = Object(counts) as Readonly<Record<string, unknown>>;
   requireNames("toHaveStates does not count", given, COUNTS);
   const numbers = Object.values(given);
@@ -228,6 +231,14 @@ function requireCounts(counts: unknown, { reduce = false }: SearchLimits): void 
     throw new SynodError("badDefinition", "toHaveStates takes whole numbers", {
       hint: "Example: toHaveStates(20), or toHaveStates({ distinct: 20, depth: 7 }).",
     });
+  if (engine === "diagrams" && ("generated" in given || "depth" in given || !numbers.every(Number.isSafeInteger)))
+    throw new SynodError(
+      "badDefinition",
+      "with decision diagrams, toHaveStates counts only up to 2^53 distinct states",
+      {
+        hint: "Leave out `engine`, or compare `exactDistinct` in the result of `check`.",
+      },
+    );
   if (reduce !== false && "generated" in given)
     throw new SynodError("badDefinition", "toHaveStates cannot count `generated` steps with `reduce`", {
       hint: "Leave out `reduce`, or count `distinct` states.",

@@ -1,7 +1,7 @@
 /** Runs a search on behalf of a test, and formats the result as the command line would. */
 import { resolve } from "node:path";
 import { seconds } from "../base/numbers.ts";
-import { check, type Reduce } from "../check/check.ts";
+import { check, type Engine, type Reduce } from "../check/check.ts";
 import { withSaved } from "../check/conclusion.ts";
 import type { CheckResult } from "../check/result.ts";
 import { emitWarnings } from "../define/fields.ts";
@@ -26,6 +26,8 @@ import { attach, type MatcherResult, type MatcherState, type RunningTest, second
 export interface SearchLimits extends Partial<Limits> {
   /** Enables state-space reduction, so that the search visits only representative states. */
   readonly reduce?: Reduce;
+  /** Set to `"diagrams"` to store sets of states as decision diagrams. */
+  readonly engine?: Engine;
 }
 
 /** The real clock, which Vitest's own timestamps use. It is captured here so that fake timers do not affect it. */

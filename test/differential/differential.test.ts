@@ -26,6 +26,7 @@ test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
   ["replays and shrunk runs", 15, 1_000],
   ["random runs", 25, 500],
   ["checks and simulations", 12, 5_000],
+  ["decision diagrams", 40, 10_000],
   ["recorded histories", 200, 4_000],
 ])("%s", async (kind, cases, full) => {
   const numRuns = process.env.SYNOD_FULL ? full : cases;

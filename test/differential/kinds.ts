@@ -4,6 +4,7 @@
  */
 import fc from "fast-check";
 import { answeredRightly } from "./answered.ts";
+import { enginesAgree } from "./diagrams.ts";
 import { compareHistory, histories } from "./histories.ts";
 import { compareLiveness, livenessPlans } from "./liveness.ts";
 import { runRightly } from "./random-runs.ts";
@@ -56,5 +57,6 @@ export const kinds = {
     fc.double({ min: 0, max: 1, noNaN: true }),
     answeredRightly,
   ),
+  "decision diagrams": fc.asyncProperty(fc.oneof(plans, plansOfExtensions, plansOfRequests), enginesAgree),
   "recorded histories": fc.asyncProperty(histories, compareHistory),
 } as const;

@@ -9,7 +9,7 @@ import { SynodError } from "../../errors.ts";
 import type { Address, Event } from "../event.ts";
 import { type Fairness, fairnessOf } from "../liveness.ts";
 import { shownWith } from "../shown.ts";
-import type { Asked, AuditMode, CutOff, Group, System, ValuesOf } from "../system.ts";
+import type { Asked, AuditMode, CutOff, Group, Splitting, System, ValuesOf } from "../system.ts";
 import type { Value } from "../value.ts";
 import {
   type ActorState,
@@ -25,7 +25,7 @@ import {
 } from "./actors.ts";
 import { callsAmong } from "./calls.ts";
 import { type Budget, budgetComponents } from "./faults.ts";
-import type { Inbox, Network } from "./network.ts";
+import { type Inbox, isBuiltIn, type Network } from "./network.ts";
 import { type Findings, groupOf, NodeSteps, type Result, STEPS, stepNames } from "./node-steps.ts";
 import { overlookedIn, unknownAmong, unknownInFaults, unknownTypes } from "./oversights.ts";
 import { beginningOf, initialStateOf } from "./reaction.ts";
@@ -64,6 +64,11 @@ function compiled<R extends Roles, O extends Observers>(
     ...budgets.map(({ limit }) => limit),
   ];
   const started = start(steps, values);
+  const groups = [
+    ...steps.flatMap((each) => [...freeSteps(each, budgets), ...faultySteps(each, budgets)]),
+    ...callsAmong(steps),
+    ...started,
+  ];
   return {
     components: [
       ...nodes.map((node) => ({
@@ -87,11 +92,8 @@ function compiled<R extends Roles, O extends Observers>(
       ...budgets.map(({ name }) => ({ name, show: () => undefined, isBudget: true })),
     ],
     initial: [values],
-    groups: [
-      ...steps.flatMap((each) => [...freeSteps(each, budgets), ...faultySteps(each, budgets)]),
-      ...callsAmong(steps),
-      ...started,
-    ],
+    groups,
+    splitting: splittingOf(nodes, network, groups),
     actions: actionsOf(nodes, budgets, nameOf),
     bounds: [
       ...budgets.map(({ name, fault, component, limit }) => ({
@@ -122,6 +124,16 @@ function compiled<R extends Roles, O extends Observers>(
       compiled(noop ? { ...definition, network: { ...network, noop } } : definition, mode, warnings),
     state: (read) => actorView(Object.keys(definition.nodes), nodes, observers, read, typesRead),
   };
+}
+
+/** Nothing is known about a network that a model has defined, so its inboxes stay whole. */
+function splittingOf(nodes: readonly Node[], network: Network, groups: readonly Group[]): Splitting {
+  const inboxes = (isBuiltIn(network) ? nodes : []).map(({ local, inbox }) => ({
+    component: inbox,
+    by: network.kind === "fifo" ? ("sender" as const) : ("message" as const),
+    deliveries: groups.findIndex(({ reads }) => reads[0] === local && reads[1] === inbox),
+  }));
+  return { groups: groups.map(({ expand }) => expand), inboxes, deliverable: network.deliverable };
 }
 
 /** Returns a function that strips the hidden fields and then applies `show`. */

@@ -36,6 +36,21 @@ export interface Network {
   with(inbox: Inbox, sent: Envelope): Inbox;
 }
 
+const SEMANTICS: Readonly<Record<Network["kind"], Omit<Network, "kind" | "noop">>> = {
+  bag: { deliverable: distinct, after: without, with: inserted },
+  set: {
+    deliverable: (inbox) => inbox,
+    after: (inbox) => inbox,
+    with: (inbox, sent) => (inbox.some((each) => sameEnvelope(each, sent)) ? inbox : inserted(inbox, sent)),
+  },
+  fifo: {
+    deliverable: (inbox) =>
+      inbox.filter((each, position) => inbox.findIndex(({ from }) => from === each.from) === position),
+    after: without,
+    with: (inbox, sent) => insertedBefore(inbox, sent, (each) => each.from > sent.from),
+  },
+};
+
 /**
  * Creates an unordered network that delivers each copy of a message once. Loss and duplication need a fault budget.
  * `noop` determines whether a message whose delivery changes nothing stays in flight (`"leave"`) or is removed
@@ -45,7 +60,7 @@ export function bag(options: { readonly noop: "leave" | "consume" }): Network {
   if (options === undefined) throw new SynodError("badDefinition", 'bag needs an option, as in bag({ noop: "leave" })');
   emitWarnings(validateFields("bag", options, { required: { noop: "a string" } }));
   requireKnown("`noop` of a bag is", options.noop, ["leave", "consume"]);
-  return { kind: "bag", noop: options.noop, deliverable: distinct, after: without, with: inserted };
+  return { kind: "bag", noop: options.noop, ...SEMANTICS.bag };
 }
 
 /**
@@ -53,13 +68,7 @@ export function bag(options: { readonly noop: "leave" | "consume" }): Network {
  * delivered any number of times or not at all, so loss and duplication need no budget.
  */
 export function set(): Network {
-  return {
-    kind: "set",
-    noop: "leave",
-    deliverable: (inbox) => inbox,
-    after: (inbox) => inbox,
-    with: (inbox, sent) => (inbox.some((each) => sameEnvelope(each, sent)) ? inbox : inserted(inbox, sent)),
-  };
+  return { kind: "set", noop: "leave", ...SEMANTICS.set };
 }
 
 /**
@@ -68,14 +77,12 @@ export function set(): Network {
  */
 export function fifo(options: { readonly noop?: "leave" | "consume" } = {}): Network {
   emitWarnings(validateFields("fifo", options, { harmless: ["noop"] }));
-  return {
-    kind: "fifo",
-    noop: "consume",
-    deliverable: (inbox) =>
-      inbox.filter((each, position) => inbox.findIndex(({ from }) => from === each.from) === position),
-    after: without,
-    with: (inbox, sent) => insertedBefore(inbox, sent, (each) => each.from > sent.from),
-  };
+  return { kind: "fifo", noop: "consume", ...SEMANTICS.fifo };
+}
+
+/** Returns whether a network has the functions of its kind. A model may have replaced some, as in `{ ...bag(), with }`. */
+export function isBuiltIn(network: Network): boolean {
+  return (["deliverable", "after", "with"] as const).every((name) => network[name] === SEMANTICS[network.kind]?.[name]);
 }
 
 /** Removes the first copy of an envelope from an inbox. */

@@ -45,6 +45,8 @@ export interface TrackedProperty<State> extends PropertyStatus<State>, Audited<S
 interface Part<State> {
   readonly tracked: TrackedProperty<State>;
   readonly span: Span;
+  /** The indices of all places that it has read. */
+  readonly reads: Set<number>;
 }
 
 /** A reference to one row within an array of rows. */
@@ -65,11 +67,14 @@ export class Evaluator<State> {
   private hasChanged = false;
   private isEvaluating = false;
   private isStep = false;
+  /** The only places that the current evaluation may read, if it is restricted, and the first other one it tried. */
+  private visible: ReadonlySet<number> | undefined;
+  private hidden: number | undefined;
   /** A counter that identifies the current evaluation, and the reads it has made, in order. */
   private evaluation = 0;
   private readonly reads: [place: number, id: number][] = [];
   /** All parts, with those of state properties before those of step properties. */
-  private readonly parts: readonly Part<State>[];
+  readonly parts: readonly Part<State>[];
   private readonly firstOfSteps: number;
   private readonly trees: VerdictTrees;
   readonly readSets: ReadSets;
@@ -106,7 +111,7 @@ export class Evaluator<State> {
     const partsOf = (isOfSteps: boolean) =>
       this.properties
         .filter(({ property }) => (property.kind === "step") === isOfSteps)
-        .flatMap((tracked) => tracked.spans.map((span) => ({ tracked, span })));
+        .flatMap((tracked) => tracked.spans.map((span) => ({ tracked, span, reads: new Set<number>() })));
     this.parts = [...partsOf(false), ...partsOf(true)];
     this.firstOfSteps = partsOf(false).length;
     this.trees = new VerdictTrees(space.projections, this.parts.length);
@@ -244,6 +249,41 @@ export class Evaluator<State> {
     }
   }
 
+  /** Like `auditOrder`, for a sample of states in a layout with one word per component. It rechecks every property. */
+  auditOn(sample: readonly Int32Array[]): void {
+    for (const tracked of this.properties) this.audit.suspect(tracked);
+    this.auditOrder(Int32Array.from(sample.flatMap((ids) => [...ids])), sample.length, sample.length);
+  }
+
+  /** Returns the memoised result of a part, if there is one, given the ids at both ends. -1 marks an unknown id. */
+  foresee(part: number, before: Int32Array, after: Int32Array): boolean | undefined {
+    const verdict = this.trees.foresee(part, before, after);
+    return verdict === UNKNOWN ? undefined : verdict === FAILS;
+  }
+
+  /**
+   * Evaluates a part on rows in which only the `visible` places are meaningful. If it tries to read another place, adds
+   * that place to its reads and returns undefined.
+   */
+  evaluateWithin(part: number, visible: ReadonlySet<number>, before: Int32Array, after: Int32Array) {
+    this.visible = visible;
+    try {
+      return this.evaluate(part, before, 0, after, 0) === FAILS;
+    } catch (thrown) {
+      if (this.hidden === undefined) throw thrown;
+      this.parts[part]!.reads.add(this.hidden);
+      return undefined;
+    } finally {
+      this.visible = undefined;
+      this.hidden = undefined;
+    }
+  }
+
+  /** Abandons an evaluation that has tried to read a hidden place. */
+  private requireVisible(): void {
+    if (this.hidden !== undefined) throw new Error("the place is not part of the projection");
+  }
+
   /** The ids of the two ends of the step on which a property threw. For a state, both ends are the same. */
   get unanswered(): readonly [before: Int32Array, after: Int32Array] | undefined {
     if (!this.isEvaluating) return undefined;
@@ -264,6 +304,8 @@ export class Evaluator<State> {
       requireNoViewInTheMaking();
       const { projections } = this.space;
       const number = projections.numberOf(component, projection);
+      if (this.visible?.has(number) === false) this.hidden ??= number;
+      this.requireVisible();
       const id = projections.idIn(number, row.rows, row.base);
       if (this.isStep && !this.hasChanged) this.hasChanged = id !== projections.idIn(number, other.rows, other.base);
       if (readIn[number] !== this.evaluation) {
@@ -275,7 +317,7 @@ export class Evaluator<State> {
   }
 
   private evaluate(part: number, rows: Int32Array, base: number, nextRows: Int32Array, nextBase: number): Verdict {
-    const { tracked, span } = this.parts[part]!;
+    const { tracked, span, reads } = this.parts[part]!;
     this.before.rows = rows;
     this.before.base = base;
     this.after.rows = nextRows;
@@ -288,7 +330,10 @@ export class Evaluator<State> {
     const made = evidenceMade();
     this.isEvaluating = true;
     const verdict = decides(tracked.property, span, this.views) ? FAILS : HOLDS;
-    tracked.isEmpty &&= isEmptyIn(tracked.property, this.views);
+    const isEmpty = tracked.isEmpty && isEmptyIn(tracked.property, this.views);
+    // The property may have caught the exception.
+    this.requireVisible();
+    tracked.isEmpty = isEmpty;
     this.isEvaluating = false;
     if (verdict === HOLDS && evidenceMade() !== made) tracked.withheld++;
     tracked.elapsed += performance.now() - startedAt;
@@ -296,8 +341,10 @@ export class Evaluator<State> {
     for (const [place] of this.reads) {
       this.readSets.note(part, place % AFTER, when);
       tracked.reads.add(place % AFTER);
+      reads.add(place % AFTER);
     }
-    this.audit.note(tracked, span, verdict === FAILS, this.lastEvaluation);
+    // The audit may read any place, so it needs whole states.
+    if (this.visible === undefined) this.audit.note(tracked, span, verdict === FAILS, this.lastEvaluation);
     if (this.trees.add(part, this.reads, verdict)) return verdict;
     throw new SynodError(
       "impure",

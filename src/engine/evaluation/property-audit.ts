@@ -83,6 +83,11 @@ export class PropertyAudit<State> {
     space.audit.note({ what: `property ${property.name}`, isSame });
   }
 
+  /** Has a property rechecked in other orders, even if it was not seen to read more in them. */
+  suspect(tracked: Audited<State>): void {
+    this.readingMore.add(tracked);
+  }
+
   /** Returns whether the given spans of a property yield the expected result in every ordering of the values read. */
   private agrees(
     tracked: Audited<State>,

@@ -1,0 +1,91 @@
+/** Collects the findings of a search with decision diagrams. Figures that such a search cannot know are NaN. */
+import { isEvaluable, type Property } from "../define/property.ts";
+import { located } from "../define/site.ts";
+import type { DiagramSearch } from "../engine/diagrams/search.ts";
+import type { Coverage } from "../engine/limits.ts";
+import { stateOf } from "../trace/interpret.ts";
+import { eventsAlong, reproduced } from "./counterexample.ts";
+import { type Findings, slowestIn, warningsOn } from "./findings.ts";
+import type { PropertyResult, WitnessResult } from "./result.ts";
+import { mistakesInViews } from "./view-fields.ts";
+
+export function coverageOf<State>(search: DiagramSearch<State>, states: bigint): Coverage {
+  const distinct = Number(states);
+  return {
+    distinct,
+    ...(!Number.isSafeInteger(distinct) && { exactDistinct: String(states) }),
+    generated: Number.NaN,
+    depth: search.depth ?? Number.NaN,
+    frontier: search.isComplete ? 0 : Number.NaN,
+    terminal: Number.NaN,
+  };
+}
+
+export function diagramFindings<State>(
+  search: DiagramSearch<State>,
+  all: readonly Property<State>[],
+  isPart: boolean,
+): Findings {
+  const { space, sets, evaluator, decided, sample } = search;
+  const { system } = space;
+  sets.levels.recordMessages();
+  const properties = all.flatMap((property) => resultOf(search, property) ?? []);
+  const isFine = search.isComplete && !isPart && properties.every(({ status }) => status === "held");
+  const sampleOf = (most: number) => sample.slice(0, most).map((ids) => stateOf(system, space.valuesOf(ids)));
+  const unexplained = [...decided].filter(([{ kind }, { run }]) => kind !== "sometimes" && run === undefined);
+  return {
+    coverage: coverageOf(search, search.checked),
+    stoppedBy: search.stoppedBy,
+    growth: undefined,
+    reduction: undefined,
+    properties,
+    witnesses: all.flatMap((property) => (property.kind === "sometimes" ? [witnessOf(search, property)] : [])),
+    stages: [],
+    bounds: system.bounds.map(({ name, limit, reached }) => ({ name, limit, reached: reached(space.valuesHad) })),
+    exercised: space.covered.actions,
+    covered: space.covered.steps,
+    vacuous: search.vacuous,
+    warnings: [
+      ...unexplained.map(([{ name }]) => `${name} fails in some state, but the search stopped before it had a trace`),
+      ...warningsOn(space, evaluator, isFine),
+      ...(isFine ? mistakesInViews(evaluator, sampleOf) : []),
+    ],
+    engine: { built: 0, ...sets.learned, words: 0, relayouts: 0, threads: 1, levels: sets.levels.all.length },
+    delays: { relayouts: 0, ...slowestIn(evaluator.properties) },
+  };
+}
+
+/** The kinds of properties that have a result. Liveness properties have one too, although it is always "unknown". */
+const KINDS: readonly string[] = ["always", "step", "possible", "eventually", "ending"];
+
+function resultOf<State>(search: DiagramSearch<State>, property: Property<State>): PropertyResult | undefined {
+  const { name, about, source, definedAt } = property;
+  if (!KINDS.includes(property.kind)) return undefined;
+  const kind = property.kind as PropertyResult["kind"];
+  const tracked = search.evaluator.properties.find((each) => each.property === property);
+  const evaluations = (isEvaluable(property) ? tracked : search.goals.get(property as never)?.evaluator)?.evaluations;
+  const outcome = outcomeOf(search, property);
+  const isEmpty = outcome.status === "held" && tracked?.isEmpty;
+  return located(
+    { name, kind, about, source, evaluations: evaluations ?? 0, ...outcome, ...(isEmpty && { isEmpty }) },
+    definedAt,
+  );
+}
+
+function outcomeOf<State>(
+  { space, decided, held, openEnds, isComplete }: DiagramSearch<State>,
+  property: Property<State>,
+): Pick<PropertyResult, "status" | "counterexample" | "cutOff"> {
+  const run = decided.get(property)?.run;
+  if (run !== undefined)
+    return { status: "violated", counterexample: reproduced(space.system.fresh(), property, eventsAlong(space, run)) };
+  if (isEvaluable(property) ? isComplete && !decided.has(property) : held.has(property)) return { status: "held" };
+  const cutOff = openEnds.get(property);
+  return { status: "unknown", ...(cutOff && { cutOff }) };
+}
+
+function witnessOf<State>({ decided }: DiagramSearch<State>, property: Property<State>): WitnessResult {
+  const { name, about, definedAt } = property;
+  const steps = decided.get(property)?.depth;
+  return located({ name, about, reached: decided.has(property), ...(steps !== undefined && { steps }) }, definedAt);
+}

@@ -1,0 +1,107 @@
+/**
+ * Translates effects to changes of single levels. Model code runs only when the search meets a reachable combination of
+ * the values that a group reads. The results do not depend on the order of the levels, so they survive reordering.
+ */
+import { memoised } from "../../define/memo.ts";
+import type { Envelope } from "../../define/nodes/network.ts";
+import type { Effect, Update } from "../../define/system.ts";
+import type { Value } from "../../define/value.ts";
+import { composed, Operations } from "../transitions.ts";
+import type { Level, Levels } from "./levels.ts";
+
+/** Marks an absent label, operation or message. */
+export const NONE = -1;
+
+/** What a step does at one level. It sets a label, applies an operation, or merely requires a message. */
+export interface Change {
+  readonly level: Level;
+  /** The label that the step read, and the one that it sets. */
+  readonly before: number;
+  readonly after: number;
+  readonly operation: number;
+  /** The message that must be deliverable at this level. */
+  readonly message: number;
+  /** For an operation on a bucket, the messages that it may add or remove. */
+  readonly moved: readonly Envelope[] | undefined;
+}
+
+/** A group together with the levels that it reads. A group that reads a split inbox has one source per bucket. */
+export interface Source {
+  readonly group: number;
+  readonly reads: readonly Level[];
+}
+
+/** Returns the effects of a group, given the values that it reads. `ids` has the ids of those that are not split. */
+export type Expand = (group: number, values: readonly Value[], ids: Int32Array) => readonly Effect[];
+
+export class Changes {
+  readonly levels: Levels;
+  readonly operations: Operations;
+  private readonly expand: Expand;
+  private readonly known = new Map<string, readonly (readonly Change[])[]>();
+
+  constructor(levels: Levels, expand: Expand) {
+    this.levels = levels;
+    this.expand = expand;
+    this.operations = new Operations(levels.all.map(({ domain }) => domain));
+  }
+
+  /**
+   * Returns the changes of each step of a source, given the labels that it reads. For a delivery, the source reads only
+   * the node, and `message` stands for the whole inbox.
+   */
+  of(source: Source, labels: readonly number[], message = NONE): readonly (readonly Change[])[] {
+    const { group, reads } = source;
+    return memoised(this.known, `${group} ${reads.map(({ id }) => id)} ${labels} ${message}`, () => {
+      const values = reads.map(({ domain }, at) => domain.values[labels[at]!]);
+      if (message !== NONE) values.push(Object.freeze([this.levels.messages[message]!.envelope]));
+      const ids = new Int32Array(this.levels.space.domains.length);
+      for (const [at, { component, bucket }] of reads.entries()) if (bucket === undefined) ids[component] = labels[at]!;
+      return this.expand(group, values, ids).map((effect) => this.changesOf(effect, reads, labels, message));
+    });
+  }
+
+  private changesOf(effect: Effect, reads: readonly Level[], labels: readonly number[], message: number): Change[] {
+    const { levels, operations } = this;
+    const changes = new Map<Level, Change>();
+    const changeAt = (level: Level): Change => {
+      const before = labels[reads.indexOf(level)] ?? NONE;
+      return changes.get(level) ?? { level, before, after: before, operation: NONE, message: NONE, moved: undefined };
+    };
+    const delivered = levels.messages[message];
+    if (delivered !== undefined) changes.set(delivered.level, { ...changeAt(delivered.level), message });
+    for (const [component, value] of effect.writes) {
+      const level = reads.find((each) => each.component === component) ?? levels.of(component)[0]!;
+      changes.set(level, { ...changeAt(level), after: level.domain.idOf(value) });
+    }
+    const moved = new Map<Level, Envelope[]>();
+    const updates = effect.updates.flatMap(([component, update]) => {
+      if (!levels.isSplit(component)) return [[levels.of(component)[0]!.id, update] as const];
+      const taken = delivered?.level.component === component ? [delivered.envelope] : [];
+      return this.inBuckets(component, update, [...taken, ...(update.sends ?? [])], moved);
+    });
+    for (const [id, update] of composed(updates)) {
+      const level = levels.all[id]!;
+      const change = changeAt(level);
+      const operation = operations.numberOf(id, update);
+      if (change.after === NONE) changes.set(level, { ...change, operation, moved: moved.get(level) });
+      else changes.set(level, { ...change, after: operations.after(operation, change.after) });
+    }
+    return [...changes.values()].filter(({ before, after }) => before === NONE || after !== before);
+  }
+
+  /** Restricts an update of an inbox to each bucket that holds one of the given messages, and adds those to `moved`. */
+  private inBuckets(component: number, update: Update, messages: readonly Envelope[], moved: Map<Level, Envelope[]>) {
+    const { levels } = this;
+    const buckets = new Set<Level>();
+    for (const envelope of messages) {
+      const level = levels.bucketOf(component, envelope);
+      buckets.add(level);
+      memoised(moved, level, () => []).push(envelope);
+    }
+    return [...buckets].map((level): readonly [number, Update] => [
+      level.id,
+      { key: update.key, apply: (old) => levels.partAt(level, update.apply(old)) },
+    ]);
+  }
+}

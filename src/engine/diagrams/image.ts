@@ -1,0 +1,227 @@
+/**
+ * Applies steps to sets of states. What a step changes below its last read is applied at once. What it changes above is
+ * handed upwards in a *list*: a node whose labels are the chains that remain to be applied, and whose children are the
+ * sets to which they belong. Reducers and observers therefore see only reachable values.
+ */
+import { grown } from "../arena.ts";
+import { NONE } from "./changes.ts";
+import { type Deliveries, NO_CHAIN, type Reading, type Relation, type Step } from "./relation.ts";
+import { EDGES, EMPTY, END, MISS, type Store } from "./store.ts";
+
+/** Determines which steps an image includes, and how it labels the levels that they change. */
+export interface Labelling {
+  includes(step: Step): boolean;
+  labelOf(position: number, before: number, after: number): number;
+}
+
+/** Yields the successors of a set. */
+export const TARGETS: Labelling = {
+  includes: ({ changes }) => changes.length > 0,
+  labelOf: (_position, _before, after) => after,
+};
+
+/** Yields the states of a set that have a step. */
+export const SOURCES: Labelling = { includes: () => true, labelOf: (_position, before) => before };
+
+/** Selects all steps, those that change no level above the current one, or those that do. */
+type Wanted = typeof ALL | typeof LOCAL | typeof RISING;
+const ALL = 0;
+const LOCAL = 1;
+const RISING = 2;
+
+/** The second operands that distinguish the cache entries of `stepsIn`. */
+const ALL_STEPS = -1;
+const RISING_STEPS = -2;
+
+export class Image {
+  /** A stack of results at the current level. Each is a chain for higher levels, a new label, and the set below it. */
+  private results: Int32Array = new Int32Array(3 << 8);
+  private size = 0;
+  /** For each chain, the offset plus 1 of its last result, while a list is being built. */
+  private lastWith: Int32Array = new Int32Array(1 << 8);
+  private readonly store: Store;
+  private readonly relation: Relation;
+  private readonly labelling: Labelling;
+  private readonly kinds: Readonly<Record<"apply" | "read" | "messages", number>>;
+
+  constructor(store: Store, relation: Relation, labelling: Labelling) {
+    this.store = store;
+    this.relation = relation;
+    this.labelling = labelling;
+    this.kinds = { apply: store.newKind(), read: store.newKind(), messages: store.newKind() };
+  }
+
+  /** Returns the image of a set of states under all steps. */
+  of(set: number): number {
+    // At the top, no chain remains, so the list has at most one entry.
+    const list = set === EMPTY ? EMPTY : this.stepsIn(set, 0, ALL);
+    return list === EMPTY ? EMPTY : this.store.words[list + EDGES + 1]!;
+  }
+
+  /**
+   * Visits the results of the steps whose highest level is at `position`, from the states below one edge. The steps that
+   * start lower down must be known, which they are if `child` is saturated.
+   */
+  visitLocal(position: number, label: number, child: number, visit: (label: number, child: number) => void): void {
+    const base = this.size;
+    this.emitStarts(position, label, child, LOCAL);
+    if (this.relation.isTop[position]) this.emitList(position, label, this.stepsIn(child, position + 1, RISING), LOCAL);
+    for (let at = base; at < this.size; at += 3) visit(this.results[at + 1]!, this.results[at + 2]!);
+    this.size = base;
+  }
+
+  /** Returns the list of the steps that start at a node's level or below. */
+  private stepsIn(node: number, position: number, wanted: typeof ALL | typeof RISING): number {
+    const { store, relation } = this;
+    if (position > relation.lastStart || (wanted === RISING && relation.reach[position]! >= position)) return EMPTY;
+    const operand = wanted === ALL ? ALL_STEPS : RISING_STEPS;
+    const known = store.recall(this.kinds.read, node, operand);
+    if (known !== MISS) return known;
+    const { words } = store;
+    const base = this.size;
+    const looksBelow = wanted === ALL || relation.reach[position + 1]! < position;
+    for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2) {
+      const label = words[at]!;
+      const child = words[at + 1]!;
+      this.emitStarts(position, label, child, wanted);
+      if (looksBelow) this.emitList(position, label, this.stepsIn(child, position + 1, wanted), wanted);
+    }
+    return store.remember(this.kinds.read, node, operand, this.listSince(base));
+  }
+
+  /** Emits the steps whose first read is at this level. */
+  private emitStarts(position: number, label: number, child: number, wanted: Wanted): void {
+    const { readings, fromBelow, fromHere } = this.relation.starts[position]!;
+    for (let at = 0; at < readings.length; at++) this.emitReading(position, label, child, readings[at]!, wanted);
+    if (fromHere !== undefined) {
+      const { levels } = this.relation.changes;
+      const messages = levels.deliverableAt(levels.ordered[position]!, label);
+      for (let at = 0; at < messages.length; at++)
+        this.emitReading(position, label, child, fromHere.readingOf(messages[at]!), wanted);
+    }
+    if (fromBelow === undefined) return;
+    const messages = this.messagesIn(child, position + 1, fromBelow);
+    if (messages === EMPTY) return;
+    const { words } = this.store;
+    for (let at = messages + EDGES, end = this.store.endOf(messages); at < end; at += 2)
+      this.emitSteps(position, label, child, fromBelow.stepsOf(label, words[at]!), wanted);
+  }
+
+  /** Returns a node whose labels are the messages that some state of a set can deliver from an inbox. */
+  private messagesIn(node: number, position: number, deliveries: Deliveries): number {
+    const { store } = this;
+    const known = store.recall(this.kinds.messages, node, deliveries.inbox);
+    if (known !== MISS) return known;
+    const { levels } = this.relation.changes;
+    const level = levels.ordered[position]!;
+    const { words, top: base } = store;
+    const end = store.endOf(node);
+    if (level.component === deliveries.inbox)
+      for (let at = node + EDGES; at < end; at += 2)
+        for (const message of levels.deliverableAt(level, words[at]!)) store.push(message, END);
+    let all = store.makeSorted(base);
+    if (position < deliveries.lowest)
+      for (let at = node + EDGES; at < end; at += 2)
+        all = store.union(all, this.messagesIn(words[at + 1]!, position + 1, deliveries));
+    return store.remember(this.kinds.messages, node, deliveries.inbox, all);
+  }
+
+  private emitReading(position: number, label: number, child: number, reading: Reading, wanted: Wanted): void {
+    const next = position < reading.position ? reading : reading.after(label);
+    if (Array.isArray(next)) this.emitSteps(position, label, child, next, wanted);
+    else this.emitList(position, label, this.continued(child, position + 1, next as Reading), wanted);
+  }
+
+  /** Returns the list of the steps of a source that has started to read at a higher level. */
+  private continued(node: number, position: number, reading: Reading): number {
+    const { store } = this;
+    const known = store.recall(this.kinds.read, node, reading.id);
+    if (known !== MISS) return known;
+    const { words } = store;
+    const base = this.size;
+    for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2)
+      this.emitReading(position, words[at]!, words[at + 1]!, reading, ALL);
+    return store.remember(this.kinds.read, node, reading.id, this.listSince(base));
+  }
+
+  private emitSteps(position: number, label: number, child: number, steps: readonly Step[], wanted: Wanted): void {
+    for (let at = 0; at < steps.length; at++) {
+      const step = steps[at]!;
+      if (wanted === (step.highest < position ? LOCAL : RISING) || !this.labelling.includes(step)) continue;
+      const below = this.applied(child, position + 1, step.down);
+      if (below !== EMPTY) this.emit(position, label, step.up, below, wanted);
+    }
+  }
+
+  /** Applies a downward chain to a set. */
+  private applied(node: number, position: number, chain: number): number {
+    if (chain === NO_CHAIN) return node;
+    const { store, relation } = this;
+    const known = store.recall(this.kinds.apply, node, chain);
+    if (known !== MISS) return known;
+    const { words, top: base } = store;
+    const end = store.endOf(node);
+    if (position < relation.position[chain]!) {
+      for (let at = node + EDGES; at < end; at += 2) {
+        const child = this.applied(words[at + 1]!, position + 1, chain);
+        if (child !== EMPTY) store.push(words[at]!, child);
+      }
+      return store.remember(this.kinds.apply, node, chain, store.make(base));
+    }
+    const { level, message } = relation.first[chain]!;
+    for (let at = node + EDGES; at < end; at += 2) {
+      const label = words[at]!;
+      if (message !== NONE && !relation.changes.levels.deliverableAt(level, label).includes(message)) continue;
+      // An observer must not run until the lower levels have shown that the step is enabled.
+      const child = this.applied(words[at + 1]!, position + 1, relation.rest[chain]!);
+      if (child !== EMPTY) store.push(this.labelling.labelOf(position, label, relation.resultOf(chain, label)), child);
+    }
+    return store.remember(this.kinds.apply, node, chain, store.makeSorted(base));
+  }
+
+  private emitList(position: number, label: number, list: number, wanted: Wanted): void {
+    if (list === EMPTY) return;
+    const { words } = this.store;
+    for (let at = list + EDGES, end = this.store.endOf(list); at < end; at += 2)
+      this.emit(position, label, words[at]!, words[at + 1]!, wanted);
+  }
+
+  /** Applies an upward chain at one level, and records the result. */
+  private emit(position: number, label: number, chain: number, child: number, wanted: Wanted): void {
+    const { relation, size } = this;
+    const isHere = relation.position[chain] === position;
+    const rest = isHere ? relation.rest[chain]! : chain;
+    if (wanted === (rest === NO_CHAIN ? RISING : LOCAL)) return;
+    if (size === this.results.length) this.results = grown(this.results, 2 * size);
+    this.results[size] = rest;
+    this.results[size + 1] = isHere ? this.labelling.labelOf(position, label, relation.resultOf(chain, label)) : label;
+    this.results[size + 2] = child;
+    this.size = size + 3;
+  }
+
+  /** Pops the results since `base`, and returns them as a list. */
+  private listSince(base: number): number {
+    if (this.size === base) return EMPTY;
+    const { store, results } = this;
+    const { length } = this.relation.rest;
+    if (length > this.lastWith.length) this.lastWith = new Int32Array(2 * length);
+    const { lastWith } = this;
+    const chains: number[] = [];
+    // Link the results of each chain, storing the links in place of the chain.
+    for (let at = base; at < this.size; at += 3) {
+      const chain = results[at]!;
+      if (lastWith[chain] === 0) chains.push(chain);
+      results[at] = lastWith[chain]!;
+      lastWith[chain] = at + 1;
+    }
+    const list = store.top;
+    for (const chain of chains) {
+      const edges = store.top;
+      for (let at = lastWith[chain]!; at !== 0; at = results[at - 1]!) store.push(results[at]!, results[at + 1]!);
+      lastWith[chain] = 0;
+      store.push(chain, store.makeSorted(edges));
+    }
+    this.size = base;
+    return store.makeSorted(list);
+  }
+}

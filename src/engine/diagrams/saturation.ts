@@ -1,0 +1,205 @@
+/**
+ * Computes the reachable states by saturation (Ciardo, Lüttgen and Siminiceanu, TACAS 2001). A node is *closed* if no
+ * step that stays at or below its level leads out of it. Nodes are closed from the bottom up, so intermediate diagrams
+ * are far smaller than the levels of a breadth-first search.
+ *
+ * The recursion is kept in one frame per level, so that the search can pause and collect garbage between any two turns.
+ */
+import { grown } from "../arena.ts";
+import { Image, TARGETS } from "./image.ts";
+import type { Relation } from "./relation.ts";
+import { CLOSURE, EDGES, EMPTY, type Store } from "./store.ts";
+
+export class Saturation {
+  /** The reachable states. It is EMPTY until the saturation is complete. */
+  result = EMPTY;
+  private readonly store: Store;
+  private readonly relation: Relation;
+  private readonly image: Image;
+  private readonly frames: readonly Frame[];
+  /** The position of the lowest active frame. */
+  private position = -1;
+
+  constructor(store: Store, relation: Relation, initial: number) {
+    this.store = store;
+    this.relation = relation;
+    this.image = new Image(store, relation, TARGETS);
+    this.frames = relation.starts.map(() => new Frame());
+    this.descend(initial);
+  }
+
+  /** Does a small amount of work. */
+  turn(): void {
+    const { store } = this;
+    const frame = this.frames[this.position]!;
+    store.countWork();
+    if (frame.hasArrivals) this.descend(frame.takeArrivals(store));
+    else {
+      const { node } = frame;
+      const closure = frame.finish(store);
+      store.words[node + CLOSURE] = closure;
+      store.words[closure + CLOSURE] = closure;
+      this.position--;
+      this.absorb(closure);
+    }
+  }
+
+  /** Starts to close a node at the next level, unless its closure is known. */
+  private descend(node: number): void {
+    const { store } = this;
+    const closure = this.position >= this.relation.lastStart ? node : store.words[node + CLOSURE]!;
+    if (closure === EMPTY) this.frames[++this.position]!.begin(store, node);
+    else this.absorb(closure);
+  }
+
+  /** Adds a closed set below the current label of the lowest active frame, and fires that level's steps from it. */
+  private absorb(closure: number): void {
+    const frame = this.frames[this.position];
+    if (frame === undefined) this.result = closure;
+    else if (frame.add(this.store, closure)) this.image.visitLocal(this.position, frame.label, closure, frame.arrive);
+  }
+
+  /** Returns most of the states found so far. All of them are reachable. */
+  found(): number {
+    let below = EMPTY;
+    for (let position = this.position; position >= 0; position--)
+      below = this.frames[position]!.found(this.store, below);
+    return this.position < 0 ? this.result : below;
+  }
+
+  move(moved: (node: number) => number): void {
+    this.result = moved(this.result);
+    for (const frame of this.frames) frame.move(moved);
+  }
+}
+
+/** Exceeds every label. A queue entry is a rank times this, plus a label. */
+const LABELS = 2 ** 26;
+
+/** The node that is being closed at one level. */
+class Frame {
+  node = EMPTY;
+  /** The label whose arrivals are being closed. */
+  label = 0;
+  /** The labels that have a closed set, and that set for each label. */
+  private readonly labels: number[] = [];
+  private closed: Int32Array = new Int32Array(64);
+  /** Linked lists of the sets that have arrived. An entry is a set, then the offset plus 1 of the previous entry. */
+  private readonly arrivals: number[] = [];
+  private lastArrival: Int32Array = new Int32Array(64);
+  /** The length of the longest known path to each label. Labels are taken in this order, and so mostly just once. */
+  private rank: Int32Array = new Int32Array(64);
+  /** A binary heap of the labels that have arrivals. */
+  private readonly queue: number[] = [];
+
+  get hasArrivals(): boolean {
+    return this.queue.length > 0;
+  }
+
+  begin(store: Store, node: number): void {
+    this.node = node;
+    const { words } = store;
+    for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2) this.enter(words[at]!, words[at + 1]!);
+  }
+
+  /** Records that a step from the current label leads to a set below another label. */
+  readonly arrive = (label: number, set: number): void => {
+    this.enter(label, set);
+    const { rank } = this;
+    if (this.closed[label] === EMPTY && rank[label]! <= rank[this.label]!) rank[label] = rank[this.label]! + 1;
+  };
+
+  private enter(label: number, set: number): void {
+    if (label >= this.closed.length) {
+      this.closed = grown(this.closed, 2 * label);
+      this.lastArrival = grown(this.lastArrival, 2 * label);
+      this.rank = grown(this.rank, 2 * label);
+    }
+    if (this.lastArrival[label] === 0) this.enqueue(label);
+    this.lastArrival[label] = this.arrivals.push(set, this.lastArrival[label]!) - 1;
+  }
+
+  /** Moves on to the next label, and returns the union of its arrivals. */
+  takeArrivals(store: Store): number {
+    const { arrivals } = this;
+    const base = store.top;
+    this.label = this.dequeue();
+    for (let at = this.lastArrival[this.label]!; at !== 0; at = arrivals[at]!) {
+      store.push(0, arrivals[at - 1]!);
+      arrivals[at - 1] = EMPTY;
+    }
+    this.lastArrival[this.label] = 0;
+    return store.unite(base);
+  }
+
+  /** Adds a closed set below the current label, and returns whether it has new states. */
+  add(store: Store, set: number): boolean {
+    const old = this.closed[this.label]!;
+    if (old === EMPTY) this.labels.push(this.label);
+    this.closed[this.label] = store.union(old, set);
+    return this.closed[this.label] !== old;
+  }
+
+  /** Returns the closed sets, together with `below` under the current label. */
+  found(store: Store, below: number): number {
+    const base = store.top;
+    for (const label of this.labels) store.push(label, this.closed[label]!);
+    if (below !== EMPTY) store.push(this.label, below);
+    return store.makeSorted(base);
+  }
+
+  /** Returns the closure, and clears the frame. Ranks are kept for the next node. */
+  finish(store: Store): number {
+    const closure = this.found(store, EMPTY);
+    for (const label of this.labels) this.closed[label] = EMPTY;
+    this.node = EMPTY;
+    this.labels.length = 0;
+    this.arrivals.length = 0;
+    return closure;
+  }
+
+  move(moved: (node: number) => number): void {
+    const { closed, arrivals } = this;
+    this.node = moved(this.node);
+    for (const label of this.labels) closed[label] = moved(closed[label]!);
+    for (let at = 0; at < arrivals.length; at += 2) arrivals[at] = moved(arrivals[at]!);
+  }
+
+  private keyOf(label: number): number {
+    return Math.min(this.rank[label]!, LABELS) * LABELS + label;
+  }
+
+  private enqueue(label: number): void {
+    const { queue } = this;
+    const key = this.keyOf(label);
+    let at = queue.push(key) - 1;
+    for (; at > 0 && queue[(at - 1) >> 1]! > key; at = (at - 1) >> 1) queue[at] = queue[(at - 1) >> 1]!;
+    queue[at] = key;
+  }
+
+  /** Returns the label with the lowest rank. One whose rank has risen since it was enqueued is put back. */
+  private dequeue(): number {
+    for (;;) {
+      const key = this.popLeast();
+      const label = (key - Math.floor(key / LABELS) * LABELS) | 0;
+      if (key === this.keyOf(label)) return label;
+      this.enqueue(label);
+    }
+  }
+
+  private popLeast(): number {
+    const { queue } = this;
+    const least = queue[0]!;
+    const last = queue.pop()!;
+    if (queue.length === 0) return least;
+    let at = 0;
+    for (let child = 1; child < queue.length; child = 2 * at + 1) {
+      if (child + 1 < queue.length && queue[child + 1]! < queue[child]!) child++;
+      if (queue[child]! >= last) break;
+      queue[at] = queue[child]!;
+      at = child;
+    }
+    queue[at] = last;
+    return least;
+  }
+}

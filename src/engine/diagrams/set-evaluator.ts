@@ -1,0 +1,234 @@
+/**
+ * Evaluates properties on sets without enumerating their states. For each part of a property, the set is projected onto
+ * the places that the part has read, and the paths of that projection are walked against the memoised verdicts. The
+ * property runs only on a miss. If it then reads another place, the projection is made again.
+ */
+import { SynodError } from "../../errors.ts";
+import type { Evaluator, TrackedProperty } from "../evaluation/evaluator.ts";
+import { Quotient } from "./quotient.ts";
+import type { Sets } from "./sets.ts";
+import { EDGES, EMPTY, END } from "./store.ts";
+
+/** The number of whole states that are evaluated first, to learn most of the places that will be read. */
+const SAMPLE = 24;
+/** The number of edges visited between pauses. */
+const STRIDE = 256;
+/** The id of a component whose level the walk has not reached. */
+const UNKNOWN = -1;
+/** The result of a walk in which the property has read a new place. */
+const TOO_NARROW = -1;
+
+/** A state or step that decides a property. */
+export interface Hit<State> {
+  readonly tracked: TrackedProperty<State>;
+  /** Returns its path, with pairs as labels for a step. It is valid until garbage is collected. */
+  locate(): number[];
+}
+
+/** Wraps an exception in a property, with the state or step on which it was thrown. */
+export class PropertyThrew extends Error {
+  readonly locate: () => number[];
+
+  constructor(cause: unknown, locate: () => number[]) {
+    super("a property threw", { cause });
+    this.locate = locate;
+  }
+}
+
+export class SetEvaluator<State> {
+  readonly evaluator: Evaluator<State>;
+  private readonly sets: Sets;
+
+  constructor(sets: Sets, evaluator: Evaluator<State>) {
+    this.sets = sets;
+    this.evaluator = evaluator;
+  }
+
+  /**
+   * Returns a hit for each undecided property that a state of the set, or a step from it, decides. The states must be
+   * evaluated before their steps. Step properties are evaluated on the states too, as stuttering steps. This reveals
+   * what they read in such a step, so that any step which changes none of it can be skipped.
+   */
+  *hitsIn(set: number, subject: "states" | "steps"): Generator<void, Hit<State>[]> {
+    const { store, levels, pairs } = this.sets;
+    const { parts } = this.evaluator;
+    const isOpen = ({ decidedAt, property }: TrackedProperty<State>) =>
+      decidedAt < 0 && (subject === "states" || property.kind === "step");
+    const open = [...parts.keys()].filter((part) => isOpen(parts[part]!.tracked));
+    if (open.length === 0) return [];
+    this.warmUp(set, subject, this.evaluator.properties.filter(isOpen));
+    const everything = () => (subject === "states" ? set : this.sets.image(set, pairs.labelling));
+    const hits: Hit<State>[] = [];
+    // One projection for all parts is much smaller than the set, so each part's own projection starts from it.
+    let joint: { readonly quotient: Quotient; readonly projected: number } | undefined;
+    for (const [at, part] of open.entries()) {
+      const { tracked, reads } = parts[part]!;
+      for (let found = TOO_NARROW; found === TOO_NARROW && hits.at(-1)?.tracked !== tracked; ) {
+        if (joint === undefined || [...reads].some((place) => !joint?.quotient.places.has(place))) {
+          const places = open.slice(at).flatMap((each) => [...parts[each]!.reads]);
+          const quotient = new Quotient(levels, pairs, places);
+          const all = subject === "states" ? set : this.sets.image(set, quotient);
+          joint = { quotient, projected: quotient.project(store, all, levels.ordered) };
+        }
+        const quotient = new Quotient(levels, pairs, reads).dropConstantLevels();
+        const locate = (paths: number) => store.pathIn(quotient.restrict(store, everything(), paths));
+        const projected = quotient.project(store, joint.projected, joint.quotient.kept);
+        const paths = yield* new Walk(this.sets, this.evaluator, part, quotient, locate).decidedIn(projected, "first");
+        if (paths !== TOO_NARROW && paths !== EMPTY) hits.push({ tracked, locate: () => locate(paths) });
+        found = paths;
+      }
+    }
+    return hits;
+  }
+
+  /** Returns the states of a set that satisfy the evaluator's only property, which must be a witness. */
+  *satisfying(set: number): Generator<void, number> {
+    const { store, levels, pairs } = this.sets;
+    const { evaluator } = this;
+    this.warmUp(set, "states", evaluator.properties);
+    for (;;) {
+      const quotient = new Quotient(levels, pairs, evaluator.parts[0]!.reads).dropConstantLevels();
+      const locate = (paths: number) => store.pathIn(quotient.restrict(store, set, paths));
+      const projected = quotient.project(store, set, levels.ordered);
+      const paths = yield* new Walk(this.sets, evaluator, 0, quotient, locate).decidedIn(projected, "all");
+      if (paths !== TOO_NARROW) return quotient.restrict(store, set, paths);
+    }
+  }
+
+  private warmUp(set: number, subject: "states" | "steps", properties: readonly TrackedProperty<State>[]): void {
+    const { sets, evaluator } = this;
+    for (const before of sets.sampleOf(set, SAMPLE)) {
+      const ends = subject === "states" ? [before] : sets.successorsOf(before).map((each) => sets.space.idsOf(each));
+      for (const after of ends)
+        for (const tracked of properties) {
+          try {
+            evaluator.fails(tracked, before, 0, after, 0);
+          } catch (thrown) {
+            // Any other exception is thrown again during the walk, which can tell where.
+            if (thrown instanceof SynodError && thrown.kind === "impure") throw thrown;
+          }
+        }
+    }
+  }
+}
+
+/** A depth-first walk over one projection for one part. It keeps its own stack, so that it can pause. */
+class Walk<State> {
+  private readonly sets: Sets;
+  private readonly evaluator: Evaluator<State>;
+  private readonly part: number;
+  private readonly quotient: Quotient;
+  private readonly locate: (paths: number) => number[];
+  /** The labels of the current path. */
+  private readonly path: number[] = [];
+  /** The ids of the components at both ends of the current step. For a state, they are equal. */
+  private readonly before: Int32Array;
+  private readonly after: Int32Array;
+  /** For each depth, the ids of its component so far. An inbox has one id for each of its buckets. */
+  private readonly idsBefore: number[] = [];
+  private readonly idsAfter: number[] = [];
+  /** For each depth, the previous depth with the same component or -1, and whether it is that component's last. */
+  private readonly previous: readonly number[];
+  private readonly isLast: readonly boolean[];
+  /** The id of each component if all of its levels have label 0. */
+  private readonly zeros: Int32Array;
+
+  constructor(
+    sets: Sets,
+    evaluator: Evaluator<State>,
+    part: number,
+    quotient: Quotient,
+    locate: Walk<State>["locate"],
+  ) {
+    this.sets = sets;
+    this.evaluator = evaluator;
+    this.part = part;
+    this.quotient = quotient;
+    this.locate = locate;
+    const components = quotient.kept.map(({ component }) => component);
+    this.previous = components.map((component, depth) => components.slice(0, depth).lastIndexOf(component));
+    this.isLast = components.map((component, depth) => components.lastIndexOf(component) === depth);
+    this.zeros = sets.levels.idsOf(sets.levels.ordered.map(() => 0));
+    this.before = this.zeros.map((id, component) => (components.includes(component) ? UNKNOWN : id));
+    this.after = this.before.slice();
+  }
+
+  /** Returns the paths of a projection that decide the part: all of them, or at least the first. */
+  *decidedIn(projected: number, wanted: "first" | "all"): Generator<void, number> {
+    if (projected === EMPTY) return EMPTY;
+    const { store } = this.sets;
+    const { words, top } = store;
+    const { path } = this;
+    /** For each node on the current path, its current edge, its end, and the base of its edges on the stack. */
+    const edges: number[] = [];
+    const ends: number[] = [];
+    const bases: number[] = [];
+    let node = projected;
+    for (let visits = 1; ; visits++) {
+      if (visits % STRIDE === 0) yield;
+      const foreseen = this.evaluator.foresee(this.part, this.before, this.after);
+      if (foreseen === undefined && node !== END) {
+        edges.push(node + EDGES);
+        ends.push(store.endOf(node));
+        bases.push(store.top);
+      } else {
+        const isDecided = foreseen ?? this.evaluate();
+        if (isDecided === undefined || (isDecided && wanted === "first")) {
+          store.top = top;
+          return isDecided ? store.setOf(path, node) : TOO_NARROW;
+        }
+        // Hand the result upwards until some node has another edge.
+        for (let result = isDecided ? node : EMPTY; ; result = store.make(bases.pop()!)) {
+          if (edges.length === 0) return result;
+          const label = this.leave();
+          if (result !== EMPTY) store.push(label, result);
+          edges[edges.length - 1]! += 2;
+          if (edges[edges.length - 1]! < ends[ends.length - 1]!) break;
+          edges.pop();
+          ends.pop();
+        }
+      }
+      const edge = edges[edges.length - 1]!;
+      this.enter(words[edge]!);
+      node = words[edge + 1]!;
+    }
+  }
+
+  private enter(label: number): void {
+    const depth = this.path.push(label) - 1;
+    const { pairs } = this.sets;
+    const before = this.idAt(depth, pairs.before(label), this.idsBefore);
+    const after = this.idAt(depth, pairs.after(label), this.idsAfter);
+    if (!this.isLast[depth]) return;
+    const { component } = this.quotient.kept[depth]!;
+    this.before[component] = before;
+    this.after[component] = after;
+  }
+
+  private idAt(depth: number, label: number, ids: number[]): number {
+    const level = this.quotient.kept[depth]!;
+    if (level.bucket === undefined) ids[depth] = label;
+    else {
+      const previous = this.previous[depth]!;
+      ids[depth] = this.sets.levels.merged(previous < 0 ? this.zeros[level.component]! : ids[previous]!, level, label);
+    }
+    return ids[depth];
+  }
+
+  private leave(): number {
+    const { component } = this.quotient.kept[this.path.length - 1]!;
+    this.before[component] = UNKNOWN;
+    this.after[component] = UNKNOWN;
+    return this.path.pop()!;
+  }
+
+  private evaluate(): boolean | undefined {
+    const { before, after, path } = this;
+    const isStep = before.some((id, component) => id !== after[component]);
+    try {
+      return this.evaluator.evaluateWithin(this.part, this.quotient.places, before, isStep ? after : before);
+    } catch (thrown) {
+      throw new PropertyThrew(thrown, () => this.locate(this.sets.store.setOf(path)));
+    }
+  }
+}

@@ -1,0 +1,393 @@
+/**
+ * Multi-valued decision diagrams, stored in one array. A node is an offset into that array: a header, followed by edges
+ * (label, child) that are sorted by label. Every path has a node at every level, and equal nodes are stored once, so two
+ * sets are equal exactly if their nodes are.
+ *
+ * To build a node, note `top`, `push` its edges, and call `make`. Operations nest, because each leaves the stack as it
+ * found it.
+ */
+import { endianness } from "node:os";
+import { grown } from "../arena.ts";
+
+/** The empty set, and the node at which every path ends. */
+export const EMPTY = 0;
+export const END = 1;
+/** The result of a lookup that misses the cache. */
+export const MISS = -1;
+
+/** A node's header holds its number of edges, its hash, its closure (saturation.ts) and a mark for traversals. */
+const HASH = 1;
+export const CLOSURE = 2;
+const MARK = 3;
+export const EDGES = 4;
+const FIRST_NODE = 4;
+
+/** The kinds of cache entries that the store itself uses. */
+const UNION = 1;
+const MINUS = 2;
+
+const FIRST_SLOTS = 1 << 10;
+const MOST_CACHED = 1 << 22;
+/** Offsets are positive 32-bit integers. */
+const MOST_WORDS = 2 ** 31 - 1;
+/** Limits are checked once in this many operations. It must be a power of two. */
+const POLL_INTERVAL = 1 << 12;
+/** Up to this many edges are sorted by insertion. */
+const FEW = 24;
+/** The half of a 64-bit integer that is more significant. */
+const HIGH = endianness() === "LE" ? 1 : 0;
+
+/** Replaces every live node `n` with `moved(n)`. */
+export type Roots = (moved: (node: number) => number) => void;
+
+export interface StoreOptions {
+  /** Called regularly. It may throw to abandon the operation, and must do so if `isFull` is set. */
+  readonly poll: (isFull: boolean) => void;
+  /** Returns the size in words at which to collect garbage, given the size of the live nodes. */
+  readonly collectAt: (live: number) => number;
+}
+
+export class Store {
+  /** The nodes. The array is replaced when it grows, but an old one still has the edges of the older nodes. */
+  words: Int32Array = new Int32Array(1 << 12);
+  top = 0;
+  /** The number of operations computed. Unlike time, it is the same in every run. */
+  work = 0;
+  private end = FIRST_NODE;
+  private nodes = 0;
+  private table = new Int32Array(FIRST_SLOTS);
+  /** A lossy cache of results. An entry holds the kind of operation, two operands and the result. */
+  private cache: Int32Array = new Int32Array(4 * FIRST_SLOTS);
+  private kinds = MINUS;
+  private stack: Int32Array = new Int32Array(1 << 10);
+  private sorting = new Int32Array(0);
+  private live = 0;
+  private readonly options: StoreOptions;
+
+  constructor(options: StoreOptions) {
+    this.options = options;
+  }
+
+  /** Returns the offset just past a node's last edge. */
+  endOf(node: number): number {
+    return node + EDGES + 2 * this.words[node]!;
+  }
+
+  push(label: number, child: number): void {
+    const { top } = this;
+    if (top === this.stack.length) this.stack = grown(this.stack, 2 * top);
+    this.stack[top] = label;
+    this.stack[top + 1] = child;
+    this.top = top + 2;
+  }
+
+  /** Returns the node with the edges pushed since `base`, which must be sorted. */
+  make(base: number): number {
+    const { stack, words, table } = this;
+    const size = this.top - base;
+    if (size === 0) return EMPTY;
+    this.top = base;
+    const hash = hashOf(stack, base, base + size);
+    const mask = table.length - 1;
+    let slot = hash & mask;
+    for (; table[slot] !== EMPTY; slot = (slot + 1) & mask) {
+      const node = table[slot]!;
+      if (words[node + HASH] !== hash || 2 * words[node]! !== size) continue;
+      let at = 0;
+      while (at < size && words[node + EDGES + at] === stack[base + at]) at++;
+      if (at === size) return node;
+    }
+    const node = this.add(base, size, hash);
+    table[slot] = node;
+    if (2 * ++this.nodes > mask) this.enlargeTables();
+    return node;
+  }
+
+  private add(base: number, size: number, hash: number): number {
+    const node = this.end;
+    const end = node + EDGES + size;
+    if (end > MOST_WORDS) this.options.poll(true);
+    if (end > this.words.length) this.words = grown(this.words, Math.min(2 * end, MOST_WORDS));
+    const { words, stack } = this;
+    words[node] = size >> 1;
+    words[node + HASH] = hash;
+    words[node + CLOSURE] = EMPTY;
+    words[node + MARK] = 0;
+    for (let at = 0; at < size; at++) words[node + EDGES + at] = stack[base + at]!;
+    this.end = end;
+    return node;
+  }
+
+  private enlargeTables(): void {
+    this.table = new Int32Array(2 * this.table.length);
+    this.fillTable();
+    // Entries stay valid where they are, and half of them are found again.
+    const entries = Math.min(this.table.length / 2, MOST_CACHED);
+    if (4 * entries > this.cache.length) this.cache = grown(this.cache, 4 * entries);
+  }
+
+  private fillTable(): void {
+    const { table, words } = this;
+    const mask = table.length - 1;
+    for (let node = FIRST_NODE; node < this.end; node = this.endOf(node)) {
+      let slot = words[node + HASH]! & mask;
+      while (table[slot] !== EMPTY) slot = (slot + 1) & mask;
+      table[slot] = node;
+    }
+  }
+
+  /** Like `make`, for edges in any order. Children with equal labels are united. */
+  makeSorted(base: number): number {
+    const { top } = this;
+    if (top - base <= 2) return this.make(base);
+    if (top - base <= 2 * FEW) this.sortByInsertion(base);
+    else this.sortNatively(base);
+    let out = base;
+    for (let from = base; from < top; out += 2) {
+      const label = this.stack[from]!;
+      let to = from + 2;
+      while (to < top && this.stack[to] === label) to += 2;
+      const child = this.unionOfRange(from, to);
+      this.stack[out] = label;
+      this.stack[out + 1] = child;
+      from = to;
+    }
+    this.top = out;
+    return this.make(base);
+  }
+
+  private sortByInsertion(base: number): void {
+    const { stack, top } = this;
+    for (let at = base + 2; at < top; at += 2) {
+      const label = stack[at]!;
+      const child = stack[at + 1]!;
+      let hole = at;
+      for (; hole > base && stack[hole - 2]! > label; hole -= 2) {
+        stack[hole] = stack[hole - 2]!;
+        stack[hole + 1] = stack[hole - 1]!;
+      }
+      stack[hole] = label;
+      stack[hole + 1] = child;
+    }
+  }
+
+  /** Sorts each edge as one 64-bit integer, which needs no comparison function. */
+  private sortNatively(base: number): void {
+    const size = this.top - base;
+    if (size > this.sorting.length) this.sorting = new Int32Array(2 * size);
+    const { stack, sorting } = this;
+    for (let at = 0; at < size; at++) sorting[at ^ HIGH] = stack[base + at]!;
+    new BigUint64Array(sorting.buffer, 0, size / 2).sort();
+    for (let at = 0; at < size; at++) stack[base + at] = sorting[at ^ HIGH]!;
+  }
+
+  private unionOfRange(from: number, to: number): number {
+    if (to - from === 2) return this.stack[from + 1]!;
+    const middle = from + 2 * ((to - from) >> 2);
+    return this.union(this.unionOfRange(from, middle), this.unionOfRange(middle, to));
+  }
+
+  /** Returns the union of the children pushed since `base`, ignoring their labels. */
+  unite(base: number): number {
+    const all = this.top === base ? EMPTY : this.unionOfRange(base, this.top);
+    this.top = base;
+    return all;
+  }
+
+  /** Returns a kind of cache entry that has not been used before. */
+  newKind(): number {
+    return ++this.kinds;
+  }
+
+  recall(kind: number, a: number, b: number): number {
+    const { cache } = this;
+    const slot = this.slotOf(kind, a, b);
+    return cache[slot + 1] === a && cache[slot + 2] === b && cache[slot] === kind ? cache[slot + 3]! : MISS;
+  }
+
+  remember(kind: number, a: number, b: number, result: number): number {
+    const { cache } = this;
+    const slot = this.slotOf(kind, a, b);
+    cache[slot] = kind;
+    cache[slot + 1] = a;
+    cache[slot + 2] = b;
+    cache[slot + 3] = result;
+    this.countWork();
+    return result;
+  }
+
+  countWork(): void {
+    if ((++this.work & (POLL_INTERVAL - 1)) === 0) this.options.poll(false);
+  }
+
+  private slotOf(kind: number, a: number, b: number): number {
+    const mixed = Math.imul(a, 0x9e3779b1) ^ Math.imul(b, 0x85ebca6b) ^ Math.imul(kind, 0x27d4eb2f);
+    const hash = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
+    return ((hash ^ (hash >>> 15)) << 2) & (this.cache.length - 1);
+  }
+
+  union(a: number, b: number): number {
+    if (a === b || b === EMPTY) return a;
+    if (a === EMPTY) return b;
+    if (a > b) return this.union(b, a);
+    const known = this.recall(UNION, a, b);
+    if (known !== MISS) return known;
+    const { words, top: base } = this;
+    const endA = this.endOf(a);
+    const endB = this.endOf(b);
+    let i = a + EDGES;
+    let j = b + EDGES;
+    while (i < endA && j < endB) {
+      const x = words[i]!;
+      const y = words[j]!;
+      if (x < y) this.push(x, words[i + 1]!);
+      else if (y < x) this.push(y, words[j + 1]!);
+      else this.push(x, this.union(words[i + 1]!, words[j + 1]!));
+      if (x <= y) i += 2;
+      if (y <= x) j += 2;
+    }
+    for (; i < endA; i += 2) this.push(words[i]!, words[i + 1]!);
+    for (; j < endB; j += 2) this.push(words[j]!, words[j + 1]!);
+    const result = this.make(base);
+    // The union of two closed sets is closed.
+    if (this.words[a + CLOSURE] === a && this.words[b + CLOSURE] === b) this.words[result + CLOSURE] = result;
+    return this.remember(UNION, a, b, result);
+  }
+
+  minus(a: number, b: number): number {
+    if (a === b || a === EMPTY) return EMPTY;
+    if (b === EMPTY) return a;
+    const known = this.recall(MINUS, a, b);
+    if (known !== MISS) return known;
+    const { words, top: base } = this;
+    const endB = this.endOf(b);
+    for (let i = a + EDGES, j = b + EDGES, end = this.endOf(a); i < end; i += 2) {
+      while (j < endB && words[j]! < words[i]!) j += 2;
+      const child = j < endB && words[j] === words[i] ? this.minus(words[i + 1]!, words[j + 1]!) : words[i + 1]!;
+      if (child !== EMPTY) this.push(words[i]!, child);
+    }
+    return this.remember(MINUS, a, b, this.make(base));
+  }
+
+  intersection(a: number, b: number): number {
+    return this.minus(a, this.minus(a, b));
+  }
+
+  /** Returns the child of a node for a label, or EMPTY if it has none. */
+  childOf(node: number, label: number): number {
+    const { words } = this;
+    for (let low = 0, high = words[node]!; low < high; ) {
+      const middle = (low + high) >> 1;
+      const at = node + EDGES + 2 * middle;
+      if (words[at] === label) return words[at + 1]!;
+      if (words[at]! < label) low = middle + 1;
+      else high = middle;
+    }
+    return EMPTY;
+  }
+
+  /** Returns the set of the paths that start with the given labels and continue in `rest`. */
+  setOf(labels: readonly number[], rest = END): number {
+    return labels.reduceRight((child, label) => {
+      const base = this.top;
+      this.push(label, child);
+      return this.make(base);
+    }, rest);
+  }
+
+  /** Returns one path of a set that is not empty. `choose` picks one of a number of edges. */
+  pathIn(set: number, choose: (edges: number) => number = () => 0): number[] {
+    const { words } = this;
+    const path: number[] = [];
+    for (let node = set; node > END; ) {
+      const at = node + EDGES + 2 * choose(words[node]!);
+      path.push(words[at]!);
+      node = words[at + 1]!;
+    }
+    return path;
+  }
+
+  /** Returns the exact number of paths in a set, and the size of its diagram. */
+  measure(set: number): { readonly paths: bigint; readonly nodes: number; readonly edges: number } {
+    const { words } = this;
+    const counts = [0n, 1n];
+    const marked: number[] = [];
+    let edges = 0;
+    const pathsOf = (node: number): bigint => {
+      if (node <= END) return counts[node]!;
+      if (words[node + MARK] !== 0) return counts[words[node + MARK]!]!;
+      let paths = 0n;
+      for (let at = node + EDGES, end = this.endOf(node); at < end; at += 2) paths += pathsOf(words[at + 1]!);
+      edges += words[node]!;
+      words[node + MARK] = counts.push(paths) - 1;
+      marked.push(node);
+      return paths;
+    };
+    const paths = pathsOf(set);
+    for (const node of marked) words[node + MARK] = 0;
+    return { paths, nodes: marked.length, edges };
+  }
+
+  /** Collects garbage if there is enough of it. No operation may be in progress. */
+  collectIfDue(roots: Roots): void {
+    if (this.end >= this.options.collectAt(this.live)) this.collect(roots);
+  }
+
+  /** Frees the nodes that no root reaches, and moves the others together. */
+  collect(roots: Roots): void {
+    const { words, end } = this;
+    roots((node) => this.mark(node));
+    // The mark of a live node becomes its new offset.
+    let out = FIRST_NODE;
+    for (let node = FIRST_NODE; node < end; node = this.endOf(node)) {
+      if (words[node + MARK] === 0) continue;
+      words[node + MARK] = out;
+      out += this.endOf(node) - node;
+    }
+    const moved = (node: number) => (node <= END ? node : words[node + MARK]!);
+    roots(moved);
+    for (let node = FIRST_NODE; node < end; node = this.endOf(node)) {
+      if (words[node + MARK] === 0) continue;
+      for (let at = node + EDGES, last = this.endOf(node); at < last; at += 2) words[at + 1] = moved(words[at + 1]!);
+      words[node + CLOSURE] = moved(words[node + CLOSURE]!);
+      words[node + HASH] = hashOf(words, node + EDGES, this.endOf(node));
+    }
+    this.compact();
+  }
+
+  private mark(node: number): number {
+    const { words } = this;
+    if (node <= END || words[node + MARK] !== 0) return node;
+    words[node + MARK] = 1;
+    for (let at = node + EDGES, end = this.endOf(node); at < end; at += 2) this.mark(words[at + 1]!);
+    return node;
+  }
+
+  private compact(): void {
+    const { words, end } = this;
+    this.nodes = 0;
+    this.end = FIRST_NODE;
+    for (let node = FIRST_NODE; node < end; ) {
+      const next = this.endOf(node);
+      if (words[node + MARK] !== 0) {
+        words[node + MARK] = 0;
+        for (let at = node; at < next; at++) words[this.end++] = words[at]!;
+        this.nodes++;
+      }
+      node = next;
+    }
+    this.live = this.end;
+    this.cache.fill(0);
+    this.table.fill(EMPTY);
+    this.fillTable();
+  }
+}
+
+function hashOf(items: Int32Array, from: number, to: number): number {
+  let hash = 0x2545f491;
+  for (let at = from; at < to; at++) {
+    hash = Math.imul(hash ^ items[at]!, 0x9e3779b1);
+    hash ^= hash >>> 15;
+  }
+  return hash;
+}
