@@ -2,7 +2,7 @@
  * The view of the replicated log that properties read. It uses getters because a property is re-evaluated only when
  * something it has read changes.
  */
-import { type ActorState, type Address, canonicalText, type Observer, sharedBy } from "synod";
+import { type ActorState, type Address, canonicalText, derived, type Observer, sharedBy } from "synod";
 import { type CastVote, chosenBy, type Decision, type Program } from "synod/properties";
 import { ownerOf } from "../basic-paxos/epoch.ts";
 import { memoised, memoisedArray } from "../basic-paxos/memoised.ts";
@@ -63,16 +63,16 @@ export function viewOf(options: Options) {
   const { servers, requests, outstanding } = options;
   const quorum = majority(servers);
   const names = Array.from({ length: servers }, (_, index) => `server ${index}`);
+  const chosenIn = derived((votes: readonly CastVote[]) => chosenBy(votes, quorum));
+  const proposalsIn = derived((votes: readonly CastVote[]) =>
+    votes.filter(({ acceptor, epoch }) => acceptor === names[ownerOf(epoch as never, servers)]),
+  );
   return sharedBy(({ nodes, observed }: LogState) => {
-    const chosenIn = memoisedArray((votes: readonly CastVote[]) => chosenBy(votes, quorum));
-    const proposalsIn = memoisedArray((votes: readonly CastVote[]) =>
-      votes.filter(({ acceptor, epoch }) => acceptor === names[ownerOf(epoch as never, servers)]),
-    );
     const submittedBy = memoisedArray((...counts: number[]) =>
       counts.flatMap((sent, index) => Array.from({ length: sent }, (_, at) => commandOf(index, at + 1))),
     );
     const all = nodes.server.map((self, index) =>
-      serverView(`server ${index}`, self, options, () => chosenIn(observed.votes)),
+      serverView(`server ${index}`, self, options, () => chosenIn(observed, "votes")),
     );
     return {
       quorum,
@@ -96,10 +96,10 @@ export function viewOf(options: Options) {
         return observed.votes;
       },
       get proposals() {
-        return proposalsIn(observed.votes);
+        return [...proposalsIn(observed, "votes")];
       },
       get chosen() {
-        return chosenIn(observed.votes);
+        return [...chosenIn(observed, "votes")];
       },
       get decisions() {
         const known = this.learners.flatMap(({ name, learned }) => learned.map((each) => ({ by: name, ...each })));

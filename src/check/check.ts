@@ -6,24 +6,24 @@ import { type Checkable, preparedModel, propertyNamed, requireCheckable } from "
 import { requireKnown } from "../define/names.ts";
 import { isEnding, isLiveness, type Property } from "../define/property.ts";
 import { isObject } from "../define/value.ts";
-import { DiagramSearch, ThrownOnRun } from "../engine/diagrams/search.ts";
+import { MAX_STATES } from "../engine/arena.ts";
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";
 import { type Limits, limitsFrom } from "../engine/limits.ts";
 import { type Part, type Reducible, Reduction } from "../engine/reduce/reduction.ts";
 import { Search } from "../engine/search.ts";
 import { SharedStore } from "../engine/second-thread/shared-store.ts";
-import { ThrownAfter, withTrace } from "../trace/exception.ts";
+import { withTrace } from "../trace/exception.ts";
 import { resultOf } from "./conclusion.ts";
-import { eventsAlong, thrownIn } from "./counterexample.ts";
-import { coverageOf, diagramFindings } from "./diagram-findings.ts";
+import { type CheckContext, SLICE } from "./context.ts";
+import { thrownIn } from "./counterexample.ts";
+import { coverageOf } from "./diagram-findings.ts";
+import { DiagramRun, Rival } from "./diagrams.ts";
 import { type Findings, findingsOf } from "./findings.ts";
 import { LongSearch } from "./growth.ts";
 import { ProgressCheck } from "./liveness/liveness.ts";
 import type { CheckResult, Progressing } from "./result.ts";
 import { type Find, searchInStages } from "./stages.ts";
 
-/** How long to work before yielding to the event loop, in milliseconds. */
-const SLICE = 50;
 /**
  * How long a search must run, in seconds, before a second thread is started. Startup takes a few tenths of a second.
  */
@@ -54,7 +54,8 @@ export interface CheckOptions extends Partial<Limits> {
   readonly reduce?: Reduce | undefined;
   /**
    * With `"diagrams"`, sets of states are stored as decision diagrams. They can hold billions of states, but cannot
-   * decide liveness properties, and some figures of the result are NaN. The default is `"explicit"`.
+   * decide liveness properties, and some figures of the result are NaN. By default, the search is explicit, and
+   * diagrams take over if the states are too many to store.
    */
   readonly engine?: Engine | undefined;
   /** Aborting this signal stops the search. The result then reports the coverage so far. */
@@ -91,8 +92,8 @@ export async function check<State>(given: Checkable<State>, wanted: CheckOptions
       return limitsFrom({ ...options, time: Math.max(time - seconds(), 0) });
     },
     async onTurn(search) {
-      const growth = options.onProgress && search instanceof Search && long.growthIfDue(search, seconds());
-      const coverage = search instanceof Search ? search.coverage : coverageOf(search, search.found);
+      const growth = options.onProgress && long.growthIfDue(search, seconds());
+      const coverage = search instanceof Search ? search.coverage : coverageOf(search, search.sets.found);
       options.onProgress?.({ ...coverage, ...(growth && { growth }) }, seconds());
       await new Promise(setImmediate);
       return options.signal?.aborted ?? false;
@@ -100,23 +101,14 @@ export async function check<State>(given: Checkable<State>, wanted: CheckOptions
   };
   try {
     const findings =
-      (await searchWithSecondThread(model, options, context)) ?? (await searchAlone(model, options, context));
+      (await finished(await searchWithSecondThread(model, options, context))) ??
+      (await searchAlone(model, options, context));
     // The stop flag is visible to a thread immediately, but `signal` is not aborted until the next event loop turn.
     if (findings.stoppedBy === "interrupted") await new Promise(setImmediate);
     return resultOf(model, findings, seconds(), notReduced);
   } catch (thrown) {
     throw withTrace(model, thrown);
   }
-}
-
-/** The context shared by all searches within one check. */
-interface CheckContext {
-  /** Returns the number of seconds since the check started. */
-  seconds(): number;
-  /** Returns the limits for the next search. The time limit applies to the check as a whole. */
-  limits(): Limits;
-  /** Yields to the event loop after a time slice. Returns whether the check has been aborted. */
-  onTurn<State>(search: Search<State> | DiagramSearch<State>): Promise<boolean>;
 }
 
 /**
@@ -128,14 +120,15 @@ async function searchWithSecondThread<State>(
   model: Checkable<State>,
   options: CheckOptions,
   context: CheckContext,
-): Promise<Findings | undefined> {
+): Promise<Findings | DiagramRun<State> | undefined> {
   const { keeper: start, until = model.expect, reduce = false } = options;
   if (reduce || start === undefined || until !== undefined || model.stages !== undefined) return undefined;
   if (options.engine === "diagrams") return undefined;
   let sharedStore = start === "at once" ? new SharedStore() : undefined;
   const search = new Search(model.system, model.properties, { limits: context.limits() });
+  const rival = mayUseDiagrams(options) ? new Rival(search, model, {}, context) : undefined;
   try {
-    return await foundBy(search, context, () => {
+    return await foundBy(search, context, rival, () => {
       if (context.seconds() > SECONDS_ALONE) sharedStore ??= new SharedStore();
       if (sharedStore?.state === "ready" && search.visited.size >= STATES_ALONE) search.hand(sharedStore);
     });
@@ -160,12 +153,14 @@ async function searchAlone<State>(
     each === "messages" ? reduce === true : reduce && stages === undefined,
   );
   const find: Find<State> = async (part, wanted, isLastStage) => {
+    const goal = { until: wanted, isPart: stages !== undefined };
     // The state at which a stage ends determines the rest of the search, so it must not depend on the engine.
-    if (options.engine === "diagrams" && isLastStage && part.system.components.length > 0)
-      return foundInDiagrams(part, { until: wanted, isPart: stages !== undefined }, options, context);
+    const suitsDiagrams = isLastStage && part.system.components.length > 0;
+    if (suitsDiagrams && options.engine === "diagrams") return new DiagramRun(part, goal, context).finish();
     const search = (reduction?: Reduction<State>) => {
-      const how = { limits: context.limits(), isPart: stages !== undefined, until: wanted, reduction };
-      return foundBy(new Search(part.system, part.properties, how), context);
+      const explicit = new Search(part.system, part.properties, { ...goal, limits: context.limits(), reduction });
+      const rival = suitsDiagrams && mayUseDiagrams(options) ? new Rival(explicit, part, goal, context) : undefined;
+      return foundBy(explicit, context, rival).then(finished);
     };
     // An unreduced, single-threaded search always returns findings.
     return reducible.length === 0 ? (await search())! : foundInRounds(part, reducible, search);
@@ -173,26 +168,14 @@ async function searchAlone<State>(
   return stages === undefined ? find(model, until, true) : searchInStages(model, until, find);
 }
 
-/** Runs a search with decision diagrams. */
-async function foundInDiagrams<State>(
-  { system, properties }: Part<State>,
-  how: { readonly until: readonly string[] | undefined; readonly isPart: boolean },
-  { maxStates = Number.POSITIVE_INFINITY }: CheckOptions,
-  context: CheckContext,
-): Promise<Findings> {
-  // The default state limit is the capacity of the explicit search, which does not apply here.
-  const search = new DiagramSearch(system, properties, { ...how, limits: { ...context.limits(), maxStates } });
-  while (!search.isDone) {
-    try {
-      search.run(SLICE);
-    } catch (thrown) {
-      throw thrown instanceof ThrownOnRun
-        ? new ThrownAfter(thrown.cause, eventsAlong(search.space, thrown.run))
-        : thrown;
-    }
-    if ((await context.onTurn(search)) && !search.isDone) search.interrupt();
-  }
-  return diagramFindings(search, properties, how.isPart);
+/** Returns whether decision diagrams may join an explicit search. Limits on states and depth are meant for the latter. */
+function mayUseDiagrams({
+  engine,
+  reduce,
+  maxDepth = Number.POSITIVE_INFINITY,
+  maxStates = MAX_STATES,
+}: CheckOptions): boolean {
+  return engine === undefined && !reduce && maxDepth === Number.POSITIVE_INFINITY && maxStates >= MAX_STATES;
 }
 
 /** Returns the reason, if any, why reduction cannot be used, such as a property that depends on runs it might omit. */
@@ -230,33 +213,50 @@ export async function foundInRounds<State, Found>(
 }
 
 /**
- * Runs a search, decides its progress properties, and releases its memory for reuse. Returns undefined if the result
- * must be discarded, because the reduction was invalid or a two-threaded search found a violation.
+ * Runs a search, decides its progress properties, and releases its memory for reuse. If the rival takes over, returns
+ * its search. Returns undefined if the result must be discarded, because the reduction was invalid or a two-threaded
+ * search found a violation.
  */
-async function foundBy<State>(search: Search<State>, context: CheckContext, beforeSlice = () => {}) {
-  /** Runs `work` to completion. If it throws, one of the `evaluators` may know in which state. */
-  async function finish(
+async function foundBy<State>(
+  search: Search<State>,
+  context: CheckContext,
+  rival: Rival<State> | undefined,
+  beforeSlice = () => {},
+): Promise<Findings | DiagramRun<State> | undefined> {
+  /** Works for one time slice. If that throws, one of the `evaluators` may know in which state. */
+  async function step(
     work: Search<State> | ProgressCheck<State>,
     evaluators: readonly { evaluator: Evaluator<State> }[],
   ) {
-    while (!work.isDone) {
-      if (work === search) beforeSlice();
-      try {
-        work.run(SLICE);
-      } catch (thrown) {
-        throw thrownIn(search, evaluators.find(({ evaluator }) => evaluator.unanswered)?.evaluator.unanswered, thrown);
-      }
-      if ((await context.onTurn(search)) && !work.isDone) work.interrupt();
+    try {
+      work.run(SLICE);
+    } catch (thrown) {
+      throw thrownIn(search, evaluators.find(({ evaluator }) => evaluator.unanswered)?.evaluator.unanswered, thrown);
     }
+    if ((await context.onTurn(rival?.leader ?? search)) && !work.isDone) work.interrupt();
   }
 
   try {
-    await finish(search, [search, ...search.ends]);
+    while (!search.isDone) {
+      beforeSlice();
+      await step(search, [search, ...search.ends]);
+      const successor = search.isDone ? undefined : await rival?.takeTurn();
+      if (successor !== undefined) return successor;
+    }
     if (search.reduction?.isWrong || (search.threads > 1 && search.isViolated)) return undefined;
+    const successor = rival?.leave();
+    if (successor !== undefined) return successor;
     const progress = new ProgressCheck(search, context.limits());
-    await finish(progress, progress.all);
-    return findingsOf(search, progress);
+    while (!progress.isDone) await step(progress, progress.all);
+    const findings = findingsOf(search, progress);
+    const diagrams = rival?.answeredIn;
+    return diagrams === undefined ? findings : { ...findings, delays: { ...findings.delays, diagrams } };
   } finally {
     search.leave();
   }
+}
+
+/** Completes a search with diagrams. Its caller must not refer to the explicit search, whose memory is needed. */
+function finished<State, Found>(found: Found | DiagramRun<State>): Found | Promise<Findings> {
+  return found instanceof DiagramRun ? found.finish() : found;
 }

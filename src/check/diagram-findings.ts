@@ -1,12 +1,14 @@
 /** Collects the findings of a search with decision diagrams. Figures that such a search cannot know are NaN. */
-import { isEvaluable, type Property } from "../define/property.ts";
+import { isEnding, isEvaluable, type Property } from "../define/property.ts";
 import { located } from "../define/site.ts";
 import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { Coverage } from "../engine/limits.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { eventsAlong, reproduced } from "./counterexample.ts";
-import { type Findings, slowestIn, warningsOn } from "./findings.ts";
+import { type Findings, uselessBounds, warningsOn } from "./findings.ts";
+import { exploredBy, growthIn } from "./growth.ts";
 import type { PropertyResult, WitnessResult } from "./result.ts";
+import { slownessOf } from "./slowness.ts";
 import { mistakesInViews } from "./view-fields.ts";
 
 export function coverageOf<State>(search: DiagramSearch<State>, states: bigint): Coverage {
@@ -31,12 +33,13 @@ export function diagramFindings<State>(
   sets.levels.recordMessages();
   const properties = all.flatMap((property) => resultOf(search, property) ?? []);
   const isFine = search.isComplete && !isPart && properties.every(({ status }) => status === "held");
+  const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   const sampleOf = (most: number) => sample.slice(0, most).map((ids) => stateOf(system, space.valuesOf(ids)));
   const unexplained = [...decided].filter(([{ kind }, { run }]) => kind !== "sometimes" && run === undefined);
   return {
     coverage: coverageOf(search, search.checked),
     stoppedBy: search.stoppedBy,
-    growth: undefined,
+    growth: search.stoppedBy && growthIn(exploredBy(search)),
     reduction: undefined,
     properties,
     witnesses: all.flatMap((property) => (property.kind === "sometimes" ? [witnessOf(search, property)] : [])),
@@ -44,14 +47,15 @@ export function diagramFindings<State>(
     bounds: system.bounds.map(({ name, limit, reached }) => ({ name, limit, reached: reached(space.valuesHad) })),
     exercised: space.covered.actions,
     covered: space.covered.steps,
-    vacuous: search.vacuous,
+    vacuous: search.progress.vacuous,
     warnings: [
       ...unexplained.map(([{ name }]) => `${name} fails in some state, but the search stopped before it had a trace`),
       ...warningsOn(space, evaluator, isFine),
+      ...(search.isComplete && !isPart ? uselessBounds(space, all.filter(isEnding), open) : []),
       ...(isFine ? mistakesInViews(evaluator, sampleOf) : []),
     ],
     engine: { built: 0, ...sets.learned, words: 0, relayouts: 0, threads: 1, levels: sets.levels.all.length },
-    delays: { relayouts: 0, ...slowestIn(evaluator.properties) },
+    delays: { relayouts: 0, ...slownessOf(exploredBy(search), evaluator, search.seconds) },
   };
 }
 
@@ -63,7 +67,7 @@ function resultOf<State>(search: DiagramSearch<State>, property: Property<State>
   if (!KINDS.includes(property.kind)) return undefined;
   const kind = property.kind as PropertyResult["kind"];
   const tracked = search.evaluator.properties.find((each) => each.property === property);
-  const evaluations = (isEvaluable(property) ? tracked : search.goals.get(property as never)?.evaluator)?.evaluations;
+  const evaluations = (isEvaluable(property) ? tracked : search.progress.goals.get(property)?.evaluator)?.evaluations;
   const outcome = outcomeOf(search, property);
   const isEmpty = outcome.status === "held" && tracked?.isEmpty;
   return located(
@@ -73,14 +77,15 @@ function resultOf<State>(search: DiagramSearch<State>, property: Property<State>
 }
 
 function outcomeOf<State>(
-  { space, decided, held, openEnds, isComplete }: DiagramSearch<State>,
+  { space, decided, progress, isComplete }: DiagramSearch<State>,
   property: Property<State>,
 ): Pick<PropertyResult, "status" | "counterexample" | "cutOff"> {
   const run = decided.get(property)?.run;
   if (run !== undefined)
     return { status: "violated", counterexample: reproduced(space.system.fresh(), property, eventsAlong(space, run)) };
-  if (isEvaluable(property) ? isComplete && !decided.has(property) : held.has(property)) return { status: "held" };
-  const cutOff = openEnds.get(property);
+  if (isEvaluable(property) ? isComplete && !decided.has(property) : progress.held.has(property))
+    return { status: "held" };
+  const cutOff = progress.openEnds.get(property);
   return { status: "unknown", ...(cutOff && { cutOff }) };
 }
 

@@ -5,16 +5,17 @@ import { nearest } from "../define/names.ts";
 import type { Property } from "../define/property.ts";
 import { located } from "../define/site.ts";
 import type { CoveredStep } from "../engine/covered.ts";
-import type { Evaluator, TrackedProperty } from "../engine/evaluation/evaluator.ts";
+import type { Evaluator } from "../engine/evaluation/evaluator.ts";
 import type { Coverage, LimitKind } from "../engine/limits.ts";
 import type { ReductionResult } from "../engine/reduce/reduction.ts";
 import type { Search } from "../engine/search.ts";
 import type { Space } from "../engine/space.ts";
 import { SynodError } from "../errors.ts";
 import { counterexampleOf, endlessCounterexampleOf, type Found, stepsTo } from "./counterexample.ts";
-import { growthIn } from "./growth.ts";
+import { exploredBy, growthIn } from "./growth.ts";
 import type { ProgressCheck } from "./liveness/liveness.ts";
-import type { CheckResult, Delays, Growth, PropertyResult, WitnessResult } from "./result.ts";
+import type { CheckResult, Growth, PropertyResult, WitnessResult } from "./result.ts";
+import { slownessOf } from "./slowness.ts";
 import { mistakesInViews, sampleOf } from "./view-fields.ts";
 
 type Reported = "properties" | "witnesses" | "stages" | "bounds" | "warnings" | "engine" | "delays";
@@ -42,7 +43,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
   return {
     coverage,
     stoppedBy: stoppedBy ?? progress.stoppedBy,
-    growth: stoppedBy && growthIn(search),
+    growth: stoppedBy && growthIn(exploredBy(search)),
     reduction: search.reduction?.resultFor(search),
     properties,
     witnesses: witnessResults(search),
@@ -53,7 +54,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
     vacuous: progress.vacuous,
     warnings: [
       ...warningsOn(space, evaluator, isFine),
-      ...(search.isComplete ? uselessBounds(search, open) : []),
+      ...(search.isComplete ? uselessBounds(space, [...search.liveness, ...search.endings], open) : []),
       ...(isFine ? mistakesInViews(evaluator, (most) => sampleOf(search, most)) : []),
     ],
     engine: {
@@ -63,7 +64,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
       relayouts: search.relayouts.count,
       threads: search.threads,
     },
-    delays: { relayouts: search.relayouts.seconds, ...slowestIn(evaluator.properties) },
+    delays: { relayouts: search.relayouts.seconds, ...slownessOf(exploredBy(search), evaluator, search.guard.seconds) },
   };
 }
 
@@ -136,17 +137,6 @@ function witnessResults<State>(search: Search<State>): WitnessResult[] {
   });
 }
 
-/** The shortest duration worth reporting, in seconds. */
-const NOTICEABLE = 0.1;
-
-/** Returns the slowest property, if its evaluation time is worth reporting. */
-export function slowestIn<State>(properties: readonly TrackedProperty<State>[]): Pick<Delays, "slowest"> {
-  const seconds = Math.max(0, ...properties.map(({ elapsed }) => elapsed)) / 1000;
-  const slowest = properties.find(({ elapsed }) => elapsed / 1000 === seconds);
-  if (slowest === undefined || seconds < NOTICEABLE) return {};
-  return { slowest: { property: slowest.property.name, seconds } };
-}
-
 /**
  * Returns warnings about likely mistakes in a definition, one sentence each. They do not affect the verdict. After a
  * partial search, only definite mistakes are reported.
@@ -168,12 +158,16 @@ export function warningsOn<State>(
 /**
  * Warns about each `upTo` bound of an undecided property that cuts off no run, since another bound was probably meant.
  */
-function uselessBounds<State>({ space, liveness, endings }: Search<State>, open: readonly string[]): string[] {
+export function uselessBounds<State>(
+  space: Space<State>,
+  properties: readonly Pick<Ending<State>, "name" | "upTo">[],
+  open: readonly string[],
+): string[] {
   const { bounds, reported } = space.system;
   const declared = bounds.filter(({ isFault }) => !isFault).map(({ name }) => name);
   const known = [...new Set([...declared, ...(reported?.() ?? [])])];
   if (known.length === 0) return [];
-  return [...liveness, ...endings].flatMap(({ name, upTo }) =>
+  return properties.flatMap(({ name, upTo }) =>
     (open.includes(name) ? upTo.filter((bound) => !known.includes(bound)) : []).map(
       (bound) =>
         `\`upTo\` of ${name} names ${bound}, which never cuts off a run; these bounds can: ${known.join(", ")}`,

@@ -9,9 +9,10 @@ import type { Inbox } from "../define/nodes/network.ts";
 import type { Bound, Component, System } from "../define/system.ts";
 import type { Value } from "../define/value.ts";
 import { isRecord } from "../define/views.ts";
+import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import { transpositionsOf } from "../engine/reduce/transpositions.ts";
-import type { Search } from "../engine/search.ts";
-import type { Learned } from "../engine/space.ts";
+import { Search } from "../engine/search.ts";
+import type { Learned, Space } from "../engine/space.ts";
 import type { Growth } from "./result.ts";
 
 /** The minimum number of distinct values worth reporting: for a field, and for a whole node, inbox or variable. */
@@ -30,8 +31,20 @@ const REDUCE = "search with --reduce: it gives the same verdicts and may need fe
 
 type Grown = Omit<Growth, "advice">;
 
+/** The values that a search has met, and whether `--reduce` could be added to it. */
+export interface Explored<State> {
+  readonly space: Space<State>;
+  readonly canReduce: boolean;
+}
+
+export function exploredBy<State>(search: Search<State> | DiagramSearch<State>): Explored<State> {
+  if (!(search instanceof Search)) return { space: search.space, canReduce: false };
+  const { space, reduction, liveness, ends } = search;
+  return { space, canReduce: reduction === undefined && liveness.length + ends.length === 0 };
+}
+
 /** Finds the part of the state that took the most values, or returns undefined if none stands out. */
-export function growthIn<State>({ space, reduction, liveness, ends }: Search<State>): Growth | undefined {
+export function growthIn<State>({ space, canReduce }: Explored<State>): Growth | undefined {
   const { system, valuesHad: valuesOf, learned } = space;
   const { components } = system;
   const most = (growthsOf: (component: Component, values: readonly Value[]) => readonly Grown[]) =>
@@ -46,7 +59,6 @@ export function growthIn<State>({ space, reduction, liveness, ends }: Search<Sta
   const message = components[at]?.inboxOf === undefined ? undefined : commonest(valuesOf(at) as readonly Inbox[]);
   const growth = { ...found, ...(message !== undefined && { message }) };
   const hasNodes = components.some(({ inboxOf }) => inboxOf !== undefined);
-  const canReduce = reduction === undefined && liveness.length + ends.length === 0;
   const advice = [
     ...(canReduce && transpositionsOf(system).permutations > 1 ? [REDUCE] : []),
     hasNodes ? inNodes(growth, components, valuesOf(at).at(-1)) : inVariables(growth),
@@ -61,7 +73,7 @@ export function growthIn<State>({ space, reduction, liveness, ends }: Search<Sta
 }
 
 /** Returns whether timers have fired and have no budget. */
-function hasEndlessTimers({ covered, system }: Search<unknown>["space"]): boolean {
+function hasEndlessTimers({ covered, system }: Space<unknown>): boolean {
   return (
     covered.steps.some(({ sort }) => sort.startsWith("timeout ")) &&
     !system.bounds.some(({ name }) => name === "timeout budget")
@@ -72,10 +84,10 @@ function hasEndlessTimers({ covered, system }: Search<unknown>["space"]): boolea
 export class LongSearch {
   private due = FIRST_REPORT;
 
-  growthIfDue<State>(search: Search<State>, seconds: number): Growth | undefined {
+  growthIfDue<State>(search: Search<State> | DiagramSearch<State>, seconds: number): Growth | undefined {
     if (seconds < this.due) return undefined;
     this.due = 2 * seconds;
-    return growthIn(search);
+    return growthIn(exploredBy(search));
   }
 }
 

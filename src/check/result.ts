@@ -90,7 +90,20 @@ export interface EngineFigures extends Learned {
 export interface Delays {
   readonly relayouts: number;
   /** The slowest property, if its evaluation time is worth reporting. */
-  readonly slowest?: { readonly property: string; readonly seconds: number };
+  readonly slowest?: SlowProperty;
+  /** The evaluation time of all invariants, step properties and witnesses, if `slowest` is set. */
+  readonly properties?: number;
+  /** After a slow search, the part of the state that took the most values. */
+  readonly largest?: Growth;
+  /** The time in which decision diagrams reached a verdict, if the explicit search then continued for its figures. */
+  readonly diagrams?: number;
+}
+
+export interface SlowProperty {
+  readonly property: string;
+  readonly seconds: number;
+  /** Of the parts of the state that the property reads, the one with the most values. */
+  readonly reads?: { readonly name: string; readonly values: number };
 }
 
 export interface WitnessResult extends Pick<PropertyResult, "name" | "about" | "definedAt"> {

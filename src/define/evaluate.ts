@@ -145,6 +145,16 @@ const BLAME = {
   hint: "The state is shared between properties, so modify a copy: [...list].sort(), not list.sort().",
 } as const;
 
+let evaluations = 0;
+
+/** Returns whether a property or its view is running. */
+export const isEvaluating = (): boolean => evaluations > 0;
+
 function evaluated<T>(name: string, run: () => T): T {
-  return callUserCode(`property ${name}`, run, BLAME);
+  evaluations++;
+  try {
+    return callUserCode(`property ${name}`, run, BLAME);
+  } finally {
+    evaluations--;
+  }
 }

@@ -49,6 +49,32 @@ export function requireNoViewInTheMaking(): void {
   });
 }
 
+/** Where a value of a state comes from. */
+interface Place {
+  readonly read: Read;
+  readonly component: number;
+  readonly projection?: Projection;
+}
+
+type PlaceOf = (key: PropertyKey) => Place | undefined;
+const PLACE_OF = Symbol("place of");
+
+/** Returns the place that `holder[key]` would read, if the holder is part of a state. */
+export function placeIn(holder: object, key: PropertyKey): Place | undefined {
+  return (holder as { readonly [PLACE_OF]?: PlaceOf })[PLACE_OF]?.(key);
+}
+
+/** Gives an object a getter for each of some components, and returns it. */
+export function withComponents<T extends object>(holder: T, read: Read, components: ReadonlyMap<string, number>): T {
+  for (const [name, component] of components)
+    Object.defineProperty(holder, name, { enumerable: true, get: () => read(component) });
+  const placeOf: PlaceOf = (key) => {
+    const component = components.get(String(key));
+    return component === undefined ? undefined : { read, component };
+  };
+  return Object.defineProperty(holder, PLACE_OF, { value: placeOf });
+}
+
 /** Caches field projections by field name. */
 const fields = new Map<string, Projection>();
 
@@ -62,12 +88,16 @@ function projectionTo(field: string): Projection {
  */
 export function trackedRecord(read: Read, component: number): object {
   const all = () => read(component) as object;
-  const isField = (name: string | symbol) => typeof name === "string" && !(name in Object.prototype);
+  const isField = (name: PropertyKey) => typeof name === "string" && !(name in Object.prototype);
+  const fieldOf = (name: PropertyKey) => memoised(fields, name as string, projectionTo);
+  const placeOf: PlaceOf = (key) => (isField(key) ? { read, component, projection: fieldOf(key) } : undefined);
   return new Proxy(
     { [PRINTED]: all },
     {
-      get: (_, name) =>
-        isField(name) ? read(component, memoised(fields, name as string, projectionTo)) : Reflect.get(all(), name),
+      get(_, name) {
+        if (isField(name)) return read(component, fieldOf(name));
+        return name === PLACE_OF ? placeOf : Reflect.get(all(), name);
+      },
       has: (_, name) => Reflect.has(all(), name),
       ownKeys: () => Reflect.ownKeys(all()),
       getOwnPropertyDescriptor: (_, name) =>

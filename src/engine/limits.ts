@@ -123,6 +123,11 @@ export class Guard {
     this.limits = limits;
   }
 
+  /** The seconds since the search started. */
+  get seconds(): number {
+    return (performance.now() - this.startedAt) / 1000;
+  }
+
   /** The limit, if any, that must stop the search immediately. */
   get urgent(): LimitKind | undefined {
     if (isAskedToEnd()) return "interrupted";

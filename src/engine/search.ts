@@ -54,12 +54,14 @@ export class Search<State> {
   /** The state being expanded, and the first state of the next level. */
   cursor = 0;
   private levelEnd = 0;
+  /** The number of states in the level that is being expanded, and in the one before it. */
+  readonly widths = { last: 0, previous: 0 };
   /** The number of states whose successors have been inserted. */
   private expanded = 0;
   private levels = 1;
   private generated = 0;
   private terminal = 0;
-  private readonly guard: Guard;
+  readonly guard: Guard;
   /** Returns how many bytes the visited set might grow by before the next memory measurement. */
   private readonly growth = () => this.visited.bytesAfter(AHEAD) - this.visited.bytes;
 
@@ -190,6 +192,8 @@ export class Search<State> {
   /** Starts a level. States at the depth limit are evaluated but not expanded. Returns false if the search is over. */
   private beginLevel(): boolean {
     this.visited.nextLevel(this.levelEnd);
+    this.widths.previous = this.widths.last;
+    this.widths.last = this.visited.size - this.levelEnd;
     this.levelEnd = this.visited.size;
     this.batch.clear();
     if (this.levels > this.options.limits.maxDepth && !this.isDone) this.stoppedBy = "depth";

@@ -215,11 +215,14 @@ export function inconclusiveText(result: Result): string {
   return inconclusive?.kind === "vacuous" ? `the result is vacuous: ${gaps.join("; ")}` : gaps.join("; ");
 }
 
-export function growthTexts({ component, field, took, count: values, message, advice }: Growth): string[] {
+export function growthTexts(
+  { component, field, took, count: values, message, advice }: Growth,
+  label = "fastest growing",
+): string[] {
   const what = field === undefined ? component : `${component}: ${field}`;
   const mostly = message === undefined ? "" : `, mostly of ${printable(message, 60)}`;
   return [
-    `fastest growing: ${printable(what)} took ${count(values)} ${took}${mostly}`,
+    `${label}: ${printable(what)} took ${count(values)} ${took}${mostly}`,
     ...advice.map((each, at) => `${at === 0 ? "suggestion:" : "or"} ${printable(each, 160)}`),
   ];
 }

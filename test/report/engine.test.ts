@@ -3,7 +3,8 @@
 import { check } from "synod";
 import { expect, test } from "vitest";
 import lamportPaxos from "../../models/lamport-paxos/index.ts";
-import { engineText, greedyText } from "../../src/report/text.ts";
+import { greedyText } from "../../src/report/slowness.ts";
+import { engineText } from "../../src/report/text.ts";
 
 test("reports how many successors were built and how often steps and properties were evaluated", async () => {
   const result = await check(lamportPaxos({ ballots: 2 }));

@@ -6,7 +6,7 @@ import { memoised } from "../memo.ts";
 import { printedAs, printedAsRead, type Show } from "../shown.ts";
 import type { Projection, Read } from "../system.ts";
 import type { Value } from "../value.ts";
-import { isRecord, trackedRecord } from "../views.ts";
+import { isRecord, trackedRecord, withComponents } from "../views.ts";
 import type { Faults } from "./faults.ts";
 import { addedTo, type Inbox, type Network } from "./network.ts";
 import type { NodeDefinition } from "./node.ts";
@@ -144,9 +144,7 @@ export function actorView<R extends Roles, O extends Observers>(
 ): ActorState<R, O> {
   const membersOf = (role: string) => nodes.filter((node) => node.role === role);
   const byRole = roles.map((role) => [role, lazyArray(membersOf(role), reads)]);
-  const observed = {};
-  for (const { name, component } of observers)
-    Object.defineProperty(observed, name, { enumerable: true, get: () => reads(component) });
+  const observed = withComponents({}, reads, new Map(observers.map(({ name, component }) => [name, component])));
   const collect = (part?: Projection) =>
     nodes.flatMap(({ inbox, identity }) =>
       (reads(inbox, part) as Inbox).map(({ from, message }) => ({ from, to: identity.address, message })),

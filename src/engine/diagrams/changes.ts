@@ -6,6 +6,7 @@ import { memoised } from "../../define/memo.ts";
 import type { Envelope } from "../../define/nodes/network.ts";
 import type { Effect, Update } from "../../define/system.ts";
 import type { Value } from "../../define/value.ts";
+import { Tuples } from "../interner.ts";
 import { composed, Operations } from "../transitions.ts";
 import type { Level, Levels } from "./levels.ts";
 
@@ -37,6 +38,9 @@ export type Expand = (group: number, values: readonly Value[], ids: Int32Array) 
 export class Changes {
   readonly levels: Levels;
   readonly operations: Operations;
+  /** The distinct sets of levels that the known steps read or change. */
+  readonly footprints: (readonly Level[])[] = [];
+  private readonly footprintNumbers = new Tuples();
   private readonly expand: Expand;
   private readonly known = new Map<string, readonly (readonly Change[])[]>();
 
@@ -57,8 +61,15 @@ export class Changes {
       if (message !== NONE) values.push(Object.freeze([this.levels.messages[message]!.envelope]));
       const ids = new Int32Array(this.levels.space.domains.length);
       for (const [at, { component, bucket }] of reads.entries()) if (bucket === undefined) ids[component] = labels[at]!;
-      return this.expand(group, values, ids).map((effect) => this.changesOf(effect, reads, labels, message));
+      const all = this.expand(group, values, ids).map((effect) => this.changesOf(effect, reads, labels, message));
+      for (const changes of all) this.noteFootprint([...reads, ...changes.map(({ level }) => level)]);
+      return all;
     });
+  }
+
+  private noteFootprint(touched: readonly Level[]): void {
+    const levels = [...new Set(touched)].sort((a, b) => a.id - b.id);
+    this.footprints[this.footprintNumbers.numberOf(levels.map(({ id }) => id))] ??= levels;
   }
 
   private changesOf(effect: Effect, reads: readonly Level[], labels: readonly number[], message: number): Change[] {

@@ -23,15 +23,8 @@ export const TARGETS: Labelling = {
 /** Yields the states of a set that have a step. */
 export const SOURCES: Labelling = { includes: () => true, labelOf: (_position, before) => before };
 
-/** Selects all steps, those that change no level above the current one, or those that do. */
-type Wanted = typeof ALL | typeof LOCAL | typeof RISING;
-const ALL = 0;
-const LOCAL = 1;
-const RISING = 2;
-
-/** The second operands that distinguish the cache entries of `stepsIn`. */
-const ALL_STEPS = -1;
-const RISING_STEPS = -2;
+/** Operations select the steps with a given top, which is the position of their highest level. This value selects all steps. */
+const ANY_TOP = -1;
 
 export class Image {
   /** A stack of results at the current level. Each is a chain for higher levels, a new label, and the set below it. */
@@ -42,69 +35,76 @@ export class Image {
   private readonly store: Store;
   private readonly relation: Relation;
   private readonly labelling: Labelling;
-  private readonly kinds: Readonly<Record<"apply" | "read" | "messages", number>>;
+  private readonly kinds: Readonly<Record<"apply" | "read" | "steps" | "messages", number>>;
 
   constructor(store: Store, relation: Relation, labelling: Labelling) {
     this.store = store;
     this.relation = relation;
     this.labelling = labelling;
-    this.kinds = { apply: store.newKind(), read: store.newKind(), messages: store.newKind() };
+    this.kinds = { apply: store.newKind(), read: store.newKind(), steps: store.newKind(), messages: store.newKind() };
   }
 
   /** Returns the image of a set of states under all steps. */
   of(set: number): number {
     // At the top, no chain remains, so the list has at most one entry.
-    const list = set === EMPTY ? EMPTY : this.stepsIn(set, 0, ALL);
+    const list = set === EMPTY ? EMPTY : this.stepsIn(set, 0, ANY_TOP);
     return list === EMPTY ? EMPTY : this.store.words[list + EDGES + 1]!;
   }
 
   /**
-   * Visits the results of the steps whose highest level is at `position`, from the states below one edge. The steps that
+   * Visits the results of the steps whose top is `position`, from the states below one edge. The steps that
    * start lower down must be known, which they are if `child` is saturated.
    */
   visitLocal(position: number, label: number, child: number, visit: (label: number, child: number) => void): void {
     const base = this.size;
-    this.emitStarts(position, label, child, LOCAL);
-    if (this.relation.isTop[position]) this.emitList(position, label, this.stepsIn(child, position + 1, RISING), LOCAL);
+    this.emitStarts(position, label, child, position);
+    this.emitList(position, label, this.stepsIn(child, position + 1, position));
     for (let at = base; at < this.size; at += 3) visit(this.results[at + 1]!, this.results[at + 2]!);
     this.size = base;
   }
 
   /** Returns the list of the steps that start at a node's level or below. */
-  private stepsIn(node: number, position: number, wanted: typeof ALL | typeof RISING): number {
+  private stepsIn(node: number, position: number, top: number): number {
     const { store, relation } = this;
-    if (position > relation.lastStart || (wanted === RISING && relation.reach[position]! >= position)) return EMPTY;
-    const operand = wanted === ALL ? ALL_STEPS : RISING_STEPS;
-    const known = store.recall(this.kinds.read, node, operand);
+    const lastStart = top === ANY_TOP ? relation.lastStart : relation.lastStartFor[top]!;
+    if (position > lastStart) return EMPTY;
+    const known = store.recall(this.kinds.steps, node, top);
     if (known !== MISS) return known;
     const { words } = store;
     const base = this.size;
-    const looksBelow = wanted === ALL || relation.reach[position + 1]! < position;
+    const startsHere = top === ANY_TOP || relation.starts[position]!.tops[top] === 1;
     for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2) {
       const label = words[at]!;
       const child = words[at + 1]!;
-      this.emitStarts(position, label, child, wanted);
-      if (looksBelow) this.emitList(position, label, this.stepsIn(child, position + 1, wanted), wanted);
+      if (startsHere) this.emitStarts(position, label, child, top);
+      if (position < lastStart) this.emitList(position, label, this.stepsIn(child, position + 1, top));
     }
-    return store.remember(this.kinds.read, node, operand, this.listSince(base));
+    return store.remember(this.kinds.steps, node, top, this.listSince(base));
   }
 
   /** Emits the steps whose first read is at this level. */
-  private emitStarts(position: number, label: number, child: number, wanted: Wanted): void {
+  private emitStarts(position: number, label: number, child: number, top: number): void {
     const { readings, fromBelow, fromHere } = this.relation.starts[position]!;
-    for (let at = 0; at < readings.length; at++) this.emitReading(position, label, child, readings[at]!, wanted);
+    // The steps with a higher top were met when this level was saturated, so their sources are known.
+    const isKnown = top !== ANY_TOP && top < position;
+    for (let at = 0; at < readings.length; at++) {
+      const reading = readings[at]!;
+      if (!isKnown || reading.tops[top] === 1) this.emitReading(position, label, child, reading, top);
+    }
     if (fromHere !== undefined) {
       const { levels } = this.relation.changes;
       const messages = levels.deliverableAt(levels.ordered[position]!, label);
-      for (let at = 0; at < messages.length; at++)
-        this.emitReading(position, label, child, fromHere.readingOf(messages[at]!), wanted);
+      for (let at = 0; at < messages.length; at++) {
+        const reading = fromHere.readingOf(messages[at]!);
+        if (!isKnown || reading.tops[top] === 1) this.emitReading(position, label, child, reading, top);
+      }
     }
     if (fromBelow === undefined) return;
     const messages = this.messagesIn(child, position + 1, fromBelow);
     if (messages === EMPTY) return;
     const { words } = this.store;
     for (let at = messages + EDGES, end = this.store.endOf(messages); at < end; at += 2)
-      this.emitSteps(position, label, child, fromBelow.stepsOf(label, words[at]!), wanted);
+      this.emitSteps(position, label, child, fromBelow.stepsOf(label, words[at]!), top);
   }
 
   /** Returns a node whose labels are the messages that some state of a set can deliver from an inbox. */
@@ -126,30 +126,31 @@ export class Image {
     return store.remember(this.kinds.messages, node, deliveries.inbox, all);
   }
 
-  private emitReading(position: number, label: number, child: number, reading: Reading, wanted: Wanted): void {
+  private emitReading(position: number, label: number, child: number, reading: Reading, top: number): void {
     const next = position < reading.position ? reading : reading.after(label);
-    if (Array.isArray(next)) this.emitSteps(position, label, child, next, wanted);
-    else this.emitList(position, label, this.continued(child, position + 1, next as Reading), wanted);
+    if (Array.isArray(next)) this.emitSteps(position, label, child, next, top);
+    else this.emitList(position, label, this.continued(child, position + 1, next as Reading, top));
   }
 
   /** Returns the list of the steps of a source that has started to read at a higher level. */
-  private continued(node: number, position: number, reading: Reading): number {
+  private continued(node: number, position: number, reading: Reading, top: number): number {
     const { store } = this;
-    const known = store.recall(this.kinds.read, node, reading.id);
+    const key = reading.id + top;
+    const known = store.recall(this.kinds.read, node, key);
     if (known !== MISS) return known;
     const { words } = store;
     const base = this.size;
     for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2)
-      this.emitReading(position, words[at]!, words[at + 1]!, reading, ALL);
-    return store.remember(this.kinds.read, node, reading.id, this.listSince(base));
+      this.emitReading(position, words[at]!, words[at + 1]!, reading, top);
+    return store.remember(this.kinds.read, node, key, this.listSince(base));
   }
 
-  private emitSteps(position: number, label: number, child: number, steps: readonly Step[], wanted: Wanted): void {
+  private emitSteps(position: number, label: number, child: number, steps: readonly Step[], top: number): void {
     for (let at = 0; at < steps.length; at++) {
       const step = steps[at]!;
-      if (wanted === (step.highest < position ? LOCAL : RISING) || !this.labelling.includes(step)) continue;
+      if ((top !== ANY_TOP && step.top !== top) || !this.labelling.includes(step)) continue;
       const below = this.applied(child, position + 1, step.down);
-      if (below !== EMPTY) this.emit(position, label, step.up, below, wanted);
+      if (below !== EMPTY) this.emit(position, label, step.up, below);
     }
   }
 
@@ -179,19 +180,18 @@ export class Image {
     return store.remember(this.kinds.apply, node, chain, store.makeSorted(base));
   }
 
-  private emitList(position: number, label: number, list: number, wanted: Wanted): void {
+  private emitList(position: number, label: number, list: number): void {
     if (list === EMPTY) return;
     const { words } = this.store;
     for (let at = list + EDGES, end = this.store.endOf(list); at < end; at += 2)
-      this.emit(position, label, words[at]!, words[at + 1]!, wanted);
+      this.emit(position, label, words[at]!, words[at + 1]!);
   }
 
   /** Applies an upward chain at one level, and records the result. */
-  private emit(position: number, label: number, chain: number, child: number, wanted: Wanted): void {
+  private emit(position: number, label: number, chain: number, child: number): void {
     const { relation, size } = this;
     const isHere = relation.position[chain] === position;
     const rest = isHere ? relation.rest[chain]! : chain;
-    if (wanted === (rest === NO_CHAIN ? RISING : LOCAL)) return;
     if (size === this.results.length) this.results = grown(this.results, 2 * size);
     this.results[size] = rest;
     this.results[size + 1] = isHere ? this.labelling.labelOf(position, label, relation.resultOf(chain, label)) : label;

@@ -3,6 +3,8 @@
  * looked up at the lowest level that it reads, and consists of two *chains* of changes: one from that level upwards, and
  * one downwards. Chains with equal ends share them, and so do the cached results of applying them.
  */
+import { memoised } from "../../define/memo.ts";
+import { SynodError } from "../../errors.ts";
 import { Tuples } from "../interner.ts";
 import { type Change, type Changes, NONE, type Source } from "./changes.ts";
 import type { Level } from "./levels.ts";
@@ -11,14 +13,20 @@ export interface Step {
   readonly up: number;
   readonly down: number;
   /** The position of the highest level that the step reads or changes. */
-  readonly highest: number;
+  readonly top: number;
   readonly changes: readonly Change[];
 }
 
+/** A set of positions: it has a 1 at the top of each of some steps. */
+type Tops = Uint8Array;
+
 /** A source that has read the levels above `position`, and reads that one next. */
 export interface Reading {
+  /** Identifies the reading in the cache, even after a position or -1 has been added to it. */
   readonly id: number;
   readonly position: number;
+  /** The tops of the known steps from this source. */
+  readonly tops: Tops;
   /** Returns the steps if this was the last level to read, and otherwise the next reading. */
   after(label: number): Reading | readonly Step[];
 }
@@ -36,6 +44,8 @@ export interface Deliveries {
 /** The steps whose first read is at one level. */
 interface Starts {
   readonly readings: Reading[];
+  /** The tops of the known steps that start here. */
+  readonly tops: Tops;
   /** Set if the level is a node with buckets below it, or a bucket above its node. */
   fromBelow: Deliveries | undefined;
   fromHere: Deliveries | undefined;
@@ -50,10 +60,8 @@ export class Relation {
   readonly starts: readonly Starts[];
   /** The position of the lowest level at which any step starts. */
   lastStart = -1;
-  /** For each position, the highest position that a known step changes, if it starts there or below. */
-  readonly reach: number[];
-  /** For each position, whether it is the highest position of a known step. */
-  readonly isTop: boolean[];
+  /** For each position, the lowest start of any known step whose top is there. */
+  readonly lastStartFor: number[];
   /** For each chain, its first change, the position of that change, and the remaining chain. */
   readonly first: Change[] = [];
   readonly position: number[] = [NONE];
@@ -62,14 +70,18 @@ export class Relation {
   private readings = 0;
   private readonly stopsAtSpentBudgets: boolean;
 
-  /** If `stopsAtSpentBudgets` is set, a group that reads a budget of 0 is not expanded. */
-  constructor(changes: Changes, stopsAtSpentBudgets: boolean) {
+  /** By default, a group that reads a budget of 0 is not expanded, if the system declares that it has no steps. */
+  constructor(changes: Changes, extent?: "beyond budgets") {
     const { ordered, space, splitting } = changes.levels;
     this.changes = changes;
-    this.stopsAtSpentBudgets = stopsAtSpentBudgets;
-    this.starts = ordered.map(() => ({ readings: [], fromBelow: undefined, fromHere: undefined }));
-    this.reach = [...ordered.keys(), ordered.length];
-    this.isTop = ordered.map(() => false);
+    this.stopsAtSpentBudgets = extent === undefined && splitting !== undefined;
+    this.starts = ordered.map(() => ({
+      readings: [],
+      tops: new Uint8Array(ordered.length),
+      fromBelow: undefined,
+      fromHere: undefined,
+    }));
+    this.lastStartFor = ordered.map(() => -1);
     this.chains.numberOf([]);
     for (const [group, { reads }] of space.system.groups.entries())
       if (splitting?.inboxes.some(({ deliveries }) => deliveries === group)) this.addDeliveries(group, reads);
@@ -96,25 +108,35 @@ export class Relation {
       // A group that reads nothing still has to start somewhere.
       const unread = reads.length === 0 ? [levels.ordered[0]!] : [...new Set(reads)];
       unread.sort((a, b) => a.position - b.position);
-      this.startsAt(unread[0]!.position).readings.push(this.readingOf({ group, reads }, unread, []));
+      this.startsAt(unread[0]!.position).readings.push(
+        this.readingOf({ group, reads }, unread, [], new Uint8Array(this.starts.length)),
+      );
     }
   }
 
   /** `labels` has the labels of the first levels in `order`. */
-  private readingOf(source: Source, order: readonly Level[], labels: readonly number[]): Reading {
+  private readingOf(source: Source, order: readonly Level[], labels: readonly number[], tops: Tops): Reading {
     const level = order[labels.length]!;
     const { isBudget = false } = this.changes.levels.space.system.components[level.component]!;
-    return this.newReading(level.position, (label) => {
+    return this.newReading(level.position, tops, (label) => {
       if (isBudget && this.stopsAtSpentBudgets && level.domain.values[label] === 0) return NO_STEPS;
       const read = [...labels, label];
-      if (read.length < order.length) return this.readingOf(source, order, read);
+      if (read.length < order.length) return this.readingOf(source, order, read, tops);
       const inOrderOfReads = source.reads.map((each) => read[order.indexOf(each)]!);
       return this.stepsOf(this.changes.of(source, inOrderOfReads), order[0]!.position, level.position);
     });
   }
 
-  private newReading(position: number, compute: Reading["after"]): Reading {
-    return { id: ++this.readings, position, after: cached(compute) };
+  private newReading(position: number, tops: Tops, compute: Reading["after"]): Reading {
+    const after = cached((label) => {
+      const next = compute(label);
+      if (Array.isArray(next)) for (const { top } of next) tops[top] = 1;
+      return next;
+    });
+    const id = ++this.readings * (tops.length + 1);
+    if (id + tops.length >= 2 ** 31)
+      throw new SynodError("tooLarge", "the actions read too many combinations of values");
+    return { id, position, tops, after };
   }
 
   private addDeliveries(group: number, [local, inbox]: readonly number[]): void {
@@ -131,7 +153,9 @@ export class Relation {
       inbox: inbox!,
       lowest: Math.max(...buckets),
       stepsOf: (label, message) => inState(label)(message),
-      readingOf: cached((message) => this.newReading(node.position, (label) => inState(label)(message))),
+      readingOf: cached((message) =>
+        this.newReading(node.position, new Uint8Array(this.starts.length), (label) => inState(label)(message)),
+      ),
     };
     if (deliveries.lowest > node.position) this.startsAt(node.position).fromBelow = deliveries;
     for (const position of buckets) if (position < node.position) this.startsAt(position).fromHere = deliveries;
@@ -146,10 +170,10 @@ export class Relation {
       const changes = unsorted.toSorted((a, b) => a.level.position - b.level.position);
       const up = changes.filter(({ level }) => level.position <= last).reduce(link, NO_CHAIN);
       const down = changes.filter(({ level }) => level.position > last).reduceRight(link, NO_CHAIN);
-      const highest = Math.min(start, changes[0]?.level.position ?? start);
-      this.isTop[highest] = true;
-      for (let at = highest; at <= start; at++) this.reach[at] = Math.min(this.reach[at]!, highest);
-      steps.set(`${up} ${down}`, { up, down, highest, changes });
+      const top = Math.min(start, changes[0]?.level.position ?? start);
+      this.starts[start]!.tops[top] = 1;
+      this.lastStartFor[top] = Math.max(this.lastStartFor[top]!, start);
+      steps.set(`${up} ${down}`, { up, down, top, changes });
     }
     return [...steps.values()];
   }
@@ -168,12 +192,5 @@ export class Relation {
 
 function cached<Result>(compute: (key: number) => Result): (key: number) => Result {
   const known = new Map<number, Result>();
-  return (key) => {
-    let result = known.get(key);
-    if (result === undefined) {
-      result = compute(key);
-      known.set(key, result);
-    }
-    return result;
-  };
+  return (key) => known.get(key) ?? memoised(known, key, compute);
 }

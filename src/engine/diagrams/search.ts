@@ -1,24 +1,24 @@
 /**
- * An exhaustive search on sets of states. It computes the reachable states by saturation and evaluates the properties on
- * them. If a property is violated or model code throws, it searches again in layers to find a shortest run.
+ * An exhaustive search on sets of states. It computes the reachable states by saturation and evaluates the properties
+ * on them. If a property is violated or model code throws, it searches again in layers to find a shortest run.
  *
  * The work is written as generators that pause often, so that it can run in time slices. No decision depends on time.
  */
 import { performance } from "node:perf_hooks";
 import { isAskedToEnd } from "../../base/running.ts";
-import type { Ending, Possible } from "../../define/liveness.ts";
-import { isEnding, isEvaluable, type Property, sometimes } from "../../define/property.ts";
-import { cutOffsIn, type System } from "../../define/system.ts";
+import { isEnding, isEvaluable, type Property } from "../../define/property.ts";
+import type { System } from "../../define/system.ts";
 import { IMPURE, SynodError } from "../../errors.ts";
 import { Evaluator } from "../evaluation/evaluator.ts";
 import { exceededSince, type LimitKind, type Limits } from "../limits.ts";
 import { Space } from "../space.ts";
-import { Layers } from "./layers.ts";
-import { Saturation } from "./saturation.ts";
-import { type Hit, PropertyThrew, SetEvaluator } from "./set-evaluator.ts";
-import { Sets } from "./sets.ts";
-import { betterOrder } from "./sifting.ts";
-import { EMPTY, type Roots } from "./store.ts";
+import { isClosed } from "./closure.ts";
+import { explore, FIRST_CHECKPOINT } from "./exploration.ts";
+import { Layers, type Run, shortestRunInto } from "./layers.ts";
+import { Progress } from "./progress.ts";
+import { type OnHit, PropertyThrew, SetEvaluator } from "./set-evaluator.ts";
+import { Handle, Sets, type Work } from "./sets.ts";
+import { EMPTY } from "./store.ts";
 
 export interface DiagramOptions {
   readonly limits: Limits;
@@ -31,18 +31,8 @@ export interface DiagramOptions {
   readonly collectAt?: (live: number) => number;
 }
 
-/** The work after which the states found so far are first evaluated and sifted, and its growth between checkpoints. */
-const FIRST_CHECKPOINT = 50_000;
-const CHECKPOINT_GROWTH = 4;
-/** The number of checkpoints at which the levels may be reordered. */
-const SIFTINGS = 4;
-/** Saturation may never leave one infinite component, so a checkpoint adds layers for this share of the work so far. */
-const SHARE_OF_LAYERS = 1 / 16;
-/** The states are counted for the progress line whenever the work has grown by this factor. */
-const COUNT_GROWTH = 1.25;
-const TURNS = 64;
 /** The number of states that the final audits recheck. */
-const AUDITED = 256;
+const AUDITED = 64;
 
 const collectAt = (live: number) => Math.max(2 ** 25, 2 * live);
 
@@ -58,9 +48,9 @@ class Stopped extends Error {
 
 /** An exception in model code, with the states of a run that leads to it. */
 export class ThrownOnRun extends Error {
-  readonly run: readonly Int32Array[];
+  readonly run: Run;
 
-  constructor(cause: unknown, run: readonly Int32Array[]) {
+  constructor(cause: unknown, run: Run) {
     super("model code threw", { cause });
     this.run = run;
   }
@@ -69,46 +59,33 @@ export class ThrownOnRun extends Error {
 /** A violation, or a witness that was reached. Its depth and run are known once the layers have reached it. */
 interface Decision {
   readonly depth?: number;
-  readonly run?: readonly Int32Array[];
+  readonly run?: Run;
 }
-
-/** The terminal states that a bound leaves undecided: their number, and the bounds and depth of the shallowest. */
-interface OpenEnds {
-  readonly ends: number;
-  readonly bounds: readonly string[];
-  readonly steps: number;
-}
-
-type Work<Result = void> = Generator<void, Result>;
 
 export class DiagramSearch<State> {
   readonly space: Space<State>;
-  readonly sets: Sets;
+  readonly sets: Sets<State>;
   readonly evaluator: Evaluator<State>;
+  readonly progress: Progress<State>;
   readonly decided = new Map<Property<State>, Decision>();
-  /** The evaluator of each progress property's goal. */
-  readonly goals = new Map<Possible<State> | Ending<State>, SetEvaluator<State>>();
-  /** The progress properties that hold, those whose goal no state satisfies, and those that a bound leaves open. */
-  readonly held = new Set<Property<State>>();
-  readonly vacuous: string[] = [];
-  readonly openEnds = new Map<Property<State>, OpenEnds>();
   stoppedBy: LimitKind | undefined;
   /** Whether the properties have been evaluated on every reachable state. */
   isComplete = false;
-  /** The number of states on which the properties have been evaluated, and the number found. */
+  /** The number of states on which the invariants have been evaluated. */
   checked = 0n;
-  found = 0n;
+  /** The number of layers, if those states come from a search in layers. */
+  depth: number | undefined;
+  /** The number of states that a breadth-first search must store, at least, to reach the same result. */
+  needed = 0n;
   /** Random reachable states, drawn by the final audit. */
   sample: readonly Int32Array[] = [];
+  /** The seconds for which the search has run. */
+  seconds = 0;
   private readonly options: DiagramOptions;
   private readonly properties: SetEvaluator<State>;
   private readonly exceeded: () => LimitKind | undefined;
+  private readonly reached = new Handle(EMPTY);
   private work: Work | undefined;
-  /** These fields hold every node that survives a garbage collection. */
-  private saturation: Saturation | undefined;
-  private layers: Layers | undefined;
-  private reached = EMPTY;
-  private readonly kept = { steps: EMPTY, lost: EMPTY, frontier: EMPTY, target: EMPTY };
 
   constructor(system: System<State>, properties: readonly Property<State>[], options: DiagramOptions) {
     this.options = options;
@@ -117,23 +94,12 @@ export class DiagramSearch<State> {
     this.sets = new Sets(this.space, { poll: this.poll, collectAt: options.collectAt ?? collectAt });
     this.evaluator = new Evaluator(this.space, properties.filter(isEvaluable));
     this.properties = new SetEvaluator(this.sets, this.evaluator);
-    for (const property of options.isPart ? [] : properties)
-      if (property.kind === "possible" || isEnding(property))
-        this.goals.set(property, this.evaluatorOf(property.name, property.goal));
-    this.work = this.search();
-  }
-
-  private evaluatorOf(name: string, test: (state: State) => boolean): SetEvaluator<State> {
-    return new SetEvaluator(this.sets, new Evaluator(this.space, [sometimes(name, test)]));
+    this.progress = new Progress(this.sets, options.isPart ? [] : properties);
+    this.work = this.sets.holding([this.reached], this.search());
   }
 
   get isDone(): boolean {
     return this.work === undefined || this.stoppedBy !== undefined;
-  }
-
-  /** The number of layers, if the result comes from a search in layers. */
-  get depth(): number | undefined {
-    return this.layers !== undefined && this.layers.visited === this.reached ? this.layers.all.length : undefined;
   }
 
   private get violations(): Property<State>[] {
@@ -152,17 +118,19 @@ export class DiagramSearch<State> {
 
   /** Searches for about `milliseconds`, or until done. Throws ThrownOnRun if model code throws in a known state. */
   run(milliseconds: number): void {
-    const deadline = performance.now() + milliseconds;
+    const startedAt = performance.now();
     try {
       while (!this.isDone) {
         if (this.work?.next().done) this.work = undefined;
         else this.poll(false);
-        if (performance.now() >= deadline) return;
+        if (performance.now() >= startedAt + milliseconds) return;
       }
     } catch (thrown) {
       this.work = undefined;
       if (!(thrown instanceof Stopped)) throw thrown;
       this.stoppedBy = thrown.limit;
+    } finally {
+      this.seconds += (performance.now() - startedAt) / 1000;
     }
   }
 
@@ -171,121 +139,60 @@ export class DiagramSearch<State> {
     if (limit !== undefined) throw new Stopped(limit);
   };
 
-  private readonly roots: Roots = (moved) => {
-    const { kept } = this;
-    this.saturation?.move(moved);
-    this.layers?.move(moved);
-    this.reached = moved(this.reached);
-    for (const name of Object.keys(kept) as (keyof typeof kept)[]) kept[name] = moved(kept[name]);
-  };
-
   private *search(): Work {
-    if (this.options.limits.maxDepth < Number.POSITIVE_INFINITY) yield* this.searchInLayers();
-    else yield* this.searchBySaturation();
-    if (!this.isComplete) return;
-    this.isComplete = false;
+    const isBounded = this.options.limits.maxDepth < Number.POSITIVE_INFINITY;
+    if (!(yield* isBounded ? this.searchInLayers() : this.searchBySaturation())) return;
     yield* this.audit();
     this.isComplete = true;
-    for (const [property, goal] of this.goals)
-      if (!this.decided.has(property))
-        yield* this.withRuns(
-          isEnding(property) ? this.decideEnding(property, goal) : this.decidePossible(property, goal),
-        );
+    for (const property of this.progress.properties) {
+      if (this.decided.has(property)) continue;
+      const run = yield* this.withRuns(this.progress.decide(property, this.reached));
+      if (run !== undefined) this.decided.set(property, { run });
+      this.progress.goals.get(property)!.evaluator.auditOn(this.sample);
+    }
   }
 
-  private *searchBySaturation(): Work {
+  /** Returns whether all reachable states have been examined without finding the violations that stop the search. */
+  private *searchBySaturation(): Work<boolean> {
+    const { sets, reached, options } = this;
     try {
-      yield* this.saturate();
+      reached.node = yield* explore(sets, options.firstCheckpoint ?? FIRST_CHECKPOINT, (...all) =>
+        this.examine(...all),
+      );
+      if (reached.node !== EMPTY) yield* this.examine(reached, reached);
     } catch (thrown) {
       if (thrown instanceof Stopped) throw thrown;
-      this.sets.store.top = 0;
-      this.saturation = undefined;
+      sets.store.top = 0;
       // The layers either throw again with a shortest run, or find a violation that comes earlier.
-      yield* this.searchInLayers();
-      if (this.isViolated) return;
+      if (!(yield* this.searchInLayers())) return false;
       throw thrown instanceof PropertyThrew ? thrown.cause : thrown;
     }
-    const { violations } = this;
-    if (violations.length === 0) return;
-    if (this.isViolated) yield* this.searchInLayers();
-    else yield* this.findRunsTo(violations);
-    if (this.isViolated || violations.every((property) => this.decided.has(property))) return;
+    const { violations, isViolated } = this;
+    if (isViolated) yield* this.searchInLayers();
+    else if (violations.length > 0) yield* this.findRunsTo(violations);
+    if (this.isViolated) return false;
+    if (!isViolated && violations.every((property) => this.decided.has(property))) return true;
     throw new SynodError("notReproduced", `no run leads to the violation of ${violations[0]?.name}`, IMPURE);
   }
 
-  private *saturate(): Work {
-    const { sets } = this;
-    const { store } = sets;
-    let due = this.options.firstCheckpoint ?? FIRST_CHECKPOINT;
-    this.saturation = new Saturation(store, sets.relation, sets.initial());
-    for (let checkpoint = 0; !(yield* this.saturateFor(this.saturation, due)); checkpoint++) {
-      yield* this.addLayersFor(SHARE_OF_LAYERS * due);
-      yield* this.examine(store.union(this.saturation.found(), this.layers!.visited));
-      this.layers = undefined;
-      if (this.isViolated) break;
-      const found = this.saturation.found();
-      const order = checkpoint < SIFTINGS && found !== EMPTY ? yield* betterOrder(store, found) : undefined;
-      if (order !== undefined) {
-        sets.reorder(order);
-        this.saturation = new Saturation(store, sets.relation, sets.initial());
-      }
-      due *= CHECKPOINT_GROWTH;
+  /** Evaluates the invariants on some states, and step properties and ends on `sources`. Returns whether to stop. */
+  private *examine(states: Handle, sources: Handle): Work<boolean> {
+    const count = this.sets.count(states.node);
+    yield* this.properties.findHits(states, "states", this.noting());
+    if (!this.isViolated) yield* this.examineSteps(sources);
+    if (count > this.checked) this.noteChecked(count);
+    this.needed = this.checked;
+    return this.isViolated;
+  }
+
+  private *examineSteps(sources: Handle, layers?: Layers): Work {
+    const { progress, decided, sets } = this;
+    for (const property of progress.properties) {
+      if (!isEnding(property) || decided.has(property)) continue;
+      const ends = yield* progress.violatingEndsIn(sources.node, property);
+      if (ends !== EMPTY) decided.set(property, layers ? { run: layers.runTo(sets.store.pathIn(ends)) } : {});
     }
-    this.reached = this.saturation.result;
-    this.saturation = undefined;
-    if (this.isViolated) return;
-    store.collectIfDue(this.roots);
-    yield* this.examine(this.reached);
-    this.isComplete = true;
-  }
-
-  /** Continues a saturation for an amount of work, and returns whether it is complete. */
-  private *saturateFor(saturation: Saturation, work: number): Work<boolean> {
-    const { store } = this.sets;
-    const end = store.work + work;
-    let countAt = store.work + work / CHECKPOINT_GROWTH;
-    while (saturation.result === EMPTY && store.work < end) {
-      for (let left = TURNS; left > 0 && saturation.result === EMPTY && store.work < end; left--) saturation.turn();
-      store.collectIfDue(this.roots);
-      if (store.work >= countAt) {
-        this.count(saturation.found());
-        countAt = COUNT_GROWTH * store.work;
-      }
-      yield;
-    }
-    return saturation.result !== EMPTY;
-  }
-
-  private count(set: number): bigint {
-    const { paths } = this.sets.store.measure(set);
-    if (paths > this.found) this.found = paths;
-    return paths;
-  }
-
-  private *addLayersFor(work: number): Work {
-    const { store } = this.sets;
-    const end = store.work + work;
-    this.layers = new Layers(this.sets);
-    while (store.work < end && (yield* this.addLayer(this.layers)));
-  }
-
-  /** Adds the next layer, and returns whether there was one. */
-  private *addLayer(layers: Layers): Work<boolean> {
-    const next = layers.next();
-    if (next === EMPTY) return false;
-    layers.add(next);
-    this.sets.store.collectIfDue(this.roots);
-    yield;
-    return true;
-  }
-
-  /** Evaluates all but the `possible` properties on a set of reachable states and the steps from them. */
-  private *examine(set: number): Work {
-    const states = this.count(set);
-    this.note(yield* this.properties.hitsIn(set, "states"));
-    if (!this.isViolated) this.note(yield* this.properties.hitsIn(set, "steps"));
-    if (!this.isViolated) yield* this.examineEnds(set);
-    this.noteChecked(states > this.checked ? states : this.checked);
+    if (!this.isViolated) yield* this.properties.findHits(sources, "steps", this.noting(layers));
   }
 
   private noteChecked(states: bigint): void {
@@ -293,53 +200,26 @@ export class DiagramSearch<State> {
     if (!this.isViolated && states > this.options.limits.maxStates) throw new Stopped("states");
   }
 
-  /** Records hits. If they lie in the last of some layers, it also records their depths and runs. */
-  private note(hits: readonly Hit<State>[], layers?: Layers): void {
-    for (const { tracked, locate } of hits) {
-      const { property } = tracked;
-      tracked.decidedAt = 0;
+  /** Returns a function that records hits. If they lie in the last of some layers, it adds their depths and runs. */
+  private noting(layers?: Layers): OnHit<State> {
+    return (property, locate) => {
       if (layers === undefined) this.decided.set(property, {});
       else if (property.kind === "sometimes") this.decided.set(property, { depth: layers.all.length - 1 });
-      else this.decided.set(property, { run: this.runTo(locate(), layers) });
-    }
+      else this.decided.set(property, { run: layers.runTo(locate()) });
+    };
   }
 
-  /** Returns a shortest run to a state in the last layer, or through a step from it. */
-  private runTo(path: readonly number[], layers: Layers, depth = layers.all.length - 1): Int32Array[] {
-    const { pairs, levels } = this.sets;
-    const run = layers.runTo(path.map(pairs.before), depth);
-    const isStep = path.some((label) => pairs.before(label) !== pairs.after(label));
-    return isStep ? [...run, levels.idsOf(path.map(pairs.after))] : run;
-  }
-
-  private *examineEnds(set: number, layers?: Layers): Work {
-    const { sets } = this;
-    for (const [property, goal] of this.goals) {
-      if (!isEnding(property) || this.decided.has(property)) continue;
-      const bad = yield* this.badEndsIn(set, goal);
-      const certain = sets.store.minus(
-        bad,
-        sets.cutOffIn(bad, () => true),
-      );
-      if (certain === EMPTY) continue;
-      this.decided.set(property, layers === undefined ? {} : { run: this.runTo(sets.store.pathIn(certain), layers) });
-    }
-  }
-
-  private *badEndsIn(set: number, goal: SetEvaluator<State>): Work<number> {
-    const terminal = this.sets.terminalIn(set);
-    return this.sets.store.minus(terminal, yield* goal.satisfying(terminal));
-  }
-
-  /** Discards what is known about the properties, and searches layer by layer until a violation stops the search. */
-  private *searchInLayers(): Work {
+  /** Discards what is known about the properties, and searches layer by layer. Returns like `searchBySaturation`. */
+  private *searchInLayers(): Work<boolean> {
     this.decided.clear();
     this.evaluator.startAfresh();
-    this.isComplete = false;
+    this.needed = 0n;
     const layers = new Layers(this.sets);
-    this.isComplete = yield* this.examineLayers(layers, () => {
-      this.reached = layers.visited;
-      this.noteChecked(this.count(layers.visited));
+    return yield* this.examineLayers(layers, () => {
+      this.reached.node = layers.visited;
+      this.depth = layers.all.length;
+      this.noteChecked(this.sets.count(layers.visited));
+      if (!this.isViolated) this.needed = this.checked;
       return this.isViolated;
     });
   }
@@ -348,34 +228,30 @@ export class DiagramSearch<State> {
   private *findRunsTo(violations: readonly Property<State>[]): Work {
     for (const property of violations) this.decided.delete(property);
     for (const tracked of this.evaluator.properties) if (violations.includes(tracked.property)) tracked.decidedAt = -1;
-    // Until the runs are found, the properties that lack one must not appear to hold.
-    this.isComplete = false;
     yield* this.examineLayers(new Layers(this.sets), () => violations.every((each) => this.decided.has(each)));
-    this.isComplete = true;
   }
 
   /** Evaluates the properties on one layer after another. Returns false if `isEnough` ended the search early. */
   private *examineLayers(layers: Layers, isEnough: () => boolean): Work<boolean> {
-    const { properties } = this;
-    this.layers = layers;
+    const { sets } = this;
+    const last = new Handle(EMPTY);
+    const next = new Handle(EMPTY);
+    const holding = <Result>(work: Work<Result>) => sets.holding([layers, last, next], work);
     try {
-      for (;;) {
-        this.note(yield* properties.hitsIn(layers.last, "states"), layers);
+      do {
+        last.node = layers.last;
+        yield* holding(this.properties.findHits(last, "states", this.noting(layers)));
         if (isEnough()) return false;
         if (layers.all.length > this.options.limits.maxDepth) throw new Stopped("depth");
-        const next = this.nextLayer(layers);
-        yield* this.examineEnds(layers.last, layers);
-        if (!this.isViolated) this.note(yield* properties.hitsIn(layers.last, "steps"), layers);
+        next.node = this.nextLayer(layers);
+        yield* holding(this.examineSteps(last, layers));
         if (this.isViolated && isEnough()) return false;
-        if (next === EMPTY) return true;
-        layers.add(next);
-        this.sets.store.collectIfDue(this.roots);
-        yield;
-      }
+      } while (yield* holding(layers.grow(next.node)));
+      return true;
     } catch (thrown) {
       if (!(thrown instanceof PropertyThrew)) throw thrown;
-      this.sets.store.top = 0;
-      throw new ThrownOnRun(thrown.cause, this.runTo(thrown.locate(), layers));
+      sets.store.top = 0;
+      throw new ThrownOnRun(thrown.cause, layers.runTo(thrown.locate()));
     }
   }
 
@@ -397,85 +273,30 @@ export class DiagramSearch<State> {
     if (next !== undefined) return next;
     const throws = (set: number) => attempt(() => sets.image(set)) === undefined;
     const state = sets.bisect(layers.last, throws);
-    throw throws(sets.store.setOf(state)) ? new ThrownOnRun(last, this.runTo(state, layers)) : last;
+    throw throws(sets.store.setOf(state)) ? new ThrownOnRun(last, layers.runTo(state)) : last;
   }
 
-  /** Checks that the reached set is closed, and that the model's functions are pure. */
+  /** Checks that the model's functions are pure, and that the reached set is closed. */
   private *audit(): Work {
-    const { sets, reached } = this;
-    const { store, levels } = sets;
-    this.sample = sets.sampleOf(reached, AUDITED);
-    // The interpreter checks the translation to levels, and the image checks the saturation.
-    const states = [...this.space.system.initial, ...this.sample.flatMap((ids) => sets.successorsOf(ids))];
-    const isInside = (set: number) => store.minus(set, reached) === EMPTY;
-    if (!states.every((values) => isInside(store.setOf(levels.pathOf(values)))) || !isInside(sets.image(reached)))
-      throw new Error("the states in the decision diagram are not closed under the steps of the model");
-    yield;
     this.space.audit.end(() => {
       this.poll(false);
       return false;
     });
+    this.sample = this.sets.sampleOf(this.reached.node, AUDITED);
     this.evaluator.auditOn(this.sample);
+    if (yield* isClosed(this.sets, this.reached, this.sample)) return;
+    throw new Error("the states in the decision diagram are not closed under the steps of the model");
   }
 
   /** Runs work on the reached set. If a property throws, attaches a run to that state. */
-  private *withRuns(work: Work): Work {
+  private *withRuns<Result>(work: Work<Result>): Work<Result> {
+    const { store } = this.sets;
     try {
-      yield* work;
+      return yield* work;
     } catch (thrown) {
       if (!(thrown instanceof PropertyThrew)) throw thrown;
-      this.sets.store.top = 0;
-      throw new ThrownOnRun(thrown.cause, yield* this.runInto(this.sets.store.setOf(thrown.locate())));
+      store.top = 0;
+      throw new ThrownOnRun(thrown.cause, yield* shortestRunInto(this.sets, store.setOf(thrown.locate())));
     }
-  }
-
-  /** Returns a shortest run to any state of a set of reachable states. */
-  private *runInto(set: number): Work<Int32Array[]> {
-    const { store } = this.sets;
-    this.kept.target = set;
-    this.layers ??= new Layers(this.sets);
-    const { layers } = this;
-    for (let depth = 0; depth < layers.all.length || (yield* this.addLayer(layers)); depth++) {
-      const arrived = store.intersection(layers.all[depth]!, this.kept.target);
-      if (arrived !== EMPTY) return this.runTo(store.pathIn(arrived), layers, depth);
-    }
-    throw new Error("no run leads to a state of the decision diagram");
-  }
-
-  /** Decides a property that no terminal state violates for certain. */
-  private *decideEnding(property: Ending<State>, goal: SetEvaluator<State>): Work {
-    const { sets, space } = this;
-    const isUnlisted = (bound: string) => !property.upTo.includes(bound);
-    const open = sets.cutOffIn(yield* this.badEndsIn(this.reached, goal), isUnlisted);
-    if (open === EMPTY) {
-      this.held.add(property);
-      return;
-    }
-    const ends = Number(sets.store.measure(open).paths);
-    const run = yield* this.runInto(open);
-    const bounds = cutOffsIn(space.system, space.valuesOf(run.at(-1)!)).map(({ bound }) => bound);
-    this.openEnds.set(property, { ends, bounds: [...new Set(bounds)].filter(isUnlisted), steps: run.length - 1 });
-  }
-
-  /** Searches backwards from the states that satisfy the goal or are exempt. Any state that remains is a violation. */
-  private *decidePossible(property: Possible<State>, goal: SetEvaluator<State>): Work {
-    const { sets, kept } = this;
-    const { store, pairs } = sets;
-    const satisfied = yield* goal.satisfying(this.reached);
-    if (satisfied === EMPTY) this.vacuous.push(property.name);
-    const others = store.minus(this.reached, satisfied);
-    kept.lost = store.minus(others, yield* this.evaluatorOf(property.name, property.unless).satisfying(others));
-    kept.frontier = store.minus(this.reached, kept.lost);
-    kept.steps = sets.image(kept.lost, pairs.labelling);
-    goal.evaluator.auditOn(this.sample);
-    while (kept.frontier !== EMPTY && kept.lost !== EMPTY) {
-      kept.frontier = store.intersection(pairs.sourcesOf(store, kept.steps, kept.frontier), kept.lost);
-      kept.lost = store.minus(kept.lost, kept.frontier);
-      store.collectIfDue(this.roots);
-      yield;
-    }
-    kept.steps = EMPTY;
-    if (kept.lost === EMPTY) this.held.add(property);
-    else this.decided.set(property, { run: yield* this.runInto(kept.lost) });
   }
 }

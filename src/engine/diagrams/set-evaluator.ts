@@ -3,10 +3,12 @@
  * the places that the part has read, and the paths of that projection are walked against the memoised verdicts. The
  * property runs only on a miss. If it then reads another place, the projection is made again.
  */
+import type { Property } from "../../define/property.ts";
 import { SynodError } from "../../errors.ts";
 import type { Evaluator, TrackedProperty } from "../evaluation/evaluator.ts";
+import type { Labelling } from "./image.ts";
 import { Quotient } from "./quotient.ts";
-import type { Sets } from "./sets.ts";
+import { Handle, type Sets, type Work } from "./sets.ts";
 import { EDGES, EMPTY, END } from "./store.ts";
 
 /** The number of whole states that are evaluated first, to learn most of the places that will be read. */
@@ -18,12 +20,8 @@ const UNKNOWN = -1;
 /** The result of a walk in which the property has read a new place. */
 const TOO_NARROW = -1;
 
-/** A state or step that decides a property. */
-export interface Hit<State> {
-  readonly tracked: TrackedProperty<State>;
-  /** Returns its path, with pairs as labels for a step. It is valid until garbage is collected. */
-  locate(): number[];
-}
+/** Receives a property that a state or step decides. `locate` returns its path, with pairs as labels for a step. */
+export type OnHit<State> = (property: Property<State>, locate: () => number[]) => void;
 
 /** Wraps an exception in a property, with the state or step on which it was thrown. */
 export class PropertyThrew extends Error {
@@ -45,44 +43,47 @@ export class SetEvaluator<State> {
   }
 
   /**
-   * Returns a hit for each undecided property that a state of the set, or a step from it, decides. The states must be
-   * evaluated before their steps. Step properties are evaluated on the states too, as stuttering steps. This reveals
-   * what they read in such a step, so that any step which changes none of it can be skipped.
+   * Finds the undecided properties that a state of the set, or a step from it, decides. The set must be held. States
+   * must be evaluated before their steps. Step properties are evaluated on the states too, as stuttering steps. This
+   * reveals what they read in such a step, so that any step which changes none of it can be skipped.
    */
-  *hitsIn(set: number, subject: "states" | "steps"): Generator<void, Hit<State>[]> {
-    const { store, levels, pairs } = this.sets;
-    const { parts } = this.evaluator;
+  *findHits(set: Handle, subject: "states" | "steps", onHit: OnHit<State>): Work {
+    const { sets, evaluator } = this;
+    const { store, levels, pairs } = sets;
+    const { parts } = evaluator;
     const isOpen = ({ decidedAt, property }: TrackedProperty<State>) =>
       decidedAt < 0 && (subject === "states" || property.kind === "step");
     const open = [...parts.keys()].filter((part) => isOpen(parts[part]!.tracked));
-    if (open.length === 0) return [];
-    this.warmUp(set, subject, this.evaluator.properties.filter(isOpen));
-    const everything = () => (subject === "states" ? set : this.sets.image(set, pairs.labelling));
-    const hits: Hit<State>[] = [];
+    this.warmUp(set.node, subject, evaluator.properties.filter(isOpen));
+    const labelled = (labelling: Labelling) => (subject === "states" ? set.node : sets.image(set.node, labelling));
     // One projection for all parts is much smaller than the set, so each part's own projection starts from it.
-    let joint: { readonly quotient: Quotient; readonly projected: number } | undefined;
+    let joint: Quotient | undefined;
+    const jointly = new Handle(EMPTY);
     for (const [at, part] of open.entries()) {
       const { tracked, reads } = parts[part]!;
-      for (let found = TOO_NARROW; found === TOO_NARROW && hits.at(-1)?.tracked !== tracked; ) {
-        if (joint === undefined || [...reads].some((place) => !joint?.quotient.places.has(place))) {
-          const places = open.slice(at).flatMap((each) => [...parts[each]!.reads]);
-          const quotient = new Quotient(levels, pairs, places);
-          const all = subject === "states" ? set : this.sets.image(set, quotient);
-          joint = { quotient, projected: quotient.project(store, all, levels.ordered) };
+      for (let paths = TOO_NARROW; paths === TOO_NARROW && isOpen(tracked); ) {
+        if (joint === undefined || [...reads].some((place) => !joint?.places.has(place))) {
+          joint = new Quotient(
+            levels,
+            pairs,
+            open.slice(at).flatMap((each) => [...parts[each]!.reads]),
+          );
+          jointly.node = joint.project(store, labelled(joint), levels.ordered);
         }
+        sets.collectIfDue(jointly);
         const quotient = new Quotient(levels, pairs, reads).dropConstantLevels();
-        const locate = (paths: number) => store.pathIn(quotient.restrict(store, everything(), paths));
-        const projected = quotient.project(store, joint.projected, joint.quotient.kept);
-        const paths = yield* new Walk(this.sets, this.evaluator, part, quotient, locate).decidedIn(projected, "first");
-        if (paths !== TOO_NARROW && paths !== EMPTY) hits.push({ tracked, locate: () => locate(paths) });
-        found = paths;
+        const locate = (some: number) => store.pathIn(quotient.restrict(store, labelled(pairs.labelling), some));
+        const projected = quotient.project(store, jointly.node, joint.kept);
+        paths = yield* new Walk(sets, evaluator, part, quotient, locate).decidedIn(projected, "first");
+        if (paths === TOO_NARROW || paths === EMPTY) continue;
+        tracked.decidedAt = 0;
+        onHit(tracked.property, () => locate(paths));
       }
     }
-    return hits;
   }
 
   /** Returns the states of a set that satisfy the evaluator's only property, which must be a witness. */
-  *satisfying(set: number): Generator<void, number> {
+  *satisfying(set: number): Work<number> {
     const { store, levels, pairs } = this.sets;
     const { evaluator } = this;
     this.warmUp(set, "states", evaluator.properties);
@@ -97,6 +98,7 @@ export class SetEvaluator<State> {
 
   private warmUp(set: number, subject: "states" | "steps", properties: readonly TrackedProperty<State>[]): void {
     const { sets, evaluator } = this;
+    if (properties.length === 0) return;
     for (const before of sets.sampleOf(set, SAMPLE)) {
       const ends = subject === "states" ? [before] : sets.successorsOf(before).map((each) => sets.space.idsOf(each));
       for (const after of ends)
@@ -154,7 +156,7 @@ class Walk<State> {
   }
 
   /** Returns the paths of a projection that decide the part: all of them, or at least the first. */
-  *decidedIn(projected: number, wanted: "first" | "all"): Generator<void, number> {
+  *decidedIn(projected: number, wanted: "first" | "all"): Work<number> {
     if (projected === EMPTY) return EMPTY;
     const { store } = this.sets;
     const { words, top } = store;

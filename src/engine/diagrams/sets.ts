@@ -11,19 +11,43 @@ import { Relation } from "./relation.ts";
 import { EDGES, EMPTY, END, Store, type StoreOptions } from "./store.ts";
 import { repeatableDraws } from "./trial-runs.ts";
 
-export class Sets {
-  readonly space: Space<unknown>;
+/** A computation that pauses often, so that it can run in time slices. */
+export type Work<Result = void> = Generator<void, Result>;
+
+/** Something that refers to nodes. While it is held, garbage collection keeps them, and tells it where they move. */
+export interface Root {
+  move(moved: (node: number) => number): void;
+}
+
+/** A reference to one node. */
+export class Handle implements Root {
+  node: number;
+
+  constructor(node: number) {
+    this.node = node;
+  }
+
+  move(moved: (node: number) => number): void {
+    this.node = moved(this.node);
+  }
+}
+
+export class Sets<State = unknown> {
+  readonly space: Space<State>;
   readonly store: Store;
   readonly levels: Levels;
   readonly pairs = new Pairs();
   relation: Relation;
+  /** The greatest number of states that has been counted. */
+  found = 0n;
+  private readonly roots: Root[] = [];
   private readonly poll: StoreOptions["poll"];
   /** The number of expansions of each group, and the number of effects that they returned. */
   private readonly expansions: number[];
   private effects = 0;
   private readonly draw = repeatableDraws();
 
-  constructor(space: Space<unknown>, options: StoreOptions) {
+  constructor(space: Space<State>, options: StoreOptions) {
     // With one word per component, the ids of a state are a row that an evaluator can read.
     space.relayout(new Layout(space.domains.map(() => 2 ** MAX_WIDTH)));
     this.space = space;
@@ -31,11 +55,31 @@ export class Sets {
     this.store = new Store(options);
     this.levels = new Levels(space);
     this.expansions = space.system.groups.map(() => 0);
-    this.relation = this.relationOf(new Changes(this.levels, this.expand));
+    this.relation = new Relation(new Changes(this.levels, this.expand));
   }
 
-  private relationOf(changes: Changes): Relation {
-    return new Relation(changes, this.levels.splitting !== undefined);
+  /** Does some work, during which garbage collection keeps the nodes of the given roots. */
+  *holding<Result>(roots: readonly Root[], work: Work<Result>): Work<Result> {
+    this.roots.push(...roots);
+    try {
+      return yield* work;
+    } finally {
+      this.roots.length -= roots.length;
+    }
+  }
+
+  /** May collect garbage, after which only the nodes of the held roots and of the given ones are valid. */
+  collectIfDue(...roots: readonly Root[]): void {
+    this.store.collectIfDue((moved) => {
+      for (const root of new Set([...this.roots, ...roots])) root.move(moved);
+    });
+  }
+
+  /** Returns the number of states in a set of reachable states. */
+  count(set: number): bigint {
+    const { paths } = this.store.measure(set);
+    if (paths > this.found) this.found = paths;
+    return paths;
   }
 
   private readonly expand: Expand = (number, values, ids) => {
@@ -62,7 +106,7 @@ export class Sets {
   reorder(positions: readonly number[]): void {
     const { levels } = this;
     levels.arrange(positions.map((position) => levels.ordered[position]!));
-    this.relation = this.relationOf(this.relation.changes);
+    this.relation = new Relation(this.relation.changes);
     this.store.collect(() => {});
   }
 
@@ -91,7 +135,7 @@ export class Sets {
       const selected = cutOffs.filter(({ bound }) => isSelected(bound));
       return selected.map(({ event }): Effect => ({ event, action: null, writes: [], updates: [] }));
     };
-    return new Image(this.store, new Relation(new Changes(this.levels, expand), false), SOURCES).of(set);
+    return new Image(this.store, new Relation(new Changes(this.levels, expand), "beyond budgets"), SOURCES).of(set);
   }
 
   /** Returns the ids of some random states of a set. The states are distinct, so there may be fewer than `count`. */
@@ -99,6 +143,31 @@ export class Sets {
     if (set === EMPTY) return [];
     const paths = Array.from({ length: count }, () => this.store.pathIn(set, this.draw));
     return [...new Map(paths.map((path) => [path.join(), path])).values()].map((path) => this.levels.idsOf(path));
+  }
+
+  /**
+   * Returns a subset whose diagram has about `size` nodes and edges, if the set's is larger. Random states alone would
+   * not show which levels are independent, so it has all states of the set that combine the labels of those states.
+   */
+  subsetOf(set: number, size: number): number {
+    const { store } = this;
+    const sizeOf = (each: number) => {
+      const { nodes, edges } = store.measure(each);
+      return nodes + edges;
+    };
+    if (sizeOf(set) <= 2 * size) return set;
+    const seen = this.levels.ordered.map(() => new Set<number>());
+    for (let count = 8; ; count *= 2) {
+      for (let left = count; left > 0; left--)
+        for (const [position, label] of store.pathIn(set, this.draw).entries()) seen[position]!.add(label);
+      const combinations = seen.reduceRight((child, labels) => {
+        const base = store.top;
+        for (const label of labels) store.push(label, child);
+        return store.makeSorted(base);
+      }, END);
+      const subset = store.intersection(set, combinations);
+      if (count >= size / 4 || sizeOf(subset) > size / 2) return subset;
+    }
   }
 
   /** Returns the successors of a state according to the reference interpreter, which knows nothing of levels. */

@@ -1,10 +1,12 @@
 /**
  * Finds a better order of the levels by sifting (Rudell, ICCAD 1993). Each level in turn is moved through a copy of a
- * diagram by swapping it with its neighbours, and is left where the diagram is smallest.
+ * diagram by swapping it with its neighbours, and is left where the steps are cheapest. A step has to
+ * traverse all nodes between its highest and lowest levels, so its cost is the size of that part of the diagram.
  */
 import { sum } from "../../base/numbers.ts";
-import { memoised } from "../../define/memo.ts";
-import { EDGES, END, type Store } from "./store.ts";
+import type { Level } from "./levels.ts";
+import type { Work } from "./sets.ts";
+import { EDGES, type Store } from "./store.ts";
 
 /** The nodes of one level. Node `n` has the edges from `starts[n]` to `starts[n + 1]`. */
 interface Layer {
@@ -16,70 +18,101 @@ interface Layer {
 }
 
 const ROUNDS = 3;
-/** Another round follows if the last one left less than this share of the size. */
+/** Another round follows if the last one left less than this share of the cost. */
 const PROGRESS = 0.97;
 /** A level stops moving in one direction once the diagram has grown by this factor. */
 const GROWTH = 1.4;
-/** The greatest number of paths through two layers that a swap may handle. */
-const MOST_PATHS = 1 << 21;
-/** A new order is worth starting again for if it makes the diagram smaller by this factor. */
+/** A new order is worth starting again for if it lowers the cost by this factor. */
 const GAIN = 1.3;
 
 const sizeOf = ({ starts, labels }: Layer) => starts.length + labels.length;
 const totalOf = (layers: readonly Layer[]) => sum(layers.map(sizeOf));
 
-/** Returns the current positions in a much better order for a set, or undefined if none was found. */
-export function* betterOrder(store: Store, set: number): Generator<void, number[] | undefined> {
+/**
+ * Returns the current positions in a much better order for a set, or undefined if none was found. Each footprint has
+ * the levels that some step reads or changes.
+ */
+export function* betterOrder(
+  store: Store,
+  set: number,
+  footprints: readonly (readonly Level[])[],
+): Work<number[] | undefined> {
   const original = layersOf(store, set);
   const swapper = new Swapper(original.reduce((most, { labels }) => labels.reduce(larger, most), 0) + 1);
+  const costOf = (layers: readonly Layer[]) => costOfSteps(footprints, layers);
   let best = original;
   for (let round = 0; round < ROUNDS; round++) {
-    const before = totalOf(best);
+    const before = costOf(best);
     for (const { position } of best.toSorted((a, b) => sizeOf(b) - sizeOf(a))) {
-      best = sifted(best, position, swapper);
+      best = sifted(best, position, swapper, costOf);
       yield;
     }
-    if (totalOf(best) > PROGRESS * before) break;
+    if (costOf(best) > PROGRESS * before) break;
   }
-  return GAIN * totalOf(best) < totalOf(original) ? best.map(({ position }) => position) : undefined;
+  return GAIN * costOf(best) < costOf(original) ? best.map(({ position }) => position) : undefined;
 }
 
 const larger = (a: number, b: number) => Math.max(a, b);
 
+function costOfSteps(footprints: readonly (readonly Level[])[], layers: readonly Layer[]): number {
+  /** For each original position, the size of all layers above its layer, and that size including its layer. */
+  const above: number[] = [];
+  const through: number[] = [];
+  let size = 0;
+  for (const layer of layers) {
+    above[layer.position] = size;
+    size += sizeOf(layer);
+    through[layer.position] = size;
+  }
+  let cost = 0;
+  for (const levels of footprints) {
+    let from = size;
+    let to = 0;
+    for (const { position } of levels) {
+      from = Math.min(from, above[position]!);
+      to = Math.max(to, through[position]!);
+    }
+    cost += Math.max(0, to - from);
+  }
+  return cost;
+}
+
 /** Returns the layers with one level in its best place. */
-function sifted(start: readonly Layer[], position: number, swapper: Swapper): readonly Layer[] {
+function sifted(
+  start: readonly Layer[],
+  position: number,
+  swapper: Swapper,
+  costOf: (layers: readonly Layer[]) => number,
+): readonly Layer[] {
   const from = start.findIndex((layer) => layer.position === position);
-  let best = start;
+  let best = { layers: start, cost: costOf(start) };
   for (const direction of [1, -1]) {
     const tried = [...start];
     for (let at = from; tried[at + direction] !== undefined; at += direction) {
       const upper = Math.min(at, at + direction);
-      const pair = swapper.swapped(tried[upper]!, tried[upper + 1]!, Math.min(2 * totalOf(best), MOST_PATHS));
+      const pair = swapper.swapped(tried[upper]!, tried[upper + 1]!, 2 * totalOf(best.layers));
       if (pair === undefined) break;
       tried.splice(upper, 2, ...pair);
-      if (totalOf(tried) < totalOf(best)) best = [...tried];
+      const cost = costOf(tried);
+      if (cost < best.cost) best = { layers: [...tried], cost };
       else if (totalOf(tried) > GROWTH * totalOf(start)) break;
     }
   }
-  return best;
+  return best.layers;
 }
 
 function layersOf(store: Store, set: number): readonly Layer[] {
   const { words } = store;
-  const layers: Layer[] = [];
-  for (let nodes = [set]; nodes[0] !== END; ) {
-    const numbers = new Map<number, number>();
-    const next = () => numbers.size;
+  return store.nodesOf(set).map((nodes, position, all) => {
+    const numbers = new Map(all[position + 1]?.map((child, number) => [child, number]));
     const layer = new LayerBuilder(nodes.length, sum(nodes.map((node) => words[node]!)));
     for (const node of nodes) {
       for (let at = node + EDGES; at < store.endOf(node); at += 2)
-        layer.push(words[at]!, memoised(numbers, words[at + 1]!, next));
+        layer.push(words[at]!, numbers.get(words[at + 1]!) ?? 0);
       layer.endNode();
     }
-    layers.push(layer.built(layers.length));
-    nodes = [...numbers.keys()];
-  }
-  return layers;
+    return layer.built(position);
+  });
 }
 
 class LayerBuilder {

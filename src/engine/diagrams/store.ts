@@ -25,6 +25,7 @@ const FIRST_NODE = 4;
 /** The kinds of cache entries that the store itself uses. */
 const UNION = 1;
 const MINUS = 2;
+const INTERSECTION = 3;
 
 const FIRST_SLOTS = 1 << 10;
 const MOST_CACHED = 1 << 22;
@@ -38,7 +39,7 @@ const FEW = 24;
 const HIGH = endianness() === "LE" ? 1 : 0;
 
 /** Replaces every live node `n` with `moved(n)`. */
-export type Roots = (moved: (node: number) => number) => void;
+type Roots = (moved: (node: number) => number) => void;
 
 export interface StoreOptions {
   /** Called regularly. It may throw to abandon the operation, and must do so if `isFull` is set. */
@@ -58,7 +59,7 @@ export class Store {
   private table = new Int32Array(FIRST_SLOTS);
   /** A lossy cache of results. An entry holds the kind of operation, two operands and the result. */
   private cache: Int32Array = new Int32Array(4 * FIRST_SLOTS);
-  private kinds = MINUS;
+  private kinds = INTERSECTION;
   private stack: Int32Array = new Int32Array(1 << 10);
   private sorting = new Int32Array(0);
   private live = 0;
@@ -101,6 +102,15 @@ export class Store {
     table[slot] = node;
     if (2 * ++this.nodes > mask) this.enlargeTables();
     return node;
+  }
+
+  private hasEdgesSince(node: number, base: number): boolean {
+    const { stack, words } = this;
+    const size = this.top - base;
+    if (2 * words[node]! !== size) return false;
+    let at = 0;
+    while (at < size && words[node + EDGES + at] === stack[base + at]) at++;
+    return at === size;
   }
 
   private add(base: number, size: number, hash: number): number {
@@ -248,7 +258,9 @@ export class Store {
     }
     for (; i < endA; i += 2) this.push(words[i]!, words[i + 1]!);
     for (; j < endB; j += 2) this.push(words[j]!, words[j + 1]!);
-    const result = this.make(base);
+    // One operand often contains the other, and comparing with it is cheaper than a lookup in the table.
+    const result = this.hasEdgesSince(a, base) ? a : this.hasEdgesSince(b, base) ? b : this.make(base);
+    this.top = base;
     // The union of two closed sets is closed.
     if (this.words[a + CLOSURE] === a && this.words[b + CLOSURE] === b) this.words[result + CLOSURE] = result;
     return this.remember(UNION, a, b, result);
@@ -270,7 +282,16 @@ export class Store {
   }
 
   intersection(a: number, b: number): number {
-    return this.minus(a, this.minus(a, b));
+    if (a === b) return a;
+    if (a === EMPTY || b === EMPTY) return EMPTY;
+    const known = this.recall(INTERSECTION, a, b);
+    if (known !== MISS) return known;
+    const { words, top: base } = this;
+    for (let at = a + EDGES, end = this.endOf(a); at < end; at += 2) {
+      const child = this.intersection(words[at + 1]!, this.childOf(b, words[at]!));
+      if (child !== EMPTY) this.push(words[at]!, child);
+    }
+    return this.remember(INTERSECTION, a, b, this.make(base));
   }
 
   /** Returns the child of a node for a label, or EMPTY if it has none. */
@@ -326,6 +347,25 @@ export class Store {
     const paths = pathsOf(set);
     for (const node of marked) words[node + MARK] = 0;
     return { paths, nodes: marked.length, edges };
+  }
+
+  /** Returns the nodes of a set that is not empty, level by level. */
+  nodesOf(set: number): number[][] {
+    const { words } = this;
+    const levels: number[][] = [];
+    for (let nodes = [set]; nodes[0] !== END; ) {
+      levels.push(nodes);
+      const children: number[] = [];
+      for (const node of nodes)
+        for (let at = node + EDGES, end = this.endOf(node); at < end; at += 2) {
+          const child = words[at + 1]!;
+          if (child === END) return levels;
+          if (words[child + MARK] === 0) words[child + MARK] = children.push(child);
+        }
+      for (const child of children) words[child + MARK] = 0;
+      nodes = children;
+    }
+    return levels;
   }
 
   /** Collects garbage if there is enough of it. No operation may be in progress. */

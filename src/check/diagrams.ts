@@ -1,0 +1,152 @@
+/**
+ * Runs a search with decision diagrams, either alone or in turns with an explicit search that looks too large.
+ *
+ * The turns depend on time, but the result does not. It is that of the explicit search whenever that can store the
+ * states it needs, because only that search knows all figures. The diagrams show whether it can.
+ */
+import { MAX_STATES } from "../engine/arena.ts";
+import { type DiagramOptions, DiagramSearch, ThrownOnRun } from "../engine/diagrams/search.ts";
+import type { Part } from "../engine/reduce/reduction.ts";
+import type { Search } from "../engine/search.ts";
+import { ThrownAfter } from "../trace/exception.ts";
+import { type CheckContext, SLICE } from "./context.ts";
+import { eventsAlong } from "./counterexample.ts";
+import { diagramFindings } from "./diagram-findings.ts";
+import type { Findings } from "./findings.ts";
+
+type Goal = Pick<DiagramOptions, "until" | "isPart">;
+
+/** One search with decision diagrams. */
+export class DiagramRun<State> {
+  readonly search: DiagramSearch<State>;
+  /** Returns the findings or throws the exception. It is set once the search is over. */
+  outcome: (() => Findings) | undefined;
+  private readonly part: Part<State>;
+  private readonly goal: Goal;
+  private readonly context: CheckContext;
+
+  constructor(part: Part<State>, goal: Goal, context: CheckContext) {
+    const limits = context.limits();
+    // The default state limit is the capacity of the explicit search, which does not apply here.
+    const maxStates = limits.maxStates === MAX_STATES ? Number.POSITIVE_INFINITY : limits.maxStates;
+    this.search = new DiagramSearch(part.system, part.properties, { ...goal, limits: { ...limits, maxStates } });
+    this.part = part;
+    this.goal = goal;
+    this.context = context;
+  }
+
+  /** Whether the search is over, and no limit ended it. */
+  get hasAnswer(): boolean {
+    return this.outcome !== undefined && this.search.stoppedBy === undefined;
+  }
+
+  /** Searches for one time slice. `shown` is the search whose progress is reported afterwards. */
+  async step(shown: Search<State> | DiagramSearch<State> = this.search): Promise<void> {
+    const { search } = this;
+    try {
+      search.run(SLICE);
+    } catch (thrown) {
+      this.outcome = () => {
+        if (!(thrown instanceof ThrownOnRun)) throw thrown;
+        throw new ThrownAfter(thrown.cause, eventsAlong(search.space, thrown.run));
+      };
+      return;
+    }
+    if ((await this.context.onTurn(shown)) && !search.isDone) search.interrupt();
+    if (search.isDone) this.outcome = () => diagramFindings(search, this.part.properties, this.goal.isPart ?? false);
+  }
+
+  async finish(): Promise<Findings> {
+    while (this.outcome === undefined) await this.step();
+    return this.outcome();
+  }
+}
+
+/**
+ * Diagrams start when a level of the explicit search has this many states and has grown by this factor, or else when
+ * the search has this many states in total. Of the spaces measured, those that fit in memory had stopped growing so fast.
+ */
+const WIDE_LEVEL = 2 ** 18;
+const STEEP = 2.2;
+const MANY_STATES = 2 ** 25;
+/** The time for the diagrams as a multiple of that for the explicit search, while they have more states, and fewer. */
+const SHARE_IF_AHEAD = 12;
+const SHARE_IF_BEHIND = 1 / 2;
+/** Beyond this share of the memory limit, only one of the searches continues. */
+const SHARED_MEMORY = 1 / 2;
+
+/** Brings in decision diagrams beside an explicit search. */
+export class Rival<State> {
+  /** The seconds in which the diagrams reached an answer, if they did. */
+  answeredIn: number | undefined;
+  private run: DiagramRun<State> | undefined;
+  private hasStarted = false;
+  private readonly explicit: Search<State>;
+  private readonly part: Part<State>;
+  private readonly goal: Goal;
+  private readonly context: CheckContext;
+  private readonly maxMemory: number;
+
+  constructor(explicit: Search<State>, { system, properties }: Part<State>, goal: Goal, context: CheckContext) {
+    this.explicit = explicit;
+    this.maxMemory = context.limits().maxMemory;
+    this.part = { system, properties };
+    this.goal = goal;
+    this.context = context;
+  }
+
+  /** The search that has found more states. */
+  get leader(): Search<State> | DiagramSearch<State> {
+    const { run, explicit } = this;
+    return run !== undefined && run.outcome === undefined && this.isAhead(run) ? run.search : explicit;
+  }
+
+  /** Gives the diagrams their share of time. Returns their search if the explicit one should be abandoned. */
+  async takeTurn(): Promise<DiagramRun<State> | undefined> {
+    if (!this.hasStarted && this.looksTooLarge()) {
+      this.hasStarted = true;
+      // A system records the bounds that were reached, and how far the diagrams got must not show in the other result.
+      this.run = new DiagramRun({ ...this.part, system: this.part.system.fresh() }, this.goal, this.context);
+    }
+    const { run } = this;
+    if (run === undefined) return undefined;
+    while (run.outcome === undefined && this.isDue(run)) await run.step(this.leader);
+    const { needed, sets } = run.search;
+    if (run.hasAnswer) return this.isTooMany(needed) ? run : undefined;
+    if (process.memoryUsage.rss() < SHARED_MEMORY * this.maxMemory) return undefined;
+    if (this.isTooMany(sets.found)) return run;
+    this.run = undefined;
+    return undefined;
+  }
+
+  /** Ends the turns. Returns the diagrams' search if the explicit one has stopped at a limit and has less to report. */
+  leave(): DiagramRun<State> | undefined {
+    const { run, explicit } = this;
+    this.run = undefined;
+    if (run === undefined) return undefined;
+    if (run.hasAnswer) this.answeredIn = run.search.seconds;
+    const knowsMore = run.hasAnswer || run.search.checked > explicit.visited.size;
+    return knowsMore && explicit.stoppedBy !== undefined ? run : undefined;
+  }
+
+  private looksTooLarge(): boolean {
+    const { visited, widths } = this.explicit;
+    return visited.size >= MANY_STATES || (widths.last >= WIDE_LEVEL && widths.last >= STEEP * widths.previous);
+  }
+
+  private isAhead(run: DiagramRun<State>): boolean {
+    return run.search.sets.found > this.explicit.visited.size;
+  }
+
+  private isDue(run: DiagramRun<State>): boolean {
+    const share = this.isAhead(run) ? SHARE_IF_AHEAD : SHARE_IF_BEHIND;
+    const { seconds } = run.search;
+    return seconds < share * (this.explicit.guard.seconds - seconds);
+  }
+
+  private isTooMany(states: bigint): boolean {
+    const { visited } = this.explicit;
+    const more = Number(states) - visited.size;
+    return more > 0 && (!visited.hasRoomFor(more) || visited.bytesAfter(more) > this.maxMemory);
+  }
+}

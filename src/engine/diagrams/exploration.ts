@@ -1,0 +1,81 @@
+/**
+ * Finds the reachable states. Saturation is interrupted at checkpoints, each after several times as much work as the
+ * last. There the states found so far are examined, so that a broken or infinite model fails early, and the levels are
+ * reordered if that makes the diagrams much smaller.
+ */
+import { Layers } from "./layers.ts";
+import { Saturation } from "./saturation.ts";
+import { Handle, type Sets, type Work } from "./sets.ts";
+import { betterOrder } from "./sifting.ts";
+import { EMPTY } from "./store.ts";
+
+/** The work before the first checkpoint, and its growth from each checkpoint to the next. */
+export const FIRST_CHECKPOINT = 50_000;
+const CHECKPOINT_GROWTH = 4;
+/** The number of checkpoints at which the levels may be reordered. Starting again any later rarely pays. */
+const SIFTINGS = 5;
+/** Saturation may never leave one infinite component, so a checkpoint adds layers for this share of its work. */
+const SHARE_OF_LAYERS = 1 / 32;
+/** The size of a checkpoint's sample, in nodes and edges: a share of its work, within these bounds. */
+const SHARE_OF_SAMPLE = 1 / 24;
+const SMALLEST_SAMPLE = 20_000;
+const LARGEST_SAMPLE = 100_000;
+/** The states are counted for the progress line whenever the work has grown by this factor. */
+const COUNT_GROWTH = 1.25;
+/** The number of turns of the saturation between pauses. */
+const TURNS = 64;
+
+/**
+ * Examines some reachable states, and returns whether to stop. `sample` is a subset with a small diagram, for work that
+ * would take too long on all of them.
+ */
+export type Examine = (states: Handle, sample: Handle) => Work<boolean>;
+
+/** Returns the reachable states, or EMPTY if `examine` stopped the search. */
+export function* explore(sets: Sets, firstCheckpoint: number, examine: Examine): Work<number> {
+  const { store } = sets;
+  const start = () => new Saturation(store, sets.relation, sets.initial());
+  let saturation = start();
+  for (let checkpoint = 0, work = firstCheckpoint; ; checkpoint++, work *= CHECKPOINT_GROWTH) {
+    yield* sets.holding([saturation], saturate(sets, saturation, work));
+    if (saturation.result !== EMPTY) return saturation.result;
+    const nearby = yield* sets.holding([saturation], statesNearStart(sets, SHARE_OF_LAYERS * work));
+    const found = saturation.found();
+    const size = Math.min(Math.max(SHARE_OF_SAMPLE * work, SMALLEST_SAMPLE), LARGEST_SAMPLE);
+    const subset = new Handle(sets.subsetOf(found, size));
+    const states = new Handle(store.union(found, nearby));
+    const sample = new Handle(store.union(subset.node, nearby));
+    if (yield* sets.holding([saturation, subset, states, sample], examine(states, sample))) return EMPTY;
+    if (checkpoint >= SIFTINGS || subset.node === EMPTY) continue;
+    const order = yield* betterOrder(store, subset.node, sets.relation.changes.footprints);
+    if (order === undefined) continue;
+    sets.reorder(order);
+    saturation = start();
+  }
+}
+
+/** Continues a saturation until it is complete or has done an amount of work. */
+function* saturate(sets: Sets, saturation: Saturation, work: number): Work {
+  const { store } = sets;
+  const end = store.work + work;
+  const isDue = () => saturation.result === EMPTY && store.work < end;
+  let countAt = store.work + work / CHECKPOINT_GROWTH;
+  while (isDue()) {
+    for (let left = TURNS; left > 0 && isDue(); left--) saturation.turn();
+    sets.collectIfDue();
+    if (store.work >= countAt) {
+      sets.count(saturation.found());
+      countAt = COUNT_GROWTH * store.work;
+    }
+    yield;
+  }
+}
+
+/** Returns the states of as many layers as an amount of work yields. */
+function* statesNearStart(sets: Sets, work: number): Work<number> {
+  const end = sets.store.work + work;
+  const layers = new Layers(sets);
+  let hasGrown = true;
+  while (hasGrown && sets.store.work < end) hasGrown = yield* sets.holding([layers], layers.grow());
+  return layers.visited;
+}

@@ -1,0 +1,100 @@
+/** Decides `possible` and `endsOnlyWhen` on sets of states. */
+import type { Ending, Possible } from "../../define/liveness.ts";
+import { isEnding, type Property, sometimes } from "../../define/property.ts";
+import { cutOffsIn } from "../../define/system.ts";
+import { Evaluator } from "../evaluation/evaluator.ts";
+import { type Run, shortestRunInto } from "./layers.ts";
+import { SetEvaluator } from "./set-evaluator.ts";
+import { Handle, type Sets, type Work } from "./sets.ts";
+import { EMPTY } from "./store.ts";
+
+/** The terminal states that a bound leaves undecided: their number, and the bounds and depth of the shallowest. */
+interface OpenEnds {
+  readonly ends: number;
+  readonly bounds: readonly string[];
+  readonly steps: number;
+}
+
+export class Progress<State> {
+  /** The evaluator of each property's goal. */
+  readonly goals = new Map<Property<State>, SetEvaluator<State>>();
+  /** The properties that hold, those whose goal no state satisfies, and those that a bound leaves open. */
+  readonly held = new Set<Property<State>>();
+  readonly vacuous: string[] = [];
+  readonly openEnds = new Map<Property<State>, OpenEnds>();
+  readonly properties: readonly (Possible<State> | Ending<State>)[];
+  private readonly sets: Sets<State>;
+
+  constructor(sets: Sets<State>, properties: readonly Property<State>[]) {
+    this.sets = sets;
+    this.properties = properties.filter((property) => property.kind === "possible" || isEnding(property));
+    for (const property of this.properties) this.goals.set(property, this.evaluatorOf(property.name, property.goal));
+  }
+
+  private evaluatorOf(name: string, test: (state: State) => boolean): SetEvaluator<State> {
+    return new SetEvaluator(this.sets, new Evaluator(this.sets.space, [sometimes(name, test)]));
+  }
+
+  /** Returns the terminal states of a set that violate a property although no bound cuts anything off in them. */
+  *violatingEndsIn(set: number, property: Ending<State>): Work<number> {
+    const { sets } = this;
+    const unfinished = yield* this.unfinishedEndsIn(set, property);
+    const cutOff = sets.cutOffIn(unfinished, () => true);
+    return sets.store.minus(unfinished, cutOff);
+  }
+
+  private *unfinishedEndsIn(set: number, property: Ending<State>): Work<number> {
+    const terminal = this.sets.terminalIn(set);
+    return this.sets.store.minus(terminal, yield* this.goals.get(property)!.satisfying(terminal));
+  }
+
+  /** Decides a property on all reachable states, none of which may be a violating end. Returns a counterexample. */
+  *decide(property: Possible<State> | Ending<State>, reached: Handle): Work<Run | undefined> {
+    if (isEnding(property)) {
+      yield* this.decideEnding(property, reached);
+      return undefined;
+    }
+    const lost = yield* this.lostStates(property, reached);
+    if (lost !== EMPTY) return yield* shortestRunInto(this.sets, lost);
+    this.held.add(property);
+    return undefined;
+  }
+
+  private *decideEnding(property: Ending<State>, reached: Handle): Work {
+    const { sets } = this;
+    const { space, store } = sets;
+    const isUnlisted = (bound: string) => !property.upTo.includes(bound);
+    const open = sets.cutOffIn(yield* this.unfinishedEndsIn(reached.node, property), isUnlisted);
+    if (open === EMPTY) {
+      this.held.add(property);
+      return;
+    }
+    const ends = Number(store.measure(open).paths);
+    const run = yield* shortestRunInto(sets, open);
+    const bounds = cutOffsIn(space.system, space.valuesOf(run.at(-1)!)).map(({ bound }) => bound);
+    this.openEnds.set(property, { ends, bounds: [...new Set(bounds)].filter(isUnlisted), steps: run.length - 1 });
+  }
+
+  /** Returns the states from which no run leads to a state that satisfies the goal or is exempt. */
+  private *lostStates(property: Possible<State>, reached: Handle): Work<number> {
+    const { sets } = this;
+    const { store, pairs } = sets;
+    const satisfied = yield* this.goals.get(property)!.satisfying(reached.node);
+    if (satisfied === EMPTY) this.vacuous.push(property.name);
+    const others = store.minus(reached.node, satisfied);
+    const exempt = yield* this.evaluatorOf(property.name, property.unless).satisfying(others);
+    const lost = new Handle(store.minus(others, exempt));
+    const frontier = new Handle(store.minus(reached.node, lost.node));
+    const steps = new Handle(sets.image(lost.node, pairs.labelling));
+    function* searchBackwards(): Work {
+      while (frontier.node !== EMPTY && lost.node !== EMPTY) {
+        frontier.node = store.intersection(pairs.sourcesOf(store, steps.node, frontier.node), lost.node);
+        lost.node = store.minus(lost.node, frontier.node);
+        sets.collectIfDue();
+        yield;
+      }
+    }
+    yield* sets.holding([lost, frontier, steps], searchBackwards());
+    return lost.node;
+  }
+}
