@@ -63,17 +63,23 @@ export function viewOf(options: Options) {
   const { servers, requests, outstanding } = options;
   const quorum = majority(servers);
   const names = Array.from({ length: servers }, (_, index) => `server ${index}`);
-  const chosenIn = derived((votes: readonly CastVote[]) => chosenBy(votes, quorum));
+  const chosenIn = derived((votes: readonly CastVote[]) => chosenBy(votes, quorum).map(({ by, ...what }) => what));
   const proposalsIn = derived((votes: readonly CastVote[]) =>
     votes.filter(({ acceptor, epoch }) => acceptor === names[ownerOf(epoch as never, servers)]),
   );
   return sharedBy(({ nodes, observed }: LogState) => {
+    // Only the report of a violation names the voters, so no other evaluation depends on who they are.
+    const chosen = (): Decision[] =>
+      chosenIn(observed, "votes").map((what, at) => ({
+        ...what,
+        get by() {
+          return (chosenBy(observed.votes, quorum)[at] as Decision).by;
+        },
+      }));
     const submittedBy = memoisedArray((...counts: number[]) =>
       counts.flatMap((sent, index) => Array.from({ length: sent }, (_, at) => commandOf(index, at + 1))),
     );
-    const all = nodes.server.map((self, index) =>
-      serverView(`server ${index}`, self, options, () => chosenIn(observed, "votes")),
-    );
+    const all = nodes.server.map((self, index) => serverView(`server ${index}`, self, options, chosen));
     return {
       quorum,
       outstandingLimit: outstanding,
@@ -99,7 +105,7 @@ export function viewOf(options: Options) {
         return [...proposalsIn(observed, "votes")];
       },
       get chosen() {
-        return [...chosenIn(observed, "votes")];
+        return chosen();
       },
       get decisions() {
         const known = this.learners.flatMap(({ name, learned }) => learned.map((each) => ({ by: name, ...each })));

@@ -14,7 +14,7 @@ import { eventsAlong } from "./counterexample.ts";
 import { diagramFindings } from "./diagram-findings.ts";
 import type { Findings } from "./findings.ts";
 
-type Goal = Pick<DiagramOptions, "until" | "isPart">;
+type Goal = Omit<DiagramOptions, "limits">;
 
 /** One search with decision diagrams. */
 export class DiagramRun<State> {

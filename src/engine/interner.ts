@@ -52,6 +52,11 @@ export class Interner {
     return number;
   }
 
+  /** The number of parts in all composite values. */
+  get size(): number {
+    return this.tuples.startOf(this.tuples.count);
+  }
+
   private composite(object: object, shape: Exclude<Shape, "primitive">, path: Path): number {
     if (shape === "array") return this.array(object as readonly Value[], path);
     if (shape === "object") return this.record(object as Readonly<Record<string, Value>>, path);

@@ -1,32 +1,117 @@
-/** Compares a search with decision diagrams with the explicit search of the same random definition. */
+/** Compares a search with decision diagrams with the explicit search of the same definition. */
 import assert from "node:assert/strict";
-import { always, type CheckResult, check } from "synod";
+import fc from "fast-check";
+import { always, type Checkable, type CheckResult, check, endsOnlyWhen, type Property, type System } from "synod";
+import { resultOf } from "../../src/check/conclusion.ts";
+import { DiagramRun } from "../../src/check/diagrams.ts";
+import { limitsFrom } from "../../src/engine/limits.ts";
+import { fingerprint } from "../engine/fingerprint.ts";
+import { propertiesOf, propertyPlans, type Sights } from "../engine/random-properties.ts";
+import { textOf } from "../oracle/texts.ts";
+import type { Memory } from "../services/plain-calls.ts";
+import { plans as services, systemOf } from "../services/random-services.ts";
+import { type LivenessPlan, withBounds } from "./liveness.ts";
 import { about, type Plan } from "./subjects.ts";
 
 /** Larger state spaces are compared up to the last depth that fits within this limit. */
-const MAX_STATES = 500;
-/** No violation stops the search, so that both engines decide every property. */
+const MAX_STATES = 1_000;
+/** No violation stops a search that waits for this one, so both engines decide every property. */
 const NEVER = "never violated";
 
-export function enginesAgree(plan: Plan): Promise<void> {
-  return about(plan, async (subject) => {
-    const model = () => ({
-      name: "random",
-      parameters: {},
-      system: subject.system(),
-      properties: [...subject.properties(), always(NEVER, () => undefined)],
-    });
-    const until = [NEVER];
-    const probe = await check(model(), { until, maxStates: MAX_STATES });
-    const options = probe.frontier === 0 ? { until } : { until, maxDepth: Math.max(0, probe.depth - 1) };
-    const explicit = await check(model(), options);
-    const diagrams = await check(model(), { ...options, engine: "diagrams" });
-    assert.deepEqual(summaryOf(diagrams), summaryOf(explicit));
+/** Settings that make a small search reorder its levels, examine partial sets and collect garbage as a large one does. */
+export interface Stress {
+  readonly firstCheckpoint: number;
+  readonly collects: boolean;
+}
+
+export const stresses: fc.Arbitrary<Stress> = fc.record({
+  firstCheckpoint: fc.constantFrom(50_000, 2_000, 100, 8),
+  collects: fc.boolean(),
+});
+
+interface Defined<State> {
+  system(): System<State>;
+  properties(): readonly Property<State>[];
+}
+
+export const enginesAgree = (plan: Plan, stress: Stress): Promise<void> =>
+  about(plan, (subject) => compareEngines(subject, stress));
+
+export const servicePlans = fc.noBias(fc.record({ of: services, properties: propertyPlans }));
+
+export function enginesAgreeOnServices(
+  { of, properties }: typeof servicePlans extends fc.Arbitrary<infer Each> ? Each : never,
+  stress: Stress,
+): Promise<void> {
+  const sights: Sights<Memory> = {
+    looks: [({ servers }) => servers, ({ callers }) => callers],
+    orders: 0,
+    members: ({ servers }) => servers,
+    newcomers: ({ callers }) => callers.filter((memory) => memory > 0),
+  };
+  return compareEngines({ system: () => systemOf(of), properties: () => propertiesOf(properties, sights) }, stress);
+}
+
+/** Checks terminal states in definitions whose runs reach bounds. */
+export function enginesAgreeOnEnds(plan: LivenessPlan, stress: Stress): Promise<void> {
+  return withBounds(plan, (_, system, { looks, orders }) => {
+    const ending = (odds: number) => {
+      const look = looks[fingerprint(plan.seed, odds) % (looks.length - orders)];
+      const isEnd = (state: never) => fingerprint(plan.seed, textOf(look?.(state))) % odds > 0;
+      return endsOnlyWhen(`ends ${odds}`, isEnd as () => boolean, { upTo: plan.upTo });
+    };
+    return compareEngines({ system, properties: () => [1, 2, 10].map(ending) }, stress);
   });
 }
 
-function summaryOf({ verdict, distinct, properties, witnesses, neverEnabled, bounds }: CheckResult) {
-  const outcomes = properties.map(({ name, status, counterexample }) => [name, [status, counterexample?.steps.length]]);
+async function compareEngines<State>(defined: Defined<State>, stress: Stress): Promise<void> {
+  const model = () => ({
+    name: "random",
+    parameters: {},
+    system: defined.system(),
+    properties: [...defined.properties(), always(NEVER, () => undefined)],
+  });
+  const until = [NEVER];
+  let explicit = await check(model(), { until, maxStates: MAX_STATES });
+  const isLarge = explicit.distinct >= MAX_STATES;
+  const maxDepth = isLarge ? Math.max(0, explicit.depth - 2) : Number.POSITIVE_INFINITY;
+  if (isLarge) explicit = await check(model(), { until, maxDepth });
+  assert.deepEqual(summaryOf(await withDiagrams(model(), stress, until, maxDepth)), summaryOf(explicit));
+  if (explicit.verdict !== "violated") return;
+  // Without a depth limit, the search must find one of the violations even if the space is infinite.
+  const first = await withDiagrams(model(), stress, undefined, Number.POSITIVE_INFINITY);
+  assert.equal(first.verdict, "violated");
+  const lengths = lengthsIn(explicit);
+  for (const [name, length] of lengthsIn(first)) assert.equal(length, lengths.get(name) ?? length, name);
+  assert.ok(Math.min(...lengthsIn(first).values()) <= Math.min(...lengthsIn(explicit, "possible").values()));
+}
+
+async function withDiagrams<State>(
+  model: Checkable<State>,
+  { firstCheckpoint, collects }: Stress,
+  until: readonly string[] | undefined,
+  maxDepth: number,
+): Promise<CheckResult> {
+  const collectAt = (live: number) => (collects ? 1.2 * live : Number.POSITIVE_INFINITY);
+  const context = { seconds: () => 0, limits: () => limitsFrom({ maxDepth }), onTurn: async () => false };
+  return resultOf(model, await new DiagramRun(model, { until, firstCheckpoint, collectAt }, context).finish(), 0);
+}
+
+/** Returns the length of each counterexample, except those of one kind of property. */
+function lengthsIn({ properties }: CheckResult, except?: string): Map<string, number> {
+  return new Map(
+    properties.flatMap(({ name, kind, counterexample }) =>
+      counterexample === undefined || kind === except ? [] : [[name, counterexample.steps.length]],
+    ),
+  );
+}
+
+/** Returns the parts of a result on which the engines must agree. */
+export function summaryOf({ verdict, distinct, properties, witnesses, neverEnabled, bounds }: CheckResult) {
+  const outcomes = properties.map(({ name, status, counterexample, cutOff }) => [
+    name,
+    { status, steps: counterexample?.steps.length, cutOff: cutOff && [cutOff.steps, cutOff.ends] },
+  ]);
   const reached = witnesses.filter((each) => each.reached).map(({ name }) => name);
   return { verdict, distinct, properties: Object.fromEntries(outcomes), reached, neverEnabled, bounds };
 }

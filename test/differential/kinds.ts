@@ -4,7 +4,7 @@
  */
 import fc from "fast-check";
 import { answeredRightly } from "./answered.ts";
-import { enginesAgree } from "./diagrams.ts";
+import { enginesAgree, enginesAgreeOnEnds, enginesAgreeOnServices, servicePlans, stresses } from "./diagrams.ts";
 import { compareHistory, histories } from "./histories.ts";
 import { compareLiveness, livenessPlans } from "./liveness.ts";
 import { runRightly } from "./random-runs.ts";
@@ -57,6 +57,10 @@ export const kinds = {
     fc.double({ min: 0, max: 1, noNaN: true }),
     answeredRightly,
   ),
-  "decision diagrams": fc.asyncProperty(fc.oneof(plans, plansOfExtensions, plansOfRequests), enginesAgree),
+  "diagrams of actors": fc.asyncProperty(plansOfActors, stresses, enginesAgree),
+  "diagrams of transition systems": fc.asyncProperty(plansOfSystems, stresses, enginesAgree),
+  "diagrams of extended nodes": fc.asyncProperty(fc.oneof(plansOfExtensions, plansOfRequests), stresses, enginesAgree),
+  "diagrams of services": fc.asyncProperty(servicePlans, stresses, enginesAgreeOnServices),
+  "diagrams and terminal states": fc.asyncProperty(livenessPlans, stresses, enginesAgreeOnEnds),
   "recorded histories": fc.asyncProperty(histories, compareHistory),
 } as const;

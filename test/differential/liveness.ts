@@ -35,7 +35,7 @@ import { transitions } from "../oracle/transitions.ts";
 import { sameOnAllWalks } from "./random-runs.ts";
 import { MAX_STATES } from "./searched.ts";
 
-interface LivenessPlan<Of = ActorPlan | SystemPlan> {
+export interface LivenessPlan<Of = ActorPlan | SystemPlan> {
   readonly of: Of;
   readonly seed: number;
   readonly upTo: readonly string[];
@@ -74,13 +74,21 @@ function fairSystem({ of: plan, seed }: LivenessPlan<SystemPlan>): TransitionSys
   return { ...rest, actions: actions.map((each, at) => ({ ...each, ...fairness(at) })) };
 }
 
-export function compareLiveness({ of, ...plan }: LivenessPlan): Promise<void> {
+export function compareLiveness(plan: LivenessPlan): Promise<void> {
+  return withBounds(plan, (machine, system, sights) => livenessIn(machine, system, sights, plan));
+}
+
+/** Passes the plan's definition to a callback, because its state type depends on the plan. */
+export function withBounds(
+  { of, ...plan }: LivenessPlan,
+  then: <State, View>(machine: Bounded<State, View>, system: () => System<View>, sights: Sights<View>) => Promise<void>,
+): Promise<void> {
   if ("network" in of) {
     const definition = definedBy({ of, ...plan });
-    return livenessIn(new Actors(definition), () => actorSystem(definition), sightsOf(of), plan);
+    return then(new Actors(definition), () => actorSystem(definition), sightsOf(of));
   }
   const definition = fairSystem({ of, ...plan });
-  return livenessIn(transitions(definition), () => transitionSystem(definition), looksAt(of), plan);
+  return then(transitions(definition), () => transitionSystem(definition), looksAt(of));
 }
 
 async function livenessIn<State, View>(

@@ -1,11 +1,10 @@
 /** Checks that a set of states is closed under the steps of its system, without relying on what saturation recorded. */
 import { Image, TARGETS } from "./image.ts";
 import { Relation } from "./relation.ts";
-import type { Handle, Root, Sets, Work } from "./sets.ts";
-import { EDGES, EMPTY, END, MISS, type Store } from "./store.ts";
-
-/** The number of nodes that are checked between pauses. */
-const STRIDE = 64;
+import type { Sets } from "./sets.ts";
+import { EDGES, EMPTY, END, type Handle, MISS, type Store } from "./store.ts";
+import type { Sweep } from "./sweep.ts";
+import type { Work } from "./work.ts";
 
 /** Returns whether a set contains the initial states and all successors of its states. `sample` has some of those. */
 export function* isClosed(sets: Sets, set: Handle, sample: readonly Int32Array[]): Work<boolean> {
@@ -15,38 +14,28 @@ export function* isClosed(sets: Sets, set: Handle, sample: readonly Int32Array[]
   const contains = (path: readonly number[]) =>
     path.reduce((node, label) => (node === EMPTY ? EMPTY : store.childOf(node, label)), set.node) === END;
   if (!states.every((values) => contains(levels.pathOf(values)))) return false;
-  const nodes = store.nodesOf(set.node);
-  const root: Root = {
-    move(moved) {
-      for (const atLevel of nodes) for (const [at, node] of atLevel.entries()) atLevel[at] = moved(node);
-    },
-  };
-  return yield* sets.holding([root], areClosed(sets, nodes));
+  return (yield* sets.sweep(set.node, (sweep) => leaksOf(sets, sweep))) === EMPTY;
 }
 
 /**
- * Fires every step once more, from each node at the step's highest level. A set is closed if all of its nodes are. This
- * takes far less time and memory than the image of the whole set.
+ * Fires every step once more, from each node at the step's top. Returns END if a step leaves its node, and otherwise
+ * EMPTY. A set is closed if all of its nodes are.
  */
-function* areClosed(sets: Sets, nodes: readonly (readonly number[])[]): Work<boolean> {
-  const { store } = sets;
-  const image = new Image(store, new Relation(sets.relation.changes), TARGETS);
+function leaksOf({ store, relation }: Sets, sweep: Sweep): Work<number> {
+  const image = new Image(store, new Relation(relation.changes), TARGETS);
   const kind = store.newKind();
-  let isInside = true;
-  // An image needs to have met the steps of all lower levels.
-  for (let position = nodes.length - 1; position >= 0; position--)
-    for (const [index, node] of nodes[position]!.entries()) {
-      const arrive = (label: number, child: number) => {
-        isInside &&= isSubset(store, kind, child, store.childOf(node, label));
-      };
-      for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2)
-        image.visitLocal(position, store.words[at]!, store.words[at + 1]!, arrive);
-      if (!isInside) return false;
-      if (index % STRIDE !== 0) continue;
-      sets.collectIfDue();
-      yield;
+  return sweep.run((node, position) => {
+    const { words } = store;
+    let leaks = false;
+    const arrive = (label: number, child: number) => {
+      leaks ||= !isSubset(store, kind, child, store.childOf(node, label));
+    };
+    for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2) {
+      leaks ||= sweep.resultFor(words[at + 1]!) !== EMPTY;
+      image.visitLocal(position, words[at]!, words[at + 1]!, arrive);
     }
-  return true;
+    return leaks ? END : EMPTY;
+  });
 }
 
 function isSubset(store: Store, kind: number, some: number, all: number): boolean {

@@ -5,21 +5,24 @@
  */
 import { Layers } from "./layers.ts";
 import { Saturation } from "./saturation.ts";
-import { Handle, type Sets, type Work } from "./sets.ts";
+import type { Sets } from "./sets.ts";
 import { betterOrder } from "./sifting.ts";
-import { EMPTY } from "./store.ts";
+import { EMPTY, Handle } from "./store.ts";
+import type { Work } from "./work.ts";
 
 /** The work before the first checkpoint, and its growth from each checkpoint to the next. */
 export const FIRST_CHECKPOINT = 50_000;
 const CHECKPOINT_GROWTH = 4;
-/** The number of checkpoints at which the levels may be reordered. Starting again any later rarely pays. */
-const SIFTINGS = 5;
+/** The search starts again with another order if that promises to lower the cost by this factor. */
+const GAIN = 1.3;
 /** Saturation may never leave one infinite component, so a checkpoint adds layers for this share of its work. */
 const SHARE_OF_LAYERS = 1 / 32;
-/** The size of a checkpoint's sample, in nodes and edges: a share of its work, within these bounds. */
-const SHARE_OF_SAMPLE = 1 / 24;
-const SMALLEST_SAMPLE = 20_000;
-const LARGEST_SAMPLE = 100_000;
+/** The size of the subset that is sifted, in nodes and edges: a share of the checkpoint's work, within these bounds. */
+const SHARE_OF_SUBSET = 1 / 6;
+const SMALLEST_SUBSET = 20_000;
+const LARGEST_SUBSET = 400_000;
+/** The size of the sample whose steps are examined, as a share of that. */
+const SHARE_OF_SAMPLE = 1 / 8;
 /** The states are counted for the progress line whenever the work has grown by this factor. */
 const COUNT_GROWTH = 1.25;
 /** The number of turns of the saturation between pauses. */
@@ -36,36 +39,35 @@ export function* explore(sets: Sets, firstCheckpoint: number, examine: Examine):
   const { store } = sets;
   const start = () => new Saturation(store, sets.relation, sets.initial());
   let saturation = start();
-  for (let checkpoint = 0, work = firstCheckpoint; ; checkpoint++, work *= CHECKPOINT_GROWTH) {
+  for (let work = firstCheckpoint; ; work *= CHECKPOINT_GROWTH) {
     yield* sets.holding([saturation], saturate(sets, saturation, work));
     if (saturation.result !== EMPTY) return saturation.result;
     const nearby = yield* sets.holding([saturation], statesNearStart(sets, SHARE_OF_LAYERS * work));
     const found = saturation.found();
-    const size = Math.min(Math.max(SHARE_OF_SAMPLE * work, SMALLEST_SAMPLE), LARGEST_SAMPLE);
+    const size = Math.min(Math.max(SHARE_OF_SUBSET * work, SMALLEST_SUBSET), LARGEST_SUBSET);
     const subset = new Handle(sets.subsetOf(found, size));
     const states = new Handle(store.union(found, nearby));
-    const sample = new Handle(store.union(subset.node, nearby));
+    const sample = new Handle(store.union(sets.subsetOf(subset.node, SHARE_OF_SAMPLE * size), nearby));
     if (yield* sets.holding([saturation, subset, states, sample], examine(states, sample))) return EMPTY;
-    if (checkpoint >= SIFTINGS || subset.node === EMPTY) continue;
-    const order = yield* betterOrder(store, subset.node, sets.relation.changes.footprints);
-    if (order === undefined) continue;
-    sets.reorder(order);
+    if (subset.node === EMPTY) continue;
+    const { positions, gain } = yield* betterOrder(store, subset.node, sets.relation.changes.footprints);
+    if (gain < GAIN) continue;
+    sets.reorder(positions);
     saturation = start();
   }
 }
 
 /** Continues a saturation until it is complete or has done an amount of work. */
 function* saturate(sets: Sets, saturation: Saturation, work: number): Work {
-  const { store } = sets;
-  const end = store.work + work;
-  const isDue = () => saturation.result === EMPTY && store.work < end;
-  let countAt = store.work + work / CHECKPOINT_GROWTH;
+  const end = sets.work + work;
+  const isDue = () => saturation.result === EMPTY && sets.work < end;
+  let countAt = sets.work + work / CHECKPOINT_GROWTH;
   while (isDue()) {
     for (let left = TURNS; left > 0 && isDue(); left--) saturation.turn();
     sets.collectIfDue();
-    if (store.work >= countAt) {
+    if (sets.work >= countAt) {
       sets.count(saturation.found());
-      countAt = COUNT_GROWTH * store.work;
+      countAt = COUNT_GROWTH * sets.work;
     }
     yield;
   }
@@ -73,9 +75,9 @@ function* saturate(sets: Sets, saturation: Saturation, work: number): Work {
 
 /** Returns the states of as many layers as an amount of work yields. */
 function* statesNearStart(sets: Sets, work: number): Work<number> {
-  const end = sets.store.work + work;
+  const end = sets.work + work;
   const layers = new Layers(sets);
   let hasGrown = true;
-  while (hasGrown && sets.store.work < end) hasGrown = yield* sets.holding([layers], layers.grow());
+  while (hasGrown && sets.work < end) hasGrown = yield* sets.holding([layers], layers.grow());
   return layers.visited;
 }

@@ -2,11 +2,15 @@
  * Applies steps to sets of states. What a step changes below its last read is applied at once. What it changes above is
  * handed upwards in a *list*: a node whose labels are the chains that remain to be applied, and whose children are the
  * sets to which they belong. Reducers and observers therefore see only reachable values.
+ *
+ * The *top* of a step is the position of its highest level. The steps are applied separately for each top.
  */
 import { grown } from "../arena.ts";
 import { NONE } from "./changes.ts";
 import { type Deliveries, NO_CHAIN, type Reading, type Relation, type Step } from "./relation.ts";
 import { EDGES, EMPTY, END, MISS, type Store } from "./store.ts";
+import type { Sweep } from "./sweep.ts";
+import type { Work } from "./work.ts";
 
 /** Determines which steps an image includes, and how it labels the levels that they change. */
 export interface Labelling {
@@ -23,8 +27,14 @@ export const TARGETS: Labelling = {
 /** Yields the states of a set that have a step. */
 export const SOURCES: Labelling = { includes: () => true, labelOf: (_position, before) => before };
 
-/** Operations select the steps with a given top, which is the position of their highest level. This value selects all steps. */
-const ANY_TOP = -1;
+/** Determines how the result of an image is stored, which allows projecting it while it is built. */
+export interface Shape {
+  labelOf(position: number, label: number): number;
+  /** Converts a set whose first level is at `position`. */
+  setOf(position: number, set: number): number;
+  /** Returns the result with the edges pushed since `base`. */
+  nodeOf(position: number, base: number): number;
+}
 
 export class Image {
   /** A stack of results at the current level. Each is a chain for higher levels, a new label, and the set below it. */
@@ -45,15 +55,30 @@ export class Image {
   }
 
   /** Returns the image of a set of states under all steps. */
-  of(set: number): number {
-    // At the top, no chain remains, so the list has at most one entry.
-    const list = set === EMPTY ? EMPTY : this.stepsIn(set, 0, ANY_TOP);
-    return list === EMPTY ? EMPTY : this.store.words[list + EDGES + 1]!;
+  of(sweep: Sweep, shape: Shape = this.whole): Work<number> {
+    const { store } = this;
+    return sweep.run((node, position) => {
+      const { words, top: base } = store;
+      const arrive = (label: number, set: number) =>
+        store.push(shape.labelOf(position, label), shape.setOf(position + 1, set));
+      for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2) {
+        const below = sweep.resultFor(words[at + 1]!);
+        if (below !== EMPTY) store.push(shape.labelOf(position, words[at]!), below);
+        this.visitLocal(position, words[at]!, words[at + 1]!, arrive);
+      }
+      return shape.nodeOf(position, base);
+    });
   }
+
+  private readonly whole: Shape = {
+    labelOf: (_position, label) => label,
+    setOf: (_position, set) => set,
+    nodeOf: (_position, base) => this.store.makeSorted(base),
+  };
 
   /**
    * Visits the results of the steps whose top is `position`, from the states below one edge. The steps that
-   * start lower down must be known, which they are if `child` is saturated.
+   * start lower down must be known, which they are if this has been called for all edges below `child`.
    */
   visitLocal(position: number, label: number, child: number, visit: (label: number, child: number) => void): void {
     const base = this.size;
@@ -63,16 +88,16 @@ export class Image {
     this.size = base;
   }
 
-  /** Returns the list of the steps that start at a node's level or below. */
+  /** Returns the list of the steps with a given top that start at a node's level or below. */
   private stepsIn(node: number, position: number, top: number): number {
     const { store, relation } = this;
-    const lastStart = top === ANY_TOP ? relation.lastStart : relation.lastStartFor[top]!;
+    const lastStart = relation.lastStartFor[top]!;
     if (position > lastStart) return EMPTY;
     const known = store.recall(this.kinds.steps, node, top);
     if (known !== MISS) return known;
     const { words } = store;
     const base = this.size;
-    const startsHere = top === ANY_TOP || relation.starts[position]!.tops[top] === 1;
+    const startsHere = relation.starts[position]!.tops[top] === 1;
     for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2) {
       const label = words[at]!;
       const child = words[at + 1]!;
@@ -85,8 +110,8 @@ export class Image {
   /** Emits the steps whose first read is at this level. */
   private emitStarts(position: number, label: number, child: number, top: number): void {
     const { readings, fromBelow, fromHere } = this.relation.starts[position]!;
-    // The steps with a higher top were met when this level was saturated, so their sources are known.
-    const isKnown = top !== ANY_TOP && top < position;
+    // The steps with a higher top were met when this level was visited, so their sources are known.
+    const isKnown = top < position;
     for (let at = 0; at < readings.length; at++) {
       const reading = readings[at]!;
       if (!isKnown || reading.tops[top] === 1) this.emitReading(position, label, child, reading, top);
@@ -148,7 +173,7 @@ export class Image {
   private emitSteps(position: number, label: number, child: number, steps: readonly Step[], top: number): void {
     for (let at = 0; at < steps.length; at++) {
       const step = steps[at]!;
-      if ((top !== ANY_TOP && step.top !== top) || !this.labelling.includes(step)) continue;
+      if (step.top !== top || !this.labelling.includes(step)) continue;
       const below = this.applied(child, position + 1, step.down);
       if (below !== EMPTY) this.emit(position, label, step.up, below);
     }

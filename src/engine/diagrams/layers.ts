@@ -2,8 +2,10 @@
  * A breadth-first search on sets. Layer `d` holds the states whose shortest run has `d` steps. It is much slower than
  * saturation, which knows no depths, and is used to find shortest runs.
  */
-import { Handle, type Root, type Sets, type Work } from "./sets.ts";
-import { EMPTY } from "./store.ts";
+
+import type { Sets } from "./sets.ts";
+import { EMPTY, Handle, type Root } from "./store.ts";
+import type { Work } from "./work.ts";
 
 /** The states of a run, each as the ids of its components. */
 export type Run = readonly Int32Array[];

@@ -5,8 +5,9 @@ import { cutOffsIn } from "../../define/system.ts";
 import { Evaluator } from "../evaluation/evaluator.ts";
 import { type Run, shortestRunInto } from "./layers.ts";
 import { SetEvaluator } from "./set-evaluator.ts";
-import { Handle, type Sets, type Work } from "./sets.ts";
-import { EMPTY } from "./store.ts";
+import type { Sets } from "./sets.ts";
+import { EMPTY, Handle } from "./store.ts";
+import type { Work } from "./work.ts";
 
 /** The terminal states that a bound leaves undecided: their number, and the bounds and depth of the shallowest. */
 interface OpenEnds {

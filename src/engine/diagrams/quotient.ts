@@ -5,7 +5,7 @@
 import { memoised } from "../../define/memo.ts";
 import type { Inbox } from "../../define/nodes/network.ts";
 import { type Change, NONE } from "./changes.ts";
-import type { Labelling } from "./image.ts";
+import type { Labelling, Shape } from "./image.ts";
 import type { Level, Levels } from "./levels.ts";
 import { isPair, type Pairs } from "./pairs.ts";
 import type { Step } from "./relation.ts";
@@ -84,22 +84,24 @@ export class Quotient implements Labelling {
     return moved === undefined || places.some((place) => hasType(moved, this.typeAt(place)));
   };
 
-  /** Projects a set whose levels are `from`, which must include the kept ones. */
-  project(store: Store, set: number, from: readonly Level[]): number {
+  /** Returns the projection of sets whose levels are `from`, which must include the kept ones. */
+  projection(store: Store, from: readonly Level[]): Shape {
     const kind = store.newKind();
     const isKept = from.map((level) => this.kept.includes(level));
     const last = isKept.lastIndexOf(true);
-    const visit = (node: number, depth: number): number => {
+    const labelOf = (depth: number, label: number) => (isKept[depth] ? this.classOf(from[depth]!.position, label) : 0);
+    const nodeOf = (depth: number, base: number) => (isKept[depth] ? store.makeSorted(base) : store.unite(base));
+    const setOf = (depth: number, node: number): number => {
+      if (node === EMPTY) return EMPTY;
       if (depth > last) return END;
       const known = store.recall(kind, node, 0);
       if (known !== MISS) return known;
-      const { position } = from[depth]!;
       const { words, top: base } = store;
       for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2)
-        store.push(isKept[depth] ? this.classOf(position, words[at]!) : 0, visit(words[at + 1]!, depth + 1));
-      return store.remember(kind, node, 0, isKept[depth] ? store.makeSorted(base) : store.unite(base));
+        store.push(labelOf(depth, words[at]!), setOf(depth + 1, words[at + 1]!));
+      return store.remember(kind, node, 0, nodeOf(depth, base));
     };
-    return set === EMPTY ? EMPTY : visit(set, 0);
+    return { labelOf, setOf, nodeOf };
   }
 
   /** Returns the states or steps of a set whose projection lies in `projected`. */

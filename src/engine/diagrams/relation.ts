@@ -22,7 +22,7 @@ type Tops = Uint8Array;
 
 /** A source that has read the levels above `position`, and reads that one next. */
 export interface Reading {
-  /** Identifies the reading in the cache, even after a position or -1 has been added to it. */
+  /** Identifies the reading in the cache, even after a position has been added to it. */
   readonly id: number;
   readonly position: number;
   /** The tops of the known steps from this source. */
@@ -117,7 +117,8 @@ export class Relation {
   /** `labels` has the labels of the first levels in `order`. */
   private readingOf(source: Source, order: readonly Level[], labels: readonly number[], tops: Tops): Reading {
     const level = order[labels.length]!;
-    const { isBudget = false } = this.changes.levels.space.system.components[level.component]!;
+    const { components } = this.changes.levels.space.system;
+    const isBudget = source.reads.includes(level) && components[level.component]!.isBudget === true;
     return this.newReading(level.position, tops, (label) => {
       if (isBudget && this.stopsAtSpentBudgets && level.domain.values[label] === 0) return NO_STEPS;
       const read = [...labels, label];
@@ -133,7 +134,7 @@ export class Relation {
       if (Array.isArray(next)) for (const { top } of next) tops[top] = 1;
       return next;
     });
-    const id = ++this.readings * (tops.length + 1);
+    const id = ++this.readings * tops.length;
     if (id + tops.length >= 2 ** 31)
       throw new SynodError("tooLarge", "the actions read too many combinations of values");
     return { id, position, tops, after };

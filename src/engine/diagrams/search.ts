@@ -17,8 +17,9 @@ import { explore, FIRST_CHECKPOINT } from "./exploration.ts";
 import { Layers, type Run, shortestRunInto } from "./layers.ts";
 import { Progress } from "./progress.ts";
 import { type OnHit, PropertyThrew, SetEvaluator } from "./set-evaluator.ts";
-import { Handle, Sets, type Work } from "./sets.ts";
-import { EMPTY } from "./store.ts";
+import { Sets } from "./sets.ts";
+import { EMPTY, Handle } from "./store.ts";
+import type { Work } from "./work.ts";
 
 export interface DiagramOptions {
   readonly limits: Limits;
@@ -34,7 +35,7 @@ export interface DiagramOptions {
 /** The number of states that the final audits recheck. */
 const AUDITED = 64;
 
-const collectAt = (live: number) => Math.max(2 ** 25, 2 * live);
+const collectAt = (live: number) => Math.max(2 ** 25, 3 * live);
 
 /** Abandons an operation at a limit. */
 class Stopped extends Error {

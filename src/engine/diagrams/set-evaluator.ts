@@ -6,10 +6,11 @@
 import type { Property } from "../../define/property.ts";
 import { SynodError } from "../../errors.ts";
 import type { Evaluator, TrackedProperty } from "../evaluation/evaluator.ts";
-import type { Labelling } from "./image.ts";
+import { Image } from "./image.ts";
 import { Quotient } from "./quotient.ts";
-import { Handle, type Sets, type Work } from "./sets.ts";
-import { EDGES, EMPTY, END } from "./store.ts";
+import type { Sets } from "./sets.ts";
+import { EDGES, EMPTY, END, Handle } from "./store.ts";
+import type { Work } from "./work.ts";
 
 /** The number of whole states that are evaluated first, to learn most of the places that will be read. */
 const SAMPLE = 24;
@@ -55,7 +56,7 @@ export class SetEvaluator<State> {
       decidedAt < 0 && (subject === "states" || property.kind === "step");
     const open = [...parts.keys()].filter((part) => isOpen(parts[part]!.tracked));
     this.warmUp(set.node, subject, evaluator.properties.filter(isOpen));
-    const labelled = (labelling: Labelling) => (subject === "states" ? set.node : sets.image(set.node, labelling));
+    const everything = () => (subject === "states" ? set.node : sets.image(set.node, pairs.labelling));
     // One projection for all parts is much smaller than the set, so each part's own projection starts from it.
     let joint: Quotient | undefined;
     const jointly = new Handle(EMPTY);
@@ -68,18 +69,27 @@ export class SetEvaluator<State> {
             pairs,
             open.slice(at).flatMap((each) => [...parts[each]!.reads]),
           );
-          jointly.node = joint.project(store, labelled(joint), levels.ordered);
+          jointly.node = yield* this.projected(set.node, subject, joint);
         }
         sets.collectIfDue(jointly);
         const quotient = new Quotient(levels, pairs, reads).dropConstantLevels();
-        const locate = (some: number) => store.pathIn(quotient.restrict(store, labelled(pairs.labelling), some));
-        const projected = quotient.project(store, jointly.node, joint.kept);
+        const locate = (some: number) => store.pathIn(quotient.restrict(store, everything(), some));
+        const projected = quotient.projection(store, joint.kept).setOf(0, jointly.node);
         paths = yield* new Walk(sets, evaluator, part, quotient, locate).decidedIn(projected, "first");
         if (paths === TOO_NARROW || paths === EMPTY) continue;
         tracked.decidedAt = 0;
         onHit(tracked.property, () => locate(paths));
       }
     }
+  }
+
+  /** Projects a set or the steps from it. The steps are projected as they are found, since there are far more. */
+  private *projected(set: number, subject: "states" | "steps", quotient: Quotient): Work<number> {
+    const { sets } = this;
+    const { store, levels, relation } = sets;
+    const shape = quotient.projection(store, levels.ordered);
+    if (subject === "states") return shape.setOf(0, set);
+    return yield* sets.sweep(set, (sweep) => new Image(store, relation, quotient).of(sweep, shape));
   }
 
   /** Returns the states of a set that satisfy the evaluator's only property, which must be a witness. */
@@ -90,7 +100,7 @@ export class SetEvaluator<State> {
     for (;;) {
       const quotient = new Quotient(levels, pairs, evaluator.parts[0]!.reads).dropConstantLevels();
       const locate = (paths: number) => store.pathIn(quotient.restrict(store, set, paths));
-      const projected = quotient.project(store, set, levels.ordered);
+      const projected = quotient.projection(store, levels.ordered).setOf(0, set);
       const paths = yield* new Walk(this.sets, evaluator, 0, quotient, locate).decidedIn(projected, "all");
       if (paths !== TOO_NARROW) return quotient.restrict(store, set, paths);
     }

@@ -8,29 +8,13 @@ import { Image, type Labelling, SOURCES, TARGETS } from "./image.ts";
 import { Levels } from "./levels.ts";
 import { Pairs } from "./pairs.ts";
 import { Relation } from "./relation.ts";
-import { EDGES, EMPTY, END, Store, type StoreOptions } from "./store.ts";
+import { EDGES, EMPTY, END, type Root, Store, type StoreOptions } from "./store.ts";
+import { Sweep } from "./sweep.ts";
 import { repeatableDraws } from "./trial-runs.ts";
+import { completed, type Work } from "./work.ts";
 
-/** A computation that pauses often, so that it can run in time slices. */
-export type Work<Result = void> = Generator<void, Result>;
-
-/** Something that refers to nodes. While it is held, garbage collection keeps them, and tells it where they move. */
-export interface Root {
-  move(moved: (node: number) => number): void;
-}
-
-/** A reference to one node. */
-export class Handle implements Root {
-  node: number;
-
-  constructor(node: number) {
-    this.node = node;
-  }
-
-  move(moved: (node: number) => number): void {
-    this.node = moved(this.node);
-  }
-}
+/** Storing this many parts of values takes about as long as one operation on diagrams. */
+const PARTS_PER_OPERATION = 4;
 
 export class Sets<State = unknown> {
   readonly space: Space<State>;
@@ -45,7 +29,6 @@ export class Sets<State = unknown> {
   /** The number of expansions of each group, and the number of effects that they returned. */
   private readonly expansions: number[];
   private effects = 0;
-  private readonly draw = repeatableDraws();
 
   constructor(space: Space<State>, options: StoreOptions) {
     // With one word per component, the ids of a state are a row that an evaluator can read.
@@ -70,9 +53,19 @@ export class Sets<State = unknown> {
 
   /** May collect garbage, after which only the nodes of the held roots and of the given ones are valid. */
   collectIfDue(...roots: readonly Root[]): void {
-    this.store.collectIfDue((moved) => {
-      for (const root of new Set([...this.roots, ...roots])) root.move(moved);
-    });
+    if (this.store.isCollectionDue) this.store.collect(new Set([...this.roots, ...roots]));
+  }
+
+  /** Visits the nodes of a set from the bottom up, collecting garbage in between. */
+  *sweep(set: number, work: (sweep: Sweep) => Work<number>): Work<number> {
+    const sweep = new Sweep(this.store, set);
+    const steps = work(sweep);
+    for (;;) {
+      const step = steps.next();
+      if (step.done) return step.value;
+      this.collectIfDue(sweep);
+      yield;
+    }
   }
 
   /** Returns the number of states in a set of reachable states. */
@@ -95,6 +88,11 @@ export class Sets<State = unknown> {
     return effects;
   };
 
+  /** The work done so far. New values count too, or a list that grows without end would take quadratic time. */
+  get work(): number {
+    return this.store.work + this.space.interner.size / PARTS_PER_OPERATION;
+  }
+
   get learned(): Learned {
     const { expansions, effects } = this;
     const most = Math.max(0, ...expansions);
@@ -107,7 +105,7 @@ export class Sets<State = unknown> {
     const { levels } = this;
     levels.arrange(positions.map((position) => levels.ordered[position]!));
     this.relation = new Relation(this.relation.changes);
-    this.store.collect(() => {});
+    this.store.collect(new Set());
   }
 
   initial(): number {
@@ -119,7 +117,7 @@ export class Sets<State = unknown> {
   }
 
   image(set: number, labelling: Labelling = TARGETS): number {
-    return new Image(this.store, this.relation, labelling).of(set);
+    return completed(new Image(this.store, this.relation, labelling).of(new Sweep(this.store, set)));
   }
 
   /** Returns the states of a set that have no step. */
@@ -135,13 +133,15 @@ export class Sets<State = unknown> {
       const selected = cutOffs.filter(({ bound }) => isSelected(bound));
       return selected.map(({ event }): Effect => ({ event, action: null, writes: [], updates: [] }));
     };
-    return new Image(this.store, new Relation(new Changes(this.levels, expand), "beyond budgets"), SOURCES).of(set);
+    const relation = new Relation(new Changes(this.levels, expand), "beyond budgets");
+    return completed(new Image(this.store, relation, SOURCES).of(new Sweep(this.store, set)));
   }
 
   /** Returns the ids of some random states of a set. The states are distinct, so there may be fewer than `count`. */
   sampleOf(set: number, count: number): Int32Array[] {
     if (set === EMPTY) return [];
-    const paths = Array.from({ length: count }, () => this.store.pathIn(set, this.draw));
+    const draw = repeatableDraws();
+    const paths = Array.from({ length: count }, () => this.store.pathIn(set, draw));
     return [...new Map(paths.map((path) => [path.join(), path])).values()].map((path) => this.levels.idsOf(path));
   }
 
@@ -151,15 +151,13 @@ export class Sets<State = unknown> {
    */
   subsetOf(set: number, size: number): number {
     const { store } = this;
-    const sizeOf = (each: number) => {
-      const { nodes, edges } = store.measure(each);
-      return nodes + edges;
-    };
+    const sizeOf = (each: number) => store.measure(each).size;
     if (sizeOf(set) <= 2 * size) return set;
     const seen = this.levels.ordered.map(() => new Set<number>());
+    const draw = repeatableDraws();
     for (let count = 8; ; count *= 2) {
       for (let left = count; left > 0; left--)
-        for (const [position, label] of store.pathIn(set, this.draw).entries()) seen[position]!.add(label);
+        for (const [position, label] of store.pathIn(set, draw).entries()) seen[position]!.add(label);
       const combinations = seen.reduceRight((child, labels) => {
         const base = store.top;
         for (const label of labels) store.push(label, child);

@@ -5,8 +5,8 @@
  */
 import { sum } from "../../base/numbers.ts";
 import type { Level } from "./levels.ts";
-import type { Work } from "./sets.ts";
 import { EDGES, type Store } from "./store.ts";
+import type { Work } from "./work.ts";
 
 /** The nodes of one level. Node `n` has the edges from `starts[n]` to `starts[n + 1]`. */
 interface Layer {
@@ -22,21 +22,19 @@ const ROUNDS = 3;
 const PROGRESS = 0.97;
 /** A level stops moving in one direction once the diagram has grown by this factor. */
 const GROWTH = 1.4;
-/** A new order is worth starting again for if it lowers the cost by this factor. */
-const GAIN = 1.3;
 
 const sizeOf = ({ starts, labels }: Layer) => starts.length + labels.length;
 const totalOf = (layers: readonly Layer[]) => sum(layers.map(sizeOf));
 
 /**
- * Returns the current positions in a much better order for a set, or undefined if none was found. Each footprint has
- * the levels that some step reads or changes.
+ * Returns the current positions in the best order found for a set, and the factor by which that lowers the cost. Each
+ * footprint has the levels that some step reads or changes.
  */
 export function* betterOrder(
   store: Store,
   set: number,
   footprints: readonly (readonly Level[])[],
-): Work<number[] | undefined> {
+): Work<{ readonly positions: number[]; readonly gain: number }> {
   const original = layersOf(store, set);
   const swapper = new Swapper(original.reduce((most, { labels }) => labels.reduce(larger, most), 0) + 1);
   const costOf = (layers: readonly Layer[]) => costOfSteps(footprints, layers);
@@ -49,7 +47,7 @@ export function* betterOrder(
     }
     if (costOf(best) > PROGRESS * before) break;
   }
-  return GAIN * costOf(best) < costOf(original) ? best.map(({ position }) => position) : undefined;
+  return { positions: best.map(({ position }) => position), gain: costOf(original) / costOf(best) || 1 };
 }
 
 const larger = (a: number, b: number) => Math.max(a, b);

@@ -28,7 +28,9 @@ const MINUS = 2;
 const INTERSECTION = 3;
 
 const FIRST_SLOTS = 1 << 10;
-const MOST_CACHED = 1 << 22;
+/** The cache grows to this many entries, and beyond that only with the live nodes, up to a limit. */
+const CACHED = 1 << 22;
+const MOST_CACHED = 1 << 26;
 /** Offsets are positive 32-bit integers. */
 const MOST_WORDS = 2 ** 31 - 1;
 /** Limits are checked once in this many operations. It must be a power of two. */
@@ -38,8 +40,23 @@ const FEW = 24;
 /** The half of a 64-bit integer that is more significant. */
 const HIGH = endianness() === "LE" ? 1 : 0;
 
-/** Replaces every live node `n` with `moved(n)`. */
-type Roots = (moved: (node: number) => number) => void;
+/** Something that refers to nodes. While it is held, garbage collection keeps them, and tells it where they move. */
+export interface Root {
+  move(moved: (node: number) => number): void;
+}
+
+/** A reference to one node. */
+export class Handle implements Root {
+  node: number;
+
+  constructor(node: number) {
+    this.node = node;
+  }
+
+  move(moved: (node: number) => number): void {
+    this.node = moved(this.node);
+  }
+}
 
 export interface StoreOptions {
   /** Called regularly. It may throw to abandon the operation, and must do so if `isFull` is set. */
@@ -132,7 +149,7 @@ export class Store {
     this.table = new Int32Array(2 * this.table.length);
     this.fillTable();
     // Entries stay valid where they are, and half of them are found again.
-    const entries = Math.min(this.table.length / 2, MOST_CACHED);
+    const entries = Math.min(this.table.length / 2, CACHED);
     if (4 * entries > this.cache.length) this.cache = grown(this.cache, 4 * entries);
   }
 
@@ -328,32 +345,41 @@ export class Store {
     return path;
   }
 
-  /** Returns the exact number of paths in a set, and the size of its diagram. */
-  measure(set: number): { readonly paths: bigint; readonly nodes: number; readonly edges: number } {
-    const { words } = this;
-    const counts = [0n, 1n];
-    const marked: number[] = [];
-    let edges = 0;
-    const pathsOf = (node: number): bigint => {
-      if (node <= END) return counts[node]!;
-      if (words[node + MARK] !== 0) return counts[words[node + MARK]!]!;
-      let paths = 0n;
-      for (let at = node + EDGES, end = this.endOf(node); at < end; at += 2) paths += pathsOf(words[at + 1]!);
-      edges += words[node]!;
-      words[node + MARK] = counts.push(paths) - 1;
-      marked.push(node);
-      return paths;
-    };
-    const paths = pathsOf(set);
-    for (const node of marked) words[node + MARK] = 0;
-    return { paths, nodes: marked.length, edges };
+  /** Returns the exact number of paths in a set, and the size of its diagram in nodes and edges. */
+  measure(set: number): { readonly paths: bigint; readonly size: number } {
+    let size = 0;
+    const rounded = this.sumOver(set, [0, 1], (sum, paths) => {
+      size++;
+      return sum + paths;
+    });
+    // Floating-point numbers are much faster, and exact up to 2^53.
+    const paths = Number.isSafeInteger(rounded.sum) ? rounded : this.sumOver(set, [0n, 1n], (sum, each) => sum + each);
+    return { paths: BigInt(paths.sum), size: size + rounded.nodes };
   }
 
-  /** Returns the nodes of a set that is not empty, level by level. */
+  /** Adds up the paths of a set. `counts` starts with the numbers zero and one. */
+  private sumOver<Count>(set: number, counts: Count[], add: (sum: Count, paths: Count) => Count) {
+    const { words } = this;
+    const marked: number[] = [];
+    const pathsOf = (node: number): Count => {
+      if (node <= END) return counts[node]!;
+      if (words[node + MARK] !== 0) return counts[words[node + MARK]!]!;
+      let sum: Count = counts[EMPTY]!;
+      for (let at = node + EDGES, end = this.endOf(node); at < end; at += 2) sum = add(sum, pathsOf(words[at + 1]!));
+      words[node + MARK] = counts.push(sum) - 1;
+      marked.push(node);
+      return sum;
+    };
+    const sum = pathsOf(set);
+    for (const node of marked) words[node + MARK] = 0;
+    return { sum, nodes: marked.length };
+  }
+
+  /** Returns the nodes of a set, level by level. */
   nodesOf(set: number): number[][] {
     const { words } = this;
     const levels: number[][] = [];
-    for (let nodes = [set]; nodes[0] !== END; ) {
+    for (let nodes = [set]; nodes[0]! > END; ) {
       levels.push(nodes);
       const children: number[] = [];
       for (const node of nodes)
@@ -368,15 +394,15 @@ export class Store {
     return levels;
   }
 
-  /** Collects garbage if there is enough of it. No operation may be in progress. */
-  collectIfDue(roots: Roots): void {
-    if (this.end >= this.options.collectAt(this.live)) this.collect(roots);
+  /** Whether there may be enough garbage to collect. */
+  get isCollectionDue(): boolean {
+    return this.end >= this.options.collectAt(this.live);
   }
 
-  /** Frees the nodes that no root reaches, and moves the others together. */
-  collect(roots: Roots): void {
+  /** Frees the nodes that no root reaches, and moves the others together. No operation may be in progress. */
+  collect(roots: ReadonlySet<Root>): void {
     const { words, end } = this;
-    roots((node) => this.mark(node));
+    for (const root of roots) root.move((node) => this.mark(node));
     // The mark of a live node becomes its new offset.
     let out = FIRST_NODE;
     for (let node = FIRST_NODE; node < end; node = this.endOf(node)) {
@@ -385,7 +411,7 @@ export class Store {
       out += this.endOf(node) - node;
     }
     const moved = (node: number) => (node <= END ? node : words[node + MARK]!);
-    roots(moved);
+    for (const root of roots) root.move(moved);
     for (let node = FIRST_NODE; node < end; node = this.endOf(node)) {
       if (words[node + MARK] === 0) continue;
       for (let at = node + EDGES, last = this.endOf(node); at < last; at += 2) words[at + 1] = moved(words[at + 1]!);
@@ -417,7 +443,9 @@ export class Store {
       node = next;
     }
     this.live = this.end;
-    this.cache.fill(0);
+    const cached = Math.min(2 ** Math.floor(Math.log2(2 * this.live)), 4 * MOST_CACHED);
+    if (cached > this.cache.length) this.cache = new Int32Array(cached);
+    else this.cache.fill(0);
     this.table.fill(EMPTY);
     this.fillTable();
   }

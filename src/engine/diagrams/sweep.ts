@@ -1,0 +1,52 @@
+/** Computes a result for every node of a set, from the bottom up. It can pause and collect garbage between any two. */
+import { EMPTY, END, type Root, type Store } from "./store.ts";
+import type { Work } from "./work.ts";
+
+/** The number of nodes that are visited between pauses. */
+const STRIDE = 64;
+
+export class Sweep implements Root {
+  /** The nodes of each level that is still needed, in ascending order. Garbage collection preserves that order. */
+  private readonly nodes: Int32Array[];
+  /** The results for the level below the current one, and for the current one. */
+  private below: Int32Array = new Int32Array(0);
+  private current: Int32Array = new Int32Array(0);
+
+  constructor(store: Store, set: number) {
+    this.nodes = store.nodesOf(set).map((nodes) => Int32Array.from(nodes).sort());
+  }
+
+  /** Returns the result for the whole set. Every result must be a node. */
+  *run(visit: (node: number, position: number) => number): Work<number> {
+    const { nodes } = this;
+    let visited = 0;
+    for (let position = nodes.length - 1; position >= 0; position--) {
+      nodes.length = Math.min(nodes.length, position + 2);
+      this.below = this.current;
+      this.current = new Int32Array(nodes[position]!.length);
+      for (let at = 0; at < this.current.length; at++) {
+        this.current[at] = visit(nodes[position]![at]!, position);
+        if (++visited % STRIDE === 0) yield;
+      }
+    }
+    return this.current[0] ?? EMPTY;
+  }
+
+  /** Returns the result for a child of the node that is being visited. That for END is EMPTY. */
+  resultFor(child: number): number {
+    if (child === END) return EMPTY;
+    const nodes = this.nodes[this.nodes.length - 1]!;
+    let low = 0;
+    for (let high = nodes.length - 1; low < high; ) {
+      const middle = (low + high) >> 1;
+      if (nodes[middle]! < child) low = middle + 1;
+      else high = middle;
+    }
+    return this.below[low]!;
+  }
+
+  move(moved: (node: number) => number): void {
+    for (const all of [...this.nodes, this.below, this.current])
+      for (let at = 0; at < all.length; at++) all[at] = moved(all[at]!);
+  }
+}
