@@ -1,5 +1,5 @@
 /** Summary statistics. The median is the reported figure; the minimum and maximum show how noisy the machine was. */
-import type { CheckerName } from "./checkers/checker.ts";
+import type { CheckerName, Counts } from "./checkers/checker.ts";
 import type { Measurement } from "./measure.ts";
 import type { Cost } from "./process.ts";
 
@@ -24,7 +24,7 @@ export interface Figures {
 
 export interface Search {
   readonly distinct: number;
-  readonly generated: number;
+  readonly generated?: number;
   /** Per second of CPU time. Undefined if the run was too short to time. */
   readonly rates: Rates | undefined;
   /** Peak memory of the process divided by the number of states. */
@@ -35,7 +35,7 @@ export interface Search {
 
 export interface Rates {
   readonly statesPerSecond: number;
-  readonly transitionsPerSecond: number;
+  readonly transitionsPerSecond?: number;
 }
 
 export function figuresOf({ checker, counts, costs, emptyRss, preparation }: Measurement): Figures {
@@ -52,13 +52,16 @@ export function figuresOf({ checker, counts, costs, emptyRss, preparation }: Mea
     preparation,
     search: counts && {
       ...counts,
-      rates: isMeasurable(cpu)
-        ? { statesPerSecond: counts.distinct / cpu.median, transitionsPerSecond: counts.generated / cpu.median }
-        : undefined,
+      rates: isMeasurable(cpu) ? ratesOf(counts, cpu.median) : undefined,
       bytesPerState: rss.median / counts.distinct,
       netBytesPerState: Math.max(0, rss.median - emptyRss) / counts.distinct,
     },
   };
+}
+
+function ratesOf({ distinct, generated }: Counts, seconds: number): Rates {
+  const statesPerSecond = distinct / seconds;
+  return generated === undefined ? { statesPerSecond } : { statesPerSecond, transitionsPerSecond: generated / seconds };
 }
 
 export function spread(values: readonly number[]): Spread {

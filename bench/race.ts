@@ -21,7 +21,7 @@ export interface Skipped {
 }
 
 export function raced(row: Row, runs: number): Result {
-  const invited = (["synod", ...row.against] as const).map((name) => CHECKERS[name]);
+  const invited = [row.subject ?? "synod", ...row.against].map((name) => CHECKERS[name]);
   const skipped = invited.flatMap(absence);
   const present = invited.filter(({ name }) => !skipped.some(({ checker }) => checker === name));
   return { row, figures: measure(row, present, runs).map(figuresOf), skipped };

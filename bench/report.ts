@@ -78,7 +78,7 @@ function resultText({ row, figures, skipped }: Result): string {
 
 function cells(figures: Figures, synod: Figures | undefined): string[] {
   const { checker, cpu, wall, rss, preparation, search } = figures;
-  const isSynod = checker === "synod" || synod === undefined;
+  const isSynod = figures === synod || synod === undefined;
   return [
     checker,
     spreadText(cpu),
@@ -88,7 +88,7 @@ function cells(figures: Figures, synod: Figures | undefined): string[] {
       ? ["", "", ""]
       : [
           rateText(search.rates?.statesPerSecond),
-          count(search.generated),
+          search.generated === undefined ? "" : count(search.generated),
           rateText(search.rates?.transitionsPerSecond),
         ]),
     megabytes(rss.median),

@@ -1,8 +1,8 @@
 /**
- * The benchmark rows. Each gives a model, its size, the expected number of states, and the checkers to compare with. At
- * least two of TLC, Stateright, SPIN and rumur agree on the counts, and any other count aborts the benchmark. Two-phase
- * commit has 2^n + 4^n + 6^n states: each of the n resource managers has two possible states after a commit, four
- * before the decision, and six after an abort.
+ * The benchmark rows. Each gives a model, its size, the expected number of states, and the checkers to compare with. Where
+ * they can, at least two of TLC, Stateright, SPIN and rumur agree on the count. Any other aborts the benchmark.
+ * Two-phase commit has 2^n + 4^n + 6^n states: each of the n resource managers has two possible states after a
+ * commit, four before the decision, and six after an abort.
  */
 import type { CheckerName, Job, Size } from "./checkers/checker.ts";
 
@@ -12,6 +12,8 @@ export type Weight = "small" | "large";
 export interface Row extends Job {
   readonly name: string;
   readonly weight: Weight;
+  /** How Synod is run. The default is `synod`, the explicit search on one thread. */
+  readonly subject?: CheckerName;
   readonly against: readonly CheckerName[];
   /** The smallest instance of the model, used to measure the fixed memory overhead. */
   readonly smallest: Size;
@@ -63,7 +65,27 @@ export const ROWS: readonly Row[] = [
   withFourInvariants(
     row("multi-paxos/pipelining", { losses: 4, duplications: 2 }, 6_817_375, "large", ["two threads", "yardstick"]),
   ),
+  withDiagrams(row("two-phase-commit", { rms: 9 }, 10_340_352, "large", ["spin"])),
+  withDiagrams(row("lamport-paxos", { ballots: 4, values: 2 }, 8_220_065, "large", ["spin"])),
+  // No other checker can finish these. The prototype of the engine found the same counts.
+  byDefault("replicated-log/members", { servers: 3 }, 39_606_611_290),
+  byDefault("multi-paxos/snapshots-announced", { epochs: 3 }, 22_012_109_203),
+  byDefault("replicated-log", { clients: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" }, 1_222_339_064),
 ];
+
+function withDiagrams(row: Row): Row {
+  return { ...row, name: `${row.name}, diagrams`, subject: "diagrams" };
+}
+
+function byDefault(model: string, size: Size, distinct: number): Row {
+  const name = `${nameOf(model, size)}, by default`;
+  return {
+    ...row(model, size, distinct, "large", ["yardstick"]),
+    name,
+    subject: "default",
+    smallest: SMALLEST[model] ?? {},
+  };
+}
 
 function withFourInvariants(row: Row): Row {
   const properties = ["agreement", "learns-only-chosen", "executes-in-order", "exactly-once"];

@@ -4,10 +4,19 @@
  */
 import type { Tool } from "../tools.ts";
 
-export type CheckerName = "synod" | "two threads" | "spin" | "rumur" | "naive" | "node" | "yardstick";
+export type CheckerName =
+  | "synod"
+  | "two threads"
+  | "diagrams"
+  | "default"
+  | "spin"
+  | "rumur"
+  | "naive"
+  | "node"
+  | "yardstick";
 
 /** Model parameters under their Synod names. The SPIN and rumur models use the same names in upper case. */
-export type Size = Readonly<Record<string, number>>;
+export type Size = Readonly<Record<string, number | string>>;
 
 export interface Job {
   readonly model: string;
@@ -25,8 +34,8 @@ export interface Command {
 
 export interface Counts {
   readonly distinct: number;
-  /** Generated states, including duplicates and the initial state. SPIN rounds large values. */
-  readonly generated: number;
+  /** Generated states, including duplicates and the initial state. SPIN rounds them, and diagrams do not know them. */
+  readonly generated?: number;
 }
 
 export interface Checker {

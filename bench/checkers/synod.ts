@@ -9,9 +9,9 @@ export const BUILT = join(ROOT, "dist", "cli.cjs");
 export const synod: Checker = {
   name: "synod",
   about:
-    "the built package, `synod check <model> --workers 1 --reporter json`: exact, breadth-first, one thread, with all properties unless some are named",
+    "the built package, `synod check <model> --engine explicit --workers 1 --reporter json`: exact, breadth-first, one thread, with all properties unless some are named",
   needs: [],
-  prepare: (job) => check(job, 1),
+  prepare: (job) => check(job, ["--engine", "explicit", "--workers", "1"]),
   countsIn: synodCounts,
 };
 
@@ -19,14 +19,30 @@ export const twoThreads: Checker = {
   name: "two threads",
   about: "the same command with `--workers 2`, which reduces wall-clock time",
   needs: [],
-  prepare: (job) => check(job, 2),
+  prepare: (job) => check(job, ["--engine", "explicit", "--workers", "2"]),
   countsIn: synodCounts,
 };
 
-function check({ model, size, properties = [] }: Job, workers: number): Command {
+export const diagrams: Checker = {
+  name: "diagrams",
+  about: "`synod check <model> --engine diagrams --reporter json`: exact, one thread, with all properties",
+  needs: [],
+  prepare: (job) => check(job, ["--engine", "diagrams"]),
+  countsIn: synodCounts,
+};
+
+export const byDefault: Checker = {
+  name: "default",
+  about: "`synod check <model> --reporter json`, which chooses the engine and the threads itself, with all properties",
+  needs: [],
+  prepare: (job) => check(job, []),
+  countsIn: synodCounts,
+};
+
+function check({ model, size, properties = [] }: Job, options: readonly string[]): Command {
   const parameters = Object.entries(size).flatMap(([name, value]) => ["--set", `${name}=${value}`]);
   const some = properties.flatMap((name) => ["--property", name]);
-  const args = [BUILT, "check", model, ...parameters, ...some, "--workers", String(workers), "--reporter", "json"];
+  const args = [BUILT, "check", model, ...parameters, ...some, ...options, "--reporter", "json"];
   return { program: process.execPath, args };
 }
 
@@ -34,7 +50,7 @@ interface Report {
   readonly models: readonly {
     readonly verdict: string;
     readonly distinct: number;
-    readonly generated: number;
+    readonly generated?: number;
     readonly frontier: number;
   }[];
 }
@@ -44,5 +60,5 @@ export function synodCounts(output: string): Counts {
   if (model === undefined) throw new BenchFailure("Synod did not check any model");
   const { verdict, distinct, generated, frontier } = model;
   if (verdict !== "held" || frontier !== 0) throw new BenchFailure(`Synod's verdict is ${verdict}, not held`);
-  return { distinct, generated };
+  return { distinct, ...(generated !== undefined && { generated }) };
 }

@@ -213,7 +213,9 @@ function unchangedFields<State>({ projections }: Space<State>, evaluator: Evalua
     if (property.kind === "sometimes" || evaluations > spans.length) return [];
     const fields = [...reads].flatMap((number) => {
       const { projection, domain } = projections.places[number]!;
-      return projection?.field === undefined || domain.values[0] === undefined ? [] : [projection.field];
+      return projection?.field === undefined || projection.isDerived || domain.values[0] === undefined
+        ? []
+        : [projection.field];
     });
     if (fields.length === 0) return [];
     return [`no handler changes ${[...new Set(fields)].join(", ")}, which property ${property.name} reads`];

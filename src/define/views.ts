@@ -6,6 +6,7 @@
 import { types } from "node:util";
 import { SynodError } from "../errors.ts";
 import { memoised } from "./memo.ts";
+import { requireKnown } from "./names.ts";
 import { freeze } from "./purity/freeze.ts";
 import { PRINTED, printedAsRead } from "./shown.ts";
 import type { Projection, Read } from "./system.ts";
@@ -69,8 +70,9 @@ export function withComponents<T extends object>(holder: T, read: Read, componen
   for (const [name, component] of components)
     Object.defineProperty(holder, name, { enumerable: true, get: () => read(component) });
   const placeOf: PlaceOf = (key) => {
-    const component = components.get(String(key));
-    return component === undefined ? undefined : { read, component };
+    const name = String(key);
+    if (!components.has(name)) requireKnown("a value is derived from", name, [...components.keys()]);
+    return { read, component: components.get(name) as number };
   };
   return Object.defineProperty(holder, PLACE_OF, { value: placeOf });
 }

@@ -35,7 +35,7 @@ test("every row has a unique name and a checker to compare with", () => {
 });
 
 test("the state counts of two-phase commit match the formula", () => {
-  const formula = ({ size: { rms = 0 } }: Row) => 2 ** rms + 4 ** rms + 6 ** rms;
+  const formula = ({ size }: Row) => [2, 4, 6].reduce((sum, base) => sum + base ** Number(size.rms), 0);
   for (const row of rows.filter(({ model }) => model === "two-phase-commit")) expect(row.distinct).toBe(formula(row));
 });
 

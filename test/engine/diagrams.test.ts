@@ -1,0 +1,212 @@
+// The search with decision diagrams, through `check`. Random definitions are in test/differential/diagrams.ts.
+import {
+  type Action,
+  actorSystem,
+  always,
+  bag,
+  type Checkable,
+  check,
+  defineNode,
+  eventually,
+  ModelError,
+  type Property,
+  type System,
+  sometimes,
+  step,
+  transitionSystem,
+  violation,
+} from "synod";
+import { describe, expect, test } from "vitest";
+import { leaderElection } from "../../models/leader-election/index.ts";
+import { raft } from "../../models/raft/index.ts";
+import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
+import { limitsFrom } from "../../src/engine/limits.ts";
+import { summaryOf } from "../differential/diagrams.ts";
+import { counters } from "./counters.ts";
+import type { Components } from "./random-systems.ts";
+
+const diagrams = { engine: "diagrams" } as const;
+
+function modelOf<State>(system: System<State>, ...properties: Property<State>[]): Checkable<State> {
+  return { name: "model", parameters: {}, system, properties };
+}
+
+const digits = (count: number) => counters(Array.from({ length: count }, () => 9));
+const below = (name: string, limit: number) =>
+  always<Components>(`${name} is small`, (state) => (Number(state[name]) < limit ? undefined : violation("too large")));
+const endless = () => counters([Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]);
+
+test("counts are exact above 2^53", async () => {
+  const system = counters(Array.from({ length: 40 }, () => 2));
+  const result = await check(modelOf(system, below("counter 7", 3)), diagrams);
+  expect(result).toMatchObject({ verdict: "held", exactDistinct: String(3n ** 40n), distinct: 3 ** 40, frontier: 0 });
+});
+
+test("a counterexample is shortest, although saturation meets longer ones first", async () => {
+  const sum = (state: Components) => Number(state["counter 0"]) + Number(state["counter 11"]);
+  const small = always<Components>("small", (state) => (sum(state) < 13 ? undefined : violation("too large")));
+  const { properties } = await check(modelOf(digits(12), small), diagrams);
+  expect(properties[0]?.counterexample?.steps).toHaveLength(13);
+});
+
+test.each(["counter 0", "counter 1"])("an infinite model fails if %s violates a property", async (name) => {
+  const { properties } = await check(modelOf(endless(), below(name, 5)), diagrams);
+  expect(properties[0]?.counterexample?.steps).toHaveLength(5);
+});
+
+test("an infinite model fails if a step violates a property", async () => {
+  const isSlow = step<Components>("slow", (before, after) =>
+    before["counter 0"] === 3 && after["counter 0"] === 4 ? violation("too far") : undefined,
+  );
+  const { properties } = await check(modelOf(endless(), isSlow), diagrams);
+  expect(properties[0]?.counterexample?.steps).toHaveLength(4);
+});
+
+test("a model whose inbox grows without end fails early", async () => {
+  const node = defineNode<{ heard: number }, { type: "ping" }>({
+    name: "node",
+    initial: () => ({ heard: 0 }),
+    actions: { ping: { run: (_, { send, self }) => send(self, { type: "ping" }) } },
+    on: { ping: (local) => void local.heard++ },
+  });
+  const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) });
+  const quiet = always<ReturnType<typeof system.state>>("quiet", ({ nodes }) =>
+    nodes.node[0]?.heard === 3 ? violation("heard three") : undefined,
+  );
+  const { properties } = await check(modelOf(system, quiet), diagrams);
+  expect(properties[0]?.counterexample?.steps).toHaveLength(6);
+});
+
+describe("an exception comes with a shortest run", () => {
+  const rising = (name: string, isFatal = (_: number) => false): Action<Components> => ({
+    name,
+    reads: [name],
+    next({ [name]: now }) {
+      if (isFatal(Number(now))) throw new Error("fatal");
+      return Number(now) < 9 ? { [name]: Number(now) + 1 } : undefined;
+    },
+  });
+  const fatalAt4 = always<Components>("fatal", ({ b }) => {
+    if (b === 4) throw new Error("fatal");
+    return undefined;
+  });
+
+  test.each([
+    ["in an action", rising("b", (now) => now === 4), below("a", 10)],
+    ["in a property", rising("b"), fatalAt4],
+  ])("%s", async (_, action, property) => {
+    const model = () =>
+      modelOf(transitionSystem({ initial: { a: 0, b: 0 }, actions: [rising("a"), action] }), property);
+    const [expected, thrown] = await Promise.all([{}, diagrams].map((how) => check(model(), how).catch((e) => e)));
+    expect(thrown).toBeInstanceOf(ModelError);
+    expect([thrown.code, thrown.message, thrown.run.steps]).toEqual([
+      expected.code,
+      expected.message,
+      expected.run.steps,
+    ]);
+  });
+});
+
+describe("a limit makes the result inconclusive", () => {
+  const model = () => modelOf(endless(), below("counter 0", Number.POSITIVE_INFINITY));
+
+  test.each([
+    ["states", { maxStates: 100 }],
+    ["depth", { maxDepth: 4 }],
+    ["time", { time: 0.05 }],
+    ["memory", { maxMemory: 1 }],
+    ["interrupted", { signal: AbortSignal.abort() }],
+  ])("%s", async (limit, options) => {
+    const result = await check(model(), { ...diagrams, ...options });
+    expect(result).toMatchObject({ inconclusive: { kind: "limit", limit }, properties: [{ status: "unknown" }] });
+  });
+});
+
+test("liveness stays undecided, and the other properties hold", async () => {
+  const full = eventually<Components>("full", (state) => state["counter 0"] === 9);
+  const result = await check(modelOf(digits(3), below("counter 0", 10), full), diagrams);
+  expect(result).toMatchObject({
+    verdict: "inconclusive",
+    inconclusive: { kind: "unjudged", properties: ["full"] },
+    distinct: 1000,
+    properties: [{ status: "held" }, { status: "unknown" }],
+  });
+});
+
+test("a witness that no state satisfies makes the check vacuous", async () => {
+  const ten = sometimes<Components>("ten", (state) => state["counter 0"] === 10);
+  const { inconclusive } = await check(modelOf(digits(12), below("counter 0", 10), ten), diagrams);
+  expect(inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["ten"] });
+});
+
+test("an action that reads nothing is enabled although a budget is spent", async () => {
+  const node = defineNode<{ heard: boolean }, { type: "hello" }>({
+    name: "node",
+    initial: () => ({ heard: false }),
+    toSelf: "at once",
+    start: (_, { send, self }) => send(self, { type: "hello" }),
+    on: { hello: (local) => void Object.assign(local, { heard: true }) },
+  });
+  const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }), faults: { timeout: 0 } });
+  expect(await check(modelOf(system), diagrams)).toMatchObject({ enabled: ["node: hello"], neverEnabled: [] });
+});
+
+test("inboxes stay whole on a network that a model defines", async () => {
+  const result = await check(leaderElection(), diagrams);
+  expect(result.distinct).toBe(8_798);
+  expect(summaryOf(result)).toEqual(summaryOf(await check(leaderElection())));
+});
+
+test("a set that lacks states is not reported as complete", () => {
+  const search = new DiagramSearch(digits(12), [], { limits: limitsFrom({ maxStates: Number.POSITIVE_INFINITY }) });
+  const { store, levels } = search.sets;
+  const count = search.sets.count.bind(search.sets);
+  // Remove one state of 10^12 when the final set is counted. No sample would notice.
+  search.sets.count = (set) => {
+    const { reached } = search as unknown as { reached: { node: number } };
+    if (set === reached.node) reached.node = store.minus(set, store.setOf(levels.pathOf(Array(12).fill(5))));
+    return count(set);
+  };
+  expect(() => search.run(Number.POSITIVE_INFINITY)).toThrow("not closed");
+  expect(search.isComplete).toBe(false);
+});
+
+test("the last stage of a staged search uses diagrams", async () => {
+  const model = () => raft.configured(raft.configurations.find(({ stages }) => stages)?.name ?? "");
+  const result = await check(model(), diagrams);
+  expect(result).toMatchObject({ asExpected: true, stages: (await check(model())).stages });
+  expect(result.stages).not.toEqual([]);
+  expect(result.engine.levels).toBeGreaterThan(0);
+});
+
+test("an unknown engine is rejected", async () => {
+  await expect(check(modelOf(digits(1)), { engine: "diagram" as never })).rejects.toThrow("diagram");
+});
+
+describe("by default", () => {
+  /** The fifth level has more than 2^18 states, and is far wider than the fourth. */
+  const wide = (count: number, end: number) => counters(Array.from({ length: count }, () => end));
+
+  test("diagrams take over if the states are too many to store", async () => {
+    const result = await check(modelOf(wide(60, 1), below("counter 0", 2)));
+    expect(result).toMatchObject({ verdict: "held", exactDistinct: String(2n ** 60n), generated: Number.NaN });
+  });
+
+  test("the explicit search reports a violation that it can reach, with all figures", async () => {
+    const late = always<Components>("late", (state) =>
+      ["counter 3", "counter 4", "counter 5", "counter 6", "counter 7"].every((name) => state[name] === 1)
+        ? violation("all five")
+        : undefined,
+    );
+    const figuresOf = async (engine?: "explicit") => {
+      const { distinct, generated, depth, properties } = await check(modelOf(wide(60, 1), late), { engine });
+      return { distinct, generated, depth, steps: properties[0]?.counterexample?.steps };
+    };
+    expect(await figuresOf()).toEqual(await figuresOf("explicit"));
+  });
+
+  test("a limit on states keeps the search explicit", async () => {
+    const result = await check(modelOf(wide(60, 1), below("counter 0", 2)), { maxStates: 1_000_000 });
+    expect(result).toMatchObject({ inconclusive: { kind: "limit", limit: "states" }, distinct: 1_000_000 });
+  });
+});
