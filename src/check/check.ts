@@ -168,7 +168,7 @@ async function searchAlone<State>(
   return stages === undefined ? find(model, until, true) : searchInStages(model, until, find);
 }
 
-/** Returns whether decision diagrams may join an explicit search. Limits on states and depth are meant for the latter. */
+/** Returns whether decision diagrams may join an explicit search. A limit on states or depth rules them out. */
 function mayUseDiagrams({
   engine,
   reduce,

@@ -1,8 +1,8 @@
 /**
  * Runs a search with decision diagrams, either alone or in turns with an explicit search that looks too large.
  *
- * The turns depend on time, but the result does not. It is that of the explicit search whenever that can store the
- * states it needs, because only that search knows all figures. The diagrams show whether it can.
+ * The turns depend on time, but the result does not, short of a limit. It is that of the explicit search whenever that
+ * can store the states it needs, because only that search knows all figures. The diagrams show whether it can.
  */
 import { MAX_STATES } from "../engine/arena.ts";
 import { type DiagramOptions, DiagramSearch, ThrownOnRun } from "../engine/diagrams/search.ts";
@@ -64,7 +64,7 @@ export class DiagramRun<State> {
 
 /**
  * Diagrams start when a level of the explicit search has this many states and has grown by this factor, or else when
- * the search has this many states in total. Of the spaces measured, those that fit in memory had stopped growing so fast.
+ * the search has this many states in total. No shipped configuration of that size grows so fast.
  */
 const WIDE_LEVEL = 2 ** 18;
 const STEEP = 2.2;

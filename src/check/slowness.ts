@@ -1,4 +1,4 @@
-/** Finds out what made a search slow: a property that ran too often, or a part of the state that has too many values. */
+/** Finds out what made a search slow: a property that ran too often, or a part of the state with too many values. */
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";
 import type { Space } from "../engine/space.ts";
 import { type Explored, growthIn } from "./growth.ts";

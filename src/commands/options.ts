@@ -107,7 +107,7 @@ const LIMITS = {
     "check",
     (given) => isGiven(given) || undefined,
   ),
-  engine: option("--engine NAME", "explicit, or diagrams for billions of states", "check", engine, "explicit"),
+  engine: option("--engine NAME", "explicit, or diagrams for billions of states", "check", engine, "automatic"),
   runs: option("--runs N", "number of runs per configuration", "simulate", COUNT, "1,000"),
   seed: option("--seed N", "random seed, for reproducing an earlier run", "simulate torture", seed),
   strategy: option("--strategy NAME", STRATEGIES, "simulate", last),

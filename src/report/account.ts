@@ -101,7 +101,7 @@ function searchedPoint(property: PropertyResult, { engine }: CheckResult): Point
     if (cutOff !== undefined) return cutOffText(cutOff);
     if (counterexample !== undefined) return `violated ${lengthText(counterexample)}`;
     if (saysNothing !== undefined) return "vacuous";
-    if (kind === "eventually" && engine.levels !== undefined) return "unknown: requires --engine explicit";
+    if (kind === "eventually" && engine.levels !== undefined) return "unknown: needs the explicit search";
     if (status !== "held")
       return ["possible", "eventually"].includes(kind)
         ? "unknown: requires the full state space"
@@ -165,7 +165,7 @@ const OPEN = {
 function whyOpen(result: Result, kind: keyof typeof OPEN): string {
   if (kind !== "unjudged" || isOfRuns(result) || result.stages.length > 0 || result.engine.levels === undefined)
     return OPEN[kind];
-  return `liveness needs --engine explicit; the properties marked ✓ hold in all ${statesText(result)}`;
+  return `decision diagrams cannot check liveness, so check it in a configuration that the explicit search can hold; the properties marked ✓ hold in all ${statesText(result)}`;
 }
 
 /** Returns the reasons a result is inconclusive. Some refer to a specific property or witness. */

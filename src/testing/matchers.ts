@@ -138,14 +138,23 @@ export async function toHaveStates(
   const names = Object.keys(counts) as (keyof Counts)[];
   const actual = Object.fromEntries(names.map((name) => [name, result[name]]));
   const name = printable(result.name);
-  const more =
-    limits.engine === "diagrams" ? "" : ` (${count(result.generated)} generated, depth ${count(result.depth)})`;
+  const hasDiagrams = result.engine.levels !== undefined;
+  if (hasDiagrams) requireKnownToDiagrams(counts);
+  const more = hasDiagrams ? "" : ` (${count(result.generated)} generated, depth ${count(result.depth)})`;
   const figures = `${statesText(result)}${more}`;
   const sentence = `${name} has more than ${figures}`;
   if (result.inconclusive?.kind === "limit")
     return await matcherResult(this, { isTrue: undefined, sentence, result, model: whole, limits });
   const pass = names.every((each) => result[each] === counts[each]);
   return { pass, actual, expected: counts, message: () => `${name} has ${figures}` };
+}
+
+/** Throws SYN006 for a count that cannot be compared exactly after a search with decision diagrams. */
+function requireKnownToDiagrams({ distinct, ...others }: Counts): void {
+  if (Object.keys(others).length === 0 && Number.isSafeInteger(distinct)) return;
+  throw new SynodError("badDefinition", "with decision diagrams, toHaveStates counts only up to 2^53 distinct states", {
+    hint: 'Pass `engine: "explicit"`, or compare `exactDistinct` in the result of `check`.',
+  });
 }
 
 /** Converts the negated property back into an unreached witness. */
@@ -223,7 +232,7 @@ function requireLimits(matcher: string, limits: Within): void {
 }
 
 /** Throws SYN006 if the counts are missing or invalid, or include one that a reduced search cannot report. */
-function requireCounts(counts: unknown, { reduce = false, engine }: SearchLimits): void {
+function requireCounts(counts: unknown, { reduce = false }: SearchLimits): void {
   const given = Object(counts) as Readonly<Record<string, unknown>>;
   requireNames("toHaveStates does not count", given, COUNTS);
   const numbers = Object.values(given);
@@ -231,14 +240,6 @@ function requireCounts(counts: unknown, { reduce = false, engine }: SearchLimits
     throw new SynodError("badDefinition", "toHaveStates takes whole numbers", {
       hint: "Example: toHaveStates(20), or toHaveStates({ distinct: 20, depth: 7 }).",
     });
-  if (engine === "diagrams" && ("generated" in given || "depth" in given || !numbers.every(Number.isSafeInteger)))
-    throw new SynodError(
-      "badDefinition",
-      "with decision diagrams, toHaveStates counts only up to 2^53 distinct states",
-      {
-        hint: "Leave out `engine`, or compare `exactDistinct` in the result of `check`.",
-      },
-    );
   if (reduce !== false && "generated" in given)
     throw new SynodError("badDefinition", "toHaveStates cannot count `generated` steps with `reduce`", {
       hint: "Leave out `reduce`, or count `distinct` states.",

@@ -18,7 +18,7 @@ const MAX_STATES = 1_000;
 /** No violation stops a search that waits for this one, so both engines decide every property. */
 const NEVER = "never violated";
 
-/** Settings that make a small search reorder its levels, examine partial sets and collect garbage as a large one does. */
+/** Makes a small search reorder its levels, examine partial sets and collect garbage, as a large one does. */
 export interface Stress {
   readonly firstCheckpoint: number;
   readonly collects: boolean;

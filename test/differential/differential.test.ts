@@ -26,11 +26,6 @@ test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
   ["replays and shrunk runs", 15, 1_000],
   ["random runs", 25, 500],
   ["checks and simulations", 12, 5_000],
-  ["diagrams of actors", 20, 3_000],
-  ["diagrams of transition systems", 20, 3_000],
-  ["diagrams of extended nodes", 20, 2_000],
-  ["diagrams of services", 6, 1_000],
-  ["diagrams and terminal states", 15, 1_000],
   ["recorded histories", 200, 4_000],
 ])("%s", async (kind, cases, full) => {
   const numRuns = process.env.SYNOD_FULL ? full : cases;

@@ -17,6 +17,8 @@ export interface OldFault {
 
 const DIFFERENTIAL = "test/differential/differential.test.ts";
 
+const DIAGRAMS = "test/differential/diagrams.test.ts";
+
 export const oldFaults: readonly OldFault[] = [
   {
     what: "only one send order was explored for messages on an ordered network",
@@ -281,5 +283,48 @@ export const oldFaults: readonly OldFault[] = [
     right: "transposition.groups[learned.group]!",
     wrong: "transposition.groups[learned.group]!.slice(0, 1)",
     test: "test/engine/unlike.test.ts",
+  },
+  // The remaining entries are deliberate faults, which show that the comparison of the engines notices mistakes.
+  {
+    what: "diagrams split an ordered inbox by message type, so that messages could overtake each other",
+    file: "src/define/nodes/actor-system.ts",
+    right: 'network.kind === "fifo" ? ("sender" as const) : ("message" as const)',
+    wrong: '"message" as const',
+    test: DIAGRAMS,
+  },
+  {
+    what: "diagrams treated the union of a closed set and any other as closed",
+    file: "src/engine/diagrams/store.ts",
+    right: "this.words[a + CLOSURE] === a && this.words[b + CLOSURE] === b",
+    wrong: "this.words[a + CLOSURE] === a || this.words[b + CLOSURE] === b",
+    test: DIAGRAMS,
+  },
+  {
+    what: "diagrams used cached results after garbage collection had moved the nodes",
+    file: "src/engine/diagrams/store.ts",
+    right: "else this.cache.fill(0);",
+    wrong: "",
+    test: DIAGRAMS,
+  },
+  {
+    what: "diagrams skipped a step that changed a place without reading it",
+    file: "src/engine/diagrams/quotient.ts",
+    right: "return moved === undefined || places.some((place) => hasType(moved, this.typeAt(place)));",
+    wrong: "return false;",
+    test: DIAGRAMS,
+  },
+  {
+    what: "diagrams evaluated a property on a projection that lacked a place it read",
+    file: "src/engine/evaluation/evaluator.ts",
+    right: "if (this.visible?.has(number) === false) this.hidden ??= number;",
+    wrong: "",
+    test: DIAGRAMS,
+  },
+  {
+    what: "diagrams ignored the states that are exempt from a possible property",
+    file: "src/engine/diagrams/progress.ts",
+    right: "new Handle(store.minus(others, exempt))",
+    wrong: "new Handle(others)",
+    test: DIAGRAMS,
   },
 ];

@@ -80,7 +80,7 @@ export function fifo(options: { readonly noop?: "leave" | "consume" } = {}): Net
   return { kind: "fifo", noop: "consume", ...SEMANTICS.fifo };
 }
 
-/** Returns whether a network has the functions of its kind. A model may have replaced some, as in `{ ...bag(), with }`. */
+/** Returns whether a network has the functions of its kind. A model may have replaced some of them. */
 export function isBuiltIn(network: Network): boolean {
   return (["deliverable", "after", "with"] as const).every((name) => network[name] === SEMANTICS[network.kind]?.[name]);
 }

@@ -41,7 +41,7 @@ export class Layers implements Root {
     return true;
   }
 
-  /** Returns a shortest run to a state in the last layer or, if the path has pairs as labels, through a step from it. */
+  /** Returns a shortest run to a state in the last layer or, if the path has pairs, through a step from it. */
   runTo(path: readonly number[]): Run {
     const { store, pairs, levels } = this.sets;
     const isStep = path.some((label) => pairs.before(label) !== pairs.after(label));

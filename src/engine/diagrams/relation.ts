@@ -1,7 +1,7 @@
 /**
  * The steps of a system, arranged for one order of the levels. No transition relation is stored as a diagram. A step is
- * looked up at the lowest level that it reads, and consists of two *chains* of changes: one from that level upwards, and
- * one downwards. Chains with equal ends share them, and so do the cached results of applying them.
+ * looked up at the lowest level that it reads, and consists of two *chains* of changes: one from that level upwards,
+ * and one downwards. Chains with equal ends share them, and so do the cached results of applying them.
  */
 import { memoised } from "../../define/memo.ts";
 import { SynodError } from "../../errors.ts";

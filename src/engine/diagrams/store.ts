@@ -1,7 +1,7 @@
 /**
  * Multi-valued decision diagrams, stored in one array. A node is an offset into that array: a header, followed by edges
- * (label, child) that are sorted by label. Every path has a node at every level, and equal nodes are stored once, so two
- * sets are equal exactly if their nodes are.
+ * (label, child) that are sorted by label. Every path has a node at every level, and equal nodes are stored once, so
+ * two sets are equal exactly if their nodes are.
  *
  * To build a node, note `top`, `push` its edges, and call `make`. Operations nest, because each leaves the stack as it
  * found it.

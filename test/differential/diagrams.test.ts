@@ -1,0 +1,17 @@
+// On random definitions, the search with decision diagrams must agree with the explicit search.
+import fc from "fast-check";
+import { test, vi } from "vitest";
+import { kinds } from "./kinds.ts";
+
+vi.setConfig({ testTimeout: process.env.SYNOD_FULL ? 3_600_000 : 1_000_000 });
+
+/** The number of cases of each kind in the default suite and in the full suite. */
+test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
+  ["diagrams of actors", 60, 3_000],
+  ["diagrams of transition systems", 30, 3_000],
+  ["diagrams of extended nodes", 30, 2_000],
+  ["diagrams of services", 6, 1_000],
+  ["diagrams and terminal states", 20, 1_000],
+])("%s", async (kind, cases, full) => {
+  await fc.assert<unknown>(kinds[kind], { numRuns: process.env.SYNOD_FULL ? full : cases, seed: 1 });
+});

@@ -1,0 +1,37 @@
+// Both engines must give the same answers on the shipped configurations. The default suite takes one of each model.
+import { type CheckResult, check, type Model } from "synod";
+import { expect, test } from "vitest";
+import { models } from "../../models/index.ts";
+import * as lock from "../../services/examples/lock.ts";
+import * as outbox from "../../services/examples/outbox.ts";
+import * as payments from "../../services/examples/payments.ts";
+import { isLiveness } from "../../src/define/property.ts";
+import { summaryOf } from "../differential/diagrams.ts";
+
+const isFull = process.env.SYNOD_FULL !== undefined;
+const services = [lock, outbox, payments].flatMap(Object.values).filter((each): each is Model => each?.modelName);
+
+const configurations = [...models, ...(isFull ? services : [])].flatMap((model) =>
+  model.configurations
+    .filter(({ simulateOnly }) => !simulateOnly)
+    .slice(0, isFull ? undefined : 1)
+    .map(({ name }) => [`${model.modelName}/${name}`, () => model.configured(name)] as const),
+);
+
+/** A violation ends the two searches at different points, so only its length is comparable. */
+function answerOf(result: CheckResult) {
+  if (result.verdict !== "violated") return summaryOf(result);
+  const expected = result.properties.find(({ name }) => name === result.expected);
+  return { asExpected: result.asExpected, steps: expected?.counterexample?.steps.length };
+}
+
+test.for(configurations)("%s", async ([, configured], { skip }) => {
+  const withoutLiveness = () => {
+    const model = configured();
+    return { ...model, properties: model.properties.filter((each) => !isLiveness(each)) };
+  };
+  const { expect: expected, properties } = withoutLiveness();
+  skip(expected !== undefined && !properties.some(({ name }) => name === expected.violates), "it violates liveness");
+  const explicit = await check(withoutLiveness(), { engine: "explicit" });
+  expect(answerOf(await check(withoutLiveness(), { engine: "diagrams" }))).toEqual(answerOf(explicit));
+});
