@@ -1,9 +1,9 @@
 // A report shows how much work the engine saved, and flags properties that read too much state at once.
 
-import { check } from "synod";
-import { expect, test } from "vitest";
+import { type CheckResult, check } from "synod";
+import { describe, expect, test } from "vitest";
 import lamportPaxos from "../../models/lamport-paxos/index.ts";
-import { greedyText } from "../../src/report/slowness.ts";
+import { greedyText, slownessTexts } from "../../src/report/slowness.ts";
 import { engineText } from "../../src/report/text.ts";
 
 test("reports how many successors were built and how often steps and properties were evaluated", async () => {
@@ -34,4 +34,36 @@ test("flags only a property that runs in more than 5% of the states of a large s
     "agreement was evaluated 8,000 times (8 %) because it reads much of the state: read fewer fields, read one message type (network.ofType), or use alwaysEach",
   ]);
   expect(greedyText({ ...ran(8_000), distinct: 99_999 })).toEqual([]);
+});
+
+describe("a slow search names its cause", async () => {
+  const quick = await check(lamportPaxos({ ballots: 2 }));
+  const remarksAfter = (seconds: number, delays: Partial<CheckResult["delays"]>) =>
+    slownessTexts({ ...quick, seconds, delays: { relayouts: 0, ...delays } });
+  const slowest = { property: "agreement", seconds: 20, reads: { name: "votes", values: 140_313 } };
+  const largest = { component: "votes", took: "values", count: 140_313, advice: ["store less in votes"] } as const;
+
+  test("a property, if the properties took much of the time", () => {
+    expect(remarksAfter(60, { slowest, properties: 25, largest })).toEqual([
+      expect.stringMatching(
+        /^slow: property agreement took 20.0 s for \d+ evaluations; it reads votes, which has 140,313/,
+      ),
+      "suggestion: let it read less, or declare the part that it needs with `derived`",
+    ]);
+  });
+
+  test("otherwise the largest part of the state", () => {
+    expect(remarksAfter(600, { slowest, properties: 25, largest })).toEqual([
+      "slow: votes took 140,313 values",
+      "suggestion: store less in votes",
+    ]);
+  });
+
+  test("the explicit search, if diagrams were much faster", () => {
+    expect(remarksAfter(60, { diagrams: 5, largest }).at(-1)).toBe("suggestion: use --engine diagrams");
+  });
+
+  test("but a quick one does not", () => {
+    expect(remarksAfter(29, { slowest, properties: 25, largest })).toEqual([]);
+  });
 });
