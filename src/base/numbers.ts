@@ -30,6 +30,7 @@ export function seconds(value: number): string {
 /** Formats a number to three significant digits, as in 12.3k or 4.56M. */
 export function rough(value: number): string {
   if (value < 999.5) return String(Math.round(value));
+  if (value >= 999.5e9) return value.toExponential(2);
   const [scaled, letter] =
     value < 999_500 ? [value / 1e3, "k"] : value < 999.5e6 ? [value / 1e6, "M"] : [value / 1e9, "G"];
   return `${scaled.toPrecision(3)}${letter}`;

@@ -55,7 +55,7 @@ export function resultOf<State>(
     engine,
     delays,
     seconds,
-    rate: coverage.distinct / Math.max(seconds, 1e-6),
+    rate: Math.min(coverage.distinct / Math.max(seconds, 1e-6), Number.MAX_VALUE),
     memory: process.memoryUsage.rss(),
   };
   return located(result, definedAt);

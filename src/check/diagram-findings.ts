@@ -12,7 +12,7 @@ import { slownessOf } from "./slowness.ts";
 import { mistakesInViews } from "./view-fields.ts";
 
 export function coverageOf<State>(search: DiagramSearch<State>, states: bigint): Coverage {
-  const distinct = Number(states);
+  const distinct = Math.min(Number(states), Number.MAX_VALUE);
   return {
     distinct,
     ...(!Number.isSafeInteger(distinct) && { exactDistinct: String(states) }),

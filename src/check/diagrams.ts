@@ -63,14 +63,14 @@ export class DiagramRun<State> {
 }
 
 /**
- * Diagrams start when a level of the explicit search has this many states and has grown by this factor, or else when
- * the search has this many states in total. No shipped configuration of that size grows so fast.
+ * Diagrams start when the explicit search has many states and its levels still grow by this factor, or else when it has
+ * very many. Any earlier, they would delay the discovery of bugs that lie only a few seconds away.
  */
-const WIDE_LEVEL = 2 ** 18;
-const STEEP = 2.2;
-const MANY_STATES = 2 ** 25;
+const MANY_STATES = 3_000_000;
+const STEEP = 2;
+const VERY_MANY_STATES = 2 ** 25;
 /** The time for the diagrams as a multiple of that for the explicit search, while they have more states, and fewer. */
-const SHARE_IF_AHEAD = 12;
+const SHARE_IF_AHEAD = 6;
 const SHARE_IF_BEHIND = 1 / 2;
 /** Beyond this share of the memory limit, only one of the searches continues. */
 const SHARED_MEMORY = 1 / 2;
@@ -131,7 +131,7 @@ export class Rival<State> {
 
   private looksTooLarge(): boolean {
     const { visited, widths } = this.explicit;
-    return visited.size >= MANY_STATES || (widths.last >= WIDE_LEVEL && widths.last >= STEEP * widths.previous);
+    return visited.size >= (widths.last >= STEEP * widths.previous ? MANY_STATES : VERY_MANY_STATES);
   }
 
   private isAhead(run: DiagramRun<State>): boolean {

@@ -6,9 +6,9 @@ import { SynodError } from "../errors.ts";
 import { isEvaluating } from "./evaluate.ts";
 import { LastEntry, memoised } from "./memo.ts";
 import { requireFinished } from "./purity/call.ts";
-import { freeze } from "./purity/freeze.ts";
+import { Summaries } from "./summaries.ts";
 import type { Projection } from "./system.ts";
-import { pathFrom, shapeOf, type Value } from "./value.ts";
+import type { Value } from "./value.ts";
 import { placeIn } from "./views.ts";
 
 /** The keys of an object's fields that have a given type. */
@@ -32,37 +32,25 @@ export function derived<Source, Result>(compute: (source: Source) => Result): De
     throw new SynodError("badDefinition", "derived is called inside a view or property", {
       hint: "Call it once, outside, and use the function that it returns.",
     });
-  const run = (source: Value) => freeze(requireFinished("the function in derived", compute(source as Source)), true);
+  const run = (source: Value) => requireFinished("the function in derived", compute(source as Source));
+  const summaries = new Summaries(run);
   const projections = new Map<Projection | undefined, Projection>();
-  return (holder, key) => {
-    if (typeof holder !== "object" || holder === null || key === undefined)
-      throw new SynodError("badDefinition", "a derived value needs an object and the name of one of its fields", {
-        hint: 'Write chosenIn(observed, "votes"), not chosenIn(observed.votes).',
+  return (holder, key, ...others: unknown[]) => {
+    if (typeof holder !== "object" || holder === null || key === undefined || others.length > 0)
+      throw new SynodError("badDefinition", "a derived value takes only an object and the name of one of its fields", {
+        hint: 'Write chosenIn(observed, "votes"). The function receives that field and nothing else.',
       });
     const place = placeIn(holder, key);
     if (place === undefined) return run(holder[key]);
-    const projection = memoised(projections, place.projection, (source) => projectionOf(source, run));
-    const outcome = place.read(place.component, projection) as Outcome;
-    // Without a result, the property depends on the whole source, and is blamed if the function throws.
-    return outcome.length === 0 ? run(holder[key]) : (unlisted(outcome[0]) as Result);
+    const projection = memoised(projections, place.projection, (source) => projectionOf(source, summaries));
+    const summary = place.read(place.component, projection);
+    // Without a summary, the property depends on the whole source, and is blamed and audited as usual.
+    return summary === undefined ? run(holder[key]) : (summaries.resultOf(summary) as Result);
   };
 }
 
-/**
- * A listed result, or nothing if the function threw or returned something that cannot be stored. That is no error yet,
- * because the engine also projects values that no property would have read.
- */
-type Outcome = readonly [Value] | readonly [];
-
-function projectionOf(source: Projection | undefined, run: (source: Value) => Value): Projection {
-  const last = new LastEntry<object, Outcome>();
-  const attempt = (value: Value): Outcome => {
-    try {
-      return Object.freeze([listed(run(value))] as const);
-    } catch {
-      return Object.freeze([] as const);
-    }
-  };
+function projectionOf(source: Projection | undefined, summaries: Summaries): Projection {
+  const last = new LastEntry<object, Value>();
   return {
     name: "a derived value",
     isDerived: true,
@@ -70,33 +58,7 @@ function projectionOf(source: Projection | undefined, run: (source: Value) => Va
     of(whole) {
       const value = source === undefined ? whole : source.of(whole);
       const isConstant = typeof value === "object" && value !== null && Object.isFrozen(value);
-      return isConstant ? memoised(last, value, attempt) : attempt(value);
+      return isConstant ? memoised(last, value, () => summaries.of(value)) : summaries.of(value);
     },
   };
-}
-
-type Listed = readonly [shape: string, ...parts: Value[]];
-
-/**
- * Turns every object, Map and Set into an array. Stored values are equal regardless of their order, but a property may
- * rely on the order in which a function has built its result. Throws for anything but plain data.
- */
-function listed(value: Value): Value {
-  const shape = shapeOf(value, pathFrom("result"));
-  if (shape === "primitive") return value;
-  const parts = shape === "object" ? Object.entries(value as object) : [...(value as Iterable<Value>)];
-  return Object.freeze([shape, ...parts.map(listed)]);
-}
-
-const results = new WeakMap<Listed, Value>();
-
-function unlisted(value: Value): Value {
-  if (!Array.isArray(value)) return value;
-  return memoised(results, value as unknown as Listed, ([shape, ...rest]) => {
-    const parts = rest.map(unlisted);
-    if (shape === "array") return freeze(parts);
-    if (shape === "set") return freeze(new Set(parts));
-    const entries = parts as [string, Value][];
-    return freeze(shape === "map" ? new Map(entries) : Object.fromEntries(entries));
-  });
 }

@@ -151,8 +151,10 @@ export async function toHaveStates(
 
 /** Throws SYN006 for a count that cannot be compared exactly after a search with decision diagrams. */
 function requireKnownToDiagrams({ distinct, ...others }: Counts): void {
-  if (Object.keys(others).length === 0 && Number.isSafeInteger(distinct)) return;
-  throw new SynodError("badDefinition", "with decision diagrams, toHaveStates counts only up to 2^53 distinct states", {
+  const [other] = Object.keys(others);
+  if (other === undefined && Number.isSafeInteger(distinct)) return;
+  const what = other === undefined ? "more than 2^53 states" : `\`${other}\``;
+  throw new SynodError("badDefinition", `toHaveStates cannot count ${what} with decision diagrams`, {
     hint: 'Pass `engine: "explicit"`, or compare `exactDistinct` in the result of `check`.',
   });
 }

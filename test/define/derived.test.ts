@@ -13,6 +13,7 @@ import {
   sharedBy,
   simulate,
   step,
+  transitionSystem,
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
@@ -59,6 +60,15 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
     expect(await check(modelOf(counting(), few), { engine })).toMatchObject({ properties: [{ evaluations: 10 }] });
   });
 
+  test("equal results are recognised although each is a new object", async () => {
+    const tensIn = derived((count: unknown) => [{ tens: new Map([[0, new Set([Math.floor(Number(count) / 10)])]]) }]);
+    const few = always<Components>("few", (state) =>
+      tensIn(state, "counter 0")[0]?.tens.get(0)?.has(10) ? violation("too many") : undefined,
+    );
+    expect(await check(modelOf(counters([99]), few), { engine })).toMatchObject({ properties: [{ evaluations: 10 }] });
+    expect(await check(modelOf(counters([100]), few), { engine })).toMatchObject({ verdict: "violated" });
+  });
+
   test("a violation is found in the first state with the offending value", async () => {
     const { properties } = await check(modelOf(counters([99, 3]), tensBelow(7)), { engine });
     expect(properties[0]?.counterexample?.steps).toHaveLength(70);
@@ -99,6 +109,54 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
     expect(properties[0]?.counterexample?.steps).toHaveLength(3);
   });
 
+  const [EMPTY, FULL] = [{}, {}];
+
+  test.each<[string, (count: number) => unknown, (result: never) => boolean]>([
+    ["a constant", (count) => (count === 2 ? FULL : EMPTY), (result) => result === FULL],
+    ["a match", (count) => "a".padStart(count + 1).match(/a/), (match: RegExpMatchArray) => match.index === 2],
+    ["negative zero", (count) => (count === 2 ? -0 : 0), (zero) => Object.is(zero, -0)],
+    ["one object twice", (count) => (count === 2 ? Array(2).fill([]) : [[], []]), ([a, b]: unknown[]) => a === b],
+    [
+      "a symbol key",
+      (count) => ({ [Symbol.match]: count }),
+      (result: { [Symbol.match]: number }) => result[Symbol.match] === 2,
+    ],
+  ])("a property sees the result unchanged if it is %s", async (_, compute, isAtTwo) => {
+    const resultIn = derived(compute as (count: unknown) => never);
+    const notTwo = always<Components>("not two", (state) =>
+      isAtTwo(resultIn(state, "counter 0")) ? violation("two") : undefined,
+    );
+    const { properties } = await check(modelOf(counters([9]), notTwo), { engine });
+    expect(properties[0]?.counterexample?.steps).toHaveLength(2);
+  });
+
+  type Growing = { readonly all: ReadonlySet<{ readonly at: number }> };
+  const growing = () =>
+    transitionSystem<Growing>({
+      initial: { all: new Set([{ at: 0 }]) },
+      actions: [
+        {
+          name: "add",
+          reads: ["all"],
+          next: ({ all }) => (all.size < 3 ? { all: new Set([...all, { at: all.size }]) } : undefined),
+        },
+      ],
+    });
+
+  test("a part of the source keeps its identity", async () => {
+    const oldestIn = derived((all: Growing["all"]) => [...all].find(({ at }) => at === 0));
+    const isMember = always<Growing>("member", (state) =>
+      state.all.has(oldestIn(state, "all") as never) ? undefined : violation("a stranger"),
+    );
+    expect(await check(modelOf(growing(), isMember), { engine })).toMatchObject({ verdict: "held" });
+  });
+
+  test("a function that depends on the order of a Set is audited", async () => {
+    const firstIn = derived((all: Growing["all"]) => [...all][0]?.at);
+    const isOldest = always<Growing>("oldest", (state) => (firstIn(state, "all") === 0 ? undefined : violation("new")));
+    await expect(check(modelOf(growing(), isOldest), { engine })).rejects.toMatchObject({ code: "SYN013" });
+  });
+
   test("the function may throw for values that no property reads", async () => {
     const guarded = always<Components>("guarded", (state) =>
       state["counter 0"] === 5 ? undefined : void inverseOf(state, "counter 0"),
@@ -116,8 +174,10 @@ test("a value can be derived from a field of any other object", () => {
   expect(tensOf({ count: 42 }, "count")).toBe(4);
 });
 
-test("the result is frozen, because properties share it", () => {
-  expect(derived((count: number) => ({ counts: [count] }))({ count: 1 }, "count").counts).toSatisfy(Object.isFrozen);
+test("a property cannot change the result, because others share it", async () => {
+  const listOf = derived((count: unknown) => [count]);
+  const changing = always<Components>("changing", (state) => void listOf(state, "counter 0").pop());
+  await expect(check(modelOf(counters([9]), changing))).rejects.toMatchObject({ code: "SYN011" });
 });
 
 test.each<[string, Property<Components>, string]>([
@@ -137,7 +197,12 @@ test.each<[string, Property<Components>, string]>([
   [
     "given the value itself",
     always("value", (state) => void (tensOf as (value: unknown) => number)(state["counter 0"])),
-    "needs an object and the name of one of its fields",
+    "takes only an object and the name of one of its fields",
+  ],
+  [
+    "given another argument",
+    always("more", (state) => void (tensOf as (...all: unknown[]) => number)(state, "counter 0", 1)),
+    "takes only an object and the name of one of its fields",
   ],
   ["misspelled", always("misspelled", (state) => void tensOf(state, "countr 0")), "countr 0"],
 ])("a derived value that is %s is rejected", async (_, property, message) => {

@@ -13,5 +13,7 @@ test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
   ["diagrams of services", 6, 1_000],
   ["diagrams and terminal states", 20, 1_000],
 ])("%s", async (kind, cases, full) => {
-  await fc.assert<unknown>(kinds[kind], { numRuns: process.env.SYNOD_FULL ? full : cases, seed: 1 });
+  const numRuns = process.env.SYNOD_FULL ? full : cases;
+  // Shrinking takes minutes, so it is left to run.ts.
+  await fc.assert<unknown>(kinds[kind], { numRuns, seed: 1, endOnFailure: true });
 });

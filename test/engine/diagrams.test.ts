@@ -7,6 +7,7 @@ import {
   type Checkable,
   check,
   defineNode,
+  endsOnlyWhen,
   eventually,
   ModelError,
   type Property,
@@ -16,6 +17,7 @@ import {
   transitionSystem,
   violation,
 } from "synod";
+import "synod/vitest";
 import { describe, expect, test } from "vitest";
 import { leaderElection } from "../../models/leader-election/index.ts";
 import { raft } from "../../models/raft/index.ts";
@@ -40,6 +42,12 @@ test("counts are exact above 2^53", async () => {
   const system = counters(Array.from({ length: 40 }, () => 2));
   const result = await check(modelOf(system, below("counter 7", 3)), diagrams);
   expect(result).toMatchObject({ verdict: "held", exactDistinct: String(3n ** 40n), distinct: 3 ** 40, frontier: 0 });
+});
+
+test("a count beyond the range of numbers stays finite", async () => {
+  const result = await check(modelOf(digits(310), below("counter 7", 10)), diagrams);
+  expect(result).toMatchObject({ exactDistinct: String(10n ** 310n), distinct: Number.MAX_VALUE });
+  expect(result.rate).toSatisfy(Number.isFinite);
 });
 
 test("a counterexample is shortest, although saturation meets longer ones first", async () => {
@@ -133,6 +141,14 @@ test("liveness stays undecided, and the other properties hold", async () => {
   });
 });
 
+test("the condition of endsOnlyWhen sees only terminal states", async () => {
+  const isFull = endsOnlyWhen<Components>("full", (state) => {
+    if (state["counter 0"] !== 9) throw new Error("not terminal");
+    return true;
+  });
+  expect(await check(modelOf(digits(3), isFull), diagrams)).toMatchObject({ verdict: "held" });
+});
+
 test("a witness that no state satisfies makes the check vacuous", async () => {
   const ten = sometimes<Components>("ten", (state) => state["counter 0"] === 10);
   const { inconclusive } = await check(modelOf(digits(12), below("counter 0", 10), ten), diagrams);
@@ -179,12 +195,17 @@ test("the last stage of a staged search uses diagrams", async () => {
   expect(result.engine.levels).toBeGreaterThan(0);
 });
 
+test("toHaveStates rejects a count that diagrams do not know", async () => {
+  await expect(digits(3)).toHaveStates(1000, diagrams);
+  await expect(expect(digits(3)).not.toHaveStates({ depth: 1 }, diagrams)).rejects.toThrow("cannot count `depth`");
+});
+
 test("an unknown engine is rejected", async () => {
   await expect(check(modelOf(digits(1)), { engine: "diagram" as never })).rejects.toThrow("diagram");
 });
 
 describe("by default", () => {
-  /** The fifth level has more than 2^18 states, and is far wider than the fourth. */
+  /** With 60 counters, the sixth level has 5 million states and is far wider than the fifth. */
   const wide = (count: number, end: number) => counters(Array.from({ length: count }, () => end));
 
   test("diagrams take over if the states are too many to store", async () => {
@@ -194,19 +215,20 @@ describe("by default", () => {
 
   test("the explicit search reports a violation that it can reach, with all figures", async () => {
     const late = always<Components>("late", (state) =>
-      ["counter 3", "counter 4", "counter 5", "counter 6", "counter 7"].every((name) => state[name] === 1)
+      ["counter 11", "counter 12", "counter 13", "counter 14", "counter 15"].every((name) => state[name] === 1)
         ? violation("all five")
         : undefined,
     );
     const figuresOf = async (engine?: "explicit") => {
       const { distinct, generated, depth, properties } = await check(modelOf(wide(60, 1), late), { engine });
+      expect(distinct).toBeGreaterThan(4_000_000);
       return { distinct, generated, depth, steps: properties[0]?.counterexample?.steps };
     };
     expect(await figuresOf()).toEqual(await figuresOf("explicit"));
   });
 
   test("a limit on states keeps the search explicit", async () => {
-    const result = await check(modelOf(wide(60, 1), below("counter 0", 2)), { maxStates: 1_000_000 });
-    expect(result).toMatchObject({ inconclusive: { kind: "limit", limit: "states" }, distinct: 1_000_000 });
+    const result = await check(modelOf(wide(60, 1), below("counter 0", 2)), { maxStates: 4_000_000 });
+    expect(result).toMatchObject({ inconclusive: { kind: "limit", limit: "states" }, distinct: 4_000_000 });
   });
 });

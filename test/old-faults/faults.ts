@@ -30,8 +30,8 @@ export const oldFaults: readonly OldFault[] = [
   {
     what: "an unhandled message blocked later messages on an ordered network",
     file: "src/define/nodes/network.ts",
-    right: 'kind: "fifo",\n    noop: "consume"',
-    wrong: 'kind: "fifo",\n    noop: "leave"',
+    right: 'kind: "fifo", noop: "consume"',
+    wrong: 'kind: "fifo", noop: "leave"',
     test: DIFFERENTIAL,
   },
   {

@@ -37,6 +37,9 @@ export type Examine = (states: Handle, sample: Handle) => Work<boolean>;
 /** Returns the reachable states, or EMPTY if `examine` stopped the search. */
 export function* explore(sets: Sets, firstCheckpoint: number, examine: Examine): Work<number> {
   const { store } = sets;
+  // Shallow bugs are the most common ones, and need not wait for a checkpoint.
+  const first = new Handle(yield* statesNearStart(sets, SHARE_OF_LAYERS * firstCheckpoint));
+  if (yield* sets.holding([first], examine(first, first))) return EMPTY;
   const start = () => new Saturation(store, sets.relation, sets.initial());
   let saturation = start();
   for (let work = firstCheckpoint; ; work *= CHECKPOINT_GROWTH) {

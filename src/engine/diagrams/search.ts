@@ -16,7 +16,7 @@ import { isClosed } from "./closure.ts";
 import { explore, FIRST_CHECKPOINT } from "./exploration.ts";
 import { Layers, type Run, shortestRunInto } from "./layers.ts";
 import { Progress } from "./progress.ts";
-import { type OnHit, PropertyThrew, SetEvaluator } from "./set-evaluator.ts";
+import { AUDITED, type OnHit, PropertyThrew, SetEvaluator } from "./set-evaluator.ts";
 import { Sets } from "./sets.ts";
 import { EMPTY, Handle } from "./store.ts";
 import type { Work } from "./work.ts";
@@ -31,9 +31,6 @@ export interface DiagramOptions {
   readonly firstCheckpoint?: number;
   readonly collectAt?: (live: number) => number;
 }
-
-/** The number of states that the final audits recheck. */
-const AUDITED = 64;
 
 const collectAt = (live: number) => Math.max(2 ** 25, 3 * live);
 
@@ -149,7 +146,6 @@ export class DiagramSearch<State> {
       if (this.decided.has(property)) continue;
       const run = yield* this.withRuns(this.progress.decide(property, this.reached));
       if (run !== undefined) this.decided.set(property, { run });
-      this.progress.goals.get(property)!.evaluator.auditOn(this.sample);
     }
   }
 

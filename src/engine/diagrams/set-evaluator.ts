@@ -14,6 +14,8 @@ import type { Work } from "./work.ts";
 
 /** The number of whole states that are evaluated first, to learn most of the places that will be read. */
 const SAMPLE = 24;
+/** The number of states that an audit rechecks. */
+export const AUDITED = 64;
 /** The number of edges visited between pauses. */
 const STRIDE = 256;
 /** The id of a component whose level the walk has not reached. */
@@ -102,7 +104,9 @@ export class SetEvaluator<State> {
       const locate = (paths: number) => store.pathIn(quotient.restrict(store, set, paths));
       const projected = quotient.projection(store, levels.ordered).setOf(0, set);
       const paths = yield* new Walk(this.sets, evaluator, 0, quotient, locate).decidedIn(projected, "all");
-      if (paths !== TOO_NARROW) return quotient.restrict(store, set, paths);
+      if (paths === TOO_NARROW) continue;
+      evaluator.auditOn(this.sets.sampleOf(set, AUDITED));
+      return quotient.restrict(store, set, paths);
     }
   }
 

@@ -7,7 +7,7 @@ import type { Chance, ExceptionRun } from "../../trace/exception.ts";
 import type { Replay } from "../../trace/replay.ts";
 import type { Retried } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
-import { type Failure, reducedText, shortestText, stagesText } from "../account.ts";
+import { type Failure, reducedText, shortestText, stagesText, statesText } from "../account.ts";
 import type { Explanation } from "../page/picture.ts";
 import { type Exception, type Found, isOfRuns, placeIn, type Result, type ShrunkFailure } from "../run.ts";
 import { type Layout, PAGE, present, printable, wrapped } from "./layout.ts";
@@ -69,8 +69,11 @@ function notesOn(result: Result, { counterexample, random, shrunk }: Failure): s
     const error = shrunk?.error && `error while shrinking: ${shrunk.error}`;
     return present(how, present(effort, shrunk && certaintyOf(shrunk)).join(", "), error);
   }
-  const effort = `${plural(result.distinct, "state")} in ${seconds(result.seconds)}`;
-  const found = saved === undefined ? effort : `saved in ${saved}; the search found none in ${effort}`;
+  const effort = `${statesText(result)} in ${seconds(result.seconds)}`;
+  const kind = result.properties.find(({ name }) => name === counterexample.property)?.kind;
+  const isSkipped = kind === "eventually" && result.engine.levels !== undefined;
+  const searched = isSkipped ? "decision diagrams do not search for it" : `the search found none in ${effort}`;
+  const found = saved === undefined ? effort : `saved in ${saved}; ${searched}`;
   const reduced = result.reduction === undefined ? reducedText(result) : "reduced";
   return [present(found, shortestText(result, counterexample)).join(", "), reduced, stagesText(result)];
 }

@@ -1,0 +1,96 @@
+/**
+ * Converts the results of a derived value's function to values that can be stored, and back. A property must not be
+ * able to tell the restored result from the original, so one that cannot be restored faithfully gets no summary.
+ */
+import { memoised } from "./memo.ts";
+import { freeze } from "./purity/freeze.ts";
+import { largestCollectionIn, ordersFor, REVERSED, reordered } from "./purity/orders.ts";
+import { pathFrom, sameValue, shapeOf, type Value } from "./value.ts";
+
+/**
+ * A summary is a tagged array. New objects, Maps and Sets are listed entry by entry, because stored values are equal
+ * regardless of their order. Parts of the source and constants keep their identity.
+ */
+type Summary = readonly [tag: "value" | "constant" | "array" | "object" | "map" | "set", ...parts: Value[]];
+
+/** The most objects that a function may return repeatedly without having received them. */
+const MOST_CONSTANTS = 1024;
+
+export class Summaries {
+  private readonly compute: (source: Value) => Value;
+  private readonly constants: object[] = [];
+  private readonly results = new WeakMap<Summary, Value>();
+
+  constructor(compute: (source: Value) => Value) {
+    this.compute = compute;
+  }
+
+  /** Returns the summary of the result for a source, if it has one. The engine also asks for sources that throw. */
+  of(source: Value): Summary | undefined {
+    try {
+      const result = this.compute(source);
+      // Whatever a second call returns again is not new.
+      const summary = this.summaryOf(result, this.compute(source), source, new Set());
+      const orders = new Set([REVERSED, ...ordersFor(largestCollectionIn(source))]);
+      const isSameIn = (order: typeof REVERSED) => areEqual(result, this.compute(reordered(source, order)));
+      return [...orders].every(isSameIn) ? summary : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Throws if the value has no summary. `seen` has the new objects so far, since a copy could not share them. */
+  private summaryOf(value: Value, again: Value, source: Value, seen: Set<object>): Summary {
+    if (!isComposite(value) || value === again) return Object.freeze(this.unchanged(value, again, source));
+    const shape = shapeOf(value, pathFrom("result")) as Summary[0];
+    if (seen.has(value) || !isOrdinary(value)) throw new Error("the result cannot be copied");
+    seen.add(value);
+    const others = partsOf(again as object);
+    const parts = partsOf(value).map((part, at) => this.summaryOf(part, others[at], source, seen));
+    if (parts.length !== others.length) throw new Error("the function is not deterministic");
+    return Object.freeze([shape, ...parts] as const);
+  }
+
+  private unchanged(value: Value, again: Value, source: Value): Summary {
+    if (value !== again || Object.is(value, -0)) throw new Error("the result cannot be stored");
+    if (!isComposite(value)) shapeOf(value, pathFrom("result"));
+    if (!isComposite(value) || contains(source, value)) return ["value", value];
+    const { constants } = this;
+    if (!constants.includes(value) && constants.length < MOST_CONSTANTS) constants.push(value);
+    if (!constants.includes(value)) throw new Error("there are too many constants");
+    return ["constant", constants.indexOf(value)];
+  }
+
+  /** Restores a result. Its new parts are frozen, because properties share it. */
+  resultOf(summary: Value): Value {
+    return memoised(this.results, summary as Summary, ([tag, ...rest]) => {
+      if (tag === "value") return rest[0];
+      if (tag === "constant") return this.constants[rest[0] as number];
+      const parts = rest.map((part) => this.resultOf(part));
+      if (tag === "array" || tag === "set") return freeze(tag === "set" ? new Set(parts) : parts);
+      const entries = parts.flatMap((key, at) => (at % 2 === 0 ? [[key as string, parts[at + 1]] as const] : []));
+      return freeze(tag === "map" ? new Map(entries) : Object.fromEntries(entries));
+    });
+  }
+}
+
+const isComposite = (value: Value): value is object => typeof value === "object" && value !== null;
+const areEqual = (some: Value, other: Value) => some === other || sameValue(some, other);
+
+/** Returns the members of an array or Set, or the keys and values of an object or Map in turn. */
+function partsOf(value: object): Value[] {
+  if (Array.isArray(value) || value instanceof Set) return [...value];
+  return (value instanceof Map ? [...value] : Object.entries(value)).flat();
+}
+
+function contains(whole: Value, part: object): boolean {
+  return whole === part || (isComposite(whole) && partsOf(whole).some((each) => contains(each, part)));
+}
+
+/** Returns whether `partsOf` has everything in a value. A regular expression's match, for example, has more. */
+function isOrdinary(value: object): boolean {
+  const keys = Reflect.ownKeys(value);
+  if (Array.isArray(value)) return keys.length === value.length + 1 && keys.at(-1) === "length";
+  if (value instanceof Map || value instanceof Set) return keys.length === 0;
+  return Object.getPrototypeOf(value) === Object.prototype && keys.length === Object.keys(value).length;
+}
