@@ -63,15 +63,17 @@ export class Summaries {
 
   /** Restores a result. Its new parts are frozen, because properties share it. */
   resultOf(summary: Value): Value {
-    return memoised(this.results, summary as Summary, ([tag, ...rest]) => {
-      if (tag === "value") return rest[0];
-      if (tag === "constant") return this.constants[rest[0] as number];
-      const parts = rest.map((part) => this.resultOf(part));
-      if (tag === "array" || tag === "set") return freeze(tag === "set" ? new Set(parts) : parts);
-      const entries = parts.flatMap((key, at) => (at % 2 === 0 ? [[key as string, parts[at + 1]] as const] : []));
-      return freeze(tag === "map" ? new Map(entries) : Object.fromEntries(entries));
-    });
+    return memoised(this.results, summary as Summary, this.restored);
   }
+
+  private readonly restored = ([tag, ...rest]: Summary): Value => {
+    if (tag === "value") return rest[0];
+    if (tag === "constant") return this.constants[rest[0] as number];
+    const parts = (rest as Summary[]).map(this.restored);
+    if (tag === "array" || tag === "set") return freeze(tag === "set" ? new Set(parts) : parts);
+    const entries = parts.flatMap((key, at) => (at % 2 === 0 ? [[key as string, parts[at + 1]] as const] : []));
+    return freeze(tag === "map" ? new Map(entries) : Object.fromEntries(entries));
+  };
 }
 
 const isComposite = (value: Value): value is object => typeof value === "object" && value !== null;
