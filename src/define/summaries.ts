@@ -4,7 +4,7 @@
  */
 import { memoised } from "./memo.ts";
 import { freeze } from "./purity/freeze.ts";
-import { largestCollectionIn, ordersFor, REVERSED, reordered } from "./purity/orders.ts";
+import { largestCollectionIn, ordersFor, reordered } from "./purity/orders.ts";
 import { pathFrom, sameValue, shapeOf, type Value } from "./value.ts";
 
 /**
@@ -31,12 +31,15 @@ export class Summaries {
       const result = this.compute(source);
       // Whatever a second call returns again is not new.
       const summary = this.summaryOf(result, this.compute(source), source, new Set());
-      const orders = new Set([REVERSED, ...ordersFor(largestCollectionIn(source))]);
-      const isSameIn = (order: typeof REVERSED) => areEqual(result, this.compute(reordered(source, order)));
-      return [...orders].every(isSameIn) ? summary : undefined;
+      return this.dependsOnOrder(source, result) ? undefined : summary;
     } catch {
       return undefined;
     }
+  }
+
+  private dependsOnOrder(source: Value, result: Value): boolean {
+    const size = largestCollectionIn(source);
+    return size > 1 && ordersFor(size).some((order) => !areEqual(result, this.compute(reordered(source, order))));
   }
 
   /** Throws if the value has no summary. `seen` has the new objects so far, since a copy could not share them. */
@@ -82,11 +85,15 @@ const areEqual = (some: Value, other: Value) => some === other || sameValue(some
 /** Returns the members of an array or Set, or the keys and values of an object or Map in turn. */
 function partsOf(value: object): Value[] {
   if (Array.isArray(value) || value instanceof Set) return [...value];
-  return (value instanceof Map ? [...value] : Object.entries(value)).flat();
+  const parts: Value[] = [];
+  for (const [key, part] of value instanceof Map ? value : Object.entries(value)) parts.push(key, part);
+  return parts;
 }
 
 function contains(whole: Value, part: object): boolean {
-  return whole === part || (isComposite(whole) && partsOf(whole).some((each) => contains(each, part)));
+  if (whole === part || !isComposite(whole)) return whole === part;
+  const parts = partsOf(whole);
+  return parts.includes(part) || parts.some((each) => contains(each, part));
 }
 
 /** Returns whether `partsOf` has everything in a value. A regular expression's match, for example, has more. */

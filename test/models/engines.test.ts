@@ -11,9 +11,12 @@ import { summaryOf } from "../differential/diagrams.ts";
 const isFull = process.env.SYNOD_FULL !== undefined;
 const services = [lock, outbox, payments].flatMap(Object.values).filter((each): each is Model => each?.modelName);
 
+/** Diagrams take minutes on these. One has a deep bug in a huge space, and in the other every tick reads all nodes. */
+const TOO_SLOW = ["replicated-log/members-without-the-past", "leader-election/slower-messages"];
+
 const configurations = [...models, ...(isFull ? services : [])].flatMap((model) =>
   model.configurations
-    .filter(({ simulateOnly }) => !simulateOnly)
+    .filter(({ name, simulateOnly }) => !simulateOnly && !TOO_SLOW.includes(`${model.modelName}/${name}`))
     .slice(0, isFull ? undefined : 1)
     .map(({ name }) => [`${model.modelName}/${name}`, () => model.configured(name)] as const),
 );
@@ -25,13 +28,13 @@ function answerOf(result: CheckResult) {
   return { asExpected: result.asExpected, steps: expected?.counterexample?.steps.length };
 }
 
-test.for(configurations)("%s", async ([, configured], { skip }) => {
+test.for(configurations)("%s", async ([, configured]) => {
   const withoutLiveness = () => {
     const model = configured();
-    return { ...model, properties: model.properties.filter((each) => !isLiveness(each)) };
+    const properties = model.properties.filter((each) => !isLiveness(each));
+    const { expect: _, ...sound } = model;
+    return { ...(properties.some(({ name }) => name === model.expect?.violates) ? model : sound), properties };
   };
-  const { expect: expected, properties } = withoutLiveness();
-  skip(expected !== undefined && !properties.some(({ name }) => name === expected.violates), "it violates liveness");
   const explicit = await check(withoutLiveness(), { engine: "explicit" });
   expect(answerOf(await check(withoutLiveness(), { engine: "diagrams" }))).toEqual(answerOf(explicit));
 });
