@@ -70,7 +70,7 @@ const MANY_STATES = 3_000_000;
 const STEEP = 2;
 const VERY_MANY_STATES = 2 ** 25;
 /** The time for the diagrams as a multiple of that for the explicit search, while they have more states, and fewer. */
-const SHARE_IF_AHEAD = 6;
+const SHARE_IF_AHEAD = 12;
 const SHARE_IF_BEHIND = 1 / 2;
 /** Beyond this share of the memory limit, only one of the searches continues. */
 const SHARED_MEMORY = 1 / 2;
