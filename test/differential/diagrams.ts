@@ -22,11 +22,14 @@ const NEVER = "never violated";
 export interface Stress {
   readonly firstCheckpoint: number;
   readonly collects: boolean;
+  readonly warmUpStates: number;
 }
 
 export const stresses: fc.Arbitrary<Stress> = fc.record({
   firstCheckpoint: fc.constantFrom(50_000, 2_000, 100, 8),
   collects: fc.boolean(),
+  // Without a warm-up, properties read places that their projections lack.
+  warmUpStates: fc.constantFrom(24, 1, 0),
 });
 
 interface Defined<State> {
@@ -88,13 +91,13 @@ async function compareEngines<State>(defined: Defined<State>, stress: Stress): P
 
 async function withDiagrams<State>(
   model: Checkable<State>,
-  { firstCheckpoint, collects }: Stress,
+  { collects, ...settings }: Stress,
   until: readonly string[] | undefined,
   maxDepth: number,
 ): Promise<CheckResult> {
   const collectAt = (live: number) => (collects ? 1.2 * live : Number.POSITIVE_INFINITY);
   const context = { seconds: () => 0, limits: () => limitsFrom({ maxDepth }), onTurn: async () => false };
-  return resultOf(model, await new DiagramRun(model, { until, firstCheckpoint, collectAt }, context).finish(), 0);
+  return resultOf(model, await new DiagramRun(model, { until, collectAt, ...settings }, context).finish(), 0);
 }
 
 /** Returns the length of each counterexample, except those of one kind of property. */

@@ -27,9 +27,10 @@ export interface DiagramOptions {
   readonly until?: readonly string[] | undefined;
   /** Whether this is one stage of a staged search, which cannot decide progress properties. */
   readonly isPart?: boolean;
-  /** These exist for tests. They make small searches sift, evaluate partial sets and collect garbage. */
+  /** These exist for tests. They make small searches sift, collect garbage and find reads late, as large ones do. */
   readonly firstCheckpoint?: number;
   readonly collectAt?: (live: number) => number;
+  readonly warmUpStates?: number;
 }
 
 const collectAt = (live: number) => Math.max(2 ** 25, 3 * live);
@@ -91,7 +92,7 @@ export class DiagramSearch<State> {
     this.space = new Space(system);
     this.sets = new Sets(this.space, { poll: this.poll, collectAt: options.collectAt ?? collectAt });
     this.evaluator = new Evaluator(this.space, properties.filter(isEvaluable));
-    this.properties = new SetEvaluator(this.sets, this.evaluator);
+    this.properties = new SetEvaluator(this.sets, this.evaluator, options.warmUpStates);
     this.progress = new Progress(this.sets, options.isPart ? [] : properties);
     this.work = this.sets.holding([this.reached], this.search());
   }

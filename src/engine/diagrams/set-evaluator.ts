@@ -13,7 +13,7 @@ import { EDGES, EMPTY, END, Handle } from "./store.ts";
 import type { Work } from "./work.ts";
 
 /** The number of whole states that are evaluated first, to learn most of the places that will be read. */
-const SAMPLE = 24;
+const WARM_UP = 24;
 /** The number of states that an audit rechecks. */
 export const AUDITED = 64;
 /** The number of edges visited between pauses. */
@@ -39,9 +39,11 @@ export class PropertyThrew extends Error {
 export class SetEvaluator<State> {
   readonly evaluator: Evaluator<State>;
   private readonly sets: Sets;
+  private readonly warmUpStates: number;
 
-  constructor(sets: Sets, evaluator: Evaluator<State>) {
+  constructor(sets: Sets, evaluator: Evaluator<State>, warmUpStates = WARM_UP) {
     this.sets = sets;
+    this.warmUpStates = warmUpStates;
     this.evaluator = evaluator;
   }
 
@@ -113,7 +115,7 @@ export class SetEvaluator<State> {
   private warmUp(set: number, subject: "states" | "steps", properties: readonly TrackedProperty<State>[]): void {
     const { sets, evaluator } = this;
     if (properties.length === 0) return;
-    for (const before of sets.sampleOf(set, SAMPLE)) {
+    for (const before of sets.sampleOf(set, this.warmUpStates)) {
       const ends = subject === "states" ? [before] : sets.successorsOf(before).map((each) => sets.space.idsOf(each));
       for (const after of ends)
         for (const tracked of properties) {
