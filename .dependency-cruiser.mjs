@@ -14,7 +14,8 @@ const layers = {
   torture: ["threads", "host", "simulate"],
   shrink: ["define", "trace", "engine", "check", "simulate"],
   measure: ["define", "trace", "engine", "check", "simulate", "shrink"],
-  report: ["define", "trace", "engine", "check", "simulate", "shrink", "measure"],
+  mutate: ["define", "trace", "check", "simulate"],
+  report: ["define", "trace", "engine", "check", "simulate", "shrink", "measure", "mutate"],
   testing: ["define", "trace", "engine", "check", "simulate", "shrink", "report"],
   commands: [
     "define",
@@ -28,6 +29,7 @@ const layers = {
     "torture",
     "shrink",
     "measure",
+    "mutate",
     "report",
   ],
 };

@@ -111,19 +111,28 @@ Exit codes: 0 success, 2 the trace cannot be read, or a step is no longer
   },
   mutants: {
     takes: "[model…]",
-    about: "show which properties catch each seeded bug",
+    about: "find the changes to a model that its check misses",
     examples: `
-  synod mutants                          the seeded bugs of every model
-  synod mutants basic-paxos              the seeded bugs of one model
-  synod mutants multi-paxos/adopt-lowest a single seeded bug`,
+  synod mutants ./mine.ts                     seeded bugs and source mutants
+  synod mutants ./mine.ts --mutate server.ts:40-60    only these lines
+  synod mutants ./mine.ts/small               against one configuration
+  synod mutants basic-paxos --only seeded     the seeded bugs of one model
+  synod mutants multi-paxos/adopt-lowest      a single seeded bug`,
     notes: `
-Each bug is model-checked against every property, then tested with random runs.
-A control (a harmless change to the protocol) must not violate any property.
---full checks up to 2M states and reports medians over 20 seeds instead of 3.
-The table is written to mutants.md in --out (mutants.part.md for a subset).
-Exit codes: 0 every bug is caught and no control is flagged, 1 otherwise,
-            2 usage or internal error, 130 interrupted, 143 SIGTERM`,
-    load: async () => (await import("./mutants.ts")).mutantsCommand,
+Each seeded bug is checked against every property, then with random runs. A
+control (a harmless change) must not violate any property. The table is written
+to mutants.md in --out (mutants.part.md for a subset).
+A source mutant is one change to a handler. It is caught if synod check fails.
+Survivors are tried in larger configurations, and reported by file and line.
+"// synod-dismiss: reason" above a line dismisses its survivors. The results
+are also written to mutation.json in --out, in Stryker's report format.
+--full spends ten times the effort on seeded bugs and in larger configurations.
+Exit codes: 0 success, 1 a seeded bug survives or a control is flagged,
+            2 usage or internal error, 3 the unchanged model does not pass,
+            130 interrupted, 143 SIGTERM
+With --fail-on-survivors: 1 if a source mutant survives, else 3 if one is
+            undecided`,
+    load: async () => (await import("./mutants/mutants.ts")).mutantsCommand,
   },
   costs: {
     takes: "[model…]",

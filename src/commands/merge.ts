@@ -15,13 +15,22 @@ import type { Terminal } from "./terminal.ts";
 
 export async function mergeCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder } = terminal;
-  const shards = options.words.map((path): ShardOf => ({ path, ...readShard(path, folder) }));
-  const [first, ...others] = shards;
+  const files = options.words.map((path) => ({ path, ...readShard(path, folder) }));
+  const [first, ...others] = files;
   if (first === undefined)
     throw new SynodError("unknownOption", "merge takes the result files of all shards", {
       hint: "Example: synod merge reports/shard-*.json",
     });
   requireWhole([first, ...others]);
+  if (first.command === "mutants") {
+    const { mergeMutants } = await import("./mutants/conclusion.ts");
+    return mergeMutants(
+      terminal,
+      options,
+      files.flatMap((each) => (each.command === "mutants" ? [each] : [])),
+    );
+  }
+  const shards = files.filter((each) => each.command !== "mutants");
   const { command, all } = first;
   // The models may not be available on this machine, so no pages are generated for merged results.
   const build = () => {

@@ -39,7 +39,7 @@ export function partsOf(folder: string, word: string): Word {
 export async function loadModels(folder: string, { file, name = "" }: Word): Promise<readonly Model[]> {
   if (file !== undefined) return await exportedModels(resolve(folder, file), file, "");
   const manifest = manifestFor(folder);
-  const single = manifest.path === join(PACKAGE, "package.json") ? shippedFile(folder, name) : undefined;
+  const single = usesBundledModels(folder) ? shippedFile(folder, name) : undefined;
   const origin = `, named by ${manifest.path}`;
   return await exportedModels(
     single ? resolve(folder, single) : locationOf(manifest),
@@ -70,6 +70,10 @@ export function modelNamed(models: readonly Model[], folder: string, { file, nam
 }
 
 export const hasModels = (folder: string): boolean => projectManifest(folder) !== undefined;
+
+/** Returns whether model names refer to the models that are bundled with Synod. */
+export const usesBundledModels = (folder: string): boolean =>
+  manifestFor(folder).path === join(PACKAGE, "package.json");
 
 export const fileOfModels = (folder: string): string => locationOf(manifestFor(folder));
 

@@ -57,6 +57,9 @@ const threads = wholeNumber(1, 64, "a number of threads from 1 to 64");
 
 const engine = valueReader(ENGINES.join(" or "), (text) => ENGINES.find((name) => name === text.trim()));
 
+const MUTANT_KINDS = ["seeded", "source"] as const;
+const mutantKind = valueReader(MUTANT_KINDS.join(" or "), (text) => MUTANT_KINDS.find((name) => name === text.trim()));
+
 const timeOrZero = (given: Given, name: string) => (/^0+s?$/.test(last(given) ?? "") ? 0 : TIME(given, name));
 
 const MOST_SHARDS = 1000;
@@ -88,12 +91,14 @@ const STATES = {
   explore: "3M",
   follow: "3M more than the number of lines",
 };
-/** The commands that support every reporter, including custom ones. The other commands support only text and JSON. */
+/** The commands that support every reporter, including custom ones. The others have text, JSON and little more. */
 export const WITH_REPORTS = ["check", "simulate", "merge"];
 const aboutTime = (command: CommandName) =>
   `time limit per ${command === "follow" ? "run" : "configuration"}, such as 90s, 5m or 2h`;
-const aboutReporters = (command: CommandName) =>
-  WITH_REPORTS.includes(command) ? "comma-separated list, such as text,junit" : "text or json";
+function aboutReporters(command: CommandName): string {
+  if (command === "mutants") return "comma-separated list of text, json and github";
+  return WITH_REPORTS.includes(command) ? "comma-separated list, such as text,junit" : "text or json";
+}
 const STRATEGIES =
   "portfolio (each strategy in turn), uniform, pct, pct-messages, pos, delays, hold, starve, bursts, few, swarm or novelty";
 
@@ -128,11 +133,20 @@ const OPTIONS = {
   ...LIMITS,
   shrinkTime: option("--shrink-time T", "time for shrinking a failure, or 0 for none", "simulate", timeOrZero, "10s"),
   workers: option("--workers N", "number of threads", "check simulate mutants", threads, "one per core for long jobs"),
-  shard: option("--shard I/N", "run shard I of N; combine the results with synod merge", "check simulate", shard),
+  shard: option(
+    "--shard I/N",
+    "run shard I of N; combine the results with synod merge",
+    "check simulate mutants",
+    shard,
+  ),
   weightsFile: option("--costs FILE", "balance shards using a file from --reporter costs", "check", last),
   watch: option("--watch", "check again when a file changes", "check", isGiven),
   save: option("--save", "save failures in traces/ as regression tests", "check simulate", isGiven),
   coverage: option("--coverage", "report coverage, and write a plot to --out", "simulate", isGiven),
+  only: option("--only KIND", "seeded (bugs) or source (mutants)", "mutants", mutantKind, "both"),
+  mutate: option("--mutate PATH", "mutate only this file, folder or FILE:LINES (repeatable)", "mutants", names),
+  budget: option("--budget T", "CPU time per source mutant", "mutants", TIME, "based on the time of the check"),
+  failOnSurvivors: option("--fail-on-survivors", "fail unless every survivor is dismissed", "mutants merge", isGiven),
   format: option("--format NAME", "text, html, mermaid, shiviz or itf", "explain", lastOr("text"), "text"),
   merge: option("--merge", "treat the logs as one run, ordered only within each file", "follow", isGiven),
   servers: option("--servers N", "number of server processes", "torture", servers, "3"),

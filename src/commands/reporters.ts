@@ -58,12 +58,13 @@ export async function reportersFor(command: "check" | "simulate", folder: string
 
 /** Returns the built-in reporters that a command supports, other than `text`. */
 function knownTo(command: string): readonly (readonly [string, Known])[] {
+  if (command === "mutants") return [...KNOWN].filter(([name]) => name === "json" || name === "github");
   if (!WITH_REPORTS.includes(command)) return [...KNOWN].filter(([name]) => name === "json");
   return [...KNOWN].filter(([, { instead }]) => command !== "simulate" || instead === undefined);
 }
 
 /** Throws SYN003 if the command does not support one of the reporters. */
-function requireKnown(command: string, { reporters }: Options): void {
+export function requireKnown(command: string, { reporters }: Options): void {
   const names = ["text", ...knownTo(command).map(([name]) => name)];
   const unknown = reporters.find((name) => !names.includes(name) && !(WITH_REPORTS.includes(command) && isFile(name)));
   if (unknown === undefined) return;
@@ -95,9 +96,10 @@ async function reporterIn(folder: string, name: string): Promise<Reporter> {
 export async function deliver(
   { name, report }: NamedReporter,
   run: CommandRun,
-  { folder, env, stdout, commands: toRunner = stdout }: Terminal,
+  terminal: Terminal,
   { out, reporters }: Options,
 ): Promise<void> {
+  const { folder, env } = terminal;
   const made: unknown = await withStdout(() => report(run, { folder, env, isAlone: reporters.length === 1 })).catch(
     (failure: unknown) => {
       throw new SynodError("badReporter", `reporter ${name} threw: ${reasonOf(failure)}`, { cause: failure });
@@ -107,7 +109,16 @@ export async function deliver(
     throw new SynodError("badReporter", `reporter ${name} did not return a report`, {
       hint: "A report is an object with any of the fields `print`, `commands`, `files` and `append`.",
     });
-  const { print, commands, files = {}, append = {} } = made;
+  writeReport(made, terminal, out);
+}
+
+/** Throws SYN030 if a file cannot be written. */
+export function writeReport(
+  report: Report,
+  { folder, stdout, commands: toRunner = stdout }: Terminal,
+  out: string,
+): void {
+  const { print, commands, files = {}, append = {} } = report;
   for (const [file, text] of Object.entries(files)) writeWhole(resolve(folder, join(out, file)), text);
   for (const [path, text] of Object.entries(append)) appendWhole(resolve(folder, path), text);
   if (print !== undefined) stdout.write(print);
@@ -153,7 +164,8 @@ export async function runWithReports(
   options: Options,
   run: () => Promise<number>,
 ): Promise<number> {
-  if (!WITH_REPORTS.includes(name)) {
+  const isOfMutants = name === "merge" && options.words.some((path) => basename(path).startsWith("mutants-"));
+  if (!WITH_REPORTS.includes(name) || isOfMutants) {
     requireKnown(name, options);
     return await run();
   }

@@ -4,7 +4,7 @@ import { plural } from "../base/numbers.ts";
 import { canonicalText, isObject } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import type { CommandRun } from "../report/run.ts";
-import { type ShardFile, shardFileName, shardText } from "../report/shard.ts";
+import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../report/shard.ts";
 import type { Shard } from "../simulate/result.ts";
 import { jsonIn } from "./models.ts";
 import type { Options } from "./options.ts";
@@ -72,7 +72,9 @@ export function shareOf(names: readonly string[], weights: Weights, { part, of }
   return (loads[part - 1]?.share ?? []).sort((a, b) => a - b);
 }
 
-export type ShardOf = ShardFile & { readonly path: string };
+export type ShardOf<File = ShardFile> = File & { readonly path: string };
+
+type AnyShard = ShardOf<ShardFile | MutantsShardFile>;
 
 const QUESTIONS = {
   check: { name: "check", hint: "Models, parameters, limits and the number of shards must be the same." },
@@ -80,10 +82,11 @@ const QUESTIONS = {
     name: "simulation",
     hint: "Models, parameters, seed, runs, strategy, limits and the number of shards must be the same.",
   },
+  mutants: { name: "mutation run", hint: "The source files, the options and the number of shards must be the same." },
 } as const;
 
 /** Throws SYN026 unless the files contain every shard of a single command exactly once. */
-export function requireWhole(shards: readonly [ShardOf, ...ShardOf[]]): void {
+export function requireWhole(shards: readonly [AnyShard, ...AnyShard[]]): void {
   const [first] = shards;
   const { name, hint } = QUESTIONS[first.command];
   const other = shards.find(({ command }) => command !== first.command);
@@ -92,7 +95,7 @@ export function requireWhole(shards: readonly [ShardOf, ...ShardOf[]]): void {
     throw new SynodError("badShards", kinds, { hint: "Merge them separately." });
   }
   const paths = new Map<number, string>();
-  const questionOf = ({ of, all, asked }: ShardOf) =>
+  const questionOf = ({ of, all, asked }: AnyShard) =>
     canonicalText([of, all.map((each) => [each.name, each.file]), asked]);
   for (const shard of shards) {
     const { part, of, path } = shard;

@@ -160,7 +160,11 @@ export function defineModel<const P extends Parameters = Record<never, never>, S
  * Returns the settings that turn off seeded bugs. A parameter value is a seeded bug if a configuration with the same
  * name expects a violation.
  */
-function repairOf(parameters: Parameters, all: readonly Configuration[], values: Settings): Settings | undefined {
+export function repairOf(
+  parameters: Parameters,
+  all: readonly Configuration[],
+  values: Settings,
+): Settings | undefined {
   const bugs: readonly unknown[] = all.filter(({ expect }) => expect !== undefined).map(({ name }) => name);
   const repairs = Object.entries(parameters).flatMap(([name, { default: sound }]) =>
     values[name] !== sound && bugs.includes(values[name]) ? [[name, sound]] : [],

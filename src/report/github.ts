@@ -11,7 +11,7 @@ import { mermaidOf } from "./trace/mermaid.ts";
 import { type Trouble, troublesOf, warningsOf } from "./trouble.ts";
 
 /** GitHub shows at most this many errors per step, and the same number of warnings. */
-const ANNOTATIONS = 10;
+export const ANNOTATIONS = 10;
 /** Length limits, in characters. */
 const MESSAGE = 2000;
 const TITLE = 200;
@@ -55,7 +55,7 @@ function annotationText(messages: readonly string[], replay: string | undefined)
 }
 
 /** Returns the innermost call site inside the repository, since GitHub can only annotate the repository's own files. */
-function placeIn({ folder, env }: Setting, sites: readonly Site[]): Readonly<Record<string, string>> {
+export function placeIn({ folder, env }: Setting, sites: readonly Site[]): Readonly<Record<string, string>> {
   const { GITHUB_WORKSPACE: root = folder } = env;
   for (const { file, line, column } of sites) {
     const path = relative(root, file);
@@ -67,7 +67,7 @@ function placeIn({ folder, env }: Setting, sites: readonly Site[]): Readonly<Rec
 }
 
 /** Formats a workflow command. Text from a model is escaped so that it cannot inject a command of its own. */
-function command(level: Level, properties: Readonly<Record<string, string>>, message: string): string {
+export function command(level: Level, properties: Readonly<Record<string, string>>, message: string): string {
   const escaped = (text: string) => text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
   const parts = Object.entries(properties).map(
     ([name, value]) => `${name}=${escaped(value).replaceAll(":", "%3A").replaceAll(",", "%2C")}`,

@@ -10,6 +10,7 @@ import { errorFrom, SynodError } from "../errors.ts";
 import { decoded, parsed, replacer, sha256 } from "../trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../trace/exception.ts";
 import { writable } from "./json.ts";
+import type { MutantsRun } from "./mutation/run.ts";
 import { type Answer, type CommandRun, type ErrorData, isFound, isInterrupted } from "./run.ts";
 
 const SHARD_VERSION = 2;
@@ -39,12 +40,20 @@ export interface ShardFile extends Whole {
   readonly interrupted: boolean;
 }
 
+/** A shard of `synod mutants`. Its results are plain JSON. */
+export interface MutantsShardFile extends Whole {
+  readonly tool: string;
+  readonly command: "mutants";
+  readonly part: number;
+  readonly run: MutantsRun;
+}
+
 export type ShardOutcome = Answer | FoundError;
 
 type FoundError = { readonly error: ErrorData; readonly run?: ExceptionRun };
 
-export function shardFileName(command: ShardFile["command"], part: number, of: number): string {
-  return `${command === "check" ? "" : "simulate-"}shard-${part}-of-${of}.json`;
+export function shardFileName(command: (ShardFile | MutantsShardFile)["command"], part: number, of: number): string {
+  return `${command === "check" ? "" : `${command}-`}shard-${part}-of-${of}.json`;
 }
 
 /**
@@ -74,11 +83,17 @@ export function shardText(
     const isEvidence = key === "evidence" && isObject(value?.details);
     return replacer.call(this, key, isEvidence ? { ...value, ...writable(value) } : moved(key, value, toFolder));
   });
-  return `${JSON.stringify({ ...JSON.parse(text), digest: sha256(text) }, null, 2)}\n`;
+  return sealed(text);
 }
 
+export function mutantsShardText(shard: MutantsShardFile): string {
+  return sealed(JSON.stringify({ shardVersion: SHARD_VERSION, ...shard }));
+}
+
+const sealed = (text: string): string => `${JSON.stringify({ ...JSON.parse(text), digest: sha256(text) }, null, 2)}\n`;
+
 /** Reads a shard file. Throws SYN024 if it is unreadable, and SYN026 if it is corrupt or in the wrong format. */
-export function readShard(path: string, folder: string): ShardFile {
+export function readShard(path: string, folder: string): ShardFile | MutantsShardFile {
   const absolute = resolve(folder, path);
   const { size } = statSync(absolute, { throwIfNoEntry: false }) ?? { size: 0 };
   if (size > MAX_BYTES) throw notOne(absolute, "it is too large");
@@ -93,6 +108,7 @@ export function readShard(path: string, folder: string): ShardFile {
   const text = JSON.stringify(contents);
   // A corrupt file must never produce a verdict.
   if (digest !== sha256(text)) throw notOne(absolute, "it was changed after it was written");
+  if (contents.command === "mutants") return contents as unknown as MutantsShardFile;
   const fromFolder = (file: string) => resolve(folder, file);
   const shard = decoded(JSON.parse(text, (key, value) => moved(key, value, fromFolder))) as ShardFile;
   if (shard.found.some((each) => "result" in each && FIELDS[shard.command].some((name) => !(name in each.result))))

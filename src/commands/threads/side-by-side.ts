@@ -30,7 +30,12 @@ interface Work<Made> {
   readonly make: (at: number, onProgress: OnProgress, isAlone: boolean) => Promise<Made>;
 }
 
-export function sideBySide<Made>(signal: AbortSignal, workers: number | undefined, { pieces, data, make }: Work<Made>) {
+export function sideBySide<Made>(
+  signal: AbortSignal,
+  workers: number | undefined,
+  { pieces, data, make }: Work<Made>,
+  secondsAlone = SECONDS_WORTH_THREADS,
+) {
   let pool: WorkerPool<Made, News> | undefined;
   // The task currently being awaited, and its progress listener.
   let awaited = 0;
@@ -44,7 +49,7 @@ export function sideBySide<Made>(signal: AbortSignal, workers: number | undefine
   signal.addEventListener("abort", stop);
   if (workers !== undefined) start(0);
   const later = () => start(awaited + 1);
-  const timer = workers === undefined ? setTimeout(later, 1000 * SECONDS_WORTH_THREADS) : undefined;
+  const timer = workers === undefined ? setTimeout(later, 1000 * secondsAlone) : undefined;
   return {
     /** Returns the result of a task. Tasks must be requested in order. */
     async piece(at: number, onProgress: OnProgress): Promise<Made> {

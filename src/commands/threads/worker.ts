@@ -8,20 +8,29 @@ import { joinSimulation, type SimulationInput } from "../../simulate/round.ts";
 import { givenData } from "../../threads/thread.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
 import { type SearchInput, searchOne } from "../check.ts";
-import { chosenMutants, type MutantInput } from "../mutants.ts";
-import { choose, sameAmong } from "../selection.ts";
+import { type SeededInput, seededIn } from "../mutants/seeded.ts";
+import type { SourceInput } from "../mutants/source.ts";
+import { choose, entriesFor, sameAmong } from "../selection.ts";
 import type { RunsInput } from "../simulate.ts";
 import type { News } from "./side-by-side.ts";
 
-async function join(input: SearchInput | MutantInput | SimulationInput): Promise<void> {
+type Input = SearchInput | SeededInput | SourceInput | SimulationInput;
+
+async function join(input: Input): Promise<void> {
   if ("plan" in input) {
     const { folder, options, ...wanted } = input.model as RunsInput;
     await joinSimulation(async () => sameAmong(await choose(folder, options, "sound"), wanted).build());
   } else if ("effort" in input) {
-    const mutants = await chosenMutants(input.folder, input.words);
+    const mutants = seededIn(await entriesFor(input.folder, input.words));
     joinPool<unknown, News>((at, send, signal) =>
-      madeRow(mutants[at] as Mutant, input.effort, { signal, onProgress: (...news) => send(news) }),
+      madeRow(mutants[input.share[at] as number] as Mutant, input.effort, {
+        signal,
+        onProgress: (...news) => send(news),
+      }),
     );
+  } else if ("job" in input) {
+    // Imported lazily, because the parser and the bundler take long to load.
+    await (await import("../mutants/source.ts")).joinAnalysis(input);
   } else {
     const chosen = await choose(input.folder, input.options);
     joinPool<unknown, News>(async (at, send, signal) =>
@@ -33,4 +42,4 @@ async function join(input: SearchInput | MutantInput | SimulationInput): Promise
 startHeartbeat();
 // A top-level await would be unsafe: V8 aborts the process if a thread is terminated just as such a module starts.
 // A rejection ends the thread like any other uncaught error.
-void join(givenData() as SearchInput | MutantInput | SimulationInput);
+void join(givenData() as Input);

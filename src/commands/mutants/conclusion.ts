@@ -1,0 +1,171 @@
+/** Reports the results of `synod mutants`, whether they come from this run or from merged shards. */
+import { rmSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { sum } from "../../base/numbers.ts";
+import { printable } from "../../base/printable.ts";
+import { SynodError } from "../../errors.ts";
+import { catchesOf, isAsItShould } from "../../measure/mutants.ts";
+import { isOpen } from "../../mutate/result.ts";
+import { documentText } from "../../report/json.ts";
+import { type Matrix, matrixEnding, matrixMarkdown } from "../../report/mutants.ts";
+import { commandOf, commentWarnings, countsOf, resultsOf } from "../../report/mutation/findings.ts";
+import { mutationAnnotations } from "../../report/mutation/github.ts";
+import type { MutantsRun, SourceRun } from "../../report/mutation/run.ts";
+import { strykerText } from "../../report/mutation/stryker.ts";
+import { sourceRunText } from "../../report/mutation/text.ts";
+import { TOOL } from "../../report/run.ts";
+import { type MutantsShardFile, mutantsShardText, shardFileName } from "../../report/shard.ts";
+import type { Shard } from "../../simulate/result.ts";
+import { sha256 } from "../../trace/encoding.ts";
+import { EXIT, exitBy } from "../exit.ts";
+import type { Options } from "../options.ts";
+import { requireKnown, writeReport } from "../reporters.ts";
+import type { ShardOf } from "../shards.ts";
+import { layoutOf, type Terminal } from "../terminal.ts";
+import { rowPrinter } from "./seeded.ts";
+
+/** A partial table of seeded bugs has a file of its own, so that it does not replace the full one. */
+const WHOLE_TABLE = "mutants.md";
+const PARTIAL_TABLE = "mutants.part.md";
+const STRYKER = "mutation.json";
+const JSON_REPORT = "mutants.json";
+const PROPOSALS = "proposed";
+
+/** Returns the indices that belong to a shard. Neighbouring mutants cost about the same, so they are dealt in turn. */
+export function shareOf(all: number, { part, of }: Shard = { part: 1, of: 1 }): number[] {
+  return Array.from({ length: all }, (_, at) => at).filter((at) => at % of === part - 1);
+}
+
+/** Deletes the reports that this run will replace, so that they are not mistaken for its results if it fails. */
+export function removeStaleReports({ folder }: Terminal, { out, shard }: Options, hasSource: boolean): void {
+  const own = shard === undefined ? [JSON_REPORT, ...(hasSource ? [STRYKER] : [])] : [shardName(shard)];
+  try {
+    for (const file of own) rmSync(resolve(folder, out, file), { force: true });
+  } catch {
+    // Writing the new report will fail in the same way and report the error.
+  }
+}
+
+const shardName = ({ part, of }: Shard): string => shardFileName("mutants", part, of);
+
+function matrixOf({ seeded }: MutantsRun): Matrix {
+  const made = seeded.filter((each) => each !== null);
+  const rows = made.map(({ row }) => row);
+  return { rows, catches: catchesOf([...new Set(made.flatMap(({ properties }) => properties))], rows) };
+}
+
+/** Prints the totals of the seeded bugs and writes their table. */
+export function printSeededEnding(terminal: Terminal, options: Options, run: MutantsRun): void {
+  const { stdout, signal } = terminal;
+  const { quiet, isText, shard, out } = options;
+  if (run.seeded.length === 0) return;
+  const matrix = matrixOf(run);
+  const isApart = matrix.rows.length > 0 && !(quiet && matrix.rows.every(isAsItShould));
+  const extent = `interrupted after ${matrix.rows.length} of ${shareOf(run.seeded.length, shard).length}`;
+  const ending = signal.aborted ? extent : matrixEnding(matrix, layoutOf(terminal, options));
+  if (isText) stdout.write(`${isApart ? "\n" : ""}${ending}\n`);
+  if (signal.aborted || shard !== undefined) return;
+  const file = run.isWhole ? WHOLE_TABLE : PARTIAL_TABLE;
+  const print = isText && !quiet && { print: `table: ${join(out, file)}\n` };
+  writeReport({ files: { [file]: matrixMarkdown(matrix) }, ...print }, terminal, out);
+}
+
+/** Writes the remaining reports and returns the exit code. */
+export function conclude(terminal: Terminal, options: Options, run: MutantsRun): number {
+  const { folder, env, signal, stderr } = terminal;
+  const { reporters, isText, shard, out } = options;
+  const { source, skipped, failOnSurvivors } = run;
+  const exitCode = signal.aborted ? exitBy(signal.reason) : exitCodeOf(run);
+  if (skipped !== undefined) stderr.write(`warning: no source mutants were checked: ${printable(skipped, 800)}\n`);
+  if (source !== undefined) reportSource(terminal, options, source, run.seeded.length > 0);
+  if (source !== undefined && reporters.includes("github"))
+    writeReport(mutationAnnotations(source, failOnSurvivors, { folder, env, isAlone: false }), terminal, out);
+  if (shard !== undefined && !signal.aborted) writeShard(terminal, options, shard, run);
+  if (reporters.includes("json")) {
+    const text = documentText({
+      command: "mutants",
+      exitCode,
+      ...matrixOf(run),
+      source: source && sourceData(source),
+      skipped,
+    });
+    writeReport(isText || reporters.length > 1 ? { files: { [JSON_REPORT]: text } } : { print: text }, terminal, out);
+  }
+  return exitCode;
+}
+
+function exitCodeOf(run: MutantsRun): number {
+  if (!matrixOf(run).rows.every(isAsItShould)) return EXIT.violated;
+  const open = run.failOnSurvivors && run.source ? resultsOf(run.source).filter(isOpen) : [];
+  if (open.some(({ status }) => status !== "undecided")) return EXIT.violated;
+  return open.length > 0 ? EXIT.inconclusive : EXIT.held;
+}
+
+function reportSource(terminal: Terminal, options: Options, source: SourceRun, followsTable: boolean): void {
+  const { stdout, signal } = terminal;
+  const { isText, quiet, shard, out } = options;
+  const proposals = resultsOf(source).flatMap(
+    (each) => (each.status === "unnoticed" && isOpen(each) && each.proposal) || [],
+  );
+  const fileOf = (name: string) => join(PROPOSALS, `${name}.ts`);
+  const files = Object.fromEntries(proposals.map(({ name, code }) => [fileOf(name), code]));
+  const isWhole = shard === undefined && !signal.aborted;
+  writeReport({ files: { ...files, ...(isWhole && { [STRYKER]: strykerText(source) }) } }, terminal, out);
+  if (!isText) return;
+  const text = sourceRunText(source, layoutOf(terminal, options), (name) => join(out, fileOf(name)));
+  stdout.write(followsTable ? `\n${text}` : text);
+  const total = shareOf(source.outcomes.length, shard).length;
+  if (signal.aborted) stdout.write(`interrupted after ${resultsOf(source).length} of ${total}\n`);
+  else if (isWhole && !quiet) stdout.write(`report: ${join(out, STRYKER)}\n`);
+}
+
+function sourceData(source: SourceRun): object {
+  const results = resultsOf(source);
+  return {
+    configurations: source.plan.configurations,
+    counts: countsOf(results),
+    mutants: results.map((each) => (each.status === "proven" ? { ...each, command: commandOf(each.proof) } : each)),
+    warnings: commentWarnings(source),
+    seconds: source.seconds,
+  };
+}
+
+function writeShard(terminal: Terminal, options: Options, shard: Shard, run: MutantsRun): void {
+  const { words, full, budget, limits, isText, quiet, out } = options;
+  const plan = sha256(JSON.stringify(run.source?.plan ?? null));
+  const asked = { words, full, budget, maxStates: limits.maxStates, seeded: run.seeded.length, plan };
+  const text = mutantsShardText({ tool: TOOL, command: "mutants", ...shard, all: [], asked, run });
+  const print = `shard ${shard.part} of ${shard.of}, for synod merge in ${join(out, shardName(shard))}\n`;
+  writeReport({ files: { [shardName(shard)]: text }, ...(isText && !quiet && { print }) }, terminal, out);
+}
+
+/** Reports the shards of one run, which the caller has checked to be complete. */
+export function mergeMutants(
+  terminal: Terminal,
+  options: Options,
+  shards: readonly ShardOf<MutantsShardFile>[],
+): number {
+  requireKnown("mutants", options);
+  const runs = shards.map(({ run }) => run);
+  const first = runs[0] as MutantsRun;
+  const failOnSurvivors = options.failOnSurvivors || runs.some((run) => run.failOnSurvivors);
+  if (failOnSurvivors && first.source === undefined)
+    throw new SynodError("badShards", "--fail-on-survivors needs source mutants, but these shards have none");
+  const sources = runs.flatMap(({ source }) => source ?? []);
+  const source = first.source && {
+    plan: first.source.plan,
+    outcomes: combined(sources.map(({ outcomes }) => outcomes)),
+    seconds: sum(sources.map(({ seconds }) => seconds)),
+  };
+  const seeded = combined(runs.map((run) => run.seeded));
+  const run: MutantsRun = { ...first, seeded, failOnSurvivors, ...(source && { source }) };
+  const made = seeded.filter((each) => each !== null);
+  made.forEach(rowPrinter(terminal, options, matrixOf(run).rows));
+  printSeededEnding(terminal, options, run);
+  return conclude(terminal, options, run);
+}
+
+/** Each position has a result in exactly one of the arrays. */
+function combined<T>(parts: readonly (readonly (T | null)[])[]): (T | null)[] {
+  return (parts[0] ?? []).map((_, at) => parts.find((part) => part[at] !== null)?.[at] ?? null);
+}

@@ -1,0 +1,48 @@
+/** `synod mutants`: tests a model's check against its seeded bugs, and against changes to its source. */
+import { SynodError } from "../../errors.ts";
+import type { MutantsRun } from "../../report/mutation/run.ts";
+import { usesBundledModels } from "../models.ts";
+import type { Options } from "../options.ts";
+import { type Entry, entriesFor } from "../selection.ts";
+import type { Terminal } from "../terminal.ts";
+import { conclude, printSeededEnding, removeStaleReports, shareOf } from "./conclusion.ts";
+import { checkSeeded, seededIn } from "./seeded.ts";
+
+export async function mutantsCommand(terminal: Terminal, options: Options): Promise<number> {
+  const { folder, signal } = terminal;
+  const { words, only, mutate, failOnSurvivors, shard } = options;
+  const entries = await entriesFor(folder, words);
+  const needsSource = only === "source" || mutate.length > 0 || failOnSurvivors;
+  if (needsSource && only === "seeded")
+    throw new SynodError("unknownOption", "--mutate and --fail-on-survivors do not apply to seeded bugs");
+  const bugs = only === "source" || mutate.length > 0 ? [] : seededIn(entries);
+  // Mutating the source of all bundled models takes hours, so it has to be requested.
+  const isImplied = entries.some(hasSoundPart) && !(words.length === 0 && usesBundledModels(folder));
+  const hasSource = needsSource || (only === undefined && isImplied);
+  if (bugs.length === 0 && !hasSource)
+    throw new SynodError("noModels", `there are no seeded bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, {
+      hint: "A seeded bug is a configuration that expects a violation; `synod list` lists them all.",
+    });
+  removeStaleReports(terminal, options, hasSource);
+
+  const seeded = await checkSeeded(terminal, options, bugs, shareOf(bugs.length, shard));
+  const run: MutantsRun = { seeded, isWhole: words.length === 0, failOnSurvivors };
+  printSeededEnding(terminal, options, run);
+  if (!hasSource || signal.aborted) return conclude(terminal, options, run);
+  const { mutateSource } = await import("./source.ts");
+  const found = await mutateSource(terminal, options, entries.filter(hasSoundPart)).then(
+    (source) => (source === undefined ? {} : { source }),
+    (failure: unknown) => {
+      // The verdict on the seeded bugs stands, unless the user asked for more.
+      if (needsSource || bugs.length === 0 || !(failure instanceof SynodError)) throw failure;
+      return { skipped: failure.message };
+    },
+  );
+  return conclude(terminal, options, { ...run, ...found });
+}
+
+/** Returns whether an entry selects a configuration other than a seeded bug or a control. */
+function hasSoundPart({ model, configuration }: Entry): boolean {
+  const selected = model.configurations.filter(({ name }) => configuration === undefined || name === configuration);
+  return selected.some(({ expect, control }) => expect === undefined && !control);
+}

@@ -1,0 +1,179 @@
+/**
+ * Looks for a property violation outside the routine check. Every attempt is first made with the unchanged model, and
+ * that run is shared by all mutants. It shows that the original does not fail there, and which mutants could.
+ */
+import { check } from "../check/check.ts";
+import type { CheckResult } from "../check/result.ts";
+import { type Checkable, type Model, repairOf } from "../define/model.ts";
+import type { Settings } from "../define/parameters.ts";
+import { canonicalText } from "../define/value.ts";
+import type { SimulationResult } from "../simulate/result.ts";
+import { simulate } from "../simulate/simulate.ts";
+import { Budget } from "./budget.ts";
+import type { Facts } from "./facts.ts";
+import { type Mutant, violatedIn } from "./mutant.ts";
+import { type Baseline, modelOf, nameOfTarget, type Original, type Tallies, type Target } from "./original.ts";
+import type { Proof } from "./result.ts";
+
+/** The efforts of successive rounds. Each round tries every candidate. */
+const ROUNDS = [
+  { maxStates: 5000, runs: 32 },
+  { maxStates: 50_000, runs: 256 },
+  { maxStates: 500_000, runs: 2048 },
+  { maxStates: 5_000_000, runs: 16_384 },
+] as const;
+
+type Method = { readonly maxStates: number } | { readonly seed: number; readonly runs: number };
+
+interface Candidate {
+  readonly target: Target;
+  /** Random runs ignore stages, and configurations for simulation are too large for a search to get anywhere. */
+  canSearch: boolean;
+  canSimulate: boolean;
+}
+
+/** A run in which the unchanged model violates nothing. */
+interface Attempt extends Tallies {
+  readonly target: Target;
+  readonly method: Method;
+  readonly seconds: number;
+}
+
+export class LargerConfigurations {
+  private readonly original: Original;
+  private readonly baselines: readonly Baseline[];
+  private readonly facts: Facts;
+  private readonly signal: AbortSignal;
+  private candidates: readonly Candidate[] | undefined;
+  private readonly rounds: (readonly Attempt[])[] = [];
+  /** The CPU time that remains for runs of the unchanged model. */
+  private secondsLeft: number;
+
+  /** The states of the unchanged model are added to `facts`, so that a bound is not mistaken for an invariant. */
+  constructor(original: Original, baselines: readonly Baseline[], facts: Facts, seconds: number, signal: AbortSignal) {
+    this.original = original;
+    this.baselines = baselines;
+    this.facts = facts;
+    this.secondsLeft = seconds;
+    this.signal = signal;
+  }
+
+  async proofFor(mutant: Mutant, budget: Budget): Promise<Proof | undefined> {
+    for (const number of ROUNDS.keys()) {
+      if (budget.isSpent()) break;
+      this.rounds[number] ??= await budget.excluding(() => this.round(number));
+      const promise = (attempt: Attempt) => mutant.differences(attempt) / attempt.seconds;
+      const attempts = this.rounds[number].filter((each) => promise(each) > 0);
+      for (const { target, method } of attempts.sort((a, b) => promise(b) - promise(a))) {
+        if (budget.isSpent()) break;
+        const ran = await mutant.run(target, (model) => attempted(model, method, budget));
+        const by = ran.failure === undefined ? violatedIn(ran.result) : ran.failure.by;
+        if (by === undefined) continue;
+        const failure = ran.failure ?? { kind: "violated", by, configuration: nameOfTarget(target) };
+        return { ...failure, words: wordsFor(target), set: target.set, ...("seed" in method && { random: method }) };
+      }
+    }
+    return undefined;
+  }
+
+  private async round(number: number): Promise<readonly Attempt[]> {
+    const { maxStates, runs } = ROUNDS[number] ?? ROUNDS[0];
+    this.candidates ??= candidatesFor(await this.original.models(), this.baselines);
+    const attempts: Attempt[] = [];
+    for (const candidate of this.candidates) {
+      if (candidate.canSearch) attempts.push(...(await this.attempt(candidate, { maxStates })));
+      if (candidate.canSimulate) attempts.push(...(await this.attempt(candidate, { seed: number + 1, runs })));
+    }
+    return attempts;
+  }
+
+  private async attempt(candidate: Candidate, method: Method): Promise<Attempt[]> {
+    const { target } = candidate;
+    const budget = new Budget(this.secondsLeft, this.signal);
+    if (this.secondsLeft <= 0 || budget.isSpent()) return [];
+    const probed = await this.original
+      .probed(target, (model) => attempted(model, method, budget))
+      .catch(() => undefined);
+    if (probed === undefined || violatedIn(probed.result) !== undefined) {
+      // These parameters are invalid, or beyond what the protocol tolerates.
+      candidate.canSearch = false;
+      candidate.canSimulate = false;
+      return [];
+    }
+    const { model, result, recording, building, steps, elsewhere, seconds } = probed;
+    this.secondsLeft -= seconds;
+    if (budget.isSpent()) return [];
+    this.facts.addAll(model, recording.calls);
+    if ("distinct" in result && result.inconclusive?.kind !== "limit") {
+      candidate.canSearch = false;
+      candidate.canSimulate &&= model.stages !== undefined;
+    }
+    return [{ target, method, building, steps, elsewhere, seconds }];
+  }
+}
+
+/** The audits are skipped for speed. That is safe because every counterexample is replayed. */
+function attempted(model: Checkable, method: Method, { limits }: Budget): Promise<CheckResult | SimulationResult> {
+  const stages = model.stages?.map((stage) => ({ ...stage, system: stage.system.fresh("trusting") }));
+  const trusting = { ...model, system: model.system.fresh("trusting"), ...(stages && { stages }) };
+  return "seed" in method ? simulate(trusting, { ...method, ...limits }) : check(trusting, { ...method, ...limits });
+}
+
+function wordsFor(target: Target): string {
+  const name = target.configuration === "" ? `${target.model}/` : nameOfTarget(target);
+  return target.file === undefined ? name : `${target.file}/${name}`;
+}
+
+/** Returns the configurations that the author has written, followed by variations of the routine ones. */
+function candidatesFor(models: Parameters<typeof modelOf>[0], baselines: readonly Baseline[]): Candidate[] {
+  const routine = baselines.filter(({ model }) => model.expect === undefined).map(({ target }) => target);
+  const onePerModel = [...new Map(baselines.map(({ target }) => [`${target.entry} ${target.model}`, target])).values()];
+  const targets = [
+    ...onePerModel.flatMap((target) => writtenFor(modelOf(models, target), target)),
+    ...routine.flatMap((target) => raised(modelOf(models, target), target, "together")),
+    ...routine.flatMap((target) => raised(modelOf(models, target), target, "separately")).slice(0, MOST_VARIATIONS),
+  ];
+  const known = new Set(routine.map((target) => keyOf(modelOf(models, target), target)));
+  return targets.flatMap((target) => {
+    const model = modelOf(models, target);
+    const key = keyOf(model, target);
+    if (known.has(key)) return [];
+    known.add(key);
+    return [{ target, canSearch: !configurationOf(model, target)?.simulateOnly, canSimulate: true }];
+  });
+}
+
+/** A model with many parameters has too many variations to try them one by one. */
+const MOST_VARIATIONS = 12;
+
+const configurationOf = ({ configurations }: Model, target: Target) =>
+  configurations.find(({ name }) => name === target.configuration);
+
+function valuesOf(model: Model, target: Target): Settings {
+  const defaults = Object.entries(model.parameters).map(([name, parameter]) => [name, parameter.default]);
+  return { ...Object.fromEntries(defaults), ...configurationOf(model, target)?.set, ...target.set };
+}
+
+const keyOf = (model: Model, target: Target): string =>
+  canonicalText([target.entry, target.model, valuesOf(model, target), configurationOf(model, target)?.stages ?? []]);
+
+/** Returns all sound configurations, and those of seeded bugs with the bug switched off. */
+function writtenFor(model: Model, base: Target): Target[] {
+  return model.configurations.flatMap(({ name: configuration, expect }) => {
+    const target = { ...base, configuration, set: {} };
+    if (expect === undefined) return [target];
+    const set = repairOf(model.parameters, model.configurations, valuesOf(model, target));
+    return set === undefined ? [] : [{ ...target, set }];
+  });
+}
+
+/** Returns a configuration with its integer parameters increased by one. */
+function raised(model: Model, target: Target, how: "together" | "separately"): Target[] {
+  if (configurationOf(model, target)?.stages !== undefined) return [];
+  const larger = Object.entries(valuesOf(model, target)).flatMap(([name, value]) => {
+    const next = typeof value === "number" ? model.parameters[name]?.parse(String(value + 1)) : undefined;
+    return next === undefined ? [] : [[name, next] as const];
+  });
+  if (how === "separately") return larger.map(([name, value]) => ({ ...target, set: { [name]: value } }));
+  return [{ ...target, set: Object.fromEntries(larger) }];
+}

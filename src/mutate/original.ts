@@ -1,0 +1,135 @@
+/** Runs the unchanged model with probes, to learn which of its code runs, when, and with what outcomes. */
+import { check } from "../check/check.ts";
+import type { CheckResult } from "../check/result.ts";
+import { memoised } from "../define/memo.ts";
+import type { Checkable, Model } from "../define/model.ts";
+import type { Settings } from "../define/parameters.ts";
+import { reasonOf, SynodError } from "../errors.ts";
+import { cpuSeconds } from "./budget.ts";
+import type { Instantiate, Program } from "./program.ts";
+import { intercepted, Recording } from "./recording.ts";
+import { instrumented } from "./source/instrument.ts";
+import { type Edit, editsOf } from "./source/mutators.ts";
+import { type ProbeKind, Probes, Tally } from "./source/outcomes.ts";
+import { type Branch, isFunction, type Source, within } from "./source/syntax.ts";
+
+/** A configuration of one of the program's models, with any parameters that override it. */
+export interface Target {
+  /** The index of the entry file that exports the model. */
+  readonly entry: number;
+  readonly model: string;
+  readonly configuration: string;
+  readonly set: Settings;
+  /** The command-line argument for the file, or undefined if the model is selected by name. */
+  readonly file: string | undefined;
+}
+
+export const nameOfTarget = ({ model, configuration }: Target): string =>
+  configuration === "" ? model : `${model}/${configuration}`;
+
+type Models = Awaited<ReturnType<Instantiate>>;
+
+export function modelOf(models: Models, { entry, model }: Pick<Target, "entry" | "model">): Model {
+  const found = models[entry]?.find(({ modelName }) => modelName === model);
+  if (found === undefined) throw new SynodError("noModels", `the source does not export the model ${model}`);
+  return found;
+}
+
+export const built = (models: Models, target: Target): Checkable =>
+  modelOf(models, target).configured(target.configuration, target.set);
+
+/** The outcomes of the probes during one run, by phase. */
+export interface Tallies {
+  /** While the modules load and the model is built. */
+  readonly building: Tally;
+  /** While steps are computed. */
+  readonly steps: Tally;
+  /** At any other time, which is mostly in properties and observers. */
+  readonly elsewhere: Tally;
+}
+
+export interface Probed<Result> extends Tallies {
+  readonly target: Target;
+  readonly model: Checkable;
+  readonly result: Result;
+  readonly recording: Recording;
+  readonly seconds: number;
+}
+
+/** A configuration of the routine check. */
+export type Baseline = Probed<CheckResult>;
+
+export class Original {
+  /** All possible edits, by file. */
+  readonly edits = new Map<Source, readonly Edit[]>();
+  longestLoop = 0;
+  private readonly placed = new Map<Branch, Partial<Record<ProbeKind, number>>>();
+  private probes = 0;
+  private readonly instantiate: Promise<Instantiate>;
+
+  constructor(program: Program) {
+    this.instantiate = program.compile((source) => this.withProbes(source));
+  }
+
+  /** Returns the number of a probe. */
+  probeOn(branch: Branch, kind: ProbeKind = "ran"): number {
+    const probes = memoised(this.placed, branch, (): Partial<Record<ProbeKind, number>> => ({}));
+    probes[kind] ??= this.probes++;
+    return probes[kind];
+  }
+
+  async models(): Promise<Models> {
+    return await (await this.instantiate)(new Probes());
+  }
+
+  /** Runs a search or a simulation. The modules are run afresh, so that no cache of the model hides a call. */
+  async probed<Result>(target: Target, run: (model: Checkable) => Promise<Result>): Promise<Probed<Result>> {
+    const instantiate = await this.instantiate;
+    const startedAt = cpuSeconds();
+    const [building, steps, elsewhere] = [0, 1, 2].map(() => new Tally(this.probes)) as [Tally, Tally, Tally];
+    const probes = new Probes();
+    const recording = new Recording();
+    probes.tally = building;
+    const model = built(await instantiate(probes), target);
+    const watched = intercepted(model, (call, compute) => {
+      const outer = probes.tally;
+      probes.tally = steps;
+      try {
+        const answer = compute();
+        recording.add({ ...call, answer });
+        return answer;
+      } finally {
+        probes.tally = outer;
+      }
+    });
+    probes.tally = elsewhere;
+    // The comparison with the sound model after a seeded bug is not part of the verdict.
+    const { sound: _, ...checked } = watched;
+    const result = await run(checked);
+    probes.tally = undefined;
+    this.longestLoop = Math.max(this.longestLoop, probes.longestLoop);
+    return { target, model, result, recording, building, steps, elsewhere, seconds: cpuSeconds() - startedAt };
+  }
+
+  /** Checks a configuration. Throws SYN025 unless it passes, since every mutant would then seem to be caught. */
+  async baseline(target: Target, options: Parameters<typeof check>[1]): Promise<Baseline> {
+    const fails = (how: string) =>
+      new SynodError("undecided", `${nameOfTarget(target)} ${how} without any change, so it cannot assess mutants`, {
+        hint: "Make `synod check` pass first.",
+      });
+    const baseline = await this.probed(target, (model) => check(model, options)).catch((thrown: unknown) => {
+      throw thrown instanceof SynodError && thrown.kind === "noModels" ? thrown : fails(`throws (${reasonOf(thrown)})`);
+    });
+    if (!baseline.result.asExpected)
+      throw fails(baseline.result.verdict === "inconclusive" ? "is inconclusive" : "fails");
+    return baseline;
+  }
+
+  private withProbes(source: Source): string {
+    const edits = editsOf(source);
+    this.edits.set(source, edits);
+    for (const { probe } of edits) this.probeOn(probe.branch, probe.kind);
+    for (const branch of within(source.root)) if (isFunction(branch)) this.probeOn(branch);
+    return instrumented(source, this.placed);
+  }
+}

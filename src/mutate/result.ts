@@ -1,0 +1,100 @@
+/** The results of source mutation, as plain data. Every report is generated from them. */
+import type { Settings } from "../define/parameters.ts";
+import type { MutatorName } from "./source/mutators.ts";
+
+/** Lines and columns start at 1. */
+export interface Position {
+  readonly line: number;
+  readonly column: number;
+}
+
+/** One change to the source. */
+export interface Mutation {
+  /** The path relative to the working directory, with forward slashes. */
+  readonly file: string;
+  readonly start: Position;
+  /** The position after the last character. */
+  readonly end: Position;
+  readonly mutator: MutatorName;
+  readonly original: string;
+  /** An empty string if the code is removed. */
+  readonly replacement: string;
+  /** The reason given in a comment that applies to this code. */
+  readonly dismissed?: string;
+}
+
+/** The way in which a check or a simulation fails. */
+export interface Failure {
+  /**
+   * - `violated`: a property is violated.
+   * - `vacuous`: a witness is no longer reached, an action is never enabled, or a property is left undecided.
+   * - `unmet`: a seeded bug no longer violates the property that it should.
+   * - `error`: the model throws or is invalid.
+   * - `endless`: a loop does not end.
+   */
+  readonly kind: "violated" | "vacuous" | "unmet" | "error" | "endless";
+  /** The name of the property, witness or action, or the error message. */
+  readonly by: string;
+  readonly configuration: string;
+}
+
+/** A failure that the routine check misses, and how to reproduce it. */
+export interface Proof extends Failure {
+  /** The command-line argument that selects the configuration. */
+  readonly words: string;
+  readonly set: Settings;
+  /** Absent if the failure was found by a search. */
+  readonly random?: { readonly seed: number; readonly runs: number };
+}
+
+/** A property that holds in all checked configurations, and that the mutant violates. */
+export interface Proposal {
+  readonly name: string;
+  readonly about: string;
+  /** A TypeScript module that exports the property. */
+  readonly code: string;
+}
+
+export type Outcome =
+  /** The check fails. */
+  | { readonly status: "caught"; readonly failure: Failure }
+  /** The check passes, but a property fails in a larger configuration. */
+  | { readonly status: "proven"; readonly proof: Proof }
+  /** Some step has a different effect, but the check passes. */
+  | { readonly status: "unnoticed"; readonly difference: string; readonly proposal?: Proposal }
+  /** No step in any checked configuration has a different effect. */
+  | { readonly status: "unexercised"; readonly reason: string; readonly neverRuns: boolean }
+  /** The check of the mutant did not finish within its budget. */
+  | { readonly status: "undecided"; readonly configuration: string };
+
+export type Status = Outcome["status"];
+
+export type MutantResult = Mutation & Outcome;
+
+/** The word that starts a comment with which an author dismisses survivors. */
+export const DISMISS = "synod-dismiss";
+
+/** A comment that was meant to dismiss mutants. */
+export interface DismissalComment {
+  readonly file: string;
+  readonly line: number;
+  readonly hasReason: boolean;
+  /** The mutants that it applies to, as indices. */
+  readonly mutants: readonly number[];
+}
+
+/** What is known before any mutant is checked. It is the same in every shard. */
+export interface Plan {
+  readonly configurations: readonly string[];
+  /** The text of each file that has mutants. */
+  readonly sources: Readonly<Record<string, string>>;
+  readonly mutations: readonly Mutation[];
+  readonly comments: readonly DismissalComment[];
+}
+
+/** A comment cannot dismiss a change that is known to break a property. */
+export const isDismissed = ({ status, dismissed }: MutantResult): boolean =>
+  dismissed !== undefined && status !== "proven" && status !== "caught";
+
+/** Returns whether a mutant needs attention. */
+export const isOpen = (result: MutantResult): boolean => result.status !== "caught" && !isDismissed(result);

@@ -1,0 +1,111 @@
+/** Determines whether `synod check` would fail for a mutant, without repeating the searches that it cannot affect. */
+import type { CheckResult } from "../check/result.ts";
+import { type Checkable, propertyNamed } from "../define/model.ts";
+import { evidenceAtEnd, replay } from "../trace/replay.ts";
+import type { Budget } from "./budget.ts";
+import { differenceText } from "./difference.ts";
+import { Facts } from "./facts.ts";
+import { type Mutant, violatedIn } from "./mutant.ts";
+import type { Baseline } from "./original.ts";
+import { firstDifference, startsAlike, systemsOf } from "./recording.ts";
+import type { Failure, Outcome } from "./result.ts";
+
+/** The check passes. `difference` is absent if every step is the same as before. */
+export interface Survival {
+  readonly status: "survived";
+  readonly difference: string | undefined;
+  /** The local states and steps that the mutant has in sound configurations. */
+  readonly facts: Facts;
+}
+
+type Verdict = Survival | Extract<Outcome, { status: "caught" | "undecided" }>;
+
+/** A mutant may make one state space infinite and fail quickly in another, so each search is limited at first. */
+const firstLimit = ({ result }: Baseline): number => 2 * result.distinct + 3000;
+
+/** Checks a mutant in the given configurations, which must be ordered by cost. */
+export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[], budget: Budget): Promise<Verdict> {
+  const facts = new Facts();
+  let difference: string | undefined;
+  const postponed: Baseline[] = [];
+
+  /** Returns a failure, or whether the search reached its end. */
+  async function search(baseline: Baseline, limits: { maxStates?: number }): Promise<Failure | boolean> {
+    const isSound = baseline.model.expect === undefined;
+    const ran = await mutant.check(baseline.target, { ...limits, ...budget.limits }, (model) =>
+      isSound ? facts.collectedFrom(model) : model,
+    );
+    if (ran.failure !== undefined) return ran.failure;
+    const { result } = ran;
+    if (result.inconclusive?.kind === "limit") return false;
+    if (isSound && result.generated !== baseline.result.generated && !Number.isNaN(result.generated))
+      difference ??= `${result.name} has different states`;
+    return result.asExpected || failureIn(result);
+  }
+
+  for (const baseline of baselines) {
+    const { target, building, steps, elsewhere, model } = baseline;
+    if (!mutant.mayDifferIn(building, steps, elsewhere)) continue;
+    const compared = await mutant.run(target, (changed) => comparison(baseline, changed, budget));
+    if (compared.failure !== undefined) return { status: "caught", failure: compared.failure };
+    const { isSettled, text } = compared.result;
+    if (model.expect === undefined) difference ??= text;
+    // Code that also runs in properties can change a verdict without changing a step.
+    if (isSettled && !mutant.mayDifferIn(elsewhere)) continue;
+    const found = await search(
+      baseline,
+      Number.isNaN(baseline.result.generated) ? {} : { maxStates: firstLimit(baseline) },
+    );
+    if (typeof found !== "boolean") return { status: "caught", failure: found };
+    if (!found) postponed.push(baseline);
+    if (!found && budget.isSpent()) break;
+  }
+  for (const baseline of postponed) {
+    const found = budget.isSpent() ? false : await search(baseline, {});
+    if (typeof found !== "boolean") return { status: "caught", failure: found };
+    if (!found) return { status: "undecided", configuration: baseline.result.name };
+  }
+  return { status: "survived", difference, facts };
+}
+
+/** `isSettled` means that the configuration passes as before. `text` describes the first step that differs. */
+function comparison(baseline: Baseline, mutant: Checkable, budget: Budget): { isSettled: boolean; text?: string } {
+  const { model, recording } = baseline;
+  if (stillViolates(baseline, mutant)) return { isSettled: true };
+  if (!startsAlike(model, mutant)) return { isSettled: false, text: "the initial state is different" };
+  const found = firstDifference(recording.calls, mutant, () => budget.isSpent());
+  if (typeof found === "string") return { isSettled: found === "none" && recording.isComplete };
+  return { isSettled: false, text: differenceText(found, systemsOf(model)[found.call.system] ?? model.system) };
+}
+
+/**
+ * Returns whether the counterexample of a seeded bug is still one, so that a search would succeed. A staged search
+ * might take another route and miss it.
+ */
+function stillViolates({ result }: Baseline, mutant: Checkable): boolean {
+  const found = result.properties.find(({ name }) => name === result.expected);
+  if (found?.counterexample === undefined || mutant.stages !== undefined) return false;
+  if (found.kind !== "always" && found.kind !== "step") return false;
+  const { initial, steps } = found.counterexample;
+  try {
+    const run = replay(mutant.system, initial, steps);
+    return evidenceAtEnd(mutant.system, propertyNamed(mutant, found.name), run) !== undefined;
+  } catch {
+    // The mutant does not allow that run.
+    return false;
+  }
+}
+
+function failureIn(result: CheckResult): Failure {
+  const { name: configuration, expected, inconclusive } = result;
+  if (expected !== undefined) return { kind: "unmet", by: expected, configuration };
+  const violated = violatedIn(result);
+  if (violated !== undefined) return { kind: "violated", by: violated, configuration };
+  const missed = inconclusive === undefined || inconclusive.kind === "limit" ? [] : [inconclusive];
+  const names = missed.flatMap((each) => [
+    ...each.witnesses,
+    ...each.actions,
+    ...("properties" in each ? each.properties : []),
+  ]);
+  return { kind: "vacuous", by: names[0] ?? "", configuration };
+}

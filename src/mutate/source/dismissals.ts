@@ -1,0 +1,52 @@
+/** Finds the comments that dismiss surviving mutants: `// synod-dismiss: reason`. */
+import type { Comment } from "@babel/types";
+import { DISMISS } from "../result.ts";
+import { type Branch, type Source, within } from "./syntax.ts";
+
+export interface Dismissal {
+  /** The line of the comment. */
+  readonly line: number;
+  /** An empty string if the comment has no reason, in which case it dismisses nothing. */
+  readonly reason: string;
+  /** The first and the last line of the code that it applies to. */
+  readonly from: number;
+  readonly to: number;
+}
+
+const PATTERN = new RegExp(`^[\\s*]*${DISMISS}\\b:?(.*)$`, "s");
+
+const lineOf = ({ loc }: Comment): number => loc?.start.line ?? 0;
+
+export function dismissalsIn(source: Source): Dismissal[] {
+  const { comments, text } = source;
+  const followsCode = ({ start = 0 }: Comment) => text.slice(text.lastIndexOf("\n", start) + 1, start).trim() !== "";
+  return comments.flatMap((comment, at) => {
+    const [, first] = PATTERN.exec(comment.value) ?? [];
+    if (first === undefined) return [];
+    const line = lineOf(comment);
+    if (followsCode(comment)) return [{ line, reason: reasonIn([first]), from: line, to: line }];
+    // The reason may continue on the following lines.
+    const rest = comments.slice(at + 1).filter((each, more) => lineOf(each) === line + more + 1 && !followsCode(each));
+    const reason = reasonIn([first, ...rest.map(({ value }) => value)]);
+    const next = [...within(source.root)].find(({ start, parent }) => parent && start >= (comment.end ?? 0));
+    return [{ line, reason, from: next?.line ?? line, to: next === undefined ? line : lastLineOf(next) }];
+  });
+}
+
+function reasonIn(lines: readonly string[]): string {
+  const reason = lines
+    .join(" ")
+    .replaceAll(/\n\s*\*/g, " ")
+    .replaceAll(/\s+/g, " ")
+    .trim();
+  return /[\p{L}\p{N}]/u.test(reason) ? reason : "";
+}
+
+/** A comment covers the next statement, declaration or property, but only the header of an `if` or a loop. */
+function lastLineOf({ node, line }: Branch): number {
+  if (node.type === "IfStatement") return node.test.loc?.end.line ?? line;
+  if (node.type === "ForStatement") return (node.update ?? node.test)?.loc?.end.line ?? line;
+  if (node.type === "ForOfStatement" || node.type === "ForInStatement") return node.right.loc?.end.line ?? line;
+  if (node.type === "WhileStatement") return node.test.loc?.end.line ?? line;
+  return node.loc?.end.line ?? line;
+}

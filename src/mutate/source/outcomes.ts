@@ -1,0 +1,96 @@
+/**
+ * Probes count how each instrumented expression turns out while the unchanged model runs. If an outcome on which a
+ * mutant would compute something else never occurs, then the mutant behaves exactly like the original.
+ */
+
+/** What a probe observes: that code ran, the value of a condition, or the order of two operands. */
+export type ProbeKind = "ran" | "truth" | "order";
+
+/** The outcomes of each kind of probe. The last two outcomes of `truth` are for values other than booleans. */
+export const RAN = 0;
+export const TRUTH = { true: 0, false: 1, truthy: 2, falsy: 3 } as const;
+export const ORDER = { less: 0, equal: 1, greater: 2, unordered: 3 } as const;
+export const ANY_OUTCOME: readonly number[] = [0, 1, 2, 3];
+
+/** The number of times that each probe had each outcome. */
+export class Tally {
+  private readonly counts: Float64Array;
+
+  constructor(probes: number) {
+    this.counts = new Float64Array(probes * ANY_OUTCOME.length);
+  }
+
+  note(probe: number, outcome: number): void {
+    const at = probe * ANY_OUTCOME.length + outcome;
+    this.counts[at] = (this.counts[at] as number) + 1;
+  }
+
+  count(probe: number, outcomes = ANY_OUTCOME): number {
+    return outcomes.reduce((sum, outcome) => sum + (this.counts[probe * ANY_OUTCOME.length + outcome] ?? 0), 0);
+  }
+}
+
+/** A loop in a mutant is cut off after this many iterations, unless the unchanged model has loops of that order. */
+const ITERATIONS = 10_000;
+const TIMES_LONGER = 100;
+
+/** The object that instrumented code calls. Each instance of the model's modules has its own. */
+export class Probes {
+  /** Where outcomes are counted at the moment. */
+  tally: Tally | undefined;
+  longestLoop = 0;
+  /** Whether a loop was cut off. The exception alone is not enough, because the model may catch it. */
+  hasEndlessLoop = false;
+  private readonly mostIterations: number;
+
+  /** `longestLoop` is that of the unchanged model. Without it, loops have no limit. */
+  constructor(longestLoop = Number.POSITIVE_INFINITY) {
+    this.mostIterations = Math.max(ITERATIONS, TIMES_LONGER * longestLoop);
+  }
+
+  ran(probe: number): undefined {
+    this.tally?.note(probe, RAN);
+  }
+
+  /** Returns `value`, so that it can wrap an expression. `ran` is called first, in case the expression throws. */
+  after<T>(_ran: undefined, value: T): T {
+    return value;
+  }
+
+  truth<T>(probe: number, value: T): T {
+    if (typeof value === "boolean") this.tally?.note(probe, value ? TRUTH.true : TRUTH.false);
+    else this.tally?.note(probe, value ? TRUTH.truthy : TRUTH.falsy);
+    return value;
+  }
+
+  order(probe: number, left: number, operator: OrderOperator, right: number): boolean {
+    const outcome = orderOf(left, right);
+    this.tally?.note(probe, outcome);
+    return TRUE_ON[operator].includes(outcome);
+  }
+
+  iteration(number: number): void {
+    if (number <= this.longestLoop) return;
+    if (number > this.mostIterations) {
+      this.hasEndlessLoop = true;
+      throw new Error("a loop does not end");
+    }
+    this.longestLoop = number;
+  }
+}
+
+export type OrderOperator = "<" | "<=" | ">" | ">=";
+
+/** The outcomes on which each operator is true. */
+export const TRUE_ON: Readonly<Record<OrderOperator, readonly number[]>> = {
+  "<": [ORDER.less],
+  "<=": [ORDER.less, ORDER.equal],
+  ">": [ORDER.greater],
+  ">=": [ORDER.greater, ORDER.equal],
+};
+
+function orderOf(left: number, right: number): number {
+  if (left < right) return ORDER.less;
+  if (left > right) return ORDER.greater;
+  return left <= right ? ORDER.equal : ORDER.unordered;
+}

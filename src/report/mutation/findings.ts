@@ -1,0 +1,131 @@
+/** Groups the mutants that need attention into findings, which all report formats share. */
+import { count, plural } from "../../base/numbers.ts";
+import {
+  DISMISS,
+  type DismissalComment,
+  type Failure,
+  isDismissed,
+  isOpen,
+  type MutantResult,
+  type Proof,
+  type Status,
+} from "../../mutate/result.ts";
+import type { SourceRun } from "./run.ts";
+
+export function resultsOf({ plan, outcomes }: SourceRun): MutantResult[] {
+  return plan.mutations.flatMap((mutation, at) => {
+    const outcome = outcomes[at];
+    return outcome ? [{ ...mutation, ...outcome }] : [];
+  });
+}
+
+/** Counts each mutant once. */
+export function countsOf(results: readonly MutantResult[]): Record<Status | "dismissed", number> {
+  const counts = { caught: 0, proven: 0, unnoticed: 0, unexercised: 0, undecided: 0, dismissed: 0 };
+  for (const result of results) counts[isDismissed(result) ? "dismissed" : result.status]++;
+  return counts;
+}
+
+export function countsText(results: readonly MutantResult[]): string {
+  const counts = Object.entries(countsOf(results)).filter(([status, number]) => number > 0 || status === "caught");
+  const parts = counts.map(([status, number]) =>
+    status === "proven" ? plural(number, "proven hole") : `${count(number)} ${status}`,
+  );
+  return `${plural(results.length, "mutant")}: ${parts.join(", ")}`;
+}
+
+/** Mutants with the same status on one line, or on adjacent lines that never run. The first represents them all. */
+export type Finding = readonly [MutantResult, ...MutantResult[]];
+
+export const HEADINGS = {
+  proven: "A property catches these changes, but only in a larger configuration",
+  unnoticed: "These changes alter behaviour, and no property objects",
+  unexercised: "No configuration exercises this code",
+  undecided: "The check of these changes did not finish within its budget",
+} as const;
+
+const neverRuns = (result: MutantResult): boolean => result.status === "unexercised" && result.neverRuns;
+
+/** Lower ranks are shown first. */
+function rankOf(result: MutantResult): number {
+  if (result.status === "proven") return 0;
+  if (result.status === "unnoticed") return result.proposal === undefined ? 2 : 1;
+  if (result.status === "unexercised") return result.neverRuns ? 3 : 4;
+  return 5;
+}
+
+/** Returns the findings in order of importance. */
+export function findingsIn(results: readonly MutantResult[]): Finding[] {
+  const findings: [MutantResult, ...MutantResult[]][] = [];
+  let previous: MutantResult | undefined;
+  for (const result of results) {
+    const continues = previous?.file === result.file && isOpen(previous) && neverRuns(previous) && neverRuns(result);
+    const isNear = result.start.line - (previous?.end.line ?? 0) <= 2;
+    const isAlike = ([first]: Finding) =>
+      first.file === result.file && first.start.line === result.start.line && first.status === result.status;
+    const group =
+      continues && isNear ? findings.find((each) => each.some((one) => one === previous)) : findings.find(isAlike);
+    previous = result;
+    if (!isOpen(result)) continue;
+    if (group === undefined) findings.push([result]);
+    else group.push(result);
+  }
+  for (const finding of findings) finding.sort((a, b) => rankOf(a) - rankOf(b));
+  return findings.sort(([a], [b]) => rankOf(a) - rankOf(b));
+}
+
+const oneLine = (code: string): string => code.replaceAll(/\s+/g, " ").replace(/;$/, "");
+
+/** Returns the code before and after a change. */
+export function changeOf({ original, replacement, mutator }: MutantResult): readonly [string, string] {
+  const removed = mutator === "durable" ? "not durable" : "removed";
+  return [oneLine(original), replacement === "" ? `(${removed})` : oneLine(replacement)];
+}
+
+export function failureText({ kind, by, configuration }: Failure): string {
+  if (kind === "violated") return `violates ${by} in ${configuration}`;
+  if (kind === "vacuous") return `makes ${configuration} inconclusive (${by})`;
+  if (kind === "unmet") return `the seeded bug ${configuration} no longer violates ${by}`;
+  return `fails in ${configuration}: ${by}`;
+}
+
+/** Quotes a command-line argument for a POSIX shell, if necessary. */
+const quoted = (word: string): string => (/^[\w./=@:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+/** Returns the command that fails once the change has been made. */
+export function commandOf({ words, set, random }: Proof): string {
+  const settings = Object.entries(set).map(([name, value]) => ` --set ${quoted(`${name}=${value}`)}`);
+  const runs = random === undefined ? "" : ` --seed ${random.seed} --runs ${random.runs}`;
+  return `synod ${random === undefined ? "check" : "simulate"} ${quoted(words)}${settings.join("")}${runs}`;
+}
+
+/** Explains a mutant's status. */
+export function explanationOf(result: MutantResult): string {
+  switch (result.status) {
+    case "caught":
+      return failureText(result.failure);
+    case "proven":
+      return failureText(result.proof);
+    case "unnoticed":
+      return result.difference;
+    case "unexercised":
+      return result.reason;
+    case "undecided":
+      return `${result.configuration} was still being searched`;
+  }
+}
+
+export interface CommentWarning extends Pick<DismissalComment, "file" | "line"> {
+  readonly message: string;
+}
+
+/** Returns the problems with dismissal comments, as far as the known outcomes reveal them. */
+export function commentWarnings({ plan, outcomes }: SourceRun): CommentWarning[] {
+  return plan.comments.flatMap(({ file, line, hasReason, mutants }) => {
+    const statuses = mutants.map((at) => outcomes[at]?.status);
+    const warning = (problem: string) => [{ file, line, message: `this ${DISMISS} comment ${problem}` }];
+    if (!hasReason) return warning("gives no reason, so it is ignored");
+    if (statuses.includes("proven")) return warning("cannot dismiss a change that violates a property");
+    return statuses.every((status) => status === "caught") ? warning("applies to no surviving mutant") : [];
+  });
+}

@@ -1,0 +1,51 @@
+/** GitHub annotations and a job summary for source mutation. */
+import { resolve } from "node:path";
+import { plural } from "../../base/numbers.ts";
+import { printable } from "../../base/printable.ts";
+import { ANNOTATIONS, command, placeIn } from "../github.ts";
+import { plainText } from "../parts/markup.ts";
+import type { Report, Setting } from "../run.ts";
+import { changeOf, commandOf, countsText, explanationOf, type Finding, findingsIn, resultsOf } from "./findings.ts";
+import type { SourceRun } from "./run.ts";
+
+const ROWS = 200;
+
+const TITLES = {
+  proven: "Caught only in a larger configuration",
+  unnoticed: "No property notices this change",
+  unexercised: "No configuration exercises this code",
+  undecided: "Undecided within the budget",
+  caught: "Caught",
+} as const;
+
+/** The annotations are errors if survivors fail the run, and warnings otherwise. */
+export function mutationAnnotations(run: SourceRun, isFailing: boolean, setting: Setting): Report {
+  const results = resultsOf(run);
+  const findings = findingsIn(results);
+  const level = isFailing ? "error" : "warning";
+  const shown = findings.length <= ANNOTATIONS ? findings : findings.slice(0, ANNOTATIONS - 1);
+  const commands = shown.map((finding) => {
+    const [{ file, start, status }] = finding;
+    const place = placeIn(setting, [{ file: resolve(setting.folder, file), ...start }]);
+    return command(level, { ...place, title: TITLES[status] }, sentencesOf(finding).join("\n"));
+  });
+  const more = findings.length - shown.length;
+  if (more > 0) commands.push(command(level, {}, `${plural(more, "more finding")}: see the job summary`));
+  const items = findings.slice(0, ROWS).map((finding) => {
+    const [{ file, start }] = finding;
+    return `- ${plainText(`${file}:${start.line}: ${sentencesOf(finding).join("; ")}`, 1000)}\n`;
+  });
+  const omitted = findings.length > ROWS ? `- and ${plural(findings.length - ROWS, "more finding")}\n` : "";
+  const text = `## ${countsText(results)}\n\n${items.join("")}${omitted}\n`;
+  const { GITHUB_STEP_SUMMARY: path = "" } = setting.env;
+  const summary = path === "" ? { files: { "mutants.summary.md": text } } : { append: { [path]: text } };
+  return { commands: commands.join(""), ...summary };
+}
+
+function sentencesOf([first]: Finding): string[] {
+  const change = changeOf(first).map((code) => printable(code, 300));
+  const sentences = [explanationOf(first)];
+  if (first.status === "proven") sentences.push(commandOf(first.proof));
+  if (first.status === "unnoticed" && first.proposal) sentences.push(`proposed: ${first.proposal.about}`);
+  return [change.join(" → "), ...sentences.map((sentence) => printable(sentence, 1000))];
+}

@@ -1,0 +1,23 @@
+/**
+ * The results of `synod mutants`, as plain JSON. A result is null if it belongs to another shard, or if the command
+ * was interrupted before it was known.
+ */
+import type { MadeRow } from "../../measure/mutants.ts";
+import type { Outcome, Plan } from "../../mutate/result.ts";
+
+export interface SourceRun {
+  readonly plan: Plan;
+  /** In the order of `plan.mutations`. */
+  readonly outcomes: readonly (Outcome | null)[];
+  readonly seconds: number;
+}
+
+export interface MutantsRun {
+  readonly seeded: readonly (MadeRow | null)[];
+  /** Whether all models were selected, so that the table of seeded bugs is complete. */
+  readonly isWhole: boolean;
+  readonly source?: SourceRun;
+  /** Explains why the source could not be mutated. */
+  readonly skipped?: string;
+  readonly failOnSurvivors: boolean;
+}

@@ -1,0 +1,78 @@
+/** Renders the results of source mutation for the terminal. */
+import { count, plural, seconds } from "../../base/numbers.ts";
+import { DISMISS, type MutantResult } from "../../mutate/result.ts";
+import { columnsOf, fitted, indented, type Layout, printable, wrapped } from "../parts/layout.ts";
+import {
+  changeOf,
+  commandOf,
+  commentWarnings,
+  countsText,
+  explanationOf,
+  type Finding,
+  findingsIn,
+  HEADINGS,
+  resultsOf,
+} from "./findings.ts";
+import type { SourceRun } from "./run.ts";
+
+const MOST_FINDINGS = 10;
+
+/** `pathOf` returns the file to which a proposed invariant is written. */
+export function sourceRunText(run: SourceRun, layout: Layout, pathOf: (proposal: string) => string): string {
+  const { style, width, verbose } = layout;
+  const results = resultsOf(run);
+  const findings = findingsIn(results);
+  const shown = verbose ? findings : findings.slice(0, MOST_FINDINGS);
+  const lines: string[] = [];
+  for (const [status, heading] of Object.entries(HEADINGS)) {
+    const own = shown.filter(([first]) => first.status === status);
+    if (own.length === 0) continue;
+    lines.push(...wrapped(heading, width).map(style.bold));
+    for (const finding of own) lines.push(...findingLines(finding, layout, pathOf));
+    lines.push("");
+  }
+  for (const { file, line, message } of commentWarnings(run))
+    lines.push(...wrapped(`warning: ${printable(file)}:${line}: ${message}`, width).map(style.yellow));
+  const scope = `${plural(run.plan.configurations.length, "configuration")}, ${seconds(run.seconds)}`;
+  lines.push(...wrapped(`${countsText(results)} (${scope})`, width));
+  const hidden = findings.length - shown.length;
+  const hints = [
+    ...(hidden > 0 ? [`--verbose shows ${plural(hidden, "more finding")}.`] : []),
+    ...(findings.length > 0 ? [`To dismiss one, write "// ${DISMISS}: reason" above it.`] : []),
+  ];
+  return `${[...lines, ...indented([hints.join(" ")], width, style.dim, 0)].join("\n")}\n`;
+}
+
+function findingLines(finding: Finding, layout: Layout, pathOf: (proposal: string) => string): string[] {
+  const [first] = finding;
+  if (first.status === "unexercised" && first.neverRuns) {
+    const last = Math.max(...finding.map(({ start }) => start.line));
+    const lines = last > first.start.line ? `${first.start.line}-${last}` : String(last);
+    return indented([`${printable(first.file)}:${lines}  never runs`], layout.width, String, 2);
+  }
+  if (layout.verbose) return finding.flatMap((result) => mutantLines(result, 0, layout, pathOf));
+  return mutantLines(first, finding.length - 1, layout, pathOf);
+}
+
+function mutantLines(result: MutantResult, more: number, layout: Layout, pathOf: (proposal: string) => string) {
+  const { style, width, verbose } = layout;
+  const others = more === 0 ? "" : ` (+${count(more)} on this line)`;
+  const lines = [...titleLines(result, layout), ...indented([printable(explanationOf(result), 400) + others], width)];
+  // A command is not wrapped, so that it can be copied.
+  if (result.status === "proven") lines.push(`    ${style.cyan(printable(commandOf(result.proof), 2000))}`);
+  if (result.status !== "unnoticed" || result.proposal === undefined) return lines;
+  const { about, name, code } = result.proposal;
+  lines.push(...indented([printable(`proposed: ${about} (${pathOf(name)})`, 400)], width, style.green));
+  return verbose ? [...lines, ...code.split("\n").map((line) => `      ${printable(line, 2000)}`.trimEnd())] : lines;
+}
+
+/** Returns the location and the change, on one line if they fit. */
+function titleLines(result: MutantResult, { style, width }: Layout): string[] {
+  const place = `${printable(result.file)}:${result.start.line}`;
+  const [before = "", after = ""] = changeOf(result).map((code) => printable(code, 2000));
+  const change = `${before} → ${after}`;
+  if (columnsOf(`  ${place}  ${change}`) <= width) return [`  ${place}  ${style.yellow(change)}`];
+  const room = width - "     → ".length;
+  const shortened = fitted(after, Math.max(Math.floor(room / 2), room - columnsOf(before)));
+  return [`  ${place}`, `    ${style.yellow(`${fitted(before, room - columnsOf(shortened))} → ${shortened}`)}`];
+}
