@@ -8,6 +8,7 @@ const pathOf = (name: string) => `test/${name}.test.ts`;
 /** Files that run no searches themselves, so they can share processes with each other. Slowest first. */
 export const starting = [
   "package",
+  "mutate/mutants",
   "commands/process",
   "commands/endings",
   "guide",

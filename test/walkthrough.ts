@@ -85,7 +85,7 @@ function requireSuccess(command: string, project: Project): void {
 }
 
 /** The progress line that a search prints every ten seconds. It appears only on a slow or busy machine. */
-const HEARTBEAT = /^\S+ {2}.* (?:queued|steps\/s) {2}.*\n/gm;
+const HEARTBEAT = /^\S+ {2}.* (?:queued|steps\/s|caught) {2}.*\n/gm;
 
 /** Runs a command and returns its output as a 100-column terminal would show it. */
 function ranOf(

@@ -31,9 +31,9 @@ export interface Job {
   readonly targets: readonly Target[];
   /** Restricts the mutants to these files or directories, and lines. An empty array means all. */
   readonly places: readonly Place[];
-  /** The CPU time for each mutant in seconds. The default depends on the time of the routine check. */
+  /** The CPU seconds for the check of each mutant, and again for larger configurations. */
   readonly budget: number | undefined;
-  /** Whether to spend ten times as long in larger configurations. */
+  /** Whether the default budgets are ten times as large. */
   readonly isThorough: boolean;
 }
 
@@ -91,10 +91,9 @@ export class Analysis {
   async outcomeOf(index: number): Promise<Outcome> {
     const { source, edit } = this.changes[index] as Change;
     const mutant = new Mutant(this.program, this.original, source, edit);
-    const budget = new Budget(this.seconds.all, this.signal);
-    const verdict = await routineCheck(mutant, this.baselines, budget);
+    const verdict = await routineCheck(mutant, this.baselines, new Budget(this.seconds.routine, this.signal));
     if (verdict.status !== "survived") return verdict;
-    const proof = await this.larger.proofFor(mutant, budget.limitedTo(this.seconds.larger));
+    const proof = await this.larger.proofFor(mutant, new Budget(this.seconds.larger, this.signal));
     if (proof !== undefined) return { status: "proven", proof };
     const { difference, facts } = verdict;
     if (difference === undefined) return this.unexercised(mutant);
@@ -121,14 +120,13 @@ function missingOutcome({ probe, differsOn }: Edit): string {
 }
 
 /**
- * Returns the CPU budgets in seconds: `all` for one mutant, `larger` for its share in larger configurations, and
- * `shared` for the runs of the unchanged model in those.
+ * Returns the CPU budgets in seconds: for the routine check of one mutant, for one survivor in larger configurations,
+ * and for all runs of the unchanged model in those. `routine` is the time that the unchanged model's check took.
  */
 function budgetsFor(routine: number, { budget, isThorough }: Job) {
-  const usual = Math.max(2, routine / 4) * (isThorough ? 10 : 1);
-  const all = budget ?? 2 * routine + 3 + usual;
-  const larger = budget ?? usual;
-  return { all, larger, shared: 10 * larger };
+  const effort = isThorough ? 10 : 1;
+  const larger = budget ?? effort * Math.max(0.5, routine / 6);
+  return { routine: budget ?? effort * (1.5 * routine + 0.5), larger, shared: 12 * larger };
 }
 
 function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, { places, folder }: Job): Change[] {

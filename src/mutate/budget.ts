@@ -36,11 +36,6 @@ export class Budget {
     return this.interruption.aborted || cpuSeconds() > this.deadline;
   }
 
-  /** Returns a budget that ends with this one, or after `seconds` if that is sooner. */
-  limitedTo(seconds: number): Budget {
-    return new Budget(Math.min(seconds, this.deadline - cpuSeconds()), this.interruption);
-  }
-
   /** Runs work that is shared between mutants, without charging it to this budget. */
   async excluding<T>(work: () => Promise<T>): Promise<T> {
     const before = cpuSeconds();

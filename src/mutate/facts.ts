@@ -3,7 +3,7 @@ import { memoised } from "../define/memo.ts";
 import type { Checkable } from "../define/model.ts";
 import type { Effect, System } from "../define/system.ts";
 import type { Value } from "../define/value.ts";
-import { type Call, intercepted, systemsOf } from "./recording.ts";
+import { type Call, systemsOf, watched } from "./recording.ts";
 
 /** What a fact is about: any node of a role, or one variable of a transition system. */
 export type Subject = { readonly kind: "role" | "variable"; readonly name: string };
@@ -16,7 +16,7 @@ export interface Observed {
 }
 
 /** The maximum number of steps that are kept. */
-const MOST_STEPS = 200_000;
+const MOST_STEPS = 500_000;
 
 export class Facts {
   readonly bySubject = new Map<string, Observed>();
@@ -25,16 +25,10 @@ export class Facts {
   /** The subjects that also change in ways that are not recorded. */
   readonly unknown = new Set<string>();
   private steps = 0;
-  private readonly seen = new WeakSet<Effect>();
 
   /** Returns a model that adds to these facts while it is searched. */
   collectedFrom(model: Checkable): Checkable {
-    const add = this.adderFor(model);
-    return intercepted(model, (call, compute) => {
-      const answer = compute();
-      add({ ...call, answer });
-      return answer;
-    });
+    return watched(model, { after: this.adderFor(model) });
   }
 
   addAll(model: Checkable, calls: readonly Call[]): void {
@@ -44,15 +38,16 @@ export class Facts {
 
   private adderFor(model: Checkable): (call: Call) => void {
     const systems = systemsOf(model);
+    const seen = new Set<Effect>();
     const observed = systems.map((system) => subjectsOf(system).map((subject) => subject && this.about(subject)));
     for (const values of model.system.initial)
       for (const [component, value] of values.entries()) observed[0]?.[component]?.states.add(value);
     return ({ system, group, method, values, answer }) => {
-      if (method !== "expand") return;
+      if (method !== "expand" || !this.isComplete) return;
       const reads = systems[system]?.groups[group]?.reads ?? [];
       for (const effect of answer as readonly Effect[]) {
-        if (this.seen.has(effect)) continue;
-        this.seen.add(effect);
+        if (seen.has(effect)) continue;
+        seen.add(effect);
         for (const [component, after] of effect.writes)
           this.addStep(observed[system]?.[component], values[reads.indexOf(component)], after);
         // A variable that is updated without being read takes values that are not seen here.
@@ -70,10 +65,11 @@ export class Facts {
 
   private addStep(observed: Observed | undefined, before: Value, after: Value): void {
     if (observed === undefined) return;
-    this.isComplete &&= this.steps++ < MOST_STEPS;
-    if (!this.isComplete) return;
+    const successors = memoised(observed.steps, before, () => new Set());
+    if (successors.has(after)) return;
+    successors.add(after);
     observed.states.add(after);
-    memoised(observed.steps, before, () => new Set()).add(after);
+    this.isComplete &&= ++this.steps < MOST_STEPS;
   }
 }
 

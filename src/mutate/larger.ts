@@ -27,14 +27,15 @@ type Method = { readonly maxStates: number } | { readonly seed: number; readonly
 
 interface Candidate {
   readonly target: Target;
+  /** The command-line argument that selects it. */
+  readonly words: string;
   /** Random runs ignore stages, and configurations for simulation are too large for a search to get anywhere. */
   canSearch: boolean;
   canSimulate: boolean;
 }
 
 /** A run in which the unchanged model violates nothing. */
-interface Attempt extends Tallies {
-  readonly target: Target;
+interface Attempt extends Tallies, Pick<Candidate, "target" | "words"> {
   readonly method: Method;
   readonly seconds: number;
 }
@@ -64,13 +65,13 @@ export class LargerConfigurations {
       this.rounds[number] ??= await budget.excluding(() => this.round(number));
       const promise = (attempt: Attempt) => mutant.differences(attempt) / attempt.seconds;
       const attempts = this.rounds[number].filter((each) => promise(each) > 0);
-      for (const { target, method } of attempts.sort((a, b) => promise(b) - promise(a))) {
+      for (const { target, words, method } of attempts.sort((a, b) => promise(b) - promise(a))) {
         if (budget.isSpent()) break;
         const ran = await mutant.run(target, (model) => attempted(model, method, budget));
         const by = ran.failure === undefined ? violatedIn(ran.result) : ran.failure.by;
         if (by === undefined) continue;
         const failure = ran.failure ?? { kind: "violated", by, configuration: nameOfTarget(target) };
-        return { ...failure, words: wordsFor(target), set: target.set, ...("seed" in method && { random: method }) };
+        return { ...failure, words, set: target.set, ...("seed" in method && { random: method }) };
       }
     }
     return undefined;
@@ -88,7 +89,7 @@ export class LargerConfigurations {
   }
 
   private async attempt(candidate: Candidate, method: Method): Promise<Attempt[]> {
-    const { target } = candidate;
+    const { target, words } = candidate;
     const budget = new Budget(this.secondsLeft, this.signal);
     if (this.secondsLeft <= 0 || budget.isSpent()) return [];
     const probed = await this.original
@@ -108,7 +109,7 @@ export class LargerConfigurations {
       candidate.canSearch = false;
       candidate.canSimulate &&= model.stages !== undefined;
     }
-    return [{ target, method, building, steps, elsewhere, seconds }];
+    return [{ target, words, method, building, steps, elsewhere, seconds }];
   }
 }
 
@@ -119,9 +120,17 @@ function attempted(model: Checkable, method: Method, { limits }: Budget): Promis
   return "seed" in method ? simulate(trusting, { ...method, ...limits }) : check(trusting, { ...method, ...limits });
 }
 
-function wordsFor(target: Target): string {
-  const name = target.configuration === "" ? `${target.model}/` : nameOfTarget(target);
-  return target.file === undefined ? name : `${target.file}/${name}`;
+/** Returns the shortest argument that selects a configuration, given that its overrides follow with `--set`. */
+function wordsFor(models: readonly Model[], model: Model, target: Target): string {
+  const { file, configuration } = target;
+  const { set = {}, stages } = configurationOf(model, target) ?? {};
+  // With `--set`, the name of a model stands for its default parameters.
+  const isPlain = configuration === "" && Object.keys(set).length === 0 && stages === undefined;
+  const isImplied = isPlain && Object.keys(target.set).length > 0;
+  const name = isImplied ? model.modelName : `${model.modelName}/${configuration}`;
+  if (file === undefined) return name;
+  if (models.length > 1 || configuration === model.modelName) return `${file}/${name}`;
+  return isImplied ? file : `${file}/${configuration || name}`;
 }
 
 /** Returns the configurations that the author has written, followed by variations of the routine ones. */
@@ -139,7 +148,8 @@ function candidatesFor(models: Parameters<typeof modelOf>[0], baselines: readonl
     const key = keyOf(model, target);
     if (known.has(key)) return [];
     known.add(key);
-    return [{ target, canSearch: !configurationOf(model, target)?.simulateOnly, canSimulate: true }];
+    const words = wordsFor(models[target.entry] ?? [], model, target);
+    return [{ target, words, canSearch: !configurationOf(model, target)?.simulateOnly, canSimulate: true }];
   });
 }
 

@@ -7,7 +7,7 @@ import type { Settings } from "../define/parameters.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { cpuSeconds } from "./budget.ts";
 import type { Instantiate, Program } from "./program.ts";
-import { intercepted, Recording } from "./recording.ts";
+import { Recording, type Watcher, watched } from "./recording.ts";
 import { instrumented } from "./source/instrument.ts";
 import { type Edit, editsOf } from "./source/mutators.ts";
 import { type ProbeKind, Probes, Tally } from "./source/outcomes.ts";
@@ -88,24 +88,28 @@ export class Original {
     const startedAt = cpuSeconds();
     const [building, steps, elsewhere] = [0, 1, 2].map(() => new Tally(this.probes)) as [Tally, Tally, Tally];
     const probes = new Probes();
-    const recording = new Recording();
     probes.tally = building;
-    const model = built(await instantiate(probes), target);
-    const watched = intercepted(model, (call, compute) => {
-      const outer = probes.tally;
-      probes.tally = steps;
-      try {
-        const answer = compute();
-        recording.add({ ...call, answer });
-        return answer;
-      } finally {
-        probes.tally = outer;
-      }
-    });
-    probes.tally = elsewhere;
     // The comparison with the sound model after a seeded bug is not part of the verdict.
-    const { sound: _, ...checked } = watched;
-    const result = await run(checked);
+    const { sound: _, ...model } = built(await instantiate(probes), target);
+    const recording = new Recording(model);
+    let noted = 0;
+    const watcher: Watcher = {
+      around(compute) {
+        const outer = probes.tally;
+        probes.tally = steps;
+        try {
+          return compute();
+        } finally {
+          probes.tally = outer;
+        }
+      },
+      after(call) {
+        recording.add(call, steps.total > noted);
+        noted = steps.total;
+      },
+    };
+    probes.tally = elsewhere;
+    const result = await run(watched(model, watcher));
     probes.tally = undefined;
     this.longestLoop = Math.max(this.longestLoop, probes.longestLoop);
     return { target, model, result, recording, building, steps, elsewhere, seconds: cpuSeconds() - startedAt };

@@ -23,10 +23,32 @@ const MOST_CALLS = 1_000_000;
 export class Recording {
   readonly calls: Call[] = [];
   isComplete = true;
+  private readonly systems: readonly System<unknown>[];
+  private readonly effects = new Set<unknown>();
+  /** For each group, the values that it has read, other than inboxes. */
+  private readonly read: readonly (readonly Set<Value>[])[];
 
-  add(call: Call): void {
-    if (this.calls.length < MOST_CALLS) this.calls.push(call);
-    else this.isComplete = false;
+  constructor(model: Checkable) {
+    this.systems = systemsOf(model);
+    this.read = this.systems.map(({ groups }) => groups.map(() => new Set()));
+  }
+
+  /**
+   * Most calls only combine memoised reactions for another inbox. Such a call runs no code of the model and contains
+   * nothing new, so it cannot differ unless an earlier call does, and it is dropped.
+   */
+  add(call: Call, hasRunModel: boolean): void {
+    this.isComplete &&= this.calls.length < MOST_CALLS;
+    if (!this.isComplete) return;
+    const { system, group, method, values, answer } = call;
+    const { components = [], groups = [] } = this.systems[system] ?? {};
+    const read = this.read[system]?.[group] ?? new Set();
+    const known = read.size + this.effects.size;
+    if (method === "expand") {
+      for (const effect of answer) this.effects.add(effect);
+      groups[group]?.reads.forEach((at, index) => void (components[at]?.inboxOf ?? read.add(values[index])));
+    }
+    if (hasRunModel || read.size + this.effects.size > known) this.calls.push({ ...call, values: [...values] });
   }
 }
 
@@ -35,17 +57,22 @@ export const systemsOf = ({ system, stages = [] }: Checkable): readonly System<u
   ...stages.map((stage) => stage.system),
 ];
 
-/** Computes the answer to a call, and may take note of it. */
-export type Interceptor = (call: Omit<Call, "answer">, answer: () => readonly unknown[]) => readonly unknown[];
+/** Watches the calls to a model's groups. `call.values` may be reused after the call. */
+export interface Watcher {
+  /** Runs the computation of a call. */
+  readonly around?: <T>(compute: () => T) => T;
+  after(call: Call): void;
+}
 
-/** Returns a model in which every call to a group passes through `intercept`, in fresh copies of a system as well. */
-export function intercepted(model: Checkable, intercept: Interceptor): Checkable {
+/** Returns a model whose groups report to a watcher, in fresh copies of its systems as well. */
+export function watched(model: Checkable, { around = (compute) => compute(), after }: Watcher): Checkable {
   function wrapped(system: System<unknown>, number: number): System<unknown> {
     const groups = system.groups.map((group, at): Group => {
       const through = <Method extends Call["method"]>(method: Method) =>
         ((values: readonly Value[], asked?: Asked) => {
-          const call = { system: number, group: at, method, values: [...values], asked };
-          return intercept(call, () => group[method]?.(values, asked) ?? []);
+          const answer = around((): readonly unknown[] => group[method]?.(values, asked) ?? []);
+          after({ system: number, group: at, method, values, asked, answer });
+          return answer;
         }) as NonNullable<Group[Method]>;
       return {
         ...group,
@@ -84,9 +111,9 @@ export function firstDifference(
   mutant: Checkable,
   isOver: () => boolean,
 ): Difference | "none" | "unknown" {
-  const systems = systemsOf(mutant).map((system) => system.fresh("trusting"));
+  const systems = systemsOf(mutant).map((system) => system.fresh());
   /** Reactions are memoised, so most pairs of effects occur many times. */
-  const equal = new WeakMap<Effect, Effect>();
+  const equal = new Map<Effect, Effect>();
   const isSameEffect = (effect: Effect, other: Effect) => {
     if (equal.get(effect) === other) return true;
     if (effect.action !== other.action || !sameEffects([effect], [other])) return false;
@@ -94,7 +121,7 @@ export function firstDifference(
     return true;
   };
   for (const [at, call] of calls.entries()) {
-    if (at % 1024 === 0 && isOver()) return "unknown";
+    if (at % 256 === 0 && isOver()) return "unknown";
     const { system, group, method, values, asked } = call;
     let answer: readonly unknown[] | undefined;
     try {

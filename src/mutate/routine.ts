@@ -1,6 +1,7 @@
 /** Determines whether `synod check` would fail for a mutant, without repeating the searches that it cannot affect. */
 import type { CheckResult } from "../check/result.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
+import { simulate } from "../simulate/simulate.ts";
 import { evidenceAtEnd, replay } from "../trace/replay.ts";
 import type { Budget } from "./budget.ts";
 import { differenceText } from "./difference.ts";
@@ -61,11 +62,28 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
     if (!found && budget.isSpent()) break;
   }
   for (const baseline of postponed) {
+    const failure = budget.isSpent() ? undefined : await failureAtRandom(mutant, baseline, budget);
+    if (failure !== undefined) return { status: "caught", failure };
+  }
+  for (const baseline of postponed) {
     const found = budget.isSpent() ? false : await search(baseline, {});
     if (typeof found !== "boolean") return { status: "caught", failure: found };
     if (!found) return { status: "undecided", configuration: baseline.result.name };
   }
   return { status: "survived", difference, facts };
+}
+
+/** A violation that is too deep to search for still means that the check cannot pass. */
+async function failureAtRandom(mutant: Mutant, { target, model }: Baseline, { limits }: Budget) {
+  // A staged search covers only some of the runs.
+  if (model.expect !== undefined || model.stages !== undefined) return undefined;
+  const ran = await mutant.run(target, (changed) => {
+    const properties = changed.properties.filter(({ kind }) => kind === "always" || kind === "step");
+    return simulate({ ...changed, properties }, { seed: 1, runs: 32, depth: 100, ...limits });
+  });
+  if (ran.failure !== undefined) return ran.failure;
+  const by = violatedIn(ran.result);
+  return by === undefined ? undefined : ({ kind: "violated", by, configuration: model.name } satisfies Failure);
 }
 
 /** `isSettled` means that the configuration passes as before. `text` describes the first step that differs. */

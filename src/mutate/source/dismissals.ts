@@ -28,10 +28,20 @@ export function dismissalsIn(source: Source): Dismissal[] {
     // The reason may continue on the following lines.
     const rest = comments.slice(at + 1).filter((each, more) => lineOf(each) === line + more + 1 && !followsCode(each));
     const reason = reasonIn([first, ...rest.map(({ value }) => value)]);
-    const next = [...within(source.root)].find(({ start, parent }) => parent && start >= (comment.end ?? 0));
+    const end = comment.end ?? 0;
+    const following = [...within(source.root)].find(({ start, parent }) => parent && start >= end);
+    // A comment at the end of a block does not apply to the code after the block.
+    const next = following && isBlank(source, end, following.start) ? following : undefined;
     return [{ line, reason, from: next?.line ?? line, to: next === undefined ? line : lastLineOf(next) }];
   });
 }
+
+/** Returns whether a range of the text has nothing but comments and white space. */
+const isBlank = ({ text }: Source, from: number, to: number): boolean =>
+  text
+    .slice(from, to)
+    .replaceAll(/\/\/.*|\/\*[\s\S]*?\*\//g, "")
+    .trim() === "";
 
 function reasonIn(lines: readonly string[]): string {
   const reason = lines

@@ -14,6 +14,7 @@ export const ANY_OUTCOME: readonly number[] = [0, 1, 2, 3];
 
 /** The number of times that each probe had each outcome. */
 export class Tally {
+  total = 0;
   private readonly counts: Float64Array;
 
   constructor(probes: number) {
@@ -23,6 +24,7 @@ export class Tally {
   note(probe: number, outcome: number): void {
     const at = probe * ANY_OUTCOME.length + outcome;
     this.counts[at] = (this.counts[at] as number) + 1;
+    this.total++;
   }
 
   count(probe: number, outcomes = ANY_OUTCOME): number {

@@ -57,21 +57,19 @@ function rankOf(result: MutantResult): number {
 /** Returns the findings in order of importance. */
 export function findingsIn(results: readonly MutantResult[]): Finding[] {
   const findings: [MutantResult, ...MutantResult[]][] = [];
-  let previous: MutantResult | undefined;
-  for (const result of results) {
-    const continues = previous?.file === result.file && isOpen(previous) && neverRuns(previous) && neverRuns(result);
-    const isNear = result.start.line - (previous?.end.line ?? 0) <= 2;
-    const isAlike = ([first]: Finding) =>
-      first.file === result.file && first.start.line === result.start.line && first.status === result.status;
-    const group =
-      continues && isNear ? findings.find((each) => each.some((one) => one === previous)) : findings.find(isAlike);
-    previous = result;
-    if (!isOpen(result)) continue;
-    if (group === undefined) findings.push([result]);
-    else group.push(result);
+  for (const result of results.filter(isOpen)) {
+    const finding = findings.findLast((each) => belongTogether(each.at(-1) ?? each[0], result));
+    if (finding === undefined) findings.push([result]);
+    else finding.push(result);
   }
   for (const finding of findings) finding.sort((a, b) => rankOf(a) - rankOf(b));
   return findings.sort(([a], [b]) => rankOf(a) - rankOf(b));
+}
+
+function belongTogether(earlier: MutantResult, later: MutantResult): boolean {
+  if (earlier.file !== later.file || earlier.status !== later.status) return false;
+  if (neverRuns(earlier) && neverRuns(later)) return later.start.line <= earlier.end.line + 1;
+  return earlier.start.line === later.start.line && neverRuns(earlier) === neverRuns(later);
 }
 
 const oneLine = (code: string): string => code.replaceAll(/\s+/g, " ").replace(/;$/, "");

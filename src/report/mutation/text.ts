@@ -33,8 +33,10 @@ export function sourceRunText(run: SourceRun, layout: Layout, pathOf: (proposal:
   }
   for (const { file, line, message } of commentWarnings(run))
     lines.push(...wrapped(`warning: ${printable(file)}:${line}: ${message}`, width).map(style.yellow));
-  const scope = `${plural(run.plan.configurations.length, "configuration")}, ${seconds(run.seconds)}`;
-  lines.push(...wrapped(`${countsText(results)} (${scope})`, width));
+  lines.push(...wrapped(countsText(results), width));
+  lines.push(
+    style.dim(`checked in ${plural(run.plan.configurations.length, "configuration")} in ${seconds(run.seconds)}`),
+  );
   const hidden = findings.length - shown.length;
   const hints = [
     ...(hidden > 0 ? [`--verbose shows ${plural(hidden, "more finding")}.`] : []),
@@ -47,8 +49,10 @@ function findingLines(finding: Finding, layout: Layout, pathOf: (proposal: strin
   const [first] = finding;
   if (first.status === "unexercised" && first.neverRuns) {
     const last = Math.max(...finding.map(({ start }) => start.line));
-    const lines = last > first.start.line ? `${first.start.line}-${last}` : String(last);
-    return indented([`${printable(first.file)}:${lines}  never runs`], layout.width, String, 2);
+    const isRange = last > first.start.line;
+    const place = `  ${printable(first.file)}:${first.start.line}${isRange ? `-${last}` : ""}  `;
+    const code = isRange ? "" : `: ${printable(changeOf(first)[0], 400)}`;
+    return [place + fitted(`never runs${code}`, Math.max(10, layout.width - columnsOf(place)))];
   }
   if (layout.verbose) return finding.flatMap((result) => mutantLines(result, 0, layout, pathOf));
   return mutantLines(first, finding.length - 1, layout, pathOf);

@@ -1,0 +1,277 @@
+// `synod mutants` on source mutants, through the command line.
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Ajv } from "ajv";
+import { Ajv2020 } from "ajv/dist/2020.js";
+import { schema as strykerSchema } from "mutation-testing-report-schema";
+import { beforeAll, describe, expect, test } from "vitest";
+import { textWith } from "../../bench/mutation/edit.ts";
+import type { MutantResult } from "../../src/mutate/result.ts";
+import { root } from "../commands/started.ts";
+import { temporaryFolder } from "../folder.ts";
+import { lineOf, projectIn, TALLY } from "./project.ts";
+
+const parent = temporaryFolder("source-mutants");
+const isFull = process.env.SYNOD_FULL !== undefined;
+/** In milliseconds. Each command starts a process. */
+const timeout = 120_000;
+
+const at = (part: string, text = TALLY) => `--mutate tally.ts:${lineOf(text, part)}`;
+const summary = ({ original, replacement, status }: MutantResult) => `${status}: ${original} → ${replacement}`;
+
+describe("a model with holes", { timeout }, () => {
+  const project = projectIn(parent, { "tally.ts": TALLY });
+  let text = "";
+  let report: { source: { mutants: (MutantResult & { command?: string })[] } };
+  const find = (original: string, replacement = "") =>
+    report.source.mutants.find((each) => each.original === original && each.replacement === replacement);
+
+  beforeAll(() => {
+    const ran = project.synod("mutants tally.ts --reporter text,json,github --workers 1 --budget 2");
+    expect(ran.code).toBe(0);
+    text = ran.stdout;
+    report = JSON.parse(project.read("reports/mutants.json"));
+  }, timeout);
+
+  test("mutates handlers, their helpers and durable fields, but not properties or observers", () => {
+    expect(report.source.mutants.map(summary)).toMatchInlineSnapshot(`
+      [
+        "caught: hasSent → true",
+        "undecided: hasSent → false",
+        "undecided: self.hasSent = true; → ",
+        "caught: send("server 0", { type: "submit", value: 10 * index + 10 }); → ",
+        "caught: 10 * index + 10 → 10 * index - 10",
+        "unexercised: self.isFull = true; → ",
+        "caught: "highest" → ",
+        "unnoticed: "received" → ",
+        "caught: self.highest = Math.max(self.highest, value); → ",
+        "caught: Math.max(self.highest, value) → Math.min(self.highest, value)",
+        "caught: Math.max(self.highest, value) → self.highest",
+        "proven: Math.max(self.highest, value) → value",
+        "unnoticed: self.received++; → ",
+        "unnoticed: value === 1000 → true",
+        "unexercised: value === 1000 → false",
+        "unexercised: overflow(self); → ",
+        "caught: record(value); → ",
+      ]
+    `);
+  });
+
+  test("prints the findings, the proven ones first", () => {
+    expect(text.replace(/in [\d.]+ s$/m, "in … s").replaceAll(/^::.*\n/gm, "")).toMatchInlineSnapshot(`
+      "A property catches these changes, but only in a larger configuration
+        tally.ts:37  Math.max(self.highest, value) → value
+          violates keeps-the-highest in tally
+          synod check tally.ts --set clients=2
+
+      These changes alter behaviour, and no property objects
+        tally.ts:34  "received" → (not durable)
+          on restart, server 0 now takes a step
+          proposed: server: received never decreases
+          (reports/proposed/received-never-decreases.ts)
+        tally.ts:38  self.received++ → (removed)
+          on submit, server 0 sets received differently
+        tally.ts:39  value === 1000 → true
+          on submit, server 0 sets isFull differently
+
+      No configuration exercises this code
+        tally.ts:28  never runs: self.isFull = true
+        tally.ts:39  never runs: overflow(self)
+        tally.ts:39  value === 1000 → false
+          the condition is never true
+
+      The check of these changes did not finish within its budget
+        tally.ts:17  hasSent → false
+          tally was still being searched
+        tally.ts:19  self.hasSent = true → (removed)
+          tally was still being searched
+
+      17 mutants: 8 caught, 1 proven hole, 3 unnoticed, 3 unexercised, 2 undecided
+      checked in 1 configuration in … s
+      To dismiss one, write "// synod-dismiss: reason" above it.
+      report: reports/mutation.json
+      "
+    `);
+  });
+
+  test("the command of a proven hole fails with the change, and passes without it", () => {
+    const hole = find("Math.max(self.highest, value)", "value");
+    const command = hole?.command?.replace("synod ", "") ?? "";
+    const changed = projectIn(parent, { "tally.ts": textWith(TALLY, hole as MutantResult) });
+    expect(changed.synod(command)).toMatchObject({ code: 1, stdout: expect.stringContaining("keeps-the-highest") });
+    expect(project.synod(command).code).toBe(0);
+  });
+
+  test("a proposed invariant compiles, holds, and catches its mutant", () => {
+    const mutant = find('"received"');
+    if (mutant?.status !== "unnoticed" || mutant.proposal === undefined) throw new Error("there is no proposal");
+    const proposed = project.read(`reports/proposed/${mutant.proposal.name}.ts`);
+    const withProposal = (model: string) =>
+      `import { receivedNeverDecreases } from "./proposed.js";\n${model.replace("properties: [", "$&receivedNeverDecreases,")}`;
+    const sound = projectIn(parent, { "tally.ts": withProposal(TALLY), "proposed.ts": proposed });
+    expect(sound.synod("check tally.ts").code).toBe(0);
+    const options = "--ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --customConditions synod-source";
+    const more = ["--allowImportingTsExtensions", "--types", "node", "--typeRoots", join(root, "node_modules/@types")];
+    const args = [...options.split(" "), ...more, "tally.ts"];
+    const compiled = spawnSync(join(root, "node_modules/.bin/tsc"), args, { cwd: sound.folder, encoding: "utf8" });
+    expect(compiled).toMatchObject({ status: 0, stdout: "" });
+    sound.write("tally.ts", withProposal(textWith(TALLY, mutant)));
+    expect(sound.synod("check tally.ts")).toMatchObject({ code: 1, stdout: expect.stringContaining("from 1 to 0") });
+  });
+
+  test("a mutant is caught exactly if the check fails after editing the file", () => {
+    const decided = report.source.mutants.filter(({ status }) => status !== "undecided");
+    const changed = projectIn(parent, {});
+    for (const mutant of decided.filter((_, index) => isFull || index % 4 === 0)) {
+      changed.write("tally.ts", textWith(TALLY, mutant));
+      expect(changed.synod("check tally.ts").code !== 0, summary(mutant)).toBe(mutant.status === "caught");
+    }
+  });
+
+  test("the reports conform to Synod's and Stryker's schemas", () => {
+    const schema = JSON.parse(readFileSync(join(root, "schemas/report.schema.json"), "utf8"));
+    const own = new Ajv2020({ strict: true, allowUnionTypes: true }).compile(schema);
+    expect(own(report) || own.errors).toBe(true);
+    const stryker = JSON.parse(project.read("reports/mutation.json"));
+    const validate = new Ajv({ strict: false, validateFormats: false }).compile(strykerSchema);
+    expect(validate(stryker) || validate.errors).toBe(true);
+    const { source, mutants } = stryker.files["tally.ts"];
+    expect(source).toBe(TALLY);
+    const statuses = new Set(mutants.map(({ status }: { status: string }) => status));
+    expect(statuses).toEqual(new Set(["Killed", "Survived", "NoCoverage", "Pending"]));
+  });
+
+  test("GitHub annotations point at the changed code", () => {
+    const line = lineOf(TALLY, "Math.max(self.highest");
+    expect(text).toContain(`::warning file=tally.ts,line=${line},col=22,title=Caught only in a larger configuration::`);
+  });
+
+  test("merged shards and two threads give the same results", () => {
+    const lines = `--budget 60 --mutate tally.ts:${lineOf(TALLY, "durable")}-${lineOf(TALLY, "record(value)")}`;
+    const expected = report.source.mutants.filter(({ start }) => start.line >= lineOf(TALLY, "durable"));
+    expect(project.mutate(`tally.ts ${lines} --workers 2 --out threads`).mutants).toEqual(expected);
+    for (const part of [1, 2]) project.synod(`mutants tally.ts ${lines} --shard ${part}/2 --out shards`);
+    const merged = project.synod("merge shards/mutants-shard-*.json --reporter json --fail-on-survivors --out shards");
+    expect(merged.code).toBe(1);
+    expect(JSON.parse(merged.stdout).source.mutants).toEqual(expected);
+    expect(existsSync(join(project.folder, "shards/mutation.json"))).toBe(true);
+    expect(project.synod("merge shards/mutants-shard-1-of-2.json").stderr).toContain("a shard is missing: 2/2");
+    project.write("tally.ts", `${TALLY}// changed\n`);
+    project.synod(`mutants tally.ts ${lines} --shard 2/2 --out shards`);
+    expect(project.synod("merge shards/mutants-shard-*.json").stderr).toContain("not shards of the same mutation run");
+  });
+});
+
+describe("--fail-on-survivors", { timeout }, () => {
+  const commented = (part: string, comment: string, budget = 60) => {
+    const text = TALLY.replace(part, `// ${comment}\n${part}`);
+    const { synod } = projectIn(parent, { "tally.ts": text });
+    return synod(`mutants tally.ts ${at(part, text)} --budget ${budget} --fail-on-survivors`);
+  };
+
+  test("passes once the survivor is dismissed", () => {
+    expect(commented("self.received++", "an ordinary comment").code).toBe(1);
+    const dismissed = commented("self.received++", "synod-dismiss: only a statistic");
+    expect(dismissed).toMatchObject({ code: 0, stdout: expect.stringContaining("1 mutant: 0 caught, 1 dismissed") });
+  });
+
+  test.each([
+    ["has no reason", "self.received++", "synod-dismiss", 1, "gives no reason"],
+    ["covers a proven hole", "self.highest = ", "synod-dismiss: harmless", 1, "cannot dismiss a change"],
+    ["covers no survivor", "record(value)", "synod-dismiss: harmless", 0, "applies to no surviving"],
+  ])("warns about a comment that %s", (_, part, comment, code, warning) => {
+    const ran = commented(part, comment);
+    expect(ran.code).toBe(code);
+    expect(ran.stdout.replaceAll("\n", " ")).toContain(warning);
+  });
+
+  test("is inconclusive if a mutant is undecided", () => {
+    const ran = commented("self.hasSent = true", "without it, the client submits forever", 0.3);
+    expect(ran).toMatchObject({ code: 3, stdout: expect.stringContaining("1 undecided") });
+  });
+});
+
+describe("other kinds of model", { timeout }, () => {
+  const COUNTER = `
+import { action, always, defineModel, sometimes, transitionSystem, violation } from "synod";
+import { sumTo } from "@lib/sum";
+import { limit } from "limits";
+
+export const counter = defineModel({
+  name: "counter",
+  about: import.meta.url.slice(-10),
+  build: () => ({
+    system: transitionSystem({
+      initial: { n: 0, sum: 0 },
+      actions: [action({ name: "add", reads: ["n"], next: ({ n }) => n !== limit && { n: n + 1, sum: sumTo(n + 1) } })],
+    }),
+    properties: [
+      always("triangular", ({ n, sum }) => (2 * sum === n * (n + 1) ? undefined : violation("wrong sum"))),
+      sometimes("counted", ({ n }) => n === limit),
+    ],
+  }),
+});`;
+  const SUM = `export function sumTo(n: number): number {
+  let sum = 0;
+  let left = n;
+  try {
+    outer: while (left !== 0) {
+      sum += left;
+      left--;
+      continue outer;
+    }
+  } catch {}
+  return sum;
+}`;
+  const files = {
+    "counter.ts": COUNTER,
+    "lib/sum.ts": SUM,
+    "tsconfig.json": '{ "compilerOptions": { "paths": { "@lib/*": ["./lib/*"] } } }',
+    "node_modules/limits/index.js": "exports.limit = 3;",
+  };
+
+  test.each(["module", "commonjs"])("a transition system in a %s project, with aliases and a package", (type) => {
+    const { mutate } = projectIn(parent, { ...files, "package.json": JSON.stringify({ type }) });
+    const { mutants } = mutate("counter.ts --budget 2");
+    const failures = mutants.map((each: MutantResult) => [each.original, "failure" in each && each.failure.kind]);
+    expect(failures).toContainEqual(["sum: sumTo(n + 1)", "violated"]);
+    expect(failures).toContainEqual(["left--;", "endless"]);
+  });
+
+  test("a service", () => {
+    const text = readFileSync(join(root, "starter/services/tickets.ts"), "utf8").replace(
+      "[worker, worker]",
+      "[worker]",
+    );
+    const { mutate } = projectIn(parent, { "tickets.ts": text });
+    const lines = `${lineOf(text, "db.update")}-${lineOf(text, "db.insert")}`;
+    expect(mutate(`tickets.ts --budget 60 --mutate tickets.ts:${lines}`).mutants.map(summary)).toMatchInlineSnapshot(`
+      [
+        "caught: yield* db.update("concerts", { set: { left: concert.left - 1 } }); → ",
+        "caught: concert.left - 1 → concert.left",
+        "caught: yield* db.insert("tickets", { id: body.order }); → ",
+      ]
+    `);
+  });
+});
+
+describe("refuses to report on nothing", { timeout }, () => {
+  test.each([
+    ["a failing model", TALLY.replace("record(value)", "record(0)"), "", 3, "SYN025: tally fails without any change"],
+    ["lines without handlers", TALLY, " --mutate tally.ts:1", 2, "tally.ts has no handler code to mutate on those"],
+    ["a missing file", TALLY, " --mutate other.ts", 2, "other.ts, which does not exist"],
+    [
+      "a model from a package",
+      'export * from "synod/models/two-phase-commit";',
+      "/two-phase-commit/ --only source",
+      2,
+      "no handler code",
+    ],
+    ["contradictory options", TALLY, " --only seeded --fail-on-survivors", 2, "do not apply to seeded bugs"],
+  ])("%s", (_, model, args, code, message) => {
+    const { synod } = projectIn(parent, { "tally.ts": model });
+    const ran = synod(`mutants tally.ts${args}`);
+    expect(ran).toMatchObject({ code, stderr: expect.stringContaining(message) });
+  });
+});

@@ -1,0 +1,66 @@
+// The edits that the mutation operators propose, and the comments that dismiss them.
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { dismissalsIn } from "../../src/mutate/source/dismissals.ts";
+import { edited, editsOf } from "../../src/mutate/source/mutators.ts";
+import { parsed } from "../../src/mutate/source/syntax.ts";
+
+function mutantsOf(code: string): string[] {
+  const source = parsed("/model.ts", code);
+  return editsOf(source).map((edit) => edited(source, edit));
+}
+
+test.each<[code: string, mutants: string[]]>([
+  ["if (a) return;", ["if (true) return;", "if (false) return;"]],
+  ["if (!a) return;", ["if (!true) return;", "if (!false) return;"]],
+  ["if (a && !b) return;", ["if (false) return;", "if (true && !b) return;", "if (a && true) return;"]],
+  ["if (a || b) return;", ["if (true) return;", "if (false || b) return;", "if (a || false) return;"]],
+  ["return a < b;", ["return true;", "return false;", "return a <= b;", "return a > b;"]],
+  ["return (a ?? 0) === b;", ["return true;", "return false;", "return (0) === b;"]],
+  ["while (a >= b);", ["while (a > b);", "while (a <= b);"]],
+  ["return a + 1;", ["return a;"]],
+  ["return a - b;", ["return a + b;"]],
+  ['return "a" + b;', []],
+  ["return 2 * Math.max(a, b | c);", ["return 2 * Math.min(a, b | c);", "return 2 * a;", "return 2 * (b | c);"]],
+  ["return a || b;", []],
+  ["return all.filter((each) => each.ok);", ["true", "false"].map((to) => `return all.filter((each) => ${to});`)],
+  ["for (const a of b) c.push(a);", ["for (const a of b) {}"]],
+  ["return context.send(a);", ["return undefined;"]],
+  ["return { ...a, b, c: 0 };", ["return { ...a, ...{}, c: 0 };", "return { ...a, b, ...{} };"]],
+  ["return { b, c: 0 };", []],
+  ["return { next: () => ({ b }) };", ["return { next: () => ({ ...{} }) };"]],
+  ['return { durable: ["a"] };', ["return { durable: [...[]] };"]],
+  ['if (a > b) return reached("a");', []],
+  ["console.log(a);", []],
+  ["type A = B extends C ? 1 : 2;", []],
+])("the mutants of %s", (code, mutants) => {
+  expect(mutantsOf(code)).toEqual(mutants);
+});
+
+test("every mutant of the Raft model is valid TypeScript and differs from all others", () => {
+  const folder = join(import.meta.dirname, "../../models/raft");
+  const files = process.env.SYNOD_FULL === undefined ? ["log.ts", "membership.ts"] : readdirSync(folder);
+  for (const file of files) {
+    const text = readFileSync(join(folder, file), "utf8");
+    const mutants = mutantsOf(text);
+    expect(new Set([text, ...mutants]).size).toBe(mutants.length + 1);
+    for (const mutant of mutants) parsed(file, mutant);
+  }
+});
+
+test.each<[what: string, code: string, covered: [reason: string, from: number, to: number]]>([
+  ["the next statement", "// synod-dismiss: why\nf(\n1);\ng();", ["why", 2, 3]],
+  ["its own line if it follows code", "f(); // synod-dismiss: why\ng();", ["why", 1, 1]],
+  ["only the header of an if", "// synod-dismiss: why\nif (a) {\nf();\n}", ["why", 2, 2]],
+  ["a whole function", "/** synod-dismiss: why */\nfunction f() {\ng();\n}", ["why", 2, 4]],
+  ["code after a long reason", "// synod-dismiss: for\n// two reasons\nf();", ["for two reasons", 3, 3]],
+  ["code without a reason", "// synod-dismiss: ...\nf();", ["", 2, 2]],
+  ["nothing at the end of a block", "function f() {\n// synod-dismiss: why\n}\ng();", ["why", 2, 2]],
+])("a dismissal covers %s", (_, code, [reason, from, to]) => {
+  expect(dismissalsIn(parsed("/model.ts", code))).toMatchObject([{ reason, from, to }]);
+});
+
+test("a string is not a dismissal", () => {
+  expect(dismissalsIn(parsed("/model.ts", 'f("// synod-dismiss: why");'))).toEqual([]);
+});
