@@ -1,8 +1,8 @@
-/** Shows the step that a seeded bug changes, comparing its actual effect with its effect without the bug. */
+/** Shows the step that a bug changes, comparing its actual effect with its effect without the bug. */
 import type { Cause as Step } from "../src/report/page/picture.ts";
 import { Text } from "./value.tsx";
 
-export function Cause({ step, event, isNext = false, happened, expected, isSufficient = false }: Step) {
+export function Cause({ step, event, isNext = false, happened, expected, isSufficient = false, revision }: Step) {
   return (
     <section class="cause" aria-label="Cause">
       {isNext && (
@@ -14,7 +14,7 @@ export function Cause({ step, event, isNext = false, happened, expected, isSuffi
         <thead>
           <tr>
             <th scope="col">✗ What happened</th>
-            <th scope="col">✓ Expected</th>
+            <th scope="col">✓ Expected{revision !== undefined && `, as in ${revision}`}</th>
           </tr>
         </thead>
         <tbody>

@@ -180,7 +180,13 @@ function tagsOf({ steps, loop, explanation }: Picture, row: number, marks?: Land
   const again = loop === steps.length ? "nothing more happens" : `steps ${row} to ${steps.length} repeat`;
   return [
     ...(cause?.step === row && !cause.isNext
-      ? [{ sign: "▶", names: ["cause"], about: "differs without the bug" }]
+      ? [
+          {
+            sign: "▶",
+            names: ["cause"],
+            about: `differs ${cause.revision ? `in ${cause.revision}` : "without the bug"}`,
+          },
+        ]
       : []),
     ...(broken.length > 0 ? [{ sign: "✗", names: broken, about: "first violated here" }] : []),
     ...(reached.length > 0 ? [{ sign: "◆", names: reached, about: "reached here" }] : []),

@@ -17,7 +17,7 @@ import { ModelError, reevaluate } from "../trace/exception.ts";
 import { withoutExceptions } from "../trace/throwing.ts";
 import { EXIT } from "./exit.ts";
 import type { Options } from "./options.ts";
-import { type NamedTrace, replayedFrom, traceNamed } from "./replay.ts";
+import { compared, type NamedTrace, replayedFrom, traceNamed } from "./replay.ts";
 import { exceptionTrace, layoutOf, type Terminal } from "./terminal.ts";
 
 const FORMATS = ["text", "html", "mermaid", "shiviz", "itf"] as const;
@@ -32,7 +32,7 @@ export async function explainCommand(terminal: Terminal, options: Options): Prom
   const named = await traceNamed("explain", terminal.folder, options);
   const all = { ...options, verbose: true };
   try {
-    terminal.stdout.write(runText(terminal, all, named, format));
+    terminal.stdout.write(await runText(terminal, all, named, format));
   } catch (failure) {
     if (failure instanceof SynodError && failure.kind === "stepNotEnabled")
       terminal.stdout.write(savedText(terminal, all, named, format));
@@ -41,7 +41,7 @@ export async function explainCommand(terminal: Terminal, options: Options): Prom
   return EXIT.held;
 }
 
-function runText(terminal: Terminal, options: Options, named: NamedTrace, format: Format): string {
+async function runText(terminal: Terminal, options: Options, named: NamedTrace, format: Format): Promise<string> {
   const { path, file, whole, subject, trace } = named;
   const { model, property } = subject;
   const reevaluated = reevaluate(whole, subject, trace, options.limits.maxStates);
@@ -50,13 +50,16 @@ function runText(terminal: Terminal, options: Options, named: NamedTrace, format
   const { components } = model.system;
   const description = `${property.name}: ${evidence === undefined ? "holds here" : evidence.message}`;
   switch (format) {
-    case "text":
+    case "text": {
       if (exception instanceof ModelError) return exceptionTrace(terminal, options, exception);
-      return `${replayText(replayedFrom(named, reevaluated), layoutOf(terminal, options))}\n`;
+      const replayed = await compared(replayedFrom(named, reevaluated), terminal, options, named, reevaluated);
+      return `${replayText(replayed, layoutOf(terminal, options))}\n`;
+    }
     case "html": {
       const verdict = exception !== undefined ? "threw" : evidence === undefined ? "holds" : "violated";
       const replay = replayLine(terminal.replay, path, file);
-      return pageOf(pictureOf({ model: whole, run, property, verdict, evidence, replay }));
+      const picture = pictureOf({ model: whole, run, property, verdict, evidence, replay });
+      return pageOf(await compared(picture, terminal, options, named, reevaluated));
     }
     case "mermaid":
       return mermaidOf({ ...run, ending: description });

@@ -76,6 +76,7 @@ const SEARCHING = "check simulate shrink explore";
 const TIMED = "check simulate shrink explore follow torture";
 const STATE_LIMITED = "check replay shrink explain mutants explore follow";
 const BUILDING = "check simulate replay shrink explain costs explore";
+const EXPLAINING = "check simulate replay shrink explain";
 const EVALUATING = "check simulate explore";
 const WRITING = "check simulate shrink mutants costs follow torture merge";
 const REPORTING = "check simulate replay shrink mutants costs follow torture merge list";
@@ -132,6 +133,7 @@ const OPTIONS = {
   weightsFile: option("--costs FILE", "balance shards using a file from --reporter costs", "check", last),
   watch: option("--watch", "check again when a file changes", "check", isGiven),
   save: option("--save", "save failures in traces/ as regression tests", "check simulate", isGiven),
+  against: option("--against REV", "git revision to compare a failure with", EXPLAINING, last, "HEAD"),
   coverage: option("--coverage", "report coverage, and write a plot to --out", "simulate", isGiven),
   format: option("--format NAME", "text, html, mermaid, shiviz or itf", "explain", lastOr("text"), "text"),
   merge: option("--merge", "treat the logs as one run, ordered only within each file", "follow", isGiven),

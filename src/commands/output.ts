@@ -92,6 +92,11 @@ export function printerFor(
       if (gone.length > 0) print(goneText(gone, layout), isBrief ? "line" : "block");
     },
 
+    warning(line: string): void {
+      status.clear();
+      terminal.stderr.write(`${line}\n`);
+    },
+
     failure(failure: unknown, where?: string): void {
       status.clear();
       printError(terminal, options, failure, where);

@@ -14,6 +14,7 @@ import { readTrace } from "../trace/trace-file.ts";
 import { EXIT } from "./exit.ts";
 import { loadModels, modelNamed } from "./models.ts";
 import type { Options } from "./options.ts";
+import { Comparison } from "./revision/comparison.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 
 export async function replayCommand(terminal: Terminal, options: Options): Promise<number> {
@@ -22,8 +23,10 @@ export async function replayCommand(terminal: Terminal, options: Options): Promi
   if (reevaluated.exception !== undefined) throw reevaluated.exception;
   const replayed = replayedFrom(named, reevaluated);
   const exitCode = replayed.evidence === undefined ? EXIT.held : EXIT.violated;
-  if (options.isText) terminal.stdout.write(`${replayText(replayed, layoutOf(terminal, options))}\n`);
-  else terminal.stdout.write(replayJson("replay", exitCode, replayed));
+  if (options.isText) {
+    const shown = await compared(replayed, terminal, options, named, reevaluated);
+    terminal.stdout.write(`${replayText(shown, layoutOf(terminal, options))}\n`);
+  } else terminal.stdout.write(replayJson("replay", exitCode, replayed));
   return exitCode;
 }
 
@@ -32,6 +35,23 @@ export function replayedFrom({ whole, subject, trace }: NamedTrace, { run, evide
   const property = subject.property.name;
   const explanation = evidence && explanationOf(whole, run, property, evidence);
   return { ...run, model, parameters, changed, property, evidence, explanation, wasFine: trace.wasFine };
+}
+
+/** Adds the cause that a git revision shows to the explanation of a run, which was replayed or shrunk from a trace. */
+export async function compared<Shown extends Pick<Replayed, "explanation">>(
+  shown: Shown,
+  terminal: Terminal,
+  options: Options,
+  { file, whole, trace }: NamedTrace,
+  { initial, run: { steps, loop } }: { readonly initial: number; readonly run: Pick<Replayed, "steps" | "loop"> },
+): Promise<Shown> {
+  if (trace.verdict !== "violated") return shown;
+  const { parameters, definedAt } = whole;
+  const comparison = new Comparison(terminal, options, (line) => terminal.stderr.write(`${line}\n`));
+  const request = { ...trace, parameters, initial, steps, loop };
+  const explanation = await comparison.explain(shown.explanation, { file, definedAt }, request);
+  await comparison.end();
+  return { ...shown, explanation };
 }
 
 export type NamedTrace = Awaited<ReturnType<typeof traceNamed>>;

@@ -85,6 +85,7 @@ class Session {
       isSingle: all.length === 1,
       keepFailure: keep?.keepFailure,
       canWrite: () => !this.cannotWrite,
+      warn: (line) => this.printer.warning(line),
       onWriteError: (thrown) => {
         this.cannotWrite = true;
         this.fail(thrown);
@@ -100,6 +101,7 @@ class Session {
     const source = job.sourceFor(saved);
     for (const each of chosen) await this.collect(each, source);
     await source.end?.();
+    await this.saver.end();
     const late = terminal.late?.();
     if (late !== undefined) this.fail(late);
     const seconds = merged?.seconds ?? (performance.now() - startedAt) / 1000;
@@ -142,14 +144,14 @@ class Session {
       const late = terminal.late?.();
       if (late !== undefined) throw late;
       // Save the originals first, so that they survive even if shrinking has to be killed.
-      const files = this.saver.saveFailures(chosen, answer);
+      const files = await this.saver.saveFailures(chosen, answer);
       const described = { name, about, command };
       if ("gone" in answer || answer.result.failures.length === 0) return { ...described, ...answer, ...files };
       const shrunk = await this.shrunk(chosen, answer.result, source);
-      return { ...described, ...answer, ...files, result: this.saver.saveShrunk(chosen, shrunk, files) };
+      return { ...described, ...answer, ...files, result: await this.saver.saveShrunk(chosen, shrunk, files) };
     } catch (thrown) {
       this.fail(thrown, name);
-      return { name, about, command, ...this.saver.saveError(chosen, thrown) };
+      return { name, about, command, ...(await this.saver.saveError(chosen, thrown)) };
     }
   }
 

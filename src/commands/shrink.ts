@@ -17,7 +17,7 @@ import { textOfEvents } from "../trace/retrace.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
 import { awaitSignal, EXIT, exitBy } from "./exit.ts";
 import type { Options } from "./options.ts";
-import { type NamedTrace, traceNamed } from "./replay.ts";
+import { compared, type NamedTrace, traceNamed } from "./replay.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 import { pictureOfTrace, savePage } from "./traces.ts";
 
@@ -50,7 +50,8 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   const failed = verdict === "violated" ? EXIT.violated : EXIT.error;
   const exitCode = shrunk.stoppedBy === "interrupted" ? exitBy(signal.reason) : failed;
   const replay = isNew ? replayLine(terminal.replay, path, named.file) : undefined;
-  const drawn = pictureOfTrace(() => whole, shorter, shrunk.steps);
+  const plain = pictureOfTrace(() => whole, shorter, shrunk.steps);
+  const drawn = plain && (await compared(plain, terminal, options, named, { initial: shrunk.initial, run: shrunk }));
   const picture = drawn && isNew ? savePage(folder, path, { ...drawn, replay }) : undefined;
   if (!options.isText) {
     const run = { ...shrunk, model, parameters, property, evidence: shorter.evidence };

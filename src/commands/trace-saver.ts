@@ -22,6 +22,7 @@ import { textOfEvents } from "../trace/retrace.ts";
 import { KEPT } from "../trace/saved.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
 import type { Options } from "./options.ts";
+import type { Comparison } from "./revision/comparison.ts";
 import type { Chosen } from "./selection.ts";
 import type { Terminal } from "./terminal.ts";
 import { originOf, pictureOfTrace, savePage } from "./traces.ts";
@@ -36,12 +37,15 @@ interface SaverContext {
   /** Whether files can still be written. After one write error, no more are attempted. */
   readonly canWrite: () => boolean;
   readonly onWriteError: (thrown: unknown) => void;
+  readonly warn: (line: string) => void;
 }
 
 interface SaveOptions extends Partial<Pick<Picture, "notes" | "stages">> {
   /** Whether `--save` applies to this failure. */
   readonly isKept: boolean;
   readonly hasPage: boolean;
+  /** Whether to look for the cause in a git revision. */
+  readonly isCompared: boolean;
   readonly isShrunk?: boolean;
 }
 
@@ -54,8 +58,11 @@ interface SavedFiles {
   picture?: string | undefined;
 }
 
+type FilesByProperty = Required<Pick<Found, "traces" | "replays" | "pictures" | "explanations">>;
+
 export class TraceSaver {
   private readonly context: SaverContext;
+  private comparison: Comparison | undefined;
 
   constructor(context: SaverContext) {
     this.context = context;
@@ -67,22 +74,22 @@ export class TraceSaver {
   }
 
   /** Saves the failures in a result, and returns their files keyed by property. */
-  saveFailures(
-    chosen: Chosen,
-    { result, explanations }: Answer,
-  ): Required<Pick<Found, "traces" | "replays" | "pictures" | "explanations">> {
+  async saveFailures(chosen: Chosen, { result, explanations }: Answer): Promise<FilesByProperty> {
     const { terminal, options } = this.context;
     // The HTML overview links to the page of every run.
     const hasPage = this.isShownInFull(result) || options.reporters.includes("html");
-    const saved = accountOf(result).failures.map(({ counterexample, random }) => {
+    const saved: SavedFiles[] = [];
+    for (const { counterexample, random } of accountOf(result).failures) {
       const origin = { ...originOf(terminal.folder, chosen), random };
-      return this.save(chosen, traceOf(result, counterexample, origin), counterexample.steps, {
+      const files = await this.save(chosen, traceOf(result, counterexample, origin), counterexample.steps, {
         isKept: counterexample.property !== result.expected,
         hasPage,
+        isCompared: !result.asExpected,
         notes: [shortestText(result, counterexample)].filter((note) => note !== ""),
         stages: isOfRuns(result) ? [] : result.stages,
       });
-    });
+      saved.push(files);
+    }
     return {
       traces: byProperty(saved, (files) => files.trace),
       replays: byProperty(saved, (files) => files.replay),
@@ -92,7 +99,7 @@ export class TraceSaver {
   }
 
   /** Saves the shrunk runs of a result next to the originals, and returns the result with their files. */
-  saveShrunk(chosen: Chosen, result: ShownResult, originals: ReturnType<TraceSaver["saveFailures"]>): ShownResult {
+  async saveShrunk(chosen: Chosen, result: ShownResult, originals: FilesByProperty): Promise<ShownResult> {
     const filesOf = ({ counterexample: original, run, strategy }: ShownFailure, { counterexample }: ShrunkFailure) => {
       const { property, steps } = counterexample;
       if (textOfEvents(counterexample) === textOfEvents(original)) {
@@ -109,40 +116,57 @@ export class TraceSaver {
         ...originOf(this.context.terminal.folder, chosen),
         random: { seed: result.seed, run, strategy },
       };
-      const how = { isKept: false, hasPage: true, isShrunk: true };
+      const how = { isKept: false, hasPage: true, isCompared: !result.asExpected, isShrunk: true };
       return this.save(chosen, traceOf(result, counterexample, origin), steps, how);
     };
-    const failures = result.failures.map((failure) => {
+    const withFiles = async (failure: ShownFailure): Promise<ShownFailure> => {
       const { shrunk } = failure;
       if (shrunk === undefined) return failure;
       // A merged result has no model, so it keeps the explanation from its shard.
-      const { trace, replay, picture, explanation = shrunk.explanation } = filesOf(failure, shrunk);
+      const { trace, replay, picture, explanation = shrunk.explanation } = await filesOf(failure, shrunk);
       return { ...failure, shrunk: { ...shrunk, trace, replay, picture, explanation } };
-    });
+    };
+    const failures: ShownFailure[] = [];
+    for (const failure of result.failures) failures.push(await withFiles(failure));
     return { ...result, failures };
   }
 
   /** Describes the error that aborted a configuration. If model code threw it, also saves the run that led to it. */
-  saveError(chosen: Chosen, thrown: unknown): Pick<Broken, "error" | "exception"> {
+  async saveError(chosen: Chosen, thrown: unknown): Promise<Pick<Broken, "error" | "exception">> {
     const { folder } = this.context.terminal;
     const error = errorData(thrown, folder);
     if (!(thrown instanceof ModelError)) return { error };
     const { run } = thrown;
     const trace = exceptionTraceOf(chosen.name, error, run, originOf(folder, chosen));
-    const { trace: path, replay, picture } = this.save(chosen, trace, run.steps, { isKept: true, hasPage: true });
+    const how = { isKept: true, hasPage: true, isCompared: false };
+    const { trace: path, replay, picture } = await this.save(chosen, trace, run.steps, how);
     // A merged result already refers to the page that its shard wrote, so do not overwrite that with undefined.
     return { error: { ...error, trace: path }, exception: { ...run, folder, replay, ...(picture && { picture }) } };
   }
 
-  private save(
-    { build, whole = build, file }: Chosen,
+  async end(): Promise<void> {
+    await this.comparison?.end();
+  }
+
+  private async compared(picture: Picture, { file, outline }: Chosen, trace: Trace): Promise<Picture> {
+    const { terminal, options, warn } = this.context;
+    // Import lazily, since a check that passes compares nothing.
+    this.comparison ??= new (await import("./revision/comparison.ts")).Comparison(terminal, options, warn);
+    const origin = { file, definedAt: outline?.definedAt };
+    return { ...picture, explanation: await this.comparison.explain(picture.explanation, origin, trace) };
+  }
+
+  private async save(
+    chosen: Chosen,
     trace: Trace,
     steps: readonly ReplayedStep[],
-    { isKept, hasPage, isShrunk, ...notes }: SaveOptions,
-  ): SavedFiles {
+    { isKept, hasPage, isCompared, isShrunk, ...notes }: SaveOptions,
+  ): Promise<SavedFiles> {
+    const { build, whole = build, file } = chosen;
     const { terminal, options, keepFailure, canWrite, onWriteError } = this.context;
     const { folder } = terminal;
-    const picture = hasPage ? pictureOfTrace(whole, trace, steps, notes) : undefined;
+    const drawn = hasPage ? pictureOfTrace(whole, trace, steps, notes) : undefined;
+    const picture = drawn && isCompared ? await this.compared(drawn, chosen, trace) : drawn;
     const files: SavedFiles = { property: trace.property, explanation: picture?.explanation };
     if (!canWrite()) return files;
     try {

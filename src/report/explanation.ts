@@ -1,6 +1,6 @@
 /**
- * Explains why a run fails, in wording shared by all reports. For a seeded bug, it also identifies the step that the
- * bug changes.
+ * Explains why a run fails, in wording shared by all reports. Given a correct model, which is the one without a seeded
+ * bug or that of a git revision, it also identifies the step that the bug changes.
  */
 
 import { printable } from "../base/printable.ts";
@@ -52,8 +52,10 @@ export function breakTexts(breaks: Explanation["breaks"]): readonly string[] {
   });
 }
 
-export function causeTexts({ step, event, isNext, happened, expected, isSufficient }: Cause): readonly string[] {
+export function causeTexts(cause: Cause): readonly string[] {
+  const { step, event, isNext, happened, expected, isSufficient, revision } = cause;
   return [
+    ...(revision === undefined ? [] : [`Compared with ${revision}:`]),
     `${isNext ? "after step" : "step"} ${step}: ${event}`,
     `happened: ${happened.join("; ")}`,
     `expected: ${expected.join("; ")}`,

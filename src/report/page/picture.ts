@@ -99,7 +99,7 @@ export interface Break {
   readonly message: string;
 }
 
-/** The step whose behaviour a seeded bug changes. */
+/** The step whose behaviour a bug changes: a seeded bug, or an edit since a git revision. */
 export interface Cause {
   readonly step: number;
   readonly event: string;
@@ -110,6 +110,8 @@ export interface Cause {
   readonly expected: readonly string[];
   /** Whether correcting this step alone is enough for the rest of the run to violate no property. */
   readonly isSufficient?: boolean;
+  /** The git revision that `expected` comes from, such as `HEAD (1a2b3c4)`. Absent for a seeded bug. */
+  readonly revision?: string;
 }
 
 /** The status of a property over the course of a run. */

@@ -1,0 +1,85 @@
+/**
+ * Finds the cause of a failure by comparing the model with a git revision: the one that `--against` names, or else HEAD
+ * if code has changed since. A comparison that cannot be made leaves the explanation as it is.
+ */
+import { realpathSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { printable } from "../../base/printable.ts";
+import type { Checkable } from "../../define/model.ts";
+import { isAuthored } from "../../define/site.ts";
+import { reasonOf } from "../../errors.ts";
+import type { Explanation } from "../../report/page/picture.ts";
+import { baseOf } from "../../trace/saved.ts";
+import { fileOfModels } from "../models.ts";
+import type { Options } from "../options.ts";
+import type { Terminal } from "../terminal.ts";
+import type { CompareRequest } from "./comparing-process.ts";
+import { isCode } from "./copy.ts";
+import { changedSince, revisionAt } from "./git.ts";
+import { LoadedRevision } from "./loaded-revision.ts";
+
+/** Where a model comes from. `file` is set if it was given on the command line. */
+export type Origin = Pick<Checkable, "definedAt"> & { readonly file: string | undefined };
+
+/** The number of digits of a commit's hash that reports show. */
+const DIGITS = 7;
+
+export class Comparison {
+  private readonly terminal: Terminal;
+  private readonly against: string | undefined;
+  private readonly warn: (line: string) => void;
+  private readonly warned = new Set<string>();
+  /** The model that was compared last, which is kept for its other failures. `label` resolves once it has loaded. */
+  private latest: { readonly key: string; readonly label: Promise<string> } | undefined;
+  private loaded: LoadedRevision | undefined;
+
+  constructor(terminal: Terminal, { against }: Options, warn: (line: string) => void) {
+    this.terminal = terminal;
+    this.against = against;
+    this.warn = warn;
+  }
+
+  /** Returns the explanation of a violation, with the cause that the revision shows, if any. Never throws. */
+  async explain(explanation: Explanation | undefined, origin: Origin, trace: CompareRequest) {
+    const { signal } = this.terminal;
+    if (explanation === undefined || signal.aborted) return explanation;
+    try {
+      const name = baseOf(trace.model);
+      const key = `${name} ${origin.file}`;
+      if (this.latest?.key !== key) this.latest = { key, label: this.load(name, origin) };
+      const revision = await this.latest.label;
+      const cause = await this.loaded?.compare(trace);
+      return cause === undefined ? explanation : { ...explanation, cause: { ...cause, revision } };
+    } catch (failure) {
+      if (this.against === undefined || signal.aborted) return explanation;
+      const line = printable(`warning: cannot compare with ${this.against || '""'}: ${reasonOf(failure)}`, 400);
+      if (!this.warned.has(line)) this.warn(line);
+      this.warned.add(line);
+      return explanation;
+    }
+  }
+
+  async end(): Promise<void> {
+    await this.loaded?.end();
+    this.loaded = undefined;
+  }
+
+  /** Loads a model of the revision, unless there is nothing to compare. Returns the revision's name for reports. */
+  private async load(name: string, { file, definedAt }: Origin): Promise<string> {
+    await this.end();
+    const { signal } = this.terminal;
+    const { against = "HEAD" } = this;
+    const folder = realpathSync(this.terminal.folder);
+    const entry = realpathSync(file === undefined ? fileOfModels(folder) : resolve(folder, file));
+    const revision = await revisionAt(dirname(entry), against);
+    // Which files the model imports is unknown, because recording that would slow down every check. If only other code
+    // has changed, HEAD turns out to fail on the same trace.
+    if (this.against !== undefined || (await changedSince(revision)).some(isCode)) {
+      const sources = [...new Set(definedAt?.().map((site) => site.file))].filter(isAuthored);
+      this.loaded = new LoadedRevision(folder, signal);
+      await this.loaded.load({ revision, folder, name, file, entry, sources });
+    }
+    const hash = revision.commit.slice(0, DIGITS);
+    return revision.commit.startsWith(against) && against.length >= DIGITS ? hash : `${against} (${hash})`;
+  }
+}
