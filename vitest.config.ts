@@ -54,8 +54,12 @@ export default defineConfig(({ mode }) => ({
     ],
     sequence: { sequencer: LongestFirst },
     reporters: ["default"],
-    // The long searches run only if SYNOD_FULL is set, either directly or by `npm run test:full`.
-    env: mode === "full" ? { SYNOD_FULL: "1" } : {},
+    env: {
+      // The long searches run only if SYNOD_FULL is set, either directly or by `npm run test:full`.
+      ...(mode === "full" && { SYNOD_FULL: "1" }),
+      // Failures are compared with HEAD. Hide this repository, so that no test depends on uncommitted changes.
+      GIT_CEILING_DIRECTORIES: import.meta.dirname,
+    },
     // Server and browser tests mostly wait, so one worker per core would leave some cores idle.
     maxWorkers: availableParallelism() + 1,
     execArgv: isFull(mode) ? execArgv : [...briefRuns, ...execArgv],

@@ -17,6 +17,7 @@ export const starting = [
   "host/host",
   "writing-invariants",
   "defining",
+  "commands/against",
   "commands/watch",
   "commands/workers",
   "services/store",
@@ -36,6 +37,7 @@ export const starting = [
 export const alone = [
   "page/run",
   "page/explore",
+  "commands/causes-of-edits",
   "torture/torture",
   "log/docs",
   "commands/simulate-workers",

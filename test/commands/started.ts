@@ -13,9 +13,10 @@ export interface Ended {
 
 export function start(args: readonly string[], env: NodeJS.ProcessEnv = {}): ChildProcess {
   const command = ["dist/cli.js", ...args];
+  const { PATH, GIT_CEILING_DIRECTORIES } = process.env;
   return spawn(process.execPath, command, {
     cwd: root,
-    env: { PATH: process.env.PATH, COLUMNS: "80", npm_package_name: "synod", ...env },
+    env: { PATH, GIT_CEILING_DIRECTORIES, COLUMNS: "80", npm_package_name: "synod", ...env },
   });
 }
 

@@ -3,21 +3,27 @@
  * two differ. The revision takes the place of the model without its seeded bug (report/explanation.ts).
  */
 import { existsSync } from "node:fs";
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import type { Checkable, Model } from "../../define/model.ts";
+import { isAuthored } from "../../define/site.ts";
 import { reasonOf } from "../../errors.ts";
 import { explanationOf } from "../../report/explanation.ts";
 import type { Cause } from "../../report/page/picture.ts";
 import { evidenceAtEnd, replay } from "../../trace/replay.ts";
 import { baseOf } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
+import { recordImports } from "../imports.ts";
 import { loadModels, modelNamed } from "../models.ts";
-import { copyRevision, isCode, placeIn } from "./copy.ts";
+import { copyRevision, foldersAbove, isCode, placeIn } from "./copy.ts";
 import { contentsOf, type Revision, type TreeEntry, treeOf } from "./git.ts";
 
 /** The first request. It is answered when both models have loaded, after which the copy is no longer needed. */
 export interface LoadRequest {
   readonly revision: Revision;
+  /** The tracked files that may differ from the revision. */
+  readonly changed: readonly string[];
+  /** Whether the user named the revision. Otherwise it is loaded only if the model has changed since. */
+  readonly isNamed: boolean;
   /** An empty directory for the copy of the revision. */
   readonly copy: string;
   readonly folder: string;
@@ -35,17 +41,38 @@ export type CompareRequest = Pick<Trace, "model" | "parameters" | "property" | "
 export interface Reply {
   readonly cause?: Cause;
   /** Why there is no comparison, in words that follow "cannot compare with REV:". */
-  readonly problem?: string;
+  readonly problem?: string | undefined;
 }
 
 type Versions = { readonly current: Model; readonly earlier: Model };
 
 async function load(request: LoadRequest): Promise<Versions> {
-  const { revision, copy, folder, name, file } = request;
+  const { revision, changed, isNamed, copy, folder, name, file, entry } = request;
   const tree = await treeOf(revision);
   const paths = await filesToLoad(request, tree);
-  await copyRevision(revision, tree, copy);
+  const importsSoFar = recordImports();
   const current = modelNamed(await loadModels(folder, { file, name }), folder, { file, name });
+  const { graph, opaque } = importsSoFar();
+  // The imports of a compiled entry do not include its sources. JSON files may determine what an import refers to.
+  const isKnown = paths.includes(entry) && ![...opaque].some(isAuthored);
+  if (!isNamed && isKnown && !changed.some((path) => graph.has(path) || path.endsWith(".json")))
+    throw new Error("the model has not changed");
+
+  // A large repository takes long to copy, and the directories that the model uses today are usually enough.
+  const near = foldersAbove([...paths, ...graph.keys(), ...changed]);
+  const part = tree.filter(({ path }) => near.has(dirname(join(revision.root, path))));
+  const earlier = await modelIn({ ...request, copy: join(copy, "part") }, part, paths).catch((failure: unknown) => {
+    if (part.length === tree.length) throw failure;
+    return modelIn({ ...request, copy: join(copy, "whole") }, tree, paths);
+  });
+  process.chdir(folder);
+  return { current, earlier };
+}
+
+/** Copies files of the revision, and returns the model from the first of `paths` that exports it. */
+async function modelIn(request: LoadRequest, files: readonly TreeEntry[], paths: readonly string[]): Promise<Model> {
+  const { revision, copy, folder, name } = request;
+  await copyRevision(revision, files, copy);
   // A model may read files relative to the working directory.
   if (existsSync(placeIn(copy, folder))) process.chdir(placeIn(copy, folder));
   let problem = `it has no model ${name}`;
@@ -55,10 +82,8 @@ async function load(request: LoadRequest): Promise<Versions> {
       problem = reason.replaceAll(/\s*\n\s*/g, " ");
       return [];
     });
-    const earlier = models.find(({ modelName }) => modelName === name);
-    if (earlier === undefined) continue;
-    process.chdir(folder);
-    return { current, earlier };
+    const model = models.find(({ modelName }) => modelName === name);
+    if (model !== undefined) return model;
   }
   throw new Error(problem);
 }

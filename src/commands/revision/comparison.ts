@@ -1,6 +1,6 @@
 /**
  * Finds the cause of a failure by comparing the model with a git revision: the one that `--against` names, or else HEAD
- * if code has changed since. A comparison that cannot be made leaves the explanation as it is.
+ * if the model has changed since. A comparison that cannot be made leaves the explanation as it is.
  */
 import { realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -43,6 +43,8 @@ export class Comparison {
   async explain(explanation: Explanation | undefined, origin: Origin, trace: CompareRequest) {
     const { signal } = this.terminal;
     if (explanation === undefined || signal.aborted) return explanation;
+    // A seeded bug already explains the failure.
+    if (explanation.cause !== undefined && this.against === undefined) return explanation;
     try {
       const name = baseOf(trace.model);
       const key = `${name} ${origin.file}`;
@@ -72,12 +74,13 @@ export class Comparison {
     const folder = realpathSync(this.terminal.folder);
     const entry = realpathSync(file === undefined ? fileOfModels(folder) : resolve(folder, file));
     const revision = await revisionAt(dirname(entry), against);
-    // Which files the model imports is unknown, because recording that would slow down every check. If only other code
-    // has changed, HEAD turns out to fail on the same trace.
-    if (this.against !== undefined || (await changedSince(revision)).some(isCode)) {
+    const changed = await changedSince(revision);
+    const isNamed = this.against !== undefined;
+    // The child process finds out which files the model imports, because recording that would slow down every check.
+    if (isNamed || changed.some(isCode)) {
       const sources = [...new Set(definedAt?.().map((site) => site.file))].filter(isAuthored);
       this.loaded = new LoadedRevision(folder, signal);
-      await this.loaded.load({ revision, folder, name, file, entry, sources });
+      await this.loaded.load({ revision, changed, isNamed, folder, name, file, entry, sources });
     }
     const hash = revision.commit.slice(0, DIGITS);
     return revision.commit.startsWith(against) && against.length >= DIGITS ? hash : `${against} (${hash})`;

@@ -16,6 +16,14 @@ const LARGEST = 2 ** 18;
 /** Returns the place of a file in the copy. Its whole path is kept, because Node also looks above the repository. */
 export const placeIn = (copy: string, path: string): string => join(copy, path.slice(parse(path).root.length));
 
+/** Returns the directories that contain the files, directly or not. */
+export function foldersAbove(paths: readonly string[]): ReadonlySet<string> {
+  const folders = new Set(paths.map((path) => dirname(path)));
+  // The set grows during iteration.
+  for (const folder of folders) folders.add(dirname(folder));
+  return folders;
+}
+
 export async function copyRevision(revision: Revision, tree: readonly TreeEntry[], copy: string): Promise<void> {
   const { root } = revision;
   const isWanted = ({ kind, path, size }: TreeEntry) =>
@@ -26,9 +34,7 @@ export async function copyRevision(revision: Revision, tree: readonly TreeEntry[
   const contents = await contentsOf(revision, stored);
   const files = stored.map(({ kind, path }, at) => ({ kind, path: join(root, path), content: contents[at] as Buffer }));
 
-  const folders = new Set(entries.map(({ path }) => dirname(join(root, path))));
-  // The set grows during iteration.
-  for (const folder of folders) folders.add(dirname(folder));
+  const folders = foldersAbove(entries.map(({ path }) => join(root, path)));
   for (const folder of folders) mkdirSync(placeIn(copy, folder), { recursive: true });
   for (const { kind, path, content } of files) if (kind === "file") writeFileSync(placeIn(copy, path), content);
 

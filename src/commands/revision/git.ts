@@ -4,6 +4,7 @@
  */
 import { execFile } from "node:child_process";
 import { realpathSync } from "node:fs";
+import { join } from "node:path";
 
 export interface Revision {
   /** The real path of the working tree. */
@@ -31,10 +32,13 @@ const ENVIRONMENT = {
   GIT_INDEX_FILE: undefined,
 };
 
+/** The time limit of one command, in milliseconds. */
+const TIMEOUT = 15_000;
+
 /** Runs git. If it fails, the error's message is git's own first line, or `silent` if it printed nothing. */
 function git(cwd: string, args: readonly string[], { input = "", silent = "git failed" } = {}): Promise<Buffer> {
   const env = { ...process.env, ...ENVIRONMENT };
-  const settings = { cwd, env, encoding: "buffer", maxBuffer: Number.POSITIVE_INFINITY } as const;
+  const settings = { cwd, env, encoding: "buffer", maxBuffer: Number.POSITIVE_INFINITY, timeout: TIMEOUT } as const;
   return new Promise((resolve, reject) => {
     // The file system monitor is a daemon that git would start and leave running.
     const { stdin } = execFile("git", ["-c", "core.fsmonitor=", ...args], settings, (error, stdout, stderr) => {
@@ -58,7 +62,7 @@ export async function revisionAt(folder: string, name: string): Promise<Revision
   });
   const root = realpathSync(top.toString().replace(/\n$/, ""));
   const silent = "the repository has no such commit";
-  // Git would take the one for an option and the other for an exclusion.
+  // Git would take a leading dash for an option, and a leading caret for an exclusion.
   if (/^[-^]/.test(name)) throw new Error(silent);
   const commit = await git(root, ["rev-parse", "--verify", "--quiet", `${name}^{commit}`], { silent });
   return { root, commit: commit.toString().trim() };
@@ -66,7 +70,8 @@ export async function revisionAt(folder: string, name: string): Promise<Revision
 
 /** Returns the tracked files that may differ from the revision, including those that were only touched. */
 export async function changedSince({ root, commit }: Revision): Promise<string[]> {
-  return recordsIn(await git(root, ["diff-index", "--name-only", "--ignore-submodules", "-z", commit, "--"]));
+  const output = await git(root, ["diff-index", "--name-only", "--ignore-submodules", "-z", commit, "--"]);
+  return recordsIn(output).map((path) => join(root, path));
 }
 
 const KINDS: Readonly<Record<string, TreeEntry["kind"]>> = { 120000: "link", 160000: "submodule" };

@@ -18,7 +18,8 @@ export class LoadedRevision {
   private readonly signal: AbortSignal;
   /** Resolves when the process is gone. */
   private readonly gone: Promise<void>;
-  private problem = "its code exits the process";
+  /** Why the process is gone. */
+  private problem: string | undefined;
 
   constructor(folder: string, signal: AbortSignal) {
     this.signal = signal;
@@ -27,7 +28,10 @@ export class LoadedRevision {
     const settings = { cwd: folder, env, stdio: "ignore", serialization: "advanced" } as const;
     this.child = fork(threadFile("comparing-process"), [], { ...settings, execArgv: [] });
     this.gone = new Promise((resolve) => {
-      this.child.on("exit", () => resolve());
+      this.child.on("exit", (_code, by) => {
+        this.problem ??= by === null ? "its code exits the process" : `its process was stopped by ${by}`;
+        resolve();
+      });
       // A process that could not be started never exits. Other errors mean that the process has just exited.
       this.child.on("error", ({ message }) => {
         if (this.child.pid !== undefined) return;
