@@ -139,14 +139,12 @@ const MORE_UNUSABLE: typeof UNUSABLE = [
   ["it did not run the trace within 15 s", { "next.js": "export const next = () => { for (;;); };" }],
 ];
 
-test.each(process.env.SYNOD_FULL ? [...UNUSABLE, ...MORE_UNUSABLE] : UNUSABLE)(
-  "the trace is shown as it is if %s",
-  async (...[problem, committed, changed]) => {
+for (const [problem, committed, changed] of process.env.SYNOD_FULL ? [...UNUSABLE, ...MORE_UNUSABLE] : UNUSABLE)
+  test(`the trace is shown as it is, with the warning: ${problem}`, async () => {
     const { temporary, synod } = broken(committed, changed);
     expectPlainTrace(await synod([...CHECK, "--against", "HEAD", "--time", "1s"]), `HEAD: ${problem}`);
     expect(readdirSync(temporary)).toEqual([]);
-  },
-);
+  });
 
 fullTest("a file that was renamed is compared with its old version", async () => {
   const { folder, cause, synod } = broken();
@@ -178,16 +176,17 @@ test("in a monorepo, workspace packages come from the revision, and what git ign
 
 for (const type of ["module", "commonjs"])
   fullTest(`the paths of tsconfig.json lead to the revision's files, with type ${type}`, async () => {
-    const tsconfig = (folder: string) => `{ "compilerOptions": { "paths": { "~/*": ["./${folder}/*"] } } }`;
+    const tsconfig = (folder: string) => `{ "compilerOptions": { "paths": { "~/*": ["../${folder}/*"] } } }`;
     const { folder, temporary, write, commit, synod } = gitProject({
       "package.json": `{ "type": "${type}" }`,
-      "tsconfig.json": tsconfig("old"),
+      "tsconfig.json": '{ "extends": "./settings/base.json" }',
+      "settings/base.json": tsconfig("old"),
       "models/counter.ts": modelWith('import { next } from "~/next";'),
       "old/next.ts": RIGHT,
     });
     const hash = commit();
     rmSync(join(folder, "old"), { recursive: true });
-    write({ "tsconfig.json": tsconfig("new"), "new/next.ts": WRONG });
+    write({ "settings/base.json": tsconfig("new"), "new/next.ts": WRONG });
     const { stdout, stderr } = await synod(["check", "./models/counter.ts", "--against", hash], {
       TSX_DISABLE_CACHE: "1",
     });
