@@ -119,7 +119,8 @@ fullTest("without git, a commit or a repository, only an explicit --against is w
 });
 
 test("a revision that begins with a dash is not an option of git", async () => {
-  expectPlainTrace(await broken().synod([...CHECK, "--against=--all"]), "--all: the repository has no such commit");
+  const ran = await broken().synod([...CHECK, "--against=--path-format=x"]);
+  expectPlainTrace(ran, "--path-format=x: the repository has no such commit");
 });
 
 const UNUSABLE: readonly (readonly [problem: string, committed: Files, changed?: Files])[] = [
