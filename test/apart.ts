@@ -18,6 +18,7 @@ export const starting = [
   "host/host",
   "writing-invariants",
   "defining",
+  "commands/against",
   "commands/watch",
   "commands/workers",
   "services/store",
@@ -37,6 +38,7 @@ export const starting = [
 export const alone = [
   "page/run",
   "page/explore",
+  "commands/causes-of-edits",
   "torture/torture",
   "log/docs",
   "commands/simulate-workers",
