@@ -56,7 +56,7 @@ const runs: readonly (readonly [what: string, args: readonly string[]])[] = [
   ["random runs of definitions that throw", ["simulate", fixture("broken.ts")]],
   ["hostile random runs", ["simulate", fixture("hostile.ts"), "--seed", "1"]],
   ["unusual evidence from random runs", ["simulate", fixture("faulty.ts"), "--set", "evidence=cycle"]],
-  ["seeded bugs", ["mutants", fixture("lock.ts")]],
+  ["seeded bugs", ["mutants", fixture("lock.ts"), "--only", "seeded"]],
   ["bugs that survive", ["mutants", fixture("tame.ts"), fixture("foil.ts")]],
   ["costs", ["costs", "basic-paxos"]],
   ["costs of a run that never ends", ["costs", fixture("lock.ts"), "--set", "bug=no-grant", "--set", "clients=1,2"]],
