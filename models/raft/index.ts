@@ -57,6 +57,23 @@ export const raft = defineModel({
       set: { terms: 1, timeouts: 1, commandsPerTerm: 2 },
     },
     {
+      name: "three-commands",
+      about: "A delayed message with two entries reaches a follower that already has three, and deletes none (§5.3).",
+      set: { servers: 2, terms: 1, timeouts: 1, commandsPerTerm: 3 },
+    },
+    {
+      name: "figure-8",
+      about:
+        "Four terms, staged as in Figure 8: an old entry reaches a majority, and may still be overwritten (§5.4.2).",
+      set: { terms: 4, timeouts: 5, commands: 3 },
+      stages: [
+        { reach: "two-logs-differ", set: { terms: 2, timeouts: 2 } },
+        { reach: "an-old-entry-is-on-a-majority", set: { terms: 3, timeouts: 2 } },
+        // An entry from term 3 would commit the old one safely, and would multiply the states by more than ten.
+        { set: { commands: 2 } },
+      ],
+    },
+    {
       name: "heartbeat",
       about: "No crashes, but a heartbeat propagates the commit index.",
       full: true,
@@ -65,7 +82,6 @@ export const raft = defineModel({
       name: "members-change",
       about: "A leader may remove a server once it has committed an entry in its own term (dissertation, 4.1).",
       set: { timeouts: 2, members: "change" },
-      full: true,
     },
     {
       name: "large",

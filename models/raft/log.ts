@@ -17,7 +17,6 @@ export function isUpToDate(
   mine: Log,
 ): boolean {
   const ownTerm = lastTerm(mine);
-  // Otherwise a candidate might be rejected wrongly, or be elected without all committed entries. That takes a third
-  // term, which no default configuration reaches.
+  // Otherwise a candidate might be rejected wrongly, or be elected without all committed entries.
   return theirs.lastLogTerm > ownTerm || (theirs.lastLogTerm === ownTerm && theirs.lastLogIndex >= mine.length);
 }

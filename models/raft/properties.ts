@@ -209,6 +209,14 @@ export const landmarks = [
     },
   ),
   sometimes<Cluster>(
+    "an-old-entry-is-on-a-majority",
+    ({ servers }) => servers.some((self) => self.role === "leader" && hasSpreadAnOldEntry(self, servers)),
+    {
+      about: "A majority has a leader's old entry, while a server has an entry from a later term at the same index.",
+      source: "Raft, Figure 8 (c)",
+    },
+  ),
+  sometimes<Cluster>(
     "an-old-entry-is-committed",
     ({ servers, committed }) =>
       committed.some(({ index, entry }) => servers.some(({ log }) => termAt(log, index) > entry.term)),
@@ -218,6 +226,13 @@ export const landmarks = [
     },
   ),
 ];
+
+/** Whether a majority has the leader's last entry, and a rival entry is newer but also from an earlier term. */
+function hasSpreadAnOldEntry({ log, currentTerm }: Seen, servers: readonly Seen[]): boolean {
+  const terms = servers.map((each) => termAt(each.log, log.length));
+  const holders = terms.filter((term) => term === lastTerm(log)).length;
+  return 2 * holders > servers.length && terms.some((term) => lastTerm(log) < term && term < currentTerm);
+}
 
 function areAlike(one: Log, other: Log): boolean {
   return one.every(({ term }, at) => at >= other.length || other[at]?.term === term);

@@ -187,8 +187,8 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
       appended(self, { term, success, index }, { self: me, from, send, record }) {
         // Otherwise a deposed leader would keep sending messages that are rejected.
         join(self, term);
-        // An entry on a majority is committed even if this server has since crashed and no longer leads. The role check
-        // could go: the model is safe without it.
+        // A rejection carries the follower's term, so a deposed leader can get one from the current term. Without the
+        // role check, it would answer with its own entries as if it led that term.
         if (self.role !== "leader" || term < self.currentTerm) return;
         // The logs diverge at an earlier index, so retry from there. They cannot diverge before the first entry, so a
         // rejection at index 0 answers a message from an earlier term. Such a stale rejection may also point past the

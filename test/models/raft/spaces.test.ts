@@ -13,6 +13,8 @@ const spaces: Readonly<Record<string, readonly [distinct: number, steps: number,
   "four-servers": [753, 1636, 14],
   "members-removed": [2293, 4881, 17],
   "several-commands": [6625, 15_789, 18],
+  "three-commands": [539, 1002, 16],
+  "figure-8": [582_608, 1_842_263, 35],
   heartbeat: [340_331, 952_356, 24],
   "members-change": [354_784, 1_012_383, 24],
 };
