@@ -27,6 +27,11 @@ const sound: readonly PaxosConfiguration[] = [
     set: { proposers: 1, epochs: 1 },
   },
   {
+    name: "retry",
+    about: "One proposer retries in a second epoch, while votes for its first attempt are still in flight.",
+    set: { proposers: 1 },
+  },
+  {
     name: "broadcast",
     about:
       "Duelling proposers, with votes broadcast to the learner, which counts votes from both epochs as they arrive.",

@@ -111,13 +111,14 @@ function progressIn({ restarts, losses }: Options) {
 }
 
 /** The witnesses. There is nothing to adopt if there is only one proposer, or if all proposers want the same value. */
-function witnessesIn({ acceptors, proposers, learners, epochs, wishes, nacks }: Options) {
+function witnessesIn({ acceptors, proposers, learners, learning, epochs, wishes, nacks }: Options) {
   const isDuel = proposers > 1 && epochs > 1;
+  // Tolerating one failed acceptor depends only on who counts the votes, so one configuration for each is enough.
+  const checksQuorum = nacks || learning === "broadcast";
   return [
     aValueIsChosen,
     ...(learners > 0 ? [aValueIsDecided] : []),
-    // Tolerating one failed acceptor depends only on the quorum size, so one configuration is enough to check it.
-    ...(nacks && learners > 0 && acceptors > 2 ? [aQuorumIsEnough] : []),
+    ...(checksQuorum && learners > 0 && acceptors > 2 ? [aQuorumIsEnough] : []),
     ...(isDuel ? [twoProposersActive] : []),
     ...(isDuel && wishes === "different" ? [laterEpochAdoptsEarlierVote] : []),
   ];

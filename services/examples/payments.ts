@@ -11,6 +11,7 @@ import {
   eventually,
   flag,
   integer,
+  possible,
   sometimes,
   step,
   violation,
@@ -170,6 +171,10 @@ const staysPaid = step<Shop>("paid-stays-paid", (before, after) => {
   return changed && violation(`order ${changed.id} is no longer marked as paid`);
 });
 
+const queueCanDrain = possible<Shop>("queue-can-drain", ({ nodes }) =>
+  nodes.queue.every(({ visible, taken }) => visible.length + taken.length === 0),
+);
+
 export const payments = defineModel({
   name: "payments",
   about: "top-ups by card, with a queue, workers and webhooks",
@@ -245,6 +250,8 @@ export const payments = defineModel({
       balanceIsWhatWasPaid,
       staysPaid,
       eventually("all-is-paid-at-last", isRight, { upTo: ["timeout budget"] }),
+      // Once a limited number of timeouts is used up, a job that a worker has abandoned is never redelivered.
+      ...(timeouts === ANY ? [queueCanDrain] : []),
       sometimes("all-is-paid", isRight),
     ],
   }),

@@ -1,5 +1,5 @@
 /** Clients request a lock from a server, use it and release it. Use this as a starting point for your own protocol. */
-import { type Address, actorSystem, bag, defineModel, defineNode, integer, sometimes } from "synod";
+import { type Address, actorSystem, bag, defineModel, defineNode, integer, possible, sometimes } from "synod";
 import { type Clients, mutualExclusion } from "./mutual-exclusion.js";
 
 type Message =
@@ -69,6 +69,8 @@ const server = defineNode<Server, Message>({
   },
 });
 
+const allAreDone = ({ nodes }: Clients) => nodes.client.every(({ phase }) => phase === "done");
+
 export const lock = defineModel({
   name: "lock",
   about: "a server grants a lock to one client at a time",
@@ -92,8 +94,10 @@ export const lock = defineModel({
     }),
     properties: [
       mutualExclusion,
+      // This goal must stay reachable from every state, so the check fails if a waiting client is forgotten.
+      possible("everybody-can-finish", allAreDone),
       // A witness guards against a vacuous pass: the check fails if no such state is reached.
-      sometimes<Clients>("everybody-had-it", ({ nodes }) => nodes.client.every(({ phase }) => phase === "done")),
+      sometimes("everybody-had-it", allAreDone),
     ],
   }),
 });

@@ -6,6 +6,7 @@ import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 
 describe("distinct states", () => {
   const large: [string, number][] = [
+    ["retry", 72_361],
     ["broadcast", 49_383],
     ["two-leaders", 126_954],
     ["unanimous", 75_240],
