@@ -38,6 +38,7 @@ const oneSlot = {
   "five-servers": {
     about: "Five servers, one restart, one takeover and one request. Decisions are not announced.",
     set: { servers: 5, ...election, ...votesOnly, restarts: 1 },
+    full: true,
   },
   "five-servers-duplication": {
     about: "Five servers, so that no two form a quorum, with one leader and one duplicated message.",
@@ -199,10 +200,16 @@ const clients = {
     about:
       "Two requests are each sent twice to a leader that does not deduplicate. Learners execute each one only once.",
     set: twice,
+    full: true,
   },
   "dedupe-acknowledged": {
     about: "Like dedupe, but learners evict replies once a later request acknowledges them.",
     set: { ...twice, pruning: "ack" },
+    full: true,
+  },
+  "dedupe-only-votes": {
+    about: "Like dedupe-acknowledged, but decisions are not announced.",
+    set: { ...twice, ...votesOnly, pruning: "ack" },
   },
   "dedupe-election": {
     about: "One request is sent to one leader and then to the next, so it may get two slots.",

@@ -21,6 +21,7 @@ export const membershipConfigurations = {
   "members-change-duel": {
     about: "Like members-change, but clients send to both server 0 and server 1.",
     set: { ...duel, ...votesOnly, ...spare, ...one, ...busy, slots: 2 },
+    full: true,
   },
   "members-change-two-at-once": {
     about:

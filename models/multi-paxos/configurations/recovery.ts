@@ -29,6 +29,7 @@ export const recoveryConfigurations = {
     about:
       "One server is destroyed and one restarts, in either order and possibly the same one. Decisions are not announced.",
     set: { ...destroyed, ...votesOnly, restarts: 1 },
+    full: true,
   },
   "destroyed-snapshots": {
     about:
@@ -67,6 +68,7 @@ export const recoveryConfigurations = {
   "destroyed-vectors": {
     about: "Three servers with crash vectors, any one of which may be destroyed. Decisions are not announced.",
     set: { ...destroyed, ...votesOnly, recovery: "vectors" },
+    full: true,
   },
   "destroyed-broadcast-vectors": {
     about: "Crash vectors with broadcast votes, starting with a vote from the destroyed server in flight.",

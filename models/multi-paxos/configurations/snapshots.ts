@@ -13,6 +13,7 @@ export const snapshotConfigurations = {
     about:
       "Like snapshots, but with two slots, so one can be in a snapshot while the other is in flight. Decisions are not announced.",
     set: { ...duel, ...votesOnly, ...own, slots: 2, stops: true },
+    full: true,
   },
   "snapshots-announced": {
     about: "Two slots with announced decisions, so all three servers take snapshots.",
@@ -37,6 +38,7 @@ export const snapshotConfigurations = {
   "snapshots-restart": {
     about: "Any one server may crash at any point and restart from its snapshot.",
     set: { ...duel, ...own, restarts: 1, stops: true },
+    full: true,
   },
   "snapshots-catching-up": {
     about: "One server crashes, asks the others for decisions and receives a snapshot. Decisions are not announced.",

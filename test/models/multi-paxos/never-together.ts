@@ -82,7 +82,7 @@ export const apart: readonly { readonly why: string; readonly pairs: readonly st
       "prepareWindow>0 × leaderDedupe=in-order leaderDedupe=off pruning=ack pruning=both outstanding>1",
       "learning=commit × leaderDedupe=in-order leaderDedupe=off pruning=ack pruning=both outstanding>1 resendTo=same",
       "learning=broadcast × redirects=true backlog>0 leaderDedupe=in-order leaderDedupe=off pruning=ack pruning=window pruning=both requests>1 outstanding>1 resends>0 resendTo=same",
-      "learning=leader-only × redirects=true answers=everybody pruning=ack pruning=window pruning=both resendTo=same",
+      "learning=leader-only × redirects=true answers=everybody pruning=window pruning=both",
       "selfDelivery=network × leaderDedupe=in-order leaderDedupe=off pruning=ack pruning=window pruning=both requests>1 outstanding>1 resendTo=same",
       "retransmissions>0 × redirects=true backlog>0 leaderDedupe=in-order leaderDedupe=off answers=everybody pruning=ack pruning=window pruning=both requests>1 outstanding>1",
       "stepDown=false × leaderDedupe=in-order leaderDedupe=off pruning=ack pruning=window pruning=both requests>1 outstanding>1 resends>0 resendTo=same",
