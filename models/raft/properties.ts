@@ -188,6 +188,21 @@ const changesOneByOne = alwaysEach<Cluster, Seen>(
   { about: "Majorities are guaranteed to intersect only across a single change.", source: "dissertation, 4.1" },
 );
 
+const commitsWithItsMembers = stepEach<Cluster, Seen>(
+  "commits-with-its-members",
+  ({ servers }) => servers,
+  (before, { name, role, log, commitIndex }, { after: { servers } }) => {
+    if (role !== "leader" || commitIndex <= before.commitIndex) return undefined;
+    const latest = log.findLast(({ members }) => members !== undefined)?.members;
+    const members = servers.filter((each) => latest?.includes(each.name) ?? true);
+    const holders = members.filter((each) => termAt(each.log, commitIndex) === termAt(log, commitIndex));
+    return 2 * holders.length > members.length
+      ? undefined
+      : violation(`${name} commits entry ${commitIndex}, which ${holders.length} of ${members.length} members have`);
+  },
+  { about: "A leader commits only what a majority of its latest membership has stored.", source: "dissertation, 4.1" },
+);
+
 const aFollowerCatchesUp = sometimes<{ readonly sent: readonly Message[] }>(
   "a-follower-catches-up",
   ({ sent }) => sent.some((message) => message.type === "appendEntries" && message.entries.length > 1),
@@ -267,7 +282,7 @@ export function propertiesIn({ servers, terms, timeouts, commands, commandsPerTe
   const mayMissATerm = servers > 1 && servers + restarts > 2 && Math.min(terms, timeouts, commands) > 1;
   return [
     ...safety,
-    ...(areFixed ? [leadsWithAMajority, committedIsHeld] : [changesOneByOne]),
+    ...(areFixed ? [leadsWithAMajority, committedIsHeld] : [changesOneByOne, commitsWithItsMembers]),
     ...(restarts === 0 ? [neverGoesBack] : []),
     ...(areFixed && commands === 0 ? [] : [aValueIsChosen]),
     ...(servers > 1 && timeouts > 1 && commands > 0 ? [aFollowerApplies] : []),

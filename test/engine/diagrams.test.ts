@@ -188,7 +188,7 @@ test("a set that lacks states is not reported as complete", () => {
 });
 
 test("the last stage of a staged search uses diagrams", async () => {
-  const model = () => raft.configured(raft.configurations.find(({ stages }) => stages)?.name ?? "");
+  const model = () => raft.configured("commits-by-counting");
   const result = await check(model(), diagrams);
   expect(result).toMatchObject({ asExpected: true, stages: (await check(model())).stages });
   expect(result.stages).not.toEqual([]);

@@ -80,6 +80,14 @@ const raft: ChangedModel = {
       fails: "changes-one-by-one",
     },
     {
+      what: "removed servers still count",
+      file: "models/raft/membership.ts",
+      right: "members = membersIn(log, all);",
+      wrong: "members = all;",
+      configuration: "members-removed",
+      fails: "commits-with-its-members",
+    },
+    {
       what: "a deposed leader answers a rejection",
       file: "models/raft/server.ts",
       right: 'self.role !== "leader"',
