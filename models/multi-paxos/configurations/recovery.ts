@@ -80,5 +80,6 @@ export const recoveryConfigurations = {
       "One server is destroyed while votes are broadcast. The destroyed leader's vote for its own proposal is still counted.",
     set: { ...destroyed, learning: "broadcast" },
     violates: "agreement",
+    full: true,
   },
 } as const satisfies Record<string, BaseConfiguration>;
