@@ -23,13 +23,11 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
     });
   requireWhole([first, ...others]);
   if (first.command === "mutants") {
-    const { mergeMutants } = await import("./mutants/conclusion.ts");
-    return mergeMutants(
-      terminal,
-      options,
-      files.flatMap((each) => (each.command === "mutants" ? [each] : [])),
-    );
+    const shards = files.flatMap((each) => (each.command === "mutants" ? [each] : []));
+    return (await import("./mutants/conclusion.ts")).mergeMutants(terminal, options, shards);
   }
+  if (options.failOnSurvivors)
+    throw new SynodError("unknownOption", "--fail-on-survivors applies only to shards of synod mutants");
   const shards = files.filter((each) => each.command !== "mutants");
   const { command, all } = first;
   // The models may not be available on this machine, so no pages are generated for merged results.

@@ -92,7 +92,7 @@ const STATES = {
   explore: "3M",
   follow: "3M more than the number of lines",
 };
-/** The commands that support every reporter, including custom ones. The others have text, JSON and little more. */
+/** The commands that support every reporter, including custom ones. See `knownTo` for the others. */
 export const WITH_REPORTS = ["check", "simulate", "merge"];
 const aboutTime = (command: CommandName) =>
   `time limit per ${command === "follow" ? "run" : "configuration"}, such as 90s, 5m or 2h`;

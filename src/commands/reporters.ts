@@ -11,7 +11,7 @@ import { junitReporter } from "../report/junit.ts";
 import type { CheckRun, CommandRun, Report, Reporter, Setting } from "../report/run.ts";
 import { errorData, isFound, isOfRuns, resultsIn, TOOL } from "../report/run.ts";
 import { coverageSvg } from "../report/runs-covered.ts";
-import { shardFileName } from "../report/shard.ts";
+import { readShard, shardFileName } from "../report/shard.ts";
 import { appendWhole, writeWhole } from "../trace/trace-file.ts";
 import { EXIT } from "./exit.ts";
 import { isFile, loadModule } from "./models.ts";
@@ -164,7 +164,7 @@ export async function runWithReports(
   options: Options,
   run: () => Promise<number>,
 ): Promise<number> {
-  const isOfMutants = name === "merge" && options.words.some((path) => basename(path).startsWith("mutants-"));
+  const isOfMutants = name === "merge" && isShardOfMutants(folder, options.words[0] ?? "");
   if (!WITH_REPORTS.includes(name) || isOfMutants) {
     requireKnown(name, options);
     return await run();
@@ -175,6 +175,15 @@ export async function runWithReports(
   } catch (failure) {
     replaceReports(folder, name, options, failure);
     throw failure;
+  }
+}
+
+function isShardOfMutants(folder: string, path: string): boolean {
+  try {
+    return readShard(path, folder).command === "mutants";
+  } catch {
+    // `synod merge` will report the problem.
+    return false;
   }
 }
 

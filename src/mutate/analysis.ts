@@ -6,6 +6,7 @@ import { relative, sep } from "node:path";
 import { sum } from "../base/numbers.ts";
 import type { CheckOptions } from "../check/check.ts";
 import { SynodError } from "../errors.ts";
+import { sha256 } from "../trace/encoding.ts";
 import { Budget } from "./budget.ts";
 import { Facts } from "./facts.ts";
 import { protocolEdits } from "./handlers.ts";
@@ -66,6 +67,10 @@ export class Analysis {
     const original = new Original(program);
     const baselines: Baseline[] = [];
     for (const target of job.targets) baselines.push(await original.baseline(target, watched));
+    if (baselines.every(({ model }) => model.expect !== undefined))
+      throw new SynodError("noModels", "there is no configuration without a seeded bug in which to check mutants", {
+        hint: "Name one; `synod list` lists them all.",
+      });
     return new Analysis(job, program, original, baselines, watched.signal);
   }
 
@@ -77,7 +82,7 @@ export class Analysis {
     const isSeeded = ({ model }: Baseline) => Number(model.expect !== undefined);
     this.baselines = baselines.toSorted((a, b) => isSeeded(a) - isSeeded(b) || a.result.distinct - b.result.distinct);
     this.changes = changesIn(protocolEdits(original, baselines), job);
-    this.plan = planOf(this.changes, baselines, job);
+    this.plan = { ...planOf(this.changes, baselines, job), digest: digestOf(program, job.folder) };
     this.seconds = budgetsFor(sum(baselines.map(({ seconds }) => seconds)), job);
     const facts = new Facts();
     const sound = baselines.filter(({ model }) => model.expect === undefined);
@@ -97,7 +102,7 @@ export class Analysis {
     if (proof !== undefined) return { status: "proven", proof };
     const { difference, facts } = verdict;
     if (difference === undefined) return this.unexercised(mutant);
-    const words = new Set(`${textOf(source, edit.branch)} ${difference}`.match(/\w+/g));
+    const words = new Set(`${textOf(source, edit.syntax)} ${difference}`.match(/\w+/g));
     const proposal = this.proposer?.proposalFor(facts, words);
     return { status: "unnoticed", difference, ...(proposal && { proposal }) };
   }
@@ -139,7 +144,7 @@ function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, { places, folder
       hint: "Code in node_modules is not mutated. Pass the source file that defines the model.",
     });
   const isAt = ({ source, edit }: Change, { path, from, to }: Place) =>
-    (source.path === path || source.path.startsWith(path + sep)) && edit.branch.line >= from && edit.branch.line <= to;
+    (source.path === path || source.path.startsWith(path + sep)) && edit.syntax.line >= from && edit.syntax.line <= to;
   const unused = places.find((place) => !all.some((change) => isAt(change, place)));
   if (unused !== undefined) {
     const lines = Number.isFinite(unused.to) ? " on those lines" : "";
@@ -152,13 +157,22 @@ function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, { places, folder
 
 const fileOf = ({ path }: Source, folder: string): string => relative(folder, path).replaceAll(sep, "/");
 
-function planOf(changes: readonly Change[], baselines: readonly Baseline[], { folder, places }: Job): Plan {
+function digestOf({ sources }: Program, folder: string): string {
+  const files = [...sources.values()].map((source) => `${fileOf(source, folder)}\0${source.text}`);
+  return sha256(files.sort().join("\0"));
+}
+
+function planOf(
+  changes: readonly Change[],
+  baselines: readonly Baseline[],
+  { folder, places }: Job,
+): Omit<Plan, "digest"> {
   const sources = [...new Set(changes.map(({ source }) => source))];
   const reasons = new Map<number, string>();
   const comments = sources.flatMap((source) =>
     dismissalsIn(source).flatMap(({ line, reason, from, to }): DismissalComment[] => {
       const mutants = changes.flatMap(({ source: own, edit }, at) =>
-        own === source && edit.branch.line >= from && edit.branch.line <= to ? [at] : [],
+        own === source && edit.syntax.line >= from && edit.syntax.line <= to ? [at] : [],
       );
       if (reason !== "") for (const at of mutants) reasons.set(at, reason);
       // With a selection of lines, a comment may apply to mutants that were not checked.
@@ -166,14 +180,14 @@ function planOf(changes: readonly Change[], baselines: readonly Baseline[], { fo
       return isSelected ? [{ file: fileOf(source, folder), line, hasReason: reason !== "", mutants }] : [];
     }),
   );
-  const mutations = changes.map(({ source, edit: { branch, mutator, replacement } }, at): Mutation => {
+  const mutations = changes.map(({ source, edit: { syntax, mutator, replacement } }, at): Mutation => {
     const dismissed = reasons.get(at);
     return {
       file: fileOf(source, folder),
-      start: positionOf(branch.node.loc?.start),
-      end: positionOf(branch.node.loc?.end),
+      start: positionOf(syntax.node.loc?.start),
+      end: positionOf(syntax.node.loc?.end),
       mutator,
-      original: textOf(source, branch),
+      original: textOf(source, syntax),
       replacement,
       ...(dismissed !== undefined && { dismissed }),
     };

@@ -23,13 +23,16 @@ export class Budget {
   /** Options for `check` and `simulate` that stop them once the budget is spent or the command is interrupted. */
   readonly limits: { readonly signal: AbortSignal; readonly onProgress: () => void };
   private deadline: number;
-  private readonly stop = new AbortController();
   private readonly interruption: AbortSignal;
 
   constructor(seconds: number, interruption: AbortSignal) {
     this.deadline = cpuSeconds() + seconds;
     this.interruption = interruption;
-    this.limits = { signal: this.stop.signal, onProgress: () => void (this.isSpent() && this.stop.abort()) };
+    const stop = new AbortController();
+    const onProgress = () => {
+      if (this.isSpent()) stop.abort();
+    };
+    this.limits = { signal: stop.signal, onProgress };
   }
 
   isSpent(): boolean {

@@ -6,7 +6,9 @@ import { isRecord } from "../define/views.ts";
 import type { Difference } from "./recording.ts";
 
 export function differenceText({ call, answer }: Difference, system: System<unknown>): string {
-  if (call.method !== "expand" || answer === undefined) return "a step reaches a bound at a different point";
+  if (answer === undefined) return "a step throws";
+  if (typeof call.method !== "string") return "an update computes a different value";
+  if (call.method !== "expand") return "a step reaches a bound or runs a handler at a different point";
   const before = byEvent(call.answer as readonly Effect[]);
   const after = byEvent(answer as readonly Effect[]);
   for (const key of new Set([...before.keys(), ...after.keys()])) {

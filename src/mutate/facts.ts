@@ -16,7 +16,7 @@ export interface Observed {
 }
 
 /** The maximum number of steps that are kept. */
-const MOST_STEPS = 500_000;
+const MAX_STEPS = 500_000;
 
 export class Facts {
   readonly bySubject = new Map<string, Observed>();
@@ -69,7 +69,7 @@ export class Facts {
     if (successors.has(after)) return;
     successors.add(after);
     observed.states.add(after);
-    this.isComplete &&= ++this.steps < MOST_STEPS;
+    this.isComplete &&= ++this.steps < MAX_STEPS;
   }
 }
 

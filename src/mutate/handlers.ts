@@ -2,18 +2,21 @@
  * Decides which edits change the protocol, as opposed to its properties, its configurations or the code that assembles
  * it. A model may be a single file, so the decision rests on when each function ran, and not on file names.
  */
+import { sum } from "../base/numbers.ts";
 import type { Baseline, Original } from "./original.ts";
 import { systemsOf } from "./recording.ts";
 import type { Edit } from "./source/mutators.ts";
+import { TRUTH } from "./source/outcomes.ts";
 import {
   around,
-  type Branch,
   functionAround,
   isFunction,
   nameIn,
   nameOf,
   type Source,
+  type SyntaxNode,
   within,
+  wrapped,
 } from "./source/syntax.ts";
 
 /** Returns the edits in handlers, in the functions that handlers call, and in lists of durable fields. */
@@ -22,12 +25,18 @@ export function protocolEdits(original: Original, baselines: readonly Baseline[]
   const sound = baselines.filter(({ model }) => model.expect === undefined);
   const handlers = handlersIn(original, sound, baselines);
   const durable = new Set(sound.flatMap(({ model }) => systemsOf(model)).flatMap(durableFieldsOf));
+  /** A call that never ran is not known to return nothing. */
+  const isVoid = (call: SyntaxNode) => {
+    const count = (outcomes?: number[]) =>
+      sum(sound.map(({ steps }) => steps.count(original.probeOn(call, "truth"), outcomes)));
+    return count() > 0 && count([TRUTH.falsy]) === count();
+  };
   const files = [...original.edits].map(([source, edits]) => {
-    const hasHandlers = [...within(source.root)].some((branch) => handlers.has(branch));
-    const isWanted = ({ mutator, branch }: Edit) =>
-      mutator === "durable"
-        ? listsDurableFields(branch, durable, hasHandlers)
-        : [...around(branch)].some((each) => handlers.has(each));
+    const hasHandlers = [...within(source.root)].some((syntax) => handlers.has(syntax));
+    const isWanted = ({ mutator, syntax, needsVoid }: Edit) => {
+      if (mutator === "durable") return listsDurableFields(syntax, durable, hasHandlers);
+      return [...around(syntax)].some((each) => handlers.has(each)) && (!needsVoid || isVoid(syntax));
+    };
     return [source, edits.filter(isWanted)] as const;
   });
   return new Map(files);
@@ -40,7 +49,11 @@ function durableFieldsOf({ components }: ReturnType<typeof systemsOf>[number]): 
 /** The other arrays of names in a node's definition. */
 const NOT_DURABLE = ["hidden", "optional", "toSelf"];
 
-function listsDurableFields({ parent: array }: Branch, durable: ReadonlySet<string>, hasHandlers: boolean): boolean {
+function listsDurableFields(
+  { parent: array }: SyntaxNode,
+  durable: ReadonlySet<string>,
+  hasHandlers: boolean,
+): boolean {
   if (array === undefined) return false;
   const name = nameOf(array) ?? "";
   if (name === "durable") return true;
@@ -48,45 +61,72 @@ function listsDurableFields({ parent: array }: Branch, durable: ReadonlySet<stri
   return hasHandlers && areDurable && !NOT_DURABLE.includes(name);
 }
 
-function handlersIn(original: Original, sound: readonly Baseline[], all: readonly Baseline[]): ReadonlySet<Branch> {
-  const hasRun = (branch: Branch, phase: "building" | "steps" | "elsewhere", baselines = sound) =>
-    baselines.some((baseline) => baseline[phase].count(original.probeOn(branch)) > 0);
-  const functions = [...original.edits.keys()].map(({ root }) => [...within(root)].filter(isFunction));
-  const handlers = new Set<Branch>();
-  for (const branch of functions.flat()) if (hasRun(branch, "steps") || isDeclaredHandler(branch)) handlers.add(branch);
+function handlersIn(original: Original, sound: readonly Baseline[], all: readonly Baseline[]): ReadonlySet<SyntaxNode> {
+  const hasRun = (syntax: SyntaxNode, phase: "steps" | "elsewhere", baselines = sound) =>
+    baselines.some((baseline) => baseline[phase].count(original.probeOn(syntax)) > 0);
+  const files = [...original.edits.keys()].map(({ root }) => [...within(root)]);
+  const functions = files.flat().filter(isFunction);
+  const tables = new Set(files.flatMap(tablesIn));
+  const isInTable = (syntax: SyntaxNode) => [syntax, ...around(syntax)].some((each) => tables.has(each));
+  const handlers = new Set<SyntaxNode>(functions.filter((each) => hasRun(each, "steps") || isInTable(each)));
 
   // A helper that never ran in a step belongs to the protocol if a handler refers to it by name.
-  const isAssembly = (branch: Branch) => [...within(branch)].some((each) => handlers.has(each));
-  const isSeeded = (branch: Branch, file: readonly Branch[]) =>
-    hasRun(branch, "steps", all) && !file.some((each) => hasRun(each, "steps"));
-  const isInProtocolFile = (file: readonly Branch[]) => file.some((branch) => handlers.has(branch));
-  const helpers = functions
-    .filter(isInProtocolFile)
-    .flatMap((file) => file.filter((each) => !isAssembly(each) && !isSeeded(each, file)))
-    .filter((each) => !hasRun(each, "elsewhere"));
+  const isAssembly = (syntax: SyntaxNode) => [...within(syntax)].some((each) => handlers.has(each));
+  // Methods of the same name may be unrelated, or be the replacements that seeded bugs use.
+  const isUnrelatedMethod = (syntax: SyntaxNode, file: readonly SyntaxNode[]) =>
+    [...around(syntax)].some(({ node }) => node.type === "ObjectExpression") &&
+    !file.some((each) => handlers.has(each));
+  const helpers = files
+    .flatMap((file) => file.filter((each) => isFunction(each) && !isAssembly(each) && !isUnrelatedMethod(each, file)))
+    .filter((each) => !hasRun(each, "elsewhere", all));
+  const referring = new Set([...tables, ...handlers]);
   // The set grows during iteration, so helpers of helpers are found too.
-  for (const handler of handlers) {
-    const names = new Set([...within(handler)].map(({ node }) => (node.type === "Identifier" ? node.name : "")));
-    for (const helper of helpers) if (names.has(nameOf(helper) ?? "?")) handlers.add(helper);
+  for (const syntax of referring) {
+    const names = namesIn(syntax);
+    for (const helper of helpers.filter((each) => names.has(nameOf(each)))) {
+      handlers.add(helper);
+      referring.add(helper);
+    }
   }
   return handlers;
 }
 
-/** The fields of a node's definition that hold handlers, and those that are handlers. */
+function namesIn(syntax: SyntaxNode): ReadonlySet<string | undefined> {
+  return new Set([...within(syntax)].flatMap(({ node }) => (node.type === "Identifier" ? [node.name] : [])));
+}
+
+/** The fields of a node's definition that hold tables of handlers, and those that are handlers. */
 const TABLES = ["on", "timers", "actions"];
 const HOOKS = ["start", "restart", "replace"];
 
-/** Returns whether a function is written inside a node's definition, in the place of a handler. */
-function isDeclaredHandler(branch: Branch): boolean {
-  const outer = functionAround(branch);
-  const objects = [...around(branch)].filter(
-    (each) => each.node.type === "ObjectExpression" && functionAround(each) === outer,
+const keyOf = ({ node }: SyntaxNode): string => ("key" in node && nameIn(node.key)) || "";
+
+/** Returns the fields of a file that hold handlers, and the variables with object literals that they refer to. */
+function tablesIn(file: readonly SyntaxNode[]): readonly SyntaxNode[] {
+  const objects = file.filter(({ node }) => node.type === "ObjectExpression");
+  const definitions = objects.filter(({ children }) => children.some((field) => TABLES.includes(keyOf(field))));
+  const fields = definitions.flatMap(({ children }) => children);
+  const tables = new Set(
+    fields.filter((field) => [...TABLES, ...HOOKS].includes(keyOf(field)) && !listsActions(field)),
   );
-  if (objects.some((object) => TABLES.includes(nameOf(object) ?? "") && isProperty(object))) return true;
-  const isDefinition = objects[0]?.children.some(
-    ({ node }) => "key" in node && TABLES.includes(nameIn(node.key) ?? ""),
-  );
-  return isDefinition === true && HOOKS.includes(nameOf(branch) ?? "");
+  for (const object of objects)
+    if (object.children.some((field) => keyOf(field) === "reads"))
+      for (const field of object.children) if (keyOf(field) === "next") tables.add(field);
+  const variables = objects.filter((object) => wrapped(object).parent?.node.type === "VariableDeclarator");
+  // The set grows during iteration, as in `on: handlers` with `const handlers = { ...common }`.
+  for (const table of tables) {
+    const outside = [...within(table)].filter((each) => functionAround(each) === functionAround(table));
+    const names = new Set(outside.map(({ node }) => (node.type === "Identifier" ? node.name : "")));
+    for (const variable of variables) if (names.has(nameOf(variable) ?? "?")) tables.add(variable);
+  }
+  return [...tables];
 }
 
-const isProperty = ({ parent }: Branch): boolean => parent?.node.type === "ObjectProperty";
+/** In a transition system, `actions` is an array, and the code that builds it is not a handler. */
+function listsActions(field: SyntaxNode): boolean {
+  return (
+    keyOf(field) === "actions" &&
+    field.parent?.children.every((each) => keyOf(each) !== "on") === true &&
+    field.children.at(-1)?.node.type !== "ObjectExpression"
+  );
+}

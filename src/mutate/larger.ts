@@ -23,19 +23,27 @@ const ROUNDS = [
   { maxStates: 5_000_000, runs: 16_384 },
 ] as const;
 
+/** Before a failure is blamed on a mutant, the unchanged model must pass with this many times the effort. */
+const CONFIRMATION = 10;
+
 type Method = { readonly maxStates: number } | { readonly seed: number; readonly runs: number };
 
 interface Candidate {
   readonly target: Target;
   /** The command-line argument that selects it. */
-  readonly words: string;
-  /** Random runs ignore stages, and configurations for simulation are too large for a search to get anywhere. */
+  readonly selector: string;
+  /** Whether a search, or a simulation, is still worth trying. */
   canSearch: boolean;
   canSimulate: boolean;
+  /** Set once the unchanged model has failed: the parameters are invalid, or beyond what the protocol tolerates. */
+  fails: boolean;
+  /** The last round whose effort the unchanged model has passed many times over, or -1. */
+  confirmedIn: number;
 }
 
 /** A run in which the unchanged model violates nothing. */
-interface Attempt extends Tallies, Pick<Candidate, "target" | "words"> {
+interface Attempt extends Tallies {
+  readonly candidate: Candidate;
   readonly method: Method;
   readonly seconds: number;
 }
@@ -47,7 +55,8 @@ export class LargerConfigurations {
   private readonly signal: AbortSignal;
   private candidates: readonly Candidate[] | undefined;
   private readonly rounds: (readonly Attempt[])[] = [];
-  /** The CPU time that remains for runs of the unchanged model. */
+  /** The CPU time for all attempts of the unchanged model, and what remains of it. */
+  private readonly seconds: number;
   private secondsLeft: number;
 
   /** The states of the unchanged model are added to `facts`, so that a bound is not mistaken for an invariant. */
@@ -55,26 +64,49 @@ export class LargerConfigurations {
     this.original = original;
     this.baselines = baselines;
     this.facts = facts;
+    this.seconds = seconds;
     this.secondsLeft = seconds;
     this.signal = signal;
   }
 
   async proofFor(mutant: Mutant, budget: Budget): Promise<Proof | undefined> {
+    const differencesPerSecond = (attempt: Attempt) => mutant.differences(attempt) / Math.max(attempt.seconds, 0.001);
     for (const number of ROUNDS.keys()) {
       if (budget.isSpent()) break;
       this.rounds[number] ??= await budget.excluding(() => this.round(number));
-      const promise = (attempt: Attempt) => mutant.differences(attempt) / attempt.seconds;
-      const attempts = this.rounds[number].filter((each) => promise(each) > 0);
-      for (const { target, words, method } of attempts.sort((a, b) => promise(b) - promise(a))) {
-        if (budget.isSpent()) break;
-        const ran = await mutant.run(target, (model) => attempted(model, method, budget));
-        const by = ran.failure === undefined ? violatedIn(ran.result) : ran.failure.by;
-        if (by === undefined) continue;
-        const failure = ran.failure ?? { kind: "violated", by, configuration: nameOfTarget(target) };
-        return { ...failure, words, set: target.set, ...("seed" in method && { random: method }) };
+      const attempts = this.rounds[number]
+        .filter(({ building, steps, elsewhere }) => mutant.mayDifferIn(building, steps, elsewhere))
+        .sort((a, b) => differencesPerSecond(b) - differencesPerSecond(a));
+      for (const attempt of attempts) {
+        const proof = budget.isSpent() ? undefined : await this.proofIn(attempt, number, mutant, budget);
+        if (proof !== undefined) return proof;
       }
     }
     return undefined;
+  }
+
+  private async proofIn(attempt: Attempt, round: number, mutant: Mutant, budget: Budget): Promise<Proof | undefined> {
+    const { candidate, method } = attempt;
+    const { target, selector } = candidate;
+    if (candidate.fails) return undefined;
+    const ran = await mutant.run(target, (model) => attempted(model, method, budget));
+    const by = ran.failure === undefined ? violatedIn(ran.result) : ran.failure.by;
+    if (by === undefined) return undefined;
+    await budget.excluding(() => this.confirm(candidate, round));
+    if (candidate.fails) return undefined;
+    const failure = ran.failure ?? { kind: "violated", by, configuration: nameOfTarget(target) };
+    return { ...failure, selector, set: target.set, ...("seed" in method && { random: method }) };
+  }
+
+  /** A mutant might merely reach a failure sooner than the unchanged model does. */
+  private async confirm(candidate: Candidate, round: number): Promise<void> {
+    if (candidate.confirmedIn >= round) return;
+    candidate.confirmedIn = round;
+    const { maxStates, runs } = ROUNDS[round] ?? ROUNDS[0];
+    const budget = () => new Budget(this.seconds / 12, this.signal);
+    if (candidate.canSearch) await this.runOriginal(candidate, { maxStates: CONFIRMATION * maxStates }, budget());
+    if (candidate.canSimulate && !candidate.fails)
+      await this.runOriginal(candidate, { seed: round + 1, runs: CONFIRMATION * runs }, budget());
   }
 
   private async round(number: number): Promise<readonly Attempt[]> {
@@ -89,27 +121,28 @@ export class LargerConfigurations {
   }
 
   private async attempt(candidate: Candidate, method: Method): Promise<Attempt[]> {
-    const { target, words } = candidate;
     const budget = new Budget(this.secondsLeft, this.signal);
-    if (this.secondsLeft <= 0 || budget.isSpent()) return [];
-    const probed = await this.original
-      .probed(target, (model) => attempted(model, method, budget))
-      .catch(() => undefined);
-    if (probed === undefined || violatedIn(probed.result) !== undefined) {
-      // These parameters are invalid, or beyond what the protocol tolerates.
-      candidate.canSearch = false;
-      candidate.canSimulate = false;
-      return [];
-    }
+    if (candidate.fails || this.secondsLeft <= 0 || budget.isSpent()) return [];
+    const probed = await this.runOriginal(candidate, method, budget);
+    if (probed === undefined) return [];
     const { model, result, recording, building, steps, elsewhere, seconds } = probed;
     this.secondsLeft -= seconds;
     if (budget.isSpent()) return [];
     this.facts.addAll(model, recording.calls);
     if ("distinct" in result && result.inconclusive?.kind !== "limit") {
       candidate.canSearch = false;
+      // Random runs ignore stages, so they go beyond a complete staged search.
       candidate.canSimulate &&= model.stages !== undefined;
     }
-    return [{ target, words, method, building, steps, elsewhere, seconds }];
+    return [{ candidate, method, building, steps, elsewhere, seconds }];
+  }
+
+  /** Returns undefined, and marks the candidate, if the unchanged model fails. */
+  private async runOriginal(candidate: Candidate, method: Method, budget: Budget) {
+    const run = (model: Checkable) => attempted(model, method, budget);
+    const probed = await this.original.probed(candidate.target, run).catch(() => undefined);
+    candidate.fails ||= probed === undefined || violatedIn(probed.result) !== undefined;
+    return candidate.fails ? undefined : probed;
   }
 }
 
@@ -121,7 +154,7 @@ function attempted(model: Checkable, method: Method, { limits }: Budget): Promis
 }
 
 /** Returns the shortest argument that selects a configuration, given that its overrides follow with `--set`. */
-function wordsFor(models: readonly Model[], model: Model, target: Target): string {
+function selectorFor(models: readonly Model[], model: Model, target: Target): string {
   const { file, configuration } = target;
   const { set = {}, stages } = configurationOf(model, target) ?? {};
   // With `--set`, the name of a model stands for its default parameters.
@@ -140,7 +173,7 @@ function candidatesFor(models: Parameters<typeof modelOf>[0], baselines: readonl
   const targets = [
     ...onePerModel.flatMap((target) => writtenFor(modelOf(models, target), target)),
     ...routine.flatMap((target) => raised(modelOf(models, target), target, "together")),
-    ...routine.flatMap((target) => raised(modelOf(models, target), target, "separately")).slice(0, MOST_VARIATIONS),
+    ...routine.flatMap((target) => raised(modelOf(models, target), target, "separately")).slice(0, MAX_VARIATIONS),
   ];
   const known = new Set(routine.map((target) => keyOf(modelOf(models, target), target)));
   return targets.flatMap((target) => {
@@ -148,13 +181,14 @@ function candidatesFor(models: Parameters<typeof modelOf>[0], baselines: readonl
     const key = keyOf(model, target);
     if (known.has(key)) return [];
     known.add(key);
-    const words = wordsFor(models[target.entry] ?? [], model, target);
-    return [{ target, words, canSearch: !configurationOf(model, target)?.simulateOnly, canSimulate: true }];
+    const selector = selectorFor(models[target.entry] ?? [], model, target);
+    const canSearch = !configurationOf(model, target)?.simulateOnly;
+    return [{ target, selector, canSearch, canSimulate: true, fails: false, confirmedIn: -1 }];
   });
 }
 
 /** A model with many parameters has too many variations to try them one by one. */
-const MOST_VARIATIONS = 12;
+const MAX_VARIATIONS = 12;
 
 const configurationOf = ({ configurations }: Model, target: Target) =>
   configurations.find(({ name }) => name === target.configuration);

@@ -29,7 +29,7 @@ export class Mutant {
     this.original = original;
     this.source = source;
     this.edit = edit;
-    this.probe = original.probeOn(edit.probe.branch, edit.probe.kind);
+    this.probe = original.probeOn(edit.probe.syntax, edit.probe.kind);
   }
 
   /** Returns how often the edited code would have evaluated differently in a run of the original. */

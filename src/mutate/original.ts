@@ -11,7 +11,7 @@ import { Recording, type Watcher, watched } from "./recording.ts";
 import { instrumented } from "./source/instrument.ts";
 import { type Edit, editsOf } from "./source/mutators.ts";
 import { type ProbeKind, Probes, Tally } from "./source/outcomes.ts";
-import { type Branch, isFunction, type Source, within } from "./source/syntax.ts";
+import { isFunction, type Source, type SyntaxNode, within } from "./source/syntax.ts";
 
 /** A configuration of one of the program's models, with any parameters that override it. */
 export interface Target {
@@ -63,7 +63,7 @@ export class Original {
   /** All possible edits, by file. */
   readonly edits = new Map<Source, readonly Edit[]>();
   longestLoop = 0;
-  private readonly placed = new Map<Branch, Partial<Record<ProbeKind, number>>>();
+  private readonly placed = new Map<SyntaxNode, Partial<Record<ProbeKind, number>>>();
   private probes = 0;
   private readonly instantiate: Promise<Instantiate>;
 
@@ -72,8 +72,8 @@ export class Original {
   }
 
   /** Returns the number of a probe. */
-  probeOn(branch: Branch, kind: ProbeKind = "ran"): number {
-    const probes = memoised(this.placed, branch, (): Partial<Record<ProbeKind, number>> => ({}));
+  probeOn(syntax: SyntaxNode, kind: ProbeKind = "ran"): number {
+    const probes = memoised(this.placed, syntax, (): Partial<Record<ProbeKind, number>> => ({}));
     probes[kind] ??= this.probes++;
     return probes[kind];
   }
@@ -132,8 +132,8 @@ export class Original {
   private withProbes(source: Source): string {
     const edits = editsOf(source);
     this.edits.set(source, edits);
-    for (const { probe } of edits) this.probeOn(probe.branch, probe.kind);
-    for (const branch of within(source.root)) if (isFunction(branch)) this.probeOn(branch);
+    for (const { probe } of edits) this.probeOn(probe.syntax, probe.kind);
+    for (const syntax of within(source.root)) if (isFunction(syntax)) this.probeOn(syntax);
     return instrumented(source, this.placed);
   }
 }

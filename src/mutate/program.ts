@@ -23,7 +23,7 @@ type Compiled = (probes: Probes, packages: object, done: (entries: object[]) => 
 const AsyncFunction = (async () => undefined).constructor as new (...parts: string[]) => Compiled;
 
 const PACKAGE = "package";
-const SCRIPT = /\.[mc]?[jt]s$/;
+const SCRIPT = /\.(?:[mc]?[jt]s|[jt]sx)$/;
 
 export class Program {
   /** The model's own files by path. They are read once, so that all mutants start from the same text. */
@@ -89,7 +89,7 @@ export class Program {
         bundler.onLoad({ filter: /./, namespace: PACKAGE }, ({ path }) => ({ contents: this.standInFor(path) }));
         bundler.onLoad({ filter: SCRIPT, namespace: "file" }, ({ path }) => {
           const source = memoised(this.sources, path, () => parsed(path, textIn(path)));
-          return { contents: textOf(source), loader: path.endsWith("ts") ? "ts" : "js" };
+          return { contents: textOf(source), loader: "default" };
         });
       },
     };

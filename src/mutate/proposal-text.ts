@@ -29,7 +29,7 @@ const TYPES = {
 export function proposalOf(subject: Subject, claim: Claim): Proposal {
   const [first, second] = claim.terms.map((term) => wordsFor(subject, term));
   const about = claim.kind === "grows" ? `${first} never decreases` : `${first} is never less than ${second}`;
-  const words = about
+  const words = `${subject.kind === "role" ? subject.name : ""} ${about}`
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ")
     .toLowerCase()
     .split(/[^a-z0-9]+/);

@@ -3,22 +3,39 @@
  * same answer to every recorded call, its state space is exactly that of the original, and it need not be searched.
  */
 import type { Checkable } from "../define/model.ts";
-import { type Asked, type Effect, type Group, type System, sameEffects, splittingOf } from "../define/system.ts";
+import {
+  type Asked,
+  type Effect,
+  type Group,
+  type System,
+  sameEffects,
+  splittingOf,
+  type Update,
+} from "../define/system.ts";
 import { sameValue, type Value } from "../define/value.ts";
+
+type GroupMethod = "expand" | "cutOffs" | "alsoEnabled";
+
+/** The application of an update to an old value. The update is identified by its place in the answer of `expand`. */
+interface Application {
+  readonly effect: number;
+  readonly update: number;
+  readonly old: Value;
+}
 
 /** A call to one of a group's functions, and its answer. */
 export interface Call {
   /** The index of the system in `systemsOf`, and of the group within that system. */
   readonly system: number;
   readonly group: number;
-  readonly method: "expand" | "cutOffs" | "alsoEnabled";
+  readonly method: GroupMethod | Application;
   readonly values: readonly Value[];
   readonly asked: Asked | undefined;
   readonly answer: readonly unknown[];
 }
 
 /** The maximum number of calls that are kept for one configuration. Mutants of a larger one are always searched. */
-const MOST_CALLS = 1_000_000;
+const MAX_CALLS = 1_000_000;
 
 export class Recording {
   readonly calls: Call[] = [];
@@ -38,7 +55,7 @@ export class Recording {
    * nothing new, so it cannot differ unless an earlier call does, and it is dropped.
    */
   add(call: Call, hasRunModel: boolean): void {
-    this.isComplete &&= this.calls.length < MOST_CALLS;
+    this.isComplete &&= this.calls.length < MAX_CALLS;
     if (!this.isComplete) return;
     const { system, group, method, values, answer } = call;
     const { components = [], groups = [] } = this.systems[system] ?? {};
@@ -46,7 +63,8 @@ export class Recording {
     const known = read.size + this.effects.size;
     if (method === "expand") {
       for (const effect of answer) this.effects.add(effect);
-      groups[group]?.reads.forEach((at, index) => void (components[at]?.inboxOf ?? read.add(values[index])));
+      for (const [index, component] of (groups[group]?.reads ?? []).entries())
+        if (components[component]?.inboxOf === undefined) read.add(values[index]);
     }
     if (hasRunModel || read.size + this.effects.size > known) this.calls.push({ ...call, values: [...values] });
   }
@@ -67,18 +85,32 @@ export interface Watcher {
 /** Returns a model whose groups report to a watcher, in fresh copies of its systems as well. */
 export function watched(model: Checkable, { around = (compute) => compute(), after }: Watcher): Checkable {
   function wrapped(system: System<unknown>, number: number): System<unknown> {
+    // The updates of an actor system are Synod's own code, and are fully described by their keys.
+    const hasOwnUpdates = system.components.every(({ inboxOf }) => inboxOf === undefined);
     const groups = system.groups.map((group, at): Group => {
-      const through = <Method extends Call["method"]>(method: Method) =>
-        ((values: readonly Value[], asked?: Asked) => {
-          const answer = around((): readonly unknown[] => group[method]?.(values, asked) ?? []);
+      const { expand, cutOffs, alsoEnabled } = group;
+      const through =
+        <T>(method: Call["method"], compute: (values: readonly Value[], asked?: Asked) => readonly T[]) =>
+        (values: readonly Value[], asked?: Asked) => {
+          const answer = around(() => compute.call(group, values, asked));
           after({ system: number, group: at, method, values, asked, answer });
           return answer;
-        }) as NonNullable<Group[Method]>;
+        };
+      const watchedExpand = through("expand", expand);
+      const withUpdates = (given: readonly Value[], asked?: Asked) => {
+        const values = [...given];
+        return watchedExpand(values, asked).map((each, effect) =>
+          withApply(
+            each,
+            (update, apply, old) => through({ effect, update, old }, () => [apply(old)])(values, asked)[0],
+          ),
+        );
+      };
       return {
         ...group,
-        expand: through("expand"),
-        ...(group.cutOffs && { cutOffs: through("cutOffs") }),
-        ...(group.alsoEnabled && { alsoEnabled: through("alsoEnabled") }),
+        expand: hasOwnUpdates ? withUpdates : watchedExpand,
+        ...(cutOffs && { cutOffs: through("cutOffs", cutOffs) }),
+        ...(alsoEnabled && { alsoEnabled: through("alsoEnabled", alsoEnabled) }),
       };
     });
     const splitting = splittingOf(system);
@@ -93,14 +125,23 @@ export function watched(model: Checkable, { around = (compute) => compute(), aft
   return { ...model, system: wrapped(model.system, 0), ...(stages && { stages }) };
 }
 
-/** The first call to which a mutant answers differently. It has no answer if the mutant throws. */
+/** Returns an effect whose updates are applied through a function. */
+function withApply(effect: Effect, through: (index: number, apply: Update["apply"], old: Value) => Value): Effect {
+  const updates = effect.updates.map(
+    ([component, update], index) =>
+      [component, { ...update, apply: (old: Value) => through(index, update.apply, old) }] as const,
+  );
+  return updates.length === 0 ? effect : { ...effect, updates };
+}
+
+/** The first call for which a mutant returns a different result. It has no answer if the mutant throws. */
 export interface Difference {
   readonly call: Call;
   readonly answer: readonly unknown[] | undefined;
 }
 
 /** Returns whether two models start in the same states and have the same kinds of steps. */
-export function startsAlike(model: Checkable, other: Checkable): boolean {
+export function hasSameStartAndActions(model: Checkable, other: Checkable): boolean {
   const outlineOf = ({ initial, groups, actions }: System<unknown>) => [initial, groups.length, actions];
   return sameValue(systemsOf(model).map(outlineOf), systemsOf(other).map(outlineOf));
 }
@@ -122,18 +163,23 @@ export function firstDifference(
   };
   for (const [at, call] of calls.entries()) {
     if (at % 256 === 0 && isOver()) return "unknown";
-    const { system, group, method, values, asked } = call;
-    let answer: readonly unknown[] | undefined;
-    try {
-      answer = systems[system]?.groups[group]?.[method]?.(values, asked);
-    } catch {
-      // The search will report the exception, with the run that leads to it.
-    }
+    const answer = repeated(call, systems[call.system]?.groups[call.group]);
     const isSame = (each: unknown, index: number) =>
-      method === "expand"
+      call.method === "expand"
         ? isSameEffect(each as Effect, call.answer[index] as Effect)
         : sameValue(each, call.answer[index]);
     if (answer?.length !== call.answer.length || !answer.every(isSame)) return { call, answer };
   }
   return "none";
+}
+
+function repeated({ method, values, asked }: Call, group: Group | undefined): readonly unknown[] | undefined {
+  try {
+    if (typeof method === "string") return group?.[method]?.(values, asked);
+    const [, update] = group?.expand(values, asked)[method.effect]?.updates[method.update] ?? [];
+    return update && [update.apply(method.old)];
+  } catch {
+    // The search will report the exception, with the run that leads to it.
+    return undefined;
+  }
 }

@@ -41,7 +41,7 @@ export interface Failure {
 /** A failure that the routine check misses, and how to reproduce it. */
 export interface Proof extends Failure {
   /** The command-line argument that selects the configuration. */
-  readonly words: string;
+  readonly selector: string;
   readonly set: Settings;
   /** Absent if the failure was found by a search. */
   readonly random?: { readonly seed: number; readonly runs: number };
@@ -86,6 +86,8 @@ export interface DismissalComment {
 /** What is known before any mutant is checked. It is the same in every shard. */
 export interface Plan {
   readonly configurations: readonly string[];
+  /** A hash of all of the model's files, including those without mutants. */
+  readonly digest: string;
   /** The text of each file that has mutants. */
   readonly sources: Readonly<Record<string, string>>;
   readonly mutations: readonly Mutation[];

@@ -1,4 +1,5 @@
 /** Determines whether `synod check` would fail for a mutant, without repeating the searches that it cannot affect. */
+import type { CheckOptions } from "../check/check.ts";
 import type { CheckResult } from "../check/result.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
 import { simulate } from "../simulate/simulate.ts";
@@ -8,7 +9,7 @@ import { differenceText } from "./difference.ts";
 import { Facts } from "./facts.ts";
 import { type Mutant, violatedIn } from "./mutant.ts";
 import type { Baseline } from "./original.ts";
-import { firstDifference, startsAlike, systemsOf } from "./recording.ts";
+import { firstDifference, hasSameStartAndActions, systemsOf } from "./recording.ts";
 import type { Failure, Outcome } from "./result.ts";
 
 /** The check passes. `difference` is absent if every step is the same as before. */
@@ -21,27 +22,35 @@ export interface Survival {
 
 type Verdict = Survival | Extract<Outcome, { status: "caught" | "undecided" }>;
 
-/** A mutant may make one state space infinite and fail quickly in another, so each search is limited at first. */
-const firstLimit = ({ result }: Baseline): number => 2 * result.distinct + 3000;
+/** Decision diagrams do not count generated states. */
+const usedDiagrams = ({ generated }: CheckResult): boolean => Number.isNaN(generated);
+
+/**
+ * A mutant may make one state space infinite and fail quickly in another, so each search is limited at first. A limit
+ * would rule out decision diagrams.
+ */
+const firstLimits = ({ result }: Baseline) => (usedDiagrams(result) ? {} : { maxStates: 2 * result.distinct + 3000 });
+
+const NOT_COMPARED = "a configuration has too many steps to compare, so they may or may not differ";
 
 /** Checks a mutant in the given configurations, which must be ordered by cost. */
 export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[], budget: Budget): Promise<Verdict> {
   const facts = new Facts();
   let difference: string | undefined;
+  let isCompared = true;
   const postponed: Baseline[] = [];
 
-  /** Returns a failure, or whether the search reached its end. */
-  async function search(baseline: Baseline, limits: { maxStates?: number }): Promise<Failure | boolean> {
+  async function search(baseline: Baseline, limits: CheckOptions): Promise<Failure | "passed" | "unfinished"> {
     const isSound = baseline.model.expect === undefined;
     const ran = await mutant.check(baseline.target, { ...limits, ...budget.limits }, (model) =>
       isSound ? facts.collectedFrom(model) : model,
     );
     if (ran.failure !== undefined) return ran.failure;
     const { result } = ran;
-    if (result.inconclusive?.kind === "limit") return false;
-    if (isSound && result.generated !== baseline.result.generated && !Number.isNaN(result.generated))
-      difference ??= `${result.name} has different states`;
-    return result.asExpected || failureIn(result);
+    if (result.inconclusive?.kind === "limit") return "unfinished";
+    // An observer may have changed.
+    if (isSound && result.distinct !== baseline.result.distinct) difference ??= `${result.name} has different states`;
+    return result.asExpected ? "passed" : failureIn(result);
   }
 
   for (const baseline of baselines) {
@@ -49,28 +58,31 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
     if (!mutant.mayDifferIn(building, steps, elsewhere)) continue;
     const compared = await mutant.run(target, (changed) => comparison(baseline, changed, budget));
     if (compared.failure !== undefined) return { status: "caught", failure: compared.failure };
+    if (compared.result === undefined) return { status: "undecided", configuration: model.name };
     const { isSettled, text } = compared.result;
-    if (model.expect === undefined) difference ??= text;
-    // Code that also runs in properties can change a verdict without changing a step.
-    if (isSettled && !mutant.mayDifferIn(elsewhere)) continue;
-    const found = await search(
-      baseline,
-      Number.isNaN(baseline.result.generated) ? {} : { maxStates: firstLimit(baseline) },
-    );
-    if (typeof found !== "boolean") return { status: "caught", failure: found };
-    if (!found) postponed.push(baseline);
-    if (!found && budget.isSpent()) break;
+    if (model.expect === undefined) {
+      difference ??= text;
+      isCompared &&= isSettled || text !== undefined;
+    }
+    // Code that also runs outside of steps can change a property, and so a verdict, without changing a step.
+    const mayChangeProperties = mutant.edit.mutator !== "durable" && mutant.mayDifferIn(building, elsewhere);
+    if (isSettled && !mayChangeProperties) continue;
+    const found = await search(baseline, firstLimits(baseline));
+    if (found === "passed") continue;
+    if (found !== "unfinished") return { status: "caught", failure: found };
+    postponed.push(baseline);
+    if (budget.isSpent()) break;
   }
   for (const baseline of postponed) {
     const failure = budget.isSpent() ? undefined : await failureAtRandom(mutant, baseline, budget);
     if (failure !== undefined) return { status: "caught", failure };
   }
   for (const baseline of postponed) {
-    const found = budget.isSpent() ? false : await search(baseline, {});
-    if (typeof found !== "boolean") return { status: "caught", failure: found };
-    if (!found) return { status: "undecided", configuration: baseline.result.name };
+    const found = budget.isSpent() ? "unfinished" : await search(baseline, {});
+    if (found === "unfinished") return { status: "undecided", configuration: baseline.result.name };
+    if (found !== "passed") return { status: "caught", failure: found };
   }
-  return { status: "survived", difference, facts };
+  return { status: "survived", difference: difference ?? (isCompared ? undefined : NOT_COMPARED), facts };
 }
 
 /** A violation that is too deep to search for still means that the check cannot pass. */
@@ -87,12 +99,16 @@ async function failureAtRandom(mutant: Mutant, { target, model }: Baseline, { li
 }
 
 /** `isSettled` means that the configuration passes as before. `text` describes the first step that differs. */
-function comparison(baseline: Baseline, mutant: Checkable, budget: Budget): { isSettled: boolean; text?: string } {
+type Comparison = { readonly isSettled: boolean; readonly text?: string };
+
+/** Returns undefined if the budget runs out. */
+function comparison(baseline: Baseline, mutant: Checkable, budget: Budget): Comparison | undefined {
   const { model, recording } = baseline;
   if (stillViolates(baseline, mutant)) return { isSettled: true };
-  if (!startsAlike(model, mutant)) return { isSettled: false, text: "the initial state is different" };
+  if (!hasSameStartAndActions(model, mutant)) return { isSettled: false, text: "the initial state is different" };
   const found = firstDifference(recording.calls, mutant, () => budget.isSpent());
-  if (typeof found === "string") return { isSettled: found === "none" && recording.isComplete };
+  if (found === "unknown") return undefined;
+  if (found === "none") return { isSettled: recording.isComplete };
   return { isSettled: false, text: differenceText(found, systemsOf(model)[found.call.system] ?? model.system) };
 }
 

@@ -59,17 +59,17 @@ describe("a model with holes", { timeout }, () => {
   });
 
   test("prints the findings, the proven ones first", () => {
-    expect(text.replace(/in [\d.]+ s$/m, "in … s").replaceAll(/^::.*\n/gm, "")).toMatchInlineSnapshot(`
-      "A property catches these changes, but only in a larger configuration
+    expect(text.replace(/in [\d.]+ s\.$/m, "in … s.").replaceAll(/^::.*\n/gm, "")).toMatchInlineSnapshot(`
+      "These changes pass the check, but fail in a larger configuration
         tally.ts:37  Math.max(self.highest, value) → value
           violates keeps-the-highest in tally
           synod check tally.ts --set clients=2
 
-      These changes alter behaviour, and no property objects
+      These changes alter behaviour, but violate no property
         tally.ts:34  "received" → (not durable)
           on restart, server 0 now takes a step
           proposed: server: received never decreases
-          (reports/proposed/received-never-decreases.ts)
+          (reports/proposed/server-received-never-decreases.ts)
         tally.ts:38  self.received++ → (removed)
           on submit, server 0 sets received differently
         tally.ts:39  value === 1000 → true
@@ -83,12 +83,13 @@ describe("a model with holes", { timeout }, () => {
 
       The check of these changes did not finish within its budget
         tally.ts:17  hasSent → false
-          tally was still being searched
+          the search of tally did not finish
         tally.ts:19  self.hasSent = true → (removed)
-          tally was still being searched
+          the search of tally did not finish
 
       17 mutants: 8 caught, 1 proven hole, 3 unnoticed, 3 unexercised, 2 undecided
-      checked in 1 configuration in … s
+      Mutated tally.ts (17), checked in 1 configuration in … s.
+      Caught by a violated property: 5; in another way, such as vacuity: 3.
       To dismiss one, write "// synod-dismiss: reason" above it.
       report: reports/mutation.json
       "
@@ -108,7 +109,7 @@ describe("a model with holes", { timeout }, () => {
     if (mutant?.status !== "unnoticed" || mutant.proposal === undefined) throw new Error("there is no proposal");
     const proposed = project.read(`reports/proposed/${mutant.proposal.name}.ts`);
     const withProposal = (model: string) =>
-      `import { receivedNeverDecreases } from "./proposed.js";\n${model.replace("properties: [", "$&receivedNeverDecreases,")}`;
+      `import { serverReceivedNeverDecreases } from "./proposed.js";\n${model.replace("properties: [", "$&serverReceivedNeverDecreases,")}`;
     const sound = projectIn(parent, { "tally.ts": withProposal(TALLY), "proposed.ts": proposed });
     expect(sound.synod("check tally.ts").code).toBe(0);
     const options = "--ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --customConditions synod-source";
@@ -157,9 +158,6 @@ describe("a model with holes", { timeout }, () => {
     expect(JSON.parse(merged.stdout).source.mutants).toEqual(expected);
     expect(existsSync(join(project.folder, "shards/mutation.json"))).toBe(true);
     expect(project.synod("merge shards/mutants-shard-1-of-2.json").stderr).toContain("a shard is missing: 2/2");
-    project.write("tally.ts", `${TALLY}// changed\n`);
-    project.synod(`mutants tally.ts ${lines} --shard 2/2 --out shards`);
-    expect(project.synod("merge shards/mutants-shard-*.json").stderr).toContain("not shards of the same mutation run");
   });
 });
 
@@ -178,7 +176,7 @@ describe("--fail-on-survivors", { timeout }, () => {
 
   test.each([
     ["has no reason", "self.received++", "synod-dismiss", 1, "gives no reason"],
-    ["covers a proven hole", "self.highest = ", "synod-dismiss: harmless", 1, "cannot dismiss a change"],
+    ["covers a proven hole", "self.highest = ", "synod-dismiss: harmless", 1, "cannot dismiss a proven hole"],
     ["covers no survivor", "record(value)", "synod-dismiss: harmless", 0, "applies to no surviving"],
   ])("warns about a comment that %s", (_, part, comment, code, warning) => {
     const ran = commented(part, comment);
@@ -239,6 +237,37 @@ export const counter = defineModel({
     expect(failures).toContainEqual(["left--;", "endless"]);
   });
 
+  test("handlers in a separate table, which never run or return a new state", () => {
+    const model = `
+import { actorSystem, always, bag, defineModel, defineNode } from "synod";
+import { acknowledge } from "./acknowledge.tsx";
+function refund(self, { amount }) { self.balance -= amount; }
+const handlers = { refund, pay: (self, _, context) => acknowledge(context) };
+const bank = defineNode({ name: "bank", initial: () => ({ balance: 0 }), on: handlers });
+const payer = defineNode({
+  name: "payer",
+  initial: () => ({ paid: 0 }),
+  start(_, { send }) { send("bank 0", { type: "pay" }); },
+  on: { paid: (self) => ({ paid: 1 }) },
+});
+export default defineModel({ name: "bank", about: "pays", build: () => ({
+  system: actorSystem({ nodes: { bank: [bank], payer: [payer] }, network: bag({ noop: "leave" }) }),
+  properties: [always("nothing", () => undefined)],
+  idle: ["bank: refund"],
+}) });`;
+    const helper = 'export const acknowledge = ({ send, from }) => send(from, { type: "paid" });';
+    const { mutate } = projectIn(parent, { "bank.ts": model, "acknowledge.tsx": helper });
+    expect(mutate("bank.ts --budget 20").mutants.map(summary)).toMatchInlineSnapshot(`
+      [
+        "caught: send(from, { type: "paid" }) → ",
+        "unexercised: self.balance -= amount; → ",
+        "caught: acknowledge(context) → ",
+        "caught: send("bank 0", { type: "pay" }); → ",
+        "caught: paid: 1 → paid: self.paid",
+      ]
+    `);
+  });
+
   test("a service", () => {
     const text = readFileSync(join(root, "starter/services/tickets.ts"), "utf8").replace(
       "[worker, worker]",
@@ -253,6 +282,63 @@ export const counter = defineModel({
         "caught: yield* db.insert("tickets", { id: body.order }); → ",
       ]
     `);
+  });
+});
+
+describe("draws no false conclusion", { timeout }, () => {
+  /** A counter that takes steps up to `size`. `head` is put before the model, and `next` is its action. */
+  const counter = (head: string, next: string, invariant: string) => `
+import { action, always, defineModel, integer, transitionSystem, update, violation } from "synod";
+${head}
+export const counter = defineModel({
+  name: "counter",
+  about: "counts",
+  parameters: { size: integer({ default: 1, min: 1, max: 2, about: "the size" }) },
+  build: ({ size }) => ({
+    system: transitionSystem({
+      initial: { n: 0, total: 0 },
+      actions: [action({ name: "add", reads: ["n"], next: ({ n }) => ${next} })],
+    }),
+    properties: [always("fine", ({ n, total }) => (${invariant} ? undefined : violation("not fine")))],
+  }),
+});`;
+  const resultsIn = (model: string, part: string) => {
+    const { mutate } = projectIn(parent, { "tally.ts": model });
+    return mutate(`tally.ts --budget 20 ${at(part, model)}`).mutants.map(summary);
+  };
+
+  test("from a failure that the unchanged model has too, only deeper", () => {
+    const head = "const skip = (n) => (n === 5 ? 9000 : 6);";
+    const next = "n < (size === 1 ? 3 : 20000) && { n: n === 4 ? skip(n) : n + 1 }";
+    const results = resultsIn(counter(head, next, "n < 9000"), head);
+    expect(results).toContain("unexercised: n === 5 → true");
+  });
+
+  test("from equal steps, if the same helper computes a constant for a property", () => {
+    const head = "const capped = (n) => Math.min(n, 5);\nconst CAP = capped(100);";
+    expect(resultsIn(counter(head, "n < 3 && { n: capped(n + 1) }", "CAP === 5"), head)).toContain(
+      "caught: Math.min(n, 5) → n",
+    );
+  });
+
+  test("from equal keys, if an update computes something else", () => {
+    const head = "const more = (old) => old + 5;";
+    const model = counter(head, 'n < 3 && { n: n + 1, total: update(["add"], more) }', "n < 9");
+    expect(resultsIn(model, head)).toEqual(["unnoticed: old + 5 → old - 5"]);
+  });
+
+  test("from shards that had different properties", () => {
+    const model = counter(
+      'import { LIMIT } from "./limit.js";\nconst next = (n) => n + 1;',
+      "n < 3 && { n: next(n) }",
+      "n < LIMIT",
+    );
+    const { synod, write } = projectIn(parent, { "tally.ts": model });
+    for (const part of [1, 2]) {
+      write("limit.ts", `export const LIMIT = ${10 * part};`);
+      synod(`mutants tally.ts ${at("const next", model)} --shard ${part}/2`);
+    }
+    expect(synod("merge reports/mutants-shard-*.json").stderr).toContain("not shards of the same mutation run");
   });
 });
 

@@ -31,20 +31,25 @@ const STRYKER = "mutation.json";
 const JSON_REPORT = "mutants.json";
 const PROPOSALS = "proposed";
 
-/** Returns the indices that belong to a shard. Neighbouring mutants cost about the same, so they are dealt in turn. */
-export function shareOf(all: number, { part, of }: Shard = { part: 1, of: 1 }): number[] {
+/** Returns the indices of a shard. Neighbouring mutants cost about the same, so they are assigned round-robin. */
+export function indicesOfShard(all: number, { part, of }: Shard = { part: 1, of: 1 }): number[] {
   return Array.from({ length: all }, (_, at) => at).filter((at) => at % of === part - 1);
 }
 
 /** Deletes the reports that this run will replace, so that they are not mistaken for its results if it fails. */
-export function removeStaleReports({ folder }: Terminal, { out, shard }: Options, hasSource: boolean): void {
-  const own = shard === undefined ? [JSON_REPORT, ...(hasSource ? [STRYKER] : [])] : [shardName(shard)];
+export function removeStaleReports({ folder }: Terminal, options: Options, hasSource: boolean): void {
+  const { out, shard } = options;
+  const whole = hasSource ? [STRYKER] : [];
+  const files = [...(shard === undefined ? whole : [shardName(shard)]), ...(writesJson(options) ? [JSON_REPORT] : [])];
   try {
-    for (const file of own) rmSync(resolve(folder, out, file), { force: true });
+    for (const file of files) rmSync(resolve(folder, out, file), { force: true });
   } catch {
     // Writing the new report will fail in the same way and report the error.
   }
 }
+
+/** If JSON is the only reporter, it is printed instead. */
+const writesJson = ({ reporters }: Options): boolean => reporters.includes("json") && reporters.length > 1;
 
 const shardName = ({ part, of }: Shard): string => shardFileName("mutants", part, of);
 
@@ -61,7 +66,7 @@ export function printSeededEnding(terminal: Terminal, options: Options, run: Mut
   if (run.seeded.length === 0) return;
   const matrix = matrixOf(run);
   const isApart = matrix.rows.length > 0 && !(quiet && matrix.rows.every(isAsItShould));
-  const extent = `interrupted after ${matrix.rows.length} of ${shareOf(run.seeded.length, shard).length}`;
+  const extent = `interrupted after ${matrix.rows.length} of ${indicesOfShard(run.seeded.length, shard).length}`;
   const ending = signal.aborted ? extent : matrixEnding(matrix, layoutOf(terminal, options));
   if (isText) stdout.write(`${isApart ? "\n" : ""}${ending}\n`);
   if (signal.aborted || shard !== undefined) return;
@@ -73,7 +78,7 @@ export function printSeededEnding(terminal: Terminal, options: Options, run: Mut
 /** Writes the remaining reports and returns the exit code. */
 export function conclude(terminal: Terminal, options: Options, run: MutantsRun): number {
   const { folder, env, signal, stderr } = terminal;
-  const { reporters, isText, shard, out } = options;
+  const { reporters, shard, out } = options;
   const { source, skipped, failOnSurvivors } = run;
   const exitCode = signal.aborted ? exitBy(signal.reason) : exitCodeOf(run);
   if (skipped !== undefined) stderr.write(`warning: no source mutants were checked: ${printable(skipped, 800)}\n`);
@@ -89,7 +94,7 @@ export function conclude(terminal: Terminal, options: Options, run: MutantsRun):
       source: source && sourceData(source),
       skipped,
     });
-    writeReport(isText || reporters.length > 1 ? { files: { [JSON_REPORT]: text } } : { print: text }, terminal, out);
+    writeReport(writesJson(options) ? { files: { [JSON_REPORT]: text } } : { print: text }, terminal, out);
   }
   return exitCode;
 }
@@ -114,7 +119,7 @@ function reportSource(terminal: Terminal, options: Options, source: SourceRun, f
   if (!isText) return;
   const text = sourceRunText(source, layoutOf(terminal, options), (name) => join(out, fileOf(name)));
   stdout.write(followsTable ? `\n${text}` : text);
-  const total = shareOf(source.outcomes.length, shard).length;
+  const total = indicesOfShard(source.outcomes.length, shard).length;
   if (signal.aborted) stdout.write(`interrupted after ${resultsOf(source).length} of ${total}\n`);
   else if (isWhole && !quiet) stdout.write(`report: ${join(out, STRYKER)}\n`);
 }
@@ -146,6 +151,7 @@ export function mergeMutants(
   shards: readonly ShardOf<MutantsShardFile>[],
 ): number {
   requireKnown("mutants", options);
+  removeStaleReports(terminal, options, true);
   const runs = shards.map(({ run }) => run);
   const first = runs[0] as MutantsRun;
   const failOnSurvivors = options.failOnSurvivors || runs.some((run) => run.failOnSurvivors);

@@ -5,7 +5,7 @@ import { usesBundledModels } from "../models.ts";
 import type { Options } from "../options.ts";
 import { type Entry, entriesFor } from "../selection.ts";
 import type { Terminal } from "../terminal.ts";
-import { conclude, printSeededEnding, removeStaleReports, shareOf } from "./conclusion.ts";
+import { conclude, indicesOfShard, printSeededEnding, removeStaleReports } from "./conclusion.ts";
 import { checkSeeded, seededIn } from "./seeded.ts";
 
 export async function mutantsCommand(terminal: Terminal, options: Options): Promise<number> {
@@ -25,7 +25,7 @@ export async function mutantsCommand(terminal: Terminal, options: Options): Prom
     });
   removeStaleReports(terminal, options, hasSource);
 
-  const seeded = await checkSeeded(terminal, options, bugs, shareOf(bugs.length, shard));
+  const seeded = await checkSeeded(terminal, options, bugs, indicesOfShard(bugs.length, shard));
   const run: MutantsRun = { seeded, isWhole: words.length === 0, failOnSurvivors };
   printSeededEnding(terminal, options, run);
   if (!hasSource || signal.aborted) return conclude(terminal, options, run);

@@ -21,14 +21,14 @@ import { StatusLine } from "../status-line.ts";
 import type { Terminal } from "../terminal.ts";
 import { sideBySide } from "../threads/side-by-side.ts";
 import { tsconfigOf } from "../tsconfig.ts";
-import { shareOf } from "./conclusion.ts";
+import { indicesOfShard } from "./conclusion.ts";
 
 /** What a worker thread needs in order to repeat the analysis. */
 export interface SourceInput {
   readonly job: Job;
   readonly share: readonly number[];
-  /** The mutants that the command's thread found, in case a file has changed since. */
-  readonly sources: string;
+  /** The hash of the files that the command's thread read, to detect later changes. */
+  readonly digest: string;
 }
 
 /** A thread must check the unchanged model before it can help, which does not pay off for less work than this. */
@@ -51,9 +51,9 @@ export async function mutateSource(
     const onProgress = () => status.show("checking the unchanged model", seconds(elapsed()), elapsed());
     const analysis = await Analysis.of(job, { signal, onProgress });
     const { plan } = analysis;
-    const share = shareOf(plan.mutations.length, options.shard);
+    const share = indicesOfShard(plan.mutations.length, options.shard);
     const outcomes: (Outcome | null)[] = plan.mutations.map(() => null);
-    const data: SourceInput = { job, share, sources: canonicalText(plan.sources) };
+    const data: SourceInput = { job, share, digest: plan.digest };
     const make = (at: number) => analysis.outcomeOf(share[at] as number);
     const work = sideBySide(signal, options.workers, { pieces: share.length, data, make }, SECONDS_WORTH_THREADS);
     let label = "";
@@ -85,10 +85,10 @@ export async function mutateSource(
 }
 
 /** Serves the command's thread from a worker thread. */
-export async function joinAnalysis({ job, share, sources }: SourceInput): Promise<void> {
+export async function joinAnalysis({ job, share, digest }: SourceInput): Promise<void> {
   const stop = new AbortController();
   const analysis = await Analysis.of(job, { signal: stop.signal });
-  if (canonicalText(analysis.plan.sources) !== sources) throw new Error("the source has changed during the run");
+  if (analysis.plan.digest !== digest) throw new Error("the source has changed during the run");
   joinPool<Outcome>((at, _, signal) => {
     signal.onabort = () => stop.abort();
     return analysis.outcomeOf(share[at] as number);
@@ -112,7 +112,7 @@ async function jobFor(folder: string, options: Options, selected: readonly Entry
     });
   const [nearest] = filesAbove(dirname(first), "tsconfig.json");
   const tsconfig = process.env.TSX_TSCONFIG_PATH ?? (nearest && (await tsconfigOf(first, nearest)));
-  const places = options.mutate.map((text) => placeIn(folder, text));
+  const places = options.mutate.map((text) => parsePlace(folder, text));
   const { budget, full: isThorough } = options;
   return { folder: realpathSync(folder), entries, tsconfig, targets, places, budget, isThorough };
 }
@@ -127,7 +127,7 @@ function sourceOf(folder: string, { model, file }: Entry): string {
 }
 
 /** Parses `server.ts`, `server.ts:40` or `server.ts:40-60`. Throws SYN004 if there is no such file. */
-function placeIn(folder: string, text: string): Place {
+function parsePlace(folder: string, text: string): Place {
   const [, name = text, from, to = from] = /^(.+):(\d+)(?:-(\d+))?$/.exec(text) ?? [];
   const path = resolve(folder, name);
   if (!existsSync(path))

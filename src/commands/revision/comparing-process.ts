@@ -14,7 +14,7 @@ import { baseOf } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
 import { recordImports } from "../imports.ts";
 import { loadModels, modelNamed } from "../models.ts";
-import { copyRevision, foldersAbove, isCode, placeIn } from "./copy.ts";
+import { copyRevision, foldersAbove, isCode, pathInCopy } from "./copy.ts";
 import { contentsOf, type Revision, type TreeEntry, treeOf } from "./git.ts";
 
 /** The first request. It is answered when both models have loaded, after which the copy is no longer needed. */
@@ -74,11 +74,11 @@ async function modelIn(request: LoadRequest, files: readonly TreeEntry[], paths:
   const { revision, copy, folder, name } = request;
   await copyRevision(revision, files, copy);
   // A model may read files relative to the working directory.
-  if (existsSync(placeIn(copy, folder))) process.chdir(placeIn(copy, folder));
+  if (existsSync(pathInCopy(copy, folder))) process.chdir(pathInCopy(copy, folder));
   let problem = `it has no model ${name}`;
   for (const path of paths) {
-    const models = await loadModels(folder, { file: placeIn(copy, path) }).catch((failure: unknown) => {
-      const reason = reasonOf(failure).replaceAll(placeIn(copy, join(revision.root, "/")), "");
+    const models = await loadModels(folder, { file: pathInCopy(copy, path) }).catch((failure: unknown) => {
+      const reason = reasonOf(failure).replaceAll(pathInCopy(copy, join(revision.root, "/")), "");
       problem = reason.replaceAll(/\s*\n\s*/g, " ");
       return [];
     });
@@ -119,7 +119,9 @@ function compare({ current, earlier }: Versions, trace: CompareRequest): Cause {
   const namesIn = ({ system }: Checkable) => system.components.map(({ name }) => name).join();
   const isAlike = namesIn(model) === namesIn(sound);
   throw new Error(
-    isAlike ? "no step was found to differ" : `${baseOf(trace.model)} has other nodes or variables there`,
+    isAlike
+      ? "no step was found to differ"
+      : `${baseOf(trace.model)} has different nodes or variables in that revision`,
   );
 }
 

@@ -14,7 +14,7 @@ export const isCode = (path: string): boolean => /\.(?:[mc]?[jt]s|[jt]sx|json)$/
 const LARGEST = 2 ** 18;
 
 /** Returns the place of a file in the copy. Its whole path is kept, because Node also looks above the repository. */
-export const placeIn = (copy: string, path: string): string => join(copy, path.slice(parse(path).root.length));
+export const pathInCopy = (copy: string, path: string): string => join(copy, path.slice(parse(path).root.length));
 
 /** Returns the directories that contain the files, directly or not. */
 export function foldersAbove(paths: readonly string[]): ReadonlySet<string> {
@@ -35,20 +35,20 @@ export async function copyRevision(revision: Revision, tree: readonly TreeEntry[
   const files = stored.map(({ kind, path }, at) => ({ kind, path: join(root, path), content: contents[at] as Buffer }));
 
   const folders = foldersAbove(entries.map(({ path }) => join(root, path)));
-  for (const folder of folders) mkdirSync(placeIn(copy, folder), { recursive: true });
-  for (const { kind, path, content } of files) if (kind === "file") writeFileSync(placeIn(copy, path), content);
+  for (const folder of folders) mkdirSync(pathInCopy(copy, folder), { recursive: true });
+  for (const { kind, path, content } of files) if (kind === "file") writeFileSync(pathInCopy(copy, path), content);
 
   // Links are made last and only in the directories above, so that nothing is written through one.
   for (const folder of folders) linkPackages(join(folder, "node_modules"), copy);
   link(PACKAGE, join(copy, "node_modules", "synod"));
-  for (const { kind, path, content } of files) if (kind === "link") link(content.toString(), placeIn(copy, path));
+  for (const { kind, path, content } of files) if (kind === "link") link(content.toString(), pathInCopy(copy, path));
   const submodules = entries.filter(({ kind }) => kind === "submodule").map(({ path }) => path);
   const unstored = [...submodules, ...(await ignoredIn(revision))].map((path) => join(root, path.replace(/\/$/, "")));
   const settings = [...folders]
     .filter((folder) => !(folder + sep).startsWith(root + sep))
     .flatMap((folder) => [join(folder, "package.json"), join(folder, "tsconfig.json")]);
   for (const path of [...unstored, ...settings])
-    if (folders.has(dirname(path)) && existsSync(path)) link(path, placeIn(copy, path));
+    if (folders.has(dirname(path)) && existsSync(path)) link(path, pathInCopy(copy, path));
 }
 
 /** Links the installed packages except Synod. A workspace package is linked to its own version in the copy. */
@@ -60,8 +60,8 @@ function linkPackages(installed: string, copy: string): void {
     if (name.startsWith("@")) linkPackages(path, copy);
     else {
       const real = realpathSync(path);
-      const isWorkspace = !real.split(sep).includes("node_modules") && existsSync(placeIn(copy, real));
-      link(isWorkspace ? placeIn(copy, real) : real, placeIn(copy, path));
+      const isWorkspace = !real.split(sep).includes("node_modules") && existsSync(pathInCopy(copy, real));
+      link(isWorkspace ? pathInCopy(copy, real) : real, pathInCopy(copy, path));
     }
   }
 }

@@ -11,7 +11,7 @@ import { threadFile } from "../../threads/thread.ts";
 import type { CompareRequest, LoadRequest, Reply } from "./comparing-process.ts";
 
 /** The time limit for loading, and for each comparison, in seconds. */
-const PATIENCE = 15;
+const TIMEOUT_SECONDS = 15;
 
 export class LoadedRevision {
   private readonly child: ChildProcess;
@@ -67,9 +67,9 @@ export class LoadedRevision {
     const { child, signal } = this;
     const stop = () => void this.end();
     const timer = setTimeout(() => {
-      this.problem = `it did not ${task} within ${PATIENCE} s`;
+      this.problem = `it did not ${task} within ${TIMEOUT_SECONDS} s`;
       stop();
-    }, 1000 * PATIENCE);
+    }, 1000 * TIMEOUT_SECONDS);
     signal.addEventListener("abort", stop);
     if (signal.aborted) stop();
     try {

@@ -1,7 +1,7 @@
 /** Finds the comments that dismiss surviving mutants: `// synod-dismiss: reason`. */
 import type { Comment } from "@babel/types";
 import { DISMISS } from "../result.ts";
-import { type Branch, type Source, within } from "./syntax.ts";
+import { type Source, type SyntaxNode, within } from "./syntax.ts";
 
 export interface Dismissal {
   /** The line of the comment. */
@@ -13,7 +13,8 @@ export interface Dismissal {
   readonly to: number;
 }
 
-const PATTERN = new RegExp(`^[\\s*]*${DISMISS}\\b:?(.*)$`, "s");
+/** A suffix such as `-next-line` is a habit from linters. It is accepted, but is not part of the reason. */
+const PATTERN = new RegExp(`^[\\s*]*${DISMISS}[\\w-]*:?(.*)$`, "s");
 
 const lineOf = ({ loc }: Comment): number => loc?.start.line ?? 0;
 
@@ -30,18 +31,16 @@ export function dismissalsIn(source: Source): Dismissal[] {
     const reason = reasonIn([first, ...rest.map(({ value }) => value)]);
     const end = comment.end ?? 0;
     const following = [...within(source.root)].find(({ start, parent }) => parent && start >= end);
-    // A comment at the end of a block does not apply to the code after the block.
-    const next = following && isBlank(source, end, following.start) ? following : undefined;
+    const next = following && isAdjacent(source, end, following.start) ? following : undefined;
     return [{ line, reason, from: next?.line ?? line, to: next === undefined ? line : lastLineOf(next) }];
   });
 }
 
-/** Returns whether a range of the text has nothing but comments and white space. */
-const isBlank = ({ text }: Source, from: number, to: number): boolean =>
-  text
-    .slice(from, to)
-    .replaceAll(/\/\/.*|\/\*[\s\S]*?\*\//g, "")
-    .trim() === "";
+/** Returns whether only comments lie between two positions. A blank line or the end of a block separates them. */
+function isAdjacent({ text }: Source, from: number, to: number): boolean {
+  const between = text.slice(from, to);
+  return !/\n\s*\n/.test(between) && between.replaceAll(/\/\/.*|\/\*[\s\S]*?\*\//g, "").trim() === "";
+}
 
 function reasonIn(lines: readonly string[]): string {
   const reason = lines
@@ -52,11 +51,12 @@ function reasonIn(lines: readonly string[]): string {
   return /[\p{L}\p{N}]/u.test(reason) ? reason : "";
 }
 
-/** A comment covers the next statement, declaration or property, but only the header of an `if` or a loop. */
-function lastLineOf({ node, line }: Branch): number {
+/** A comment covers the next statement, declaration or property, but only the header of a compound statement. */
+function lastLineOf({ node, line }: SyntaxNode): number {
   if (node.type === "IfStatement") return node.test.loc?.end.line ?? line;
   if (node.type === "ForStatement") return (node.update ?? node.test)?.loc?.end.line ?? line;
   if (node.type === "ForOfStatement" || node.type === "ForInStatement") return node.right.loc?.end.line ?? line;
+  if (/^(?:Switch|Try|DoWhile|Block)Statement$/.test(node.type)) return line;
   if (node.type === "WhileStatement") return node.test.loc?.end.line ?? line;
   return node.loc?.end.line ?? line;
 }

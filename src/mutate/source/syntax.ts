@@ -4,11 +4,11 @@ import type { Comment, Function as FunctionNode, Node } from "@babel/types";
 import { reasonOf, SynodError } from "../../errors.ts";
 
 /** A node of the syntax tree, with its position and its neighbours. */
-export interface Branch<Kind extends Node = Node> {
+export interface SyntaxNode<Kind extends Node = Node> {
   readonly node: Kind;
-  readonly parent: Branch | undefined;
+  readonly parent: SyntaxNode | undefined;
   /** In source order. */
-  readonly children: Branch[];
+  readonly children: SyntaxNode[];
   readonly start: number;
   readonly end: number;
   readonly line: number;
@@ -18,19 +18,20 @@ export interface Source {
   /** An absolute path. */
   readonly path: string;
   readonly text: string;
-  readonly root: Branch;
+  readonly root: SyntaxNode;
   readonly comments: readonly Comment[];
 }
 
 /** Throws SYN005 if the text is not valid JavaScript or TypeScript. */
 export function parsed(path: string, text: string): Source {
-  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors"];
-  if (/\.[mc]?ts$/.test(path)) plugins.push("typescript");
+  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
+  if (/\.[mc]?tsx?$/.test(path)) plugins.push("typescript");
+  if (path.endsWith("x")) plugins.push("jsx");
   try {
     // With nodes for parentheses, only an operator can stand between two operands.
     const options = { createParenthesizedExpressions: true, attachComment: false, allowReturnOutsideFunction: true };
     const { program, comments } = parse(text, { sourceType: "unambiguous", plugins, ...options });
-    return { path, text, root: branchOf(program, undefined), comments: comments ?? [] };
+    return { path, text, root: treeOf(program, undefined), comments: comments ?? [] };
   } catch (failure) {
     throw new SynodError("noModels", `cannot parse ${path}: ${reasonOf(failure)}`, { cause: failure });
   }
@@ -42,27 +43,27 @@ const isNode = (value: unknown): value is Node =>
 /** The fields that hold types, which do not run. */
 const TYPES = new Set(["typeAnnotation", "typeParameters", "typeArguments", "returnType", "superTypeParameters"]);
 
-function branchOf(node: Node, parent: Branch | undefined): Branch {
+function treeOf(node: Node, parent: SyntaxNode | undefined): SyntaxNode {
   const line = node.loc?.start.line ?? 1;
-  const branch: Branch = { node, parent, children: [], start: node.start ?? 0, end: node.end ?? 0, line };
-  if (node.type === "TSInterfaceDeclaration" || node.type === "TSTypeAliasDeclaration") return branch;
+  const syntax: SyntaxNode = { node, parent, children: [], start: node.start ?? 0, end: node.end ?? 0, line };
+  if (node.type === "TSInterfaceDeclaration" || node.type === "TSTypeAliasDeclaration") return syntax;
   // In `{ name }`, the key and the value are the same text.
   const isShorthand = node.type === "ObjectProperty" && node.shorthand;
   const fields = Object.entries(node).filter(([name]) => !TYPES.has(name) && !(isShorthand && name === "key"));
   const children = fields.flatMap(([, value]) => value).filter(isNode);
-  for (const child of children) branch.children.push(branchOf(child, branch));
-  branch.children.sort((a, b) => a.start - b.start);
-  return branch;
+  for (const child of children) syntax.children.push(treeOf(child, syntax));
+  syntax.children.sort((a, b) => a.start - b.start);
+  return syntax;
 }
 
-/** Yields a branch and everything inside it, outermost first. */
-export function* within(branch: Branch): Generator<Branch> {
-  yield branch;
-  for (const child of branch.children) yield* within(child);
+/** Yields a node and everything inside it, outermost first. */
+export function* within(syntax: SyntaxNode): Generator<SyntaxNode> {
+  yield syntax;
+  for (const child of syntax.children) yield* within(child);
 }
 
-/** Yields the branches that contain a branch, innermost first. */
-export function* around({ parent }: Branch): Generator<Branch> {
+/** Yields the nodes that contain a node, innermost first. */
+export function* around({ parent }: SyntaxNode): Generator<SyntaxNode> {
   for (let each = parent; each !== undefined; each = each.parent) yield each;
 }
 
@@ -78,17 +79,18 @@ const FUNCTIONS = [
   "ClassPrivateMethod",
 ];
 
-export const isFunction = (branch: Branch): branch is Branch<FunctionNode> => FUNCTIONS.includes(branch.node.type);
+export const isFunction = (syntax: SyntaxNode): syntax is SyntaxNode<FunctionNode> =>
+  FUNCTIONS.includes(syntax.node.type);
 
-export const functionAround = (branch: Branch): Branch | undefined => [...around(branch)].find(isFunction);
+export const functionAround = (syntax: SyntaxNode): SyntaxNode | undefined => [...around(syntax)].find(isFunction);
 
 /** Nodes that only wrap an expression, and do not affect its value. */
 const WRAPPERS = ["ParenthesizedExpression", "TSAsExpression", "TSSatisfiesExpression", "TSNonNullExpression"];
 
 /** Returns an expression together with the parentheses and type assertions around it. */
-export function wrapped(branch: Branch): Branch {
-  const { parent } = branch;
-  return parent !== undefined && WRAPPERS.includes(parent.node.type) ? wrapped(parent) : branch;
+export function wrapped(syntax: SyntaxNode): SyntaxNode {
+  const { parent } = syntax;
+  return parent !== undefined && WRAPPERS.includes(parent.node.type) ? wrapped(parent) : syntax;
 }
 
 /** Returns an expression without the parentheses and type assertions around it. */
@@ -119,11 +121,11 @@ export function calledBy(node: Node | undefined): string | undefined {
 }
 
 /** Returns the name of a declaration or method, or of the variable or property to which a value is assigned. */
-export function nameOf(branch: Branch): string | undefined {
-  const { node } = branch;
+export function nameOf(syntax: SyntaxNode): string | undefined {
+  const { node } = syntax;
   if (node.type === "FunctionDeclaration") return nameIn(node.id);
-  if (isFunction(branch) && "key" in node) return nameIn(node.key);
-  const holder = wrapped(branch).parent?.node;
+  if (isFunction(syntax) && "key" in node) return nameIn(node.key);
+  const holder = wrapped(syntax).parent?.node;
   if (holder?.type === "VariableDeclarator") return nameIn(holder.id);
   return holder?.type === "ObjectProperty" || holder?.type === "ClassProperty" ? nameIn(holder.key) : undefined;
 }

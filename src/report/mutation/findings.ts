@@ -38,8 +38,8 @@ export function countsText(results: readonly MutantResult[]): string {
 export type Finding = readonly [MutantResult, ...MutantResult[]];
 
 export const HEADINGS = {
-  proven: "A property catches these changes, but only in a larger configuration",
-  unnoticed: "These changes alter behaviour, and no property objects",
+  proven: "These changes pass the check, but fail in a larger configuration",
+  unnoticed: "These changes alter behaviour, but violate no property",
   unexercised: "No configuration exercises this code",
   undecided: "The check of these changes did not finish within its budget",
 } as const;
@@ -91,10 +91,10 @@ export function failureText({ kind, by, configuration }: Failure): string {
 const quoted = (word: string): string => (/^[\w./=@:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 /** Returns the command that fails once the change has been made. */
-export function commandOf({ words, set, random }: Proof): string {
+export function commandOf({ selector, set, random }: Proof): string {
   const settings = Object.entries(set).map(([name, value]) => ` --set ${quoted(`${name}=${value}`)}`);
   const runs = random === undefined ? "" : ` --seed ${random.seed} --runs ${random.runs}`;
-  return `synod ${random === undefined ? "check" : "simulate"} ${quoted(words)}${settings.join("")}${runs}`;
+  return `synod ${random === undefined ? "check" : "simulate"} ${quoted(selector)}${settings.join("")}${runs}`;
 }
 
 /** Explains a mutant's status. */
@@ -109,7 +109,7 @@ export function explanationOf(result: MutantResult): string {
     case "unexercised":
       return result.reason;
     case "undecided":
-      return `${result.configuration} was still being searched`;
+      return `the search of ${result.configuration} did not finish`;
   }
 }
 
@@ -123,7 +123,7 @@ export function commentWarnings({ plan, outcomes }: SourceRun): CommentWarning[]
     const statuses = mutants.map((at) => outcomes[at]?.status);
     const warning = (problem: string) => [{ file, line, message: `this ${DISMISS} comment ${problem}` }];
     if (!hasReason) return warning("gives no reason, so it is ignored");
-    if (statuses.includes("proven")) return warning("cannot dismiss a change that violates a property");
+    if (statuses.includes("proven")) return warning("cannot dismiss a proven hole");
     return statuses.every((status) => status === "caught") ? warning("applies to no surviving mutant") : [];
   });
 }

@@ -1,4 +1,5 @@
 /** Renders the results of source mutation for the terminal. */
+import { basename } from "node:path";
 import { count, plural, seconds } from "../../base/numbers.ts";
 import { DISMISS, type MutantResult } from "../../mutate/result.ts";
 import { columnsOf, fitted, indented, type Layout, printable, wrapped } from "../parts/layout.ts";
@@ -15,14 +16,14 @@ import {
 } from "./findings.ts";
 import type { SourceRun } from "./run.ts";
 
-const MOST_FINDINGS = 10;
+const MAX_FINDINGS = 10;
 
 /** `pathOf` returns the file to which a proposed invariant is written. */
 export function sourceRunText(run: SourceRun, layout: Layout, pathOf: (proposal: string) => string): string {
   const { style, width, verbose } = layout;
   const results = resultsOf(run);
   const findings = findingsIn(results);
-  const shown = verbose ? findings : findings.slice(0, MOST_FINDINGS);
+  const shown = verbose ? findings : findings.slice(0, MAX_FINDINGS);
   const lines: string[] = [];
   for (const [status, heading] of Object.entries(HEADINGS)) {
     const own = shown.filter(([first]) => first.status === status);
@@ -34,15 +35,27 @@ export function sourceRunText(run: SourceRun, layout: Layout, pathOf: (proposal:
   for (const { file, line, message } of commentWarnings(run))
     lines.push(...wrapped(`warning: ${printable(file)}:${line}: ${message}`, width).map(style.yellow));
   lines.push(...wrapped(countsText(results), width));
-  lines.push(
-    style.dim(`checked in ${plural(run.plan.configurations.length, "configuration")} in ${seconds(run.seconds)}`),
-  );
+  lines.push(...indented(scopeOf(run, results), width, style.dim, 0));
   const hidden = findings.length - shown.length;
   const hints = [
     ...(hidden > 0 ? [`--verbose shows ${plural(hidden, "more finding")}.`] : []),
     ...(findings.length > 0 ? [`To dismiss one, write "// ${DISMISS}: reason" above it.`] : []),
   ];
   return `${[...lines, ...indented([hints.join(" ")], width, style.dim, 0)].join("\n")}\n`;
+}
+
+/** Says what was mutated, so that a missing file stands out, and how many mutants the properties themselves caught. */
+function scopeOf({ plan, seconds: elapsed }: SourceRun, results: readonly MutantResult[]): string[] {
+  const files = Object.keys(plan.sources).map(
+    (file) => `${printable(basename(file))} (${count(results.filter((each) => each.file === file).length)})`,
+  );
+  const caught = results.filter((each) => each.status === "caught");
+  const violating = caught.filter(({ failure }) => failure.kind === "violated").length;
+  const others = `Caught by a violated property: ${count(violating)}; in another way, such as vacuity: ${count(caught.length - violating)}.`;
+  return [
+    `Mutated ${files.join(", ")}, checked in ${plural(plan.configurations.length, "configuration")} in ${seconds(elapsed)}.`,
+    violating < caught.length ? others : "",
+  ];
 }
 
 function findingLines(finding: Finding, layout: Layout, pathOf: (proposal: string) => string): string[] {
