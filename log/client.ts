@@ -17,7 +17,7 @@ import {
   replyIn,
   type SystemOptions,
 } from "./log.ts";
-import type { Refused } from "./refusals.ts";
+import type { Refused } from "../models/replicated-log/refusals.ts";
 
 type ReplyOf<Result> = Result extends { readonly reply: infer Reply } ? Reply : undefined;
 

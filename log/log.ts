@@ -1,21 +1,14 @@
 /**
  * An embeddable replicated log. Several servers execute the same commands in the same order, each exactly once, despite
- * crashes. The server is assembled from the handlers of the `replicated-log` model and a few extensions defined here.
- * The model is checked with subsets of these features; the full combination is tested but not model-checked.
+ * crashes. The server is that of the `replicated-log` model with all its features, which is checked as
+ * `extension=served`.
  */
-import { type Address, extendNode, SynodError, sameValue } from "synod";
+import { type Address, SynodError, sameValue } from "synod";
 import { asKept, detached, freeze, fromJson, type NetworkOptions, toJson } from "synod/host";
+import { ALL_FEATURES, addressesOf, assemble, servedSizes } from "../models/replicated-log/assembly.ts";
 import type { Bug } from "../models/replicated-log/bugs.ts";
-import { catchingUp } from "../models/replicated-log/catching-up.ts";
-import { changingMembers, memberRules, serverWithMembers } from "../models/replicated-log/members.ts";
-import { NOOP } from "../models/replicated-log/messages.ts";
-import { recovery, recoveryRules, votesApart } from "../models/replicated-log/recovery.ts";
-import { type Program, type Server, soundRules } from "../models/replicated-log/server.ts";
-import { CLOSE, nextForSessions, OPEN, sessionRules, sessions } from "../models/replicated-log/sessions.ts";
-import { snapshotRules, snapshots } from "../models/replicated-log/snapshots.ts";
-import { acknowledgementRules, withAcknowledgements } from "./acknowledgements.ts";
-import { leaving } from "./leaving.ts";
-import { refusals } from "./refusals.ts";
+import type { Program } from "../models/replicated-log/server.ts";
+import { CLOSE, OPEN } from "../models/replicated-log/sessions.ts";
 
 /**
  * A pure function that returns the next state and a reply. Every server executes it, so it must depend only on its
@@ -77,37 +70,15 @@ const SIZES = {
 export function serverOf<State, All extends Commands<State>>(
   log: ReplicatedLog<State, All>,
   servers: number,
-  { every, ...sizes }: typeof SIZES = SIZES,
+  sizes: typeof SIZES = SIZES,
   /** Rules to override, for seeding a bug. */
   broken: Bug["breaks"] = {},
 ) {
-  const all = Array.from({ length: servers }, (_, index): Address => `server ${index}`);
-  const first = all.slice(0, servers - 1 + (servers % 2));
+  const all = addressesOf(servers);
   const commands = { ...log.commands, [MEMBERS]: (_: State, ...named: readonly number[]) => membersFrom(named, all) };
   const isKnown = (command: string) => unknownIn(command, log.commands) === undefined;
-  const rules = {
-    ...soundRules,
-    ...recoveryRules,
-    ...snapshotRules,
-    ...sessionRules,
-    ...memberRules,
-    ...acknowledgementRules,
-    /** A server running older code stalls at an unknown command until it receives a snapshot or is upgraded. */
-    canExecute(self: Server): boolean {
-      const next = self.chosen.get(self.executed);
-      const isOwn = next === NOOP || (next !== undefined && isKnown(next.command));
-      return isOwn && nextForSessions(self, sizes.outstanding) === undefined;
-    },
-    ...broken,
-  };
-  const alpha = 2 * sizes.window + every;
-  const options = { servers, ...sizes, program: programOf({ ...log, commands }), rules, alpha };
-  const plain = { ...withAcknowledgements(serverWithMembers(options, first, membersIn), options), ...votesApart };
-  // Applied innermost, so that rejected requests can still be proposed again (see catching-up.ts).
-  const refusing = extendNode(extendNode(plain, sessions(sizes, rules)), refusals(sizes.window, isKnown));
-  const replaceable = extendNode(extendNode(refusing, catchingUp), recovery(all, rules));
-  const lasting = extendNode(replaceable, snapshots(every, rules));
-  return extendNode(extendNode(lasting, changingMembers(options)), leaving);
+  const application = { program: programOf({ ...log, commands }), isKnown, membersIn };
+  return assemble(servedSizes({ servers, ...sizes }), ALL_FEATURES, application, broken);
 }
 
 /** The name of the command that changes the membership. */

@@ -7,7 +7,7 @@ import { enableMapSet, Immer } from "immer";
 import type { Address, Message } from "synod";
 import { client } from "../../models/replicated-log/client.ts";
 import { server, soundRules } from "../../models/replicated-log/server.ts";
-import { list } from "../../models/replicated-log/view.ts";
+import { list } from "../../models/replicated-log/values.ts";
 import type { AnyNode } from "../../src/define/nodes/actors.ts";
 import type { Delivery } from "../../src/define/nodes/node.ts";
 import { Random } from "../../src/simulate/random.ts";

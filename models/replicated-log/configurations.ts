@@ -2,51 +2,12 @@
  * The parameters and configurations of the replicated log. Each configuration but `large` is a bounded state space that
  * is searched exhaustively, so its verdict is conclusive, but only for that space. `about` describes what it covers.
  */
-import { type Configuration, choice, integer, type Values } from "synod";
+import type { Configuration } from "synod";
 import { type Bug, type BugName, bugs } from "./bugs.ts";
-
-export const parameters = {
-  servers: integer({ default: 3, min: 1, max: 9, about: "number of servers" }),
-  clients: integer({ default: 1, min: 1, max: 9, about: "number of clients" }),
-  requests: integer({ default: 1, min: 1, max: 9, about: "number of requests per client" }),
-  outstanding: integer({ default: 1, min: 1, max: 9, about: "maximum outstanding requests per client" }),
-  window: integer({ default: 9, min: 1, max: 9, about: "maximum slots in flight (the pipelining window)" }),
-  timeouts: integer({ default: 0, max: 9, about: "maximum number of timeouts" }),
-  impatient: choice({
-    default: "all",
-    of: ["all", "server 1", "servers 0 and 1", "learners"],
-    about: "which timers can fire: all, the election timers of some servers, or the catch-up timers of learners",
-  }),
-  late: choice({
-    default: "nothing",
-    of: ["nothing", "learn", "learn and request"],
-    about: "which messages are never delivered to followers, to reduce the state space",
-  }),
-  ownVotes: choice({
-    default: "at once",
-    of: ["at once", "apart"],
-    about: "whether a leader's own promise and vote happen in the same step as its message or in a separate step",
-  }),
-  restarts: integer({ default: 0, max: 9, about: "maximum number of server restarts" }),
-  losses: integer({ default: 0, max: 9, about: "maximum number of lost messages" }),
-  duplications: integer({ default: 0, max: 9, about: "maximum number of duplicated messages" }),
-  extension: choice({
-    default: "none",
-    of: ["none", "catching-up", "snapshots", "recovery", "all", "sessions", "members"],
-    about: "the protocol extension to enable; recovery destroys and replaces one server; all excludes sessions",
-  }),
-  bug: choice({ default: "none", of: ["none", ...(Object.keys(bugs) as BugName[])], about: "a seeded bug" }),
-} as const;
-
-export type Options = Values<typeof parameters>;
-
-/** Whether a server is destroyed with its disk, and replaced. */
-export const losesVotes = ({ extension }: Options): boolean => extension === "recovery" || extension === "all";
-
-/** Whether the votes of any majority of the servers decide a slot. */
-export const decidesByMajority = (options: Options): boolean => !losesVotes(options) && options.extension !== "members";
+import type { parameters } from "./parameters.ts";
 
 const takeover = { timeouts: 1, impatient: "server 1" } as const;
+const served = { extension: "served", window: 1, diskLosses: 0 } as const;
 
 const sound: readonly Configuration<typeof parameters>[] = [
   { name: "", about: "One request and no faults. Small enough to draw." },
@@ -79,6 +40,26 @@ const sound: readonly Configuration<typeof parameters>[] = [
     full: true,
   },
   {
+    name: "third-leader",
+    about: "Starts with two leaders that have proposed the same request in different slots. Then a third takes over.",
+    set: { requests: 2, outstanding: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" },
+    stages: [
+      { reach: "two-requests-are-proposed", set: { timeouts: 0 } },
+      { reach: "a-request-is-proposed-in-two-slots", set: { timeouts: 1 } },
+      { set: { late: "learn and request" } },
+    ],
+  },
+  {
+    name: "re-election",
+    about: "A leader of two servers times out and leads again, while votes for its first epoch are in flight.",
+    set: { servers: 2, timeouts: 1, impatient: "server 0", ownVotes: "apart" },
+  },
+  {
+    name: "reordering",
+    about: "One server executes three pipelined requests in any order, and any one message may be duplicated.",
+    set: { servers: 1, requests: 3, outstanding: 2, duplications: 1 },
+  },
+  {
     name: "impatience",
     about: "Any one timer fires, so a server takes over or the client resends. The client can always get its reply.",
     set: { timeouts: 1 },
@@ -99,6 +80,11 @@ const sound: readonly Configuration<typeof parameters>[] = [
     set: { clients: 2, timeouts: 1, impatient: "learners", extension: "catching-up" },
   },
   {
+    name: "loss",
+    about: "Two requests compete for a window of one slot, and any one message may be lost. Checks liveness.",
+    set: { servers: 2, requests: 2, outstanding: 2, window: 1, losses: 1, extension: "catching-up", liveness: true },
+  },
+  {
     name: "snapshots",
     about: "Server 1 takes over after the other servers may have replaced their executed slots with a snapshot.",
     set: { ...takeover, extension: "snapshots" },
@@ -109,9 +95,24 @@ const sound: readonly Configuration<typeof parameters>[] = [
     set: { restarts: 1, late: "learn", extension: "snapshots" },
   },
   {
+    name: "snapshots-behind",
+    about: "Server 1 takes over two slots behind server 0, and needs its snapshots. Checks liveness.",
+    set: { ...takeover, servers: 2, requests: 2, late: "learn and request", extension: "snapshots", liveness: true },
+  },
+  {
     name: "recovery",
     about: "Server 1 takes over, and any one server is destroyed and replaced. Only the leader learns decisions.",
     set: { ...takeover, late: "learn", extension: "recovery" },
+  },
+  {
+    name: "recovery-restart",
+    about: "Any one server is destroyed and replaced, and any one restarts. Checks liveness.",
+    set: { restarts: 1, late: "learn and request", extension: "recovery", liveness: true },
+  },
+  {
+    name: "recovery-retry",
+    about: "A replacement may learn a decision during its recovery, and then ask the other servers again.",
+    set: { timeouts: 1, impatient: "learners", extension: "recovery" },
   },
   {
     name: "recovery-and-snapshots",
@@ -146,6 +147,21 @@ const sound: readonly Configuration<typeof parameters>[] = [
     about: "A membership change runs concurrently with two requests, which the old members may have in flight.",
     set: { servers: 2, clients: 3, timeouts: 1, impatient: "server 1", window: 2, extension: "members" },
     full: true,
+  },
+  {
+    name: "served",
+    about: "All features. A client opens a session, adds the second server as a member and closes. Checks liveness.",
+    set: { ...served, servers: 2, liveness: true },
+  },
+  {
+    name: "served-refusals",
+    about: "All features. The only member refuses an unknown command, and the other server leaves. Checks liveness.",
+    set: { ...served, servers: 2, unknownCommand: true, liveness: true },
+  },
+  {
+    name: "served-pipelining",
+    about: "All features on one server. Three requests carry acknowledgements, and may find it busy. Checks liveness.",
+    set: { ...served, servers: 1, requests: 3, outstanding: 2, liveness: true },
   },
   {
     name: "large",

@@ -1,64 +1,22 @@
 /** The properties of the replicated log, and the witnesses that guard against a vacuous pass. */
-import { always, type Property, sometimes, violation } from "synod";
+import { always, sometimes, violation } from "synod";
 import {
-  agreement,
   aLaterSlotIsChosenFirst,
   aNoopIsChosen,
   anEarlierVoteIsAdopted,
   aRequestIsAnswered,
   aValueIsChosen,
   cachesAreBounded,
-  clientsGetTheirReplies,
-  equalLogsEqualStates,
   everyRequestCanBeAnswered,
   everyRequestIsAnswered,
-  executesOnlyChosen,
-  keepsPromises,
-  keepsReplies,
-  laterProposalsCarryTheChosen,
-  learnsOnlyChosen,
-  onceChosenAlwaysChosen,
-  oneValuePerEpoch,
-  promisesNeverGoBack,
-  proposalsAreSafe,
-  stateFollowsFromLog,
   twoLeadersAtOnce,
-  votesOnlyForRequests,
 } from "synod/properties";
-import { losesVotes, type Options } from "./configurations.ts";
+import { guaranteesIn, type Properties } from "./guarantees.ts";
+import type { Options } from "./parameters.ts";
+import { safeguardsIn } from "./safeguards.ts";
 import type { LogView } from "./view.ts";
 
-type Properties = readonly Property<LogView>[];
-
-/** Safety of the chosen values and of their execution. */
-const safety: Properties = [
-  agreement,
-  votesOnlyForRequests,
-  learnsOnlyChosen,
-  executesOnlyChosen,
-  equalLogsEqualStates,
-];
-
-/**
- * The invariants that imply agreement, and equivalence to a single state machine. Both need the complete history of
- * votes.
- */
-const reasons: Properties = [
-  keepsPromises,
-  promisesNeverGoBack,
-  oneValuePerEpoch,
-  proposalsAreSafe,
-  laterProposalsCarryTheChosen,
-  onceChosenAlwaysChosen,
-  stateFollowsFromLog,
-  keepsReplies,
-  clientsGetTheirReplies,
-];
-
-/**
- * A request that arrives after its session has closed is logged but not executed, so the log alone does not determine
- * the state.
- */
+/** The application state lists the executed commands. */
 const ofSessions: Properties = [
   always("executes-once", ({ learners }) => {
     for (const { name, application } of learners) {
@@ -94,11 +52,12 @@ const ofMembers: Properties = [
 ];
 
 export function propertiesIn(options: Options): Properties {
-  if (options.extension === "members") return ofMembers;
-  if (options.extension === "sessions") return ofSessions;
+  const safety = [...guaranteesIn(options), ...safeguardsIn(options)];
+  if (options.extension === "members") return [...safety, ...ofMembers];
+  if (options.extension === "sessions") return [...safety, ...ofSessions];
+  if (options.extension === "served") return [...safety, ...witnessesOfServed(options)];
   return [
     ...safety,
-    ...(losesVotes(options) ? [] : reasons),
     ...(options.requests > options.outstanding ? [cachesAreBounded] : []),
     aValueIsChosen,
     aRequestIsAnswered,
@@ -113,14 +72,46 @@ function progressIn({ timeouts, impatient, late, restarts, losses, extension }: 
   return impatient === "all" && late === "nothing" ? [everyRequestCanBeAnswered] : [];
 }
 
-function witnessesIn({ clients, outstanding, timeouts, impatient }: Options): Properties {
+function witnessesOfServed({ servers, requests, outstanding, window, unknownCommand }: Options): Properties {
+  const isBusy = Math.min(requests, outstanding) > window;
+  return [
+    aValueIsChosen,
+    ...(unknownCommand && requests === 1 ? [] : [aRequestIsAnswered, ...(servers > 1 ? [newMembersDecide] : [])]),
+    ...(isBusy ? [aBusyLeaderRefuses] : []),
+  ];
+}
+
+const newMembersDecide = sometimes<LogView>(
+  "new-members-decide",
+  (view) => {
+    const { since, effective } = view.executionUpTo();
+    return since !== null && effective.length > since;
+  },
+  { about: "A value is chosen in the first slot after a membership change." },
+);
+
+const aBusyLeaderRefuses = sometimes<LogView>("a-busy-leader-refuses", ({ refusals }) => refusals.includes("busy"), {
+  about: "A leader refuses a request because its window is full.",
+});
+
+function witnessesIn({ servers, clients, outstanding, window, timeouts, impatient }: Options): Properties {
   const isLedTwice = timeouts > 0 && impatient !== "learners";
   return [
-    ...(isLedTwice ? [anEarlierVoteIsAdopted, twoLeadersAtOnce] : []),
-    ...(clients * outstanding > 1 ? [aLaterSlotIsChosenFirst] : []),
+    ...(isLedTwice ? [anEarlierVoteIsAdopted] : []),
+    ...(isLedTwice && servers > 2 ? [twoLeadersAtOnce] : []),
+    ...(servers > 1 && window > 1 && clients * outstanding > 1 ? [aLaterSlotIsChosenFirst] : []),
     ...(clients > 1 && isLedTwice ? [aNoopIsChosen] : []),
   ];
 }
 
-/** The intermediate goals of a staged search for a seeded bug. */
-export const landmarksIn = ({ bug }: Options): Properties => (bug === "none" ? [] : [twoLeadersAtOnce]);
+const twoRequestsAreProposed = sometimes<LogView>("two-requests-are-proposed", ({ acceptors }) =>
+  acceptors.some(({ votes }) => votes.length > 1),
+);
+
+const aRequestIsProposedInTwoSlots = sometimes<LogView>("a-request-is-proposed-in-two-slots", ({ proposals }) =>
+  proposals.some(({ slot, value }) => proposals.some((other) => other.value === value && other.slot !== slot)),
+);
+
+/** The intermediate goals of staged searches. */
+export const landmarksIn = ({ bug }: Options): Properties =>
+  bug === "none" ? [twoRequestsAreProposed, aRequestIsProposedInTwoSlots] : [twoLeadersAtOnce];

@@ -3,26 +3,24 @@
  * something it has read changes.
  */
 import { type ActorState, type Address, canonicalText, derived, type Observer, sharedBy } from "synod";
-import { type CastVote, chosenBy, type Decision, type Program } from "synod/properties";
+import type { CastVote, Decision } from "synod/properties";
 import { ownerOf } from "../basic-paxos/epoch.ts";
 import { memoised, memoisedArray } from "../basic-paxos/memoised.ts";
 import { including } from "../basic-paxos/ordered-set.ts";
 import { majority } from "../basic-paxos/quorum.ts";
-import type { Answered, client } from "./client.ts";
-import { decidesByMajority, type Options } from "./configurations.ts";
+import { addressesOf, type ServerNode } from "./assembly.ts";
+import type { Answered, Client, client } from "./client.ts";
 import type { Membered } from "./members.ts";
-import { NOOP, type Value } from "./messages.ts";
-import type { server, Voted } from "./server.ts";
+import type { Slot } from "./messages.ts";
+import { has, type Options } from "./parameters.ts";
+import type { Recovering } from "./recovery.ts";
+import { referenceOf, valuesOf } from "./reference.ts";
+import type { Refused } from "./refusals.ts";
+import type { ServedClient } from "./served-client.ts";
+import type { Server, Voted } from "./server.ts";
+import { CLOSE, OPEN } from "./sessions.ts";
 import type { Snapshotting } from "./snapshots.ts";
-
-/** An append-only list. Each reply is the whole list, so it shows which commands were executed earlier. */
-export const list: Program = {
-  initial: "",
-  apply(state, command) {
-    const next = state === "" ? command : `${state} ${command}`;
-    return { state: next, reply: next };
-  },
-};
+import { commandOf, list, nameOf, requestIn } from "./values.ts";
 
 /** Every vote ever cast. A leader is the first to vote for its own proposal, so this includes all proposals. */
 export const votes: Observer<readonly CastVote[], Voted | Answered> = {
@@ -54,37 +52,47 @@ export const replies: Observer<ReadonlyMap<Address, readonly Reply[]>, Voted | A
   },
 };
 
+type Decided = { readonly slot: Slot; readonly value: string };
+
 export type LogState = ActorState<
-  { readonly server: readonly ReturnType<typeof server>[]; readonly client: readonly ReturnType<typeof client>[] },
+  { readonly server: readonly ServerNode[]; readonly client: readonly ReturnType<typeof client>[] },
   { readonly votes: typeof votes; readonly replies: typeof replies }
 >;
 
 export function viewOf(options: Options) {
   const { servers, requests, outstanding } = options;
-  const quorum = majority(servers);
-  const names = Array.from({ length: servers }, (_, index) => `server ${index}`);
-  const chosenIn = derived((votes: readonly CastVote[]) => chosenBy(votes, quorum).map(({ by, ...what }) => what));
+  const names = addressesOf(servers);
+  const reference = referenceOf(options);
+  const chosenIn = derived((votes: readonly CastVote[]) => reference.chosenIn(votes).map(({ by, ...what }) => what));
+  // The log omits the epochs, so that it changes less often than the decisions.
+  const logIn = derived((votes: readonly CastVote[]) => {
+    const values = new Map(reference.chosenIn(votes).map(({ slot = 0, value }) => [slot, value]));
+    return inOrder([...values].map(([slot, value]) => ({ slot, value })));
+  });
   const proposalsIn = derived((votes: readonly CastVote[]) =>
     votes.filter(({ acceptor, epoch }) => acceptor === names[ownerOf(epoch as never, servers)]),
   );
-  return sharedBy(({ nodes, observed }: LogState) => {
+  return sharedBy((state: LogState) => {
+    const { nodes, observed } = state;
     // Only the report of a violation names the voters, so no other evaluation depends on who they are.
     const chosen = (): Decision[] =>
       chosenIn(observed, "votes").map((what, at) => ({
         ...what,
         get by() {
-          return (chosenBy(observed.votes, quorum)[at] as Decision).by;
+          return (reference.chosenIn(observed.votes)[at] as Decision).by;
         },
       }));
-    const submittedBy = memoisedArray((...counts: number[]) =>
-      counts.flatMap((sent, index) => Array.from({ length: sent }, (_, at) => commandOf(index, at + 1))),
-    );
-    const all = nodes.server.map((self, index) => serverView(`server ${index}`, self, options, chosen));
+    const all = nodes.server.map((self, index) => serverView(`server ${index}`, self, options));
+    // Most properties ask for the same execution in turn.
+    const executionOf = memoised((log: readonly Decided[], end?: Slot) => reference.execute(valuesOf(log), end));
     return {
-      quorum,
+      quorum: majority(servers),
+      servers,
+      window: options.window,
       outstandingLimit: outstanding,
       program: list,
       requestIn,
+      reference,
       acceptors: all,
       holders: all,
       learners: all,
@@ -94,8 +102,12 @@ export function viewOf(options: Options) {
         get outstanding() {
           return [...self.waiting.keys()];
         },
+        /** The replies of the program, which exclude the one that opens a session. */
         get returned() {
-          return observed.replies.get(`client ${index}`) ?? [];
+          return (observed.replies.get(`client ${index}`) ?? []).filter(({ seq }) => seq > 0);
+        },
+        get submitted() {
+          return submittedBy(self, index, options);
         },
       })),
       get votes() {
@@ -107,13 +119,24 @@ export function viewOf(options: Options) {
       get chosen() {
         return chosen();
       },
+      /** The chosen values in slot order. */
+      get log() {
+        return logIn(observed, "votes");
+      },
+      /** Returns the reference execution of the slots before `end`. */
+      executionUpTo(end?: Slot) {
+        return executionOf(end === 0 ? [] : this.log, end);
+      },
       get decisions() {
         const known = this.learners.flatMap(({ name, learned }) => learned.map((each) => ({ by: name, ...each })));
-        // A vote that was destroyed with its server before being counted does not decide anything.
-        return decidesByMajority(options) ? [...this.chosen, ...known] : known;
+        return [...this.chosen, ...known];
       },
       get submitted() {
-        return submittedBy(...nodes.client.map(({ sent }) => sent));
+        return this.clients.flatMap(({ submitted }) => submitted);
+      },
+      /** The reasons of the refusals in flight. */
+      get refusals() {
+        return state.network.ofType("refused" as never).map(({ message }) => (message as Refused).reason);
       },
       get allAnswered() {
         return this.clients.every(({ returned }) => returned.length === requests);
@@ -123,9 +146,27 @@ export function viewOf(options: Options) {
   });
 }
 
-type ServerState = LogState["nodes"]["server"][number] & Partial<Snapshotting>;
+/** Returns the names of the requests that a client has sent, with every acknowledgement that they may carry. */
+function submittedBy(self: Client & Partial<ServedClient>, index: number, options: Options): string[] {
+  const { sent, base = 0 } = self;
+  const client: Address = `client ${index}`;
+  const requests = Array.from({ length: sent - base }, (_, at) => ({
+    number: base + at + 1,
+    command: at < options.requests ? commandOf(index, at + 1) : CLOSE,
+  }));
+  if (has(options, "sessions")) requests.push({ number: 0, command: OPEN });
+  if (!has(options, "acknowledgements")) return requests.map((request) => nameOf({ client, ...request }));
+  return requests.flatMap((request) =>
+    Array.from({ length: options.outstanding }, (_, behind) =>
+      nameOf({ client, ...request, acknowledged: request.number - 1 - behind }),
+    ),
+  );
+}
 
-function serverView(name: string, self: ServerState, options: Options, chosen: () => readonly Decision[]) {
+type ServerState = LogState["nodes"]["server"][number] &
+  Partial<Snapshotting & Recovering & { readonly left: Slot | null }>;
+
+function serverView(name: Address, self: ServerState, options: Options) {
   const votesIn = memoisedArray((votes: ServerState["votes"]) =>
     inOrder([...votes].map(([slot, { epoch, value }]) => ({ slot, epoch, value: nameOf(value) }))),
   );
@@ -133,6 +174,7 @@ function serverView(name: string, self: ServerState, options: Options, chosen: (
     inOrder([...known].map(([slot, value]) => ({ slot, value: nameOf(value) }))),
   );
   const textOfCache = memoised(canonicalText);
+  const hasMembers = has(options, "members");
   return {
     name,
     get promised() {
@@ -148,18 +190,40 @@ function serverView(name: string, self: ServerState, options: Options, chosen: (
     get base() {
       return self.snapshot?.executed ?? 0;
     },
+    /** A server truncates its log in the step in which it takes the snapshot. */
+    get position() {
+      return this.base;
+    },
     get executed() {
       return self.executed;
     },
-    /** Slots covered by a snapshot count as learned. */
+    /** The decisions that the server stores, which exclude those that its snapshot covers. */
     get learned() {
-      const { base } = this;
-      if (base === 0 || !decidesByMajority(options)) return knownIn(self.chosen);
-      const decisions = chosen().map(({ slot = 0, ...decision }) => ({ slot, ...decision }));
-      return inOrder([...decisions.filter(({ slot }) => slot < base), ...knownIn(self.chosen)]);
+      return knownIn(self.chosen);
     },
     get application() {
-      return options.extension === "members" ? ((self.state as Membered).state as string) : (self.state as string);
+      return (hasMembers ? (self.state as Membered).state : self.state) as string;
+    },
+    /** The members as this server knows them. */
+    get members(): readonly string[] {
+      return hasMembers ? (self.state as Membered).members : addressesOf(options.servers);
+    },
+    /** The first slot of those members. */
+    get since() {
+      return hasMembers ? (self.state as Membered).since : 0;
+    },
+    get left() {
+      return self.left;
+    },
+    /** The number of servers that a replacement has yet to hear from. */
+    get unheard() {
+      return self.unheard?.size ?? 0;
+    },
+    get isRecovering() {
+      return this.unheard > 0;
+    },
+    get leadership(): Readonly<Server["leadership"]> {
+      return self.leadership;
     },
     get cache() {
       return textOfCache(self.sessions);
@@ -181,25 +245,7 @@ function serverView(name: string, self: ServerState, options: Options, chosen: (
 }
 
 export type LogView = ReturnType<ReturnType<typeof viewOf>>;
-
-/** Returns a unique command name. For example, `b2` is the second command of client 1. */
-export function commandOf(client: number, number: number): string {
-  return `${String.fromCharCode(97 + client)}${number}`;
-}
-
-/** Traces show a request as its command. */
-export function shown(value: unknown): string | undefined {
-  return typeof value === "object" && value !== null && "client" in value ? nameOf(value as Value) : undefined;
-}
-
-function nameOf(value: Value): string {
-  return value === NOOP ? NOOP : value.command;
-}
-
-function requestIn(command: string) {
-  if (command === NOOP) return null;
-  return { id: command, client: `client ${command.charCodeAt(0) - 97}`, seq: Number(command.slice(1)), op: command };
-}
+export type ServerView = ReturnType<typeof serverView>;
 
 function inOrder<T extends { readonly slot: number }>(entries: T[]): T[] {
   return entries.sort((a, b) => a.slot - b.slot);

@@ -3,7 +3,7 @@ import { extendNode } from "synod";
 import { catchingUp } from "../../models/replicated-log/catching-up.ts";
 import { client } from "../../models/replicated-log/client.ts";
 import { server, soundRules } from "../../models/replicated-log/server.ts";
-import { list } from "../../models/replicated-log/view.ts";
+import { list } from "../../models/replicated-log/values.ts";
 
 export const REQUESTS = 40;
 

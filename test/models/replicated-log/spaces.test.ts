@@ -8,7 +8,7 @@ import { client } from "../../../models/replicated-log/client.ts";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import type { Message } from "../../../models/replicated-log/messages.ts";
 import { type Server, server, soundRules, type Voted } from "../../../models/replicated-log/server.ts";
-import { commandOf, list } from "../../../models/replicated-log/view.ts";
+import { commandOf, list } from "../../../models/replicated-log/values.ts";
 
 /** The distinct states and depth of each configuration. */
 const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]>> = {

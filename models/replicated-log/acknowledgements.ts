@@ -4,7 +4,7 @@
  * the log, so every server evicts the same replies.
  */
 import type { NodeDefinition } from "synod";
-import type { Message, Request } from "../models/replicated-log/messages.ts";
+import type { Message, Request } from "./messages.ts";
 import {
   onRequest,
   type Rules,
@@ -12,7 +12,7 @@ import {
   type ServerOptions,
   soundRules,
   type Voted,
-} from "../models/replicated-log/server.ts";
+} from "./server.ts";
 
 interface Acknowledging {
   readonly acknowledged?: number | undefined;

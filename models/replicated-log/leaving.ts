@@ -1,8 +1,8 @@
 /** Makes each non-member record one step in its journal for every membership change. */
 import type { NodeExtension } from "synod";
-import { type Membered, memberRules } from "../models/replicated-log/members.ts";
-import type { Message, Slot } from "../models/replicated-log/messages.ts";
-import type { Server, Voted } from "../models/replicated-log/server.ts";
+import { type Membered, memberRules } from "./members.ts";
+import type { Message, Slot } from "./messages.ts";
+import type { Server, Voted } from "./server.ts";
 
 export const leaving: NodeExtension<Server, { left: Slot | null }, Message, Voted> = {
   initial: () => ({ left: null }),

@@ -3,8 +3,8 @@
  * that was sent only once has no slot, so it will never be executed.
  */
 import type { NodeExtension } from "synod";
-import type { Message } from "../models/replicated-log/messages.ts";
-import type { Server, Voted } from "../models/replicated-log/server.ts";
+import type { Message } from "./messages.ts";
+import type { Server, Voted } from "./server.ts";
 
 export interface Refused {
   readonly type: "refused";
