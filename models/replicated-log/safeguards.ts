@@ -22,7 +22,7 @@ export function safeguardsIn(options: Options): Properties {
   const hasMembers = has(options, "members");
   return [
     ...(losesVotes(options) ? [recoversBeforeVoting, promisesOutliveDisks] : []),
-    ...(losesVotes(options) || hasMembers ? [] : ofPaxos),
+    ...(losesVotes(options) || hasMembers ? [] : [...ofPaxos, leadersCoverTheChosen]),
     // The servers break this one if both happen, because a replacement takes over as soon as it learns of a membership
     // change. See "Known ways to lose data" in docs/guides/replicated-log.md.
     ...(losesVotes(options) && hasMembers ? [] : [leadsOnlyWhenEntitled]),
@@ -44,6 +44,18 @@ const ofPaxos: Properties = [
 ];
 
 const servers = ({ acceptors }: LogView) => acceptors;
+
+const leadersCoverTheChosen = alwaysEach<LogView, ServerView>(
+  "leaders-cover-the-chosen",
+  servers,
+  (leader, view) => {
+    const { name, leadership } = leader;
+    if (leadership?.phase !== "leading") return undefined;
+    const missed = view.chosen.find(({ slot = 0, epoch = 0 }) => slot >= leadership.next && epoch < leader.epoch);
+    return missed && violation(`slot ${missed.slot}: ${missed.value} is chosen, but ${name} considers the slot free`);
+  },
+  { about: "A leader's first free slot comes after every slot that was chosen in an earlier epoch." },
+);
 
 const leadsOnlyWhenEntitled = alwaysEach<LogView, ServerView>(
   "leads-only-when-entitled",

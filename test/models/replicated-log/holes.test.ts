@@ -1,19 +1,18 @@
 // Applies each change in holes.ts to a copy of the model, and expects a default configuration to catch it.
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { check } from "synod";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
 import { type Hole, holes } from "./holes.ts";
 
 const root = join(import.meta.dirname, "../../..");
+const folder = temporaryFolder("holes", IN_REPOSITORY);
 const defaults = replicatedLog.configurations.filter((each) => !each.full && !each.simulateOnly && !each.expect);
 
-/** The copy is inside the package, so that it can import `synod`. Git and the other tests ignore reports/. */
 async function modelWith({ file, right, wrong }: Hole): Promise<typeof replicatedLog> {
-  mkdirSync(join(root, "reports"), { recursive: true });
-  const copy = mkdtempSync(join(root, "reports/holes-"));
-  onTestFinished(() => rmSync(copy, { recursive: true }));
+  const copy = mkdtempSync(join(folder, "models-"));
   for (const model of ["basic-paxos", "replicated-log"])
     cpSync(join(root, "models", model), join(copy, model), { recursive: true });
   const path = join(copy, "replicated-log", file);
