@@ -68,7 +68,7 @@ export const ROWS: readonly Row[] = [
   withDiagrams(row("two-phase-commit", { rms: 9 }, 10_340_352, "large", ["spin"])),
   withDiagrams(row("lamport-paxos", { ballots: 4, values: 2 }, 8_220_065, "large", ["spin"])),
   // No other checker can finish these. The prototype of the engine found the same counts.
-  byDefault("replicated-log/members", { servers: 3 }, 39_606_611_290),
+  { ...byDefault("replicated-log/members", { servers: 3 }, 39_606_611_290), properties: ["one-order"] },
   byDefault("multi-paxos/snapshots-announced", { epochs: 3 }, 22_012_109_203),
   byDefault("replicated-log", { clients: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" }, 1_222_339_064),
 ];

@@ -5,6 +5,7 @@ import { clearTimeout, setTimeout } from "node:timers";
 import { type Address, SynodError } from "synod";
 import { Caller, type Letter, type NetworkOptions } from "synod/host";
 import type { Message } from "../models/replicated-log/messages.ts";
+import type { Refused } from "../models/replicated-log/refusals.ts";
 import { CLOSE, type Closed, OPEN } from "../models/replicated-log/sessions.ts";
 import {
   type Commands,
@@ -17,7 +18,6 @@ import {
   replyIn,
   type SystemOptions,
 } from "./log.ts";
-import type { Refused } from "../models/replicated-log/refusals.ts";
 
 type ReplyOf<Result> = Result extends { readonly reply: infer Reply } ? Reply : undefined;
 

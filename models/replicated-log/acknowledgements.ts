@@ -5,14 +5,7 @@
  */
 import type { NodeDefinition } from "synod";
 import type { Message, Request } from "./messages.ts";
-import {
-  onRequest,
-  type Rules,
-  type Server,
-  type ServerOptions,
-  soundRules,
-  type Voted,
-} from "./server.ts";
+import { onRequest, type Rules, type Server, type ServerOptions, soundRules, type Voted } from "./server.ts";
 
 interface Acknowledging {
   readonly acknowledged?: number | undefined;

@@ -1,6 +1,6 @@
 /**
- * The parameters and configurations of the replicated log. Each configuration but `large` is a bounded state space that
- * is searched exhaustively, so its verdict is conclusive, but only for that space. `about` describes what it covers.
+ * The configurations of the replicated log. Each one that is not `simulateOnly` is a bounded state space that is
+ * searched exhaustively, so its verdict is conclusive, but only for that space. `about` describes what it covers.
  */
 import type { Configuration } from "synod";
 import { type Bug, type BugName, bugs } from "./bugs.ts";
@@ -162,6 +162,29 @@ const sound: readonly Configuration<typeof parameters>[] = [
     name: "served-pipelining",
     about: "All features on one server. Three requests carry acknowledgements, and may find it busy. Checks liveness.",
     set: { ...served, servers: 1, requests: 3, outstanding: 2, liveness: true },
+  },
+  {
+    name: "served-three",
+    about: "Like served, but with three servers, of which server 0 is removed. Servers restart and messages are lost.",
+    set: { ...served, restarts: 1, losses: 1 },
+    full: true,
+  },
+  {
+    name: "served-large",
+    about: "All features on five servers, with two clients, a membership change and every kind of fault.",
+    set: {
+      extension: "served",
+      servers: 5,
+      clients: 2,
+      requests: 2,
+      outstanding: 2,
+      window: 2,
+      timeouts: 9,
+      restarts: 2,
+      losses: 2,
+      duplications: 2,
+    },
+    simulateOnly: true,
   },
   {
     name: "large",

@@ -117,7 +117,11 @@ const membersFollowFromLog = alwaysEach<LogView, ServerView>(
     const change = view.executionUpTo(executed).since;
     const expected = { members: change === null ? view.reference.first : view.reference.next, since: change ?? 0 };
     if (!sameValue({ members, since }, expected))
-      return violation(`${name} has the wrong members after the slots before ${executed}`, { members, since, expected });
+      return violation(`${name} has the wrong members after the slots before ${executed}`, {
+        members,
+        since,
+        expected,
+      });
     if (executed >= since) return undefined;
     return violation(`${name} is at slot ${executed}, but should have skipped to slot ${since}`);
   },

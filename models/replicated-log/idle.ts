@@ -8,22 +8,21 @@ export function idleIn(options: Options): readonly string[] {
   const hasAllTimers = timeouts > 0 && impatient === "all";
   const hasLearnerTimers = hasAllTimers || (timeouts > 0 && impatient === "learners");
   // A follower asks for a slot only if it can learn a later one first, and its timer can then fire.
-  const asks = servers > 1 && (clients * requests > 1 || hasMembers) && late === "nothing" && hasLearnerTimers;
-  const joins = hasMembers && timeouts > 1;
-  const asksAfterAChange = options.extension === "members";
-  const isBehind = timeouts > 0 || losesVotes(options) || (has(options, "leaving") && servers > 2);
+  const hasSeveralSlots = clients * requests > 1 || has(options, "sessions");
+  const asks = servers > 1 && hasSeveralSlots && late === "nothing" && hasLearnerTimers;
+  const refersToOldSlots = timeouts > 0 || losesVotes(options) || (servers > 1 && late === "nothing");
   const idle = {
     "server: timeout": timeouts === 0 || impatient === "learners",
     "client: resend": !hasAllTimers,
     // All fields of a client are durable.
     "client: restart": restarts > 0 && options.extension !== "served",
-    "server: ask": has(options, "catching-up") && !asksAfterAChange && !asks,
-    "server: missing": has(options, "catching-up") && !asksAfterAChange && !asks,
-    "server: snapshot": hasSnapshots && !isBehind,
+    "server: ask": has(options, "catching-up") && !asks && !(hasMembers && timeouts > 0),
+    "server: missing": has(options, "catching-up") && !asks && !(hasMembers && timeouts > 0),
+    "server: snapshot": hasSnapshots && !refersToOldSlots,
     "server: recover": (hasSnapshots || has(options, "recovery")) && !losesVotes(options),
     "server: recover (timer)": has(options, "recovery") && !(losesVotes(options) && timeouts > 0),
     "server: known": has(options, "recovery") && !losesVotes(options),
-    "server: join": hasMembers && !joins,
+    "server: join": hasMembers && timeouts < 2,
     "server: tell": hasMembers && !hasAllTimers,
     "server: leave": has(options, "leaving") && (servers === 1 || !hasLearnerTimers),
     // A client ignores the refusal of a busy leader.

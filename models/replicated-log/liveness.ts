@@ -53,7 +53,8 @@ const goals: readonly Goal[] = [
     name: "executed-slots-are-discarded",
     about: "Every server replaces the slots that it has executed with a snapshot.",
     feature: "snapshots",
-    isReached: ({ learners }) => learners.every(({ learned, executed }) => learned.every(({ slot }) => slot >= executed)),
+    isReached: ({ learners }) =>
+      learners.every(({ learned, executed }) => learned.every(({ slot }) => slot >= executed)),
   },
   {
     name: "replacements-recover",
@@ -68,7 +69,8 @@ const goals: readonly Goal[] = [
     feature: "sessions",
     needsElections: true,
     isReached: (view) =>
-      clientsHaveFinished(view) && view.learners.some(({ caches }) => caches.every(({ replies }) => replies.length === 0)),
+      clientsHaveFinished(view) &&
+      view.learners.some(({ caches }) => caches.every(({ replies }) => replies.length === 0)),
   },
   {
     name: "new-members-take-over",

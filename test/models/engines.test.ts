@@ -13,10 +13,13 @@ const services = [lock, outbox, payments].flatMap(Object.values).filter((each): 
 
 /** Diagrams take minutes on these. One has a deep bug in a huge space, and in the other every tick reads all nodes. */
 const TOO_SLOW = ["replicated-log/members-without-the-past", "leader-election/slower-messages"];
+/** Only diagrams can hold this one. */
+const TOO_LARGE = ["replicated-log/served-three"];
+const skipped = [...TOO_SLOW, ...TOO_LARGE];
 
 const configurations = [...models, ...(isFull ? services : [])].flatMap((model) =>
   model.configurations
-    .filter(({ name, simulateOnly }) => !simulateOnly && !TOO_SLOW.includes(`${model.modelName}/${name}`))
+    .filter(({ name, simulateOnly }) => !simulateOnly && !skipped.includes(`${model.modelName}/${name}`))
     .slice(0, isFull ? undefined : 1)
     .map(({ name }) => [`${model.modelName}/${name}`, () => model.configured(name)] as const),
 );

@@ -1,38 +1,15 @@
 // Property-tests the models at sizes that no search can finish. SYNOD_FULL makes many more runs.
 import fc from "fast-check";
-import { type Checkable, type Event, over, simulate } from "synod";
+import { type Checkable, type Event, simulate } from "synod";
 import { schedules } from "synod/fast-check";
-import {
-  chosenIsRecoverable,
-  type RecoverabilityView,
-  type TruncationView,
-  truncatesBehindSnapshot,
-} from "synod/properties";
 import { describe, expect, test } from "vitest";
 import { models } from "../../models/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import type { Options } from "../../models/replicated-log/configurations.ts";
 import { replicatedLog } from "../../models/replicated-log/index.ts";
-import { type LogState, viewOf } from "../../models/replicated-log/view.ts";
 
 const isFull = process.env.SYNOD_FULL !== undefined;
 const seed = 1;
 const numRuns = isFull ? 3000 : 40;
-
-/** `replicated-log` has no properties for GC safety, so this adds those from the catalogue. */
-function withGcSafety(model: Checkable): Checkable {
-  const logView = viewOf(model.parameters as Options);
-  const gcView = (state: LogState): RecoverabilityView & TruncationView => {
-    const view = logView(state);
-    const replicas = view.acceptors.map(({ name, votes, base, executed }) => {
-      // A server truncates its log in the step in which it takes the snapshot.
-      return { name, votes, base, executed, position: base, slots: votes.map(({ slot }) => slot), isRecovering: false };
-    });
-    return { replicas, quorum: view.quorum, chosen: view.chosen };
-  };
-  const added = over<LogState, ReturnType<typeof gcView>>(gcView, [chosenIsRecoverable, truncatesBehindSnapshot]);
-  return { ...model, properties: [...model.properties, ...added] };
-}
 
 interface Subject {
   readonly name: string;
@@ -43,6 +20,15 @@ interface Subject {
 }
 
 const faults = ["timeout", "restart", "lose", "duplicate"] as const;
+
+const ofTheLog: Subject["guarantees"] = [
+  ["agreement", "reports-nothing", ["agreement"]],
+  ["integrity", "half-is-enough", ["votes-only-for-requests", "learns-only-chosen"]],
+  ["in-order execution", "executes-over-a-gap", ["executes-in-order", "executes-only-chosen"]],
+  ["exactly-once replies", "forgets-replies", ["exactly-once", "keeps-replies", "clients-get-their-replies"]],
+  // No seeded bug of this model truncates too much, but this one also loses the votes for a chosen value.
+  ["GC safety", "votes-not-on-disk", ["chosen-is-recoverable", "truncates-behind-snapshot"]],
+];
 
 const subjects: readonly Subject[] = [
   {
@@ -59,32 +45,16 @@ const subjects: readonly Subject[] = [
   },
   {
     name: "replicated-log",
-    build: (bug) => withGcSafety(replicatedLog.configured("large", { bug })),
+    build: (bug) => replicatedLog.configured("large", { bug }),
     faults,
-    guarantees: [
-      ["agreement", "reports-nothing", ["agreement"]],
-      ["integrity", "half-is-enough", ["votes-only-for-requests", "learns-only-chosen", "once-chosen-always-chosen"]],
-      ["in-order execution", "executes-over-a-gap", ["executes-only-chosen", "state-follows-from-log"]],
-      [
-        "exactly-once replies",
-        "forgets-replies",
-        ["state-follows-from-log", "keeps-replies", "clients-get-their-replies"],
-      ],
-      // No seeded bug of this model truncates too much, but this one also loses the votes for a chosen value.
-      ["GC safety", "votes-not-on-disk", ["chosen-is-recoverable", "truncates-behind-snapshot"]],
-    ],
+    guarantees: ofTheLog,
   },
   {
-    // Once votes can be destroyed, their history does not determine the log. The properties for exactly-once replies
-    // and GC safety need that history.
+    // With `ownVotes=apart`, a lost disk can lose a chosen value (see replicated-log/known-faults.test.ts).
     name: "replicated-log with a lost disk",
-    build: (bug) => replicatedLog.configured("large", { extension: "all", bug }),
+    build: (bug) => replicatedLog.configured("large", { extension: "all", ownVotes: "at once", bug }),
     faults: [...faults, "destroy"],
-    guarantees: [
-      ["agreement", "reports-nothing", ["agreement"]],
-      ["integrity", "half-is-enough", ["votes-only-for-requests", "learns-only-chosen"]],
-      ["in-order execution", "executes-over-a-gap", ["executes-only-chosen", "equal-logs-equal-states"]],
-    ],
+    guarantees: ofTheLog,
   },
 ];
 

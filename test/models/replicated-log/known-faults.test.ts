@@ -9,7 +9,7 @@ import type { Options } from "../../../models/replicated-log/parameters.ts";
 async function agreementAfter(options: Partial<Options>, steps: string) {
   const model = replicatedLog({ extension: "served", ...options });
   const { onwards } = scenario(model.system, steps);
-  const { properties } = await check({ ...model, system: onwards, expect: { violates: "agreement" } }, { maxDepth: 1 });
+  const { properties } = await check({ ...model, system: onwards, expect: { violates: "agreement" } }, { maxDepth: 0 });
   return properties.find(({ name }) => name === "agreement")?.status;
 }
 

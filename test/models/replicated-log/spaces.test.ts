@@ -18,19 +18,29 @@ const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]
   takeover: [17_096, 18],
   gap: [410_568, 24],
   "two-takeovers": [2_263_137, 29],
+  "third-leader": [10_518, 24],
+  "re-election": [233, 18],
+  reordering: [178, 9],
   impatience: [37_296, 18],
   restart: [80_596, 20],
   "votes-apart": [74_106, 23],
   "catching-up": [71_080, 21],
+  loss: [317, 14],
   snapshots: [534_036, 23],
   "snapshots-restart": [176, 11],
+  "snapshots-behind": [338, 21],
   recovery: [237_072, 22],
+  "recovery-restart": [5435, 15],
+  "recovery-retry": [60_730, 19],
   "recovery-and-snapshots": [3_594_906, 26],
   sessions: [258, 11],
   "too-many-sessions": [9438, 13],
   members: [98_352, 27],
   "members-restart": [516_147, 29],
   "members-three-clients": [32_518_048, 37],
+  served: [9629, 33],
+  "served-refusals": [2752, 22],
+  "served-pipelining": [375, 24],
 };
 
 /** The length of the shortest counterexample for each bug. */
@@ -65,6 +75,11 @@ test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct <
   },
 );
 
+test.runIf(isFull)("replicated-log/served-three has the expected size and all properties hold", async () => {
+  const result = await check(replicatedLog.configured("served-three"), { engine: "diagrams" });
+  expect(result).toMatchObject({ verdict: "held", distinct: 61_951_166_735, notIdle: [] });
+});
+
 test.each(Object.entries(lengths).filter(([, length]) => isFull || length < 9))(
   "%s is caught after %i steps",
   async (name, length) => {
@@ -75,7 +90,7 @@ test.each(Object.entries(lengths).filter(([, length]) => isFull || length < 9))(
 );
 
 test("every configuration has an expected result, and every bug breaks one rule", () => {
-  expect([...Object.keys(spaces), ...Object.keys(lengths)]).toEqual(
+  expect([...Object.keys(spaces), "served-three", ...Object.keys(lengths)]).toEqual(
     replicatedLog.configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name),
   );
   for (const { breaks } of Object.values(bugs)) expect(Object.keys(breaks)).toHaveLength(1);
