@@ -1,6 +1,6 @@
 /**
- * The specification that servers are compared with. It derives the log from the history of votes, and says what a single
- * machine would do with that log. It shares no code with the servers.
+ * The specification that servers are compared with. It derives the log from the history of votes, and says what a
+ * single machine would do with that log. It uses none of the servers' handlers.
  */
 import { type CastVote, chosenBy, type Decision } from "synod/properties";
 import { majority } from "../basic-paxos/quorum.ts";

@@ -58,7 +58,7 @@ const lengths: Readonly<Record<BugName, number>> = {
   "votes-not-on-disk": 10,
   "promise-not-on-disk": 10,
   "answers-for-the-forgotten": 11,
-  "recovers-from-one": 15,
+  "recovers-from-one": 14,
   "numbers-begin-again": 9,
   "members-count-at-once": 10,
   "members-without-the-past": 16,
