@@ -4,15 +4,8 @@
  * the log, so every server evicts the same replies.
  */
 import type { NodeDefinition } from "synod";
-import type { Message, Request } from "../models/replicated-log/messages.ts";
-import {
-  onRequest,
-  type Rules,
-  type Server,
-  type ServerOptions,
-  soundRules,
-  type Voted,
-} from "../models/replicated-log/server.ts";
+import type { Message, Request } from "./messages.ts";
+import { onRequest, type Rules, type Server, type ServerOptions, soundRules, type Voted } from "./server.ts";
 
 interface Acknowledging {
   readonly acknowledged?: number | undefined;
