@@ -35,6 +35,9 @@ const TIMERS = {
   recover: { after: 100, atMost: 1000, until: [] },
 };
 
+/** The servers that wrote journal format 1 lacked two rules, so their steps must be replayed without them. */
+const RULES_OF_VERSION_1: Bug["breaks"] = { mayDecide: () => true, mayTakeOver: () => true };
+
 /** Describes the server's status for the operational log. */
 function describe(self: Server & Recovering, index: number, commands: object): string {
   const { leadership, chosen, executed, unheard } = self;
@@ -77,10 +80,15 @@ export function serveWith<State, All extends Commands<State>>(
     says: (state: Server & Recovering) => describe(state, self, log.commands),
     measure,
     inPlace: true,
+    earlierVersions: { 1: serverOf(log, servers.length, undefined, { ...RULES_OF_VERSION_1, ...broken }) },
   });
 }
 
 /** Returns the system definition that `synod follow` needs to validate the servers' journals. */
 export function journalsOf<State, All extends Commands<State>>(log: ReplicatedLog<State, All>): HostedSystem {
-  return { name: "replicated-log", inPlace: true, nodeOf: (_self, { length }) => serverOf(log, length) };
+  return {
+    name: "replicated-log",
+    inPlace: true,
+    nodeOf: (_self, { length }, version) => serverOf(log, length, undefined, version === 1 ? RULES_OF_VERSION_1 : {}),
+  };
 }

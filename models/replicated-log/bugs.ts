@@ -139,6 +139,20 @@ export const bugs = {
     from: "a-request-is-answered",
     breaks: { hasRecovered: ({ unheard }) => unheard.size < 2 },
   },
+  "decides-without-own-vote": {
+    about: "A leader decides before it has voted, so a replaced server cannot recover a vote that was counted.",
+    topic: "failure recovery",
+    violates: "chosen-is-recoverable",
+    needs: { late: "learn and request", ownVotes: "apart", extension: "recovery" },
+    breaks: { mayDecide: () => true },
+  },
+  "leads-while-recovering": {
+    about: "The replacement for a destroyed server takes over after a membership change, before it has recovered.",
+    topic: "failure recovery",
+    violates: "leads-only-when-entitled",
+    needs: { servers: 2, window: 1, extension: "served" },
+    breaks: { mayTakeOver: () => true },
+  },
   "numbers-begin-again": {
     about: "Every session numbers its requests from 1, so delayed duplicates are accepted by a later session.",
     topic: "request IDs",

@@ -107,7 +107,7 @@ const sound: readonly Configuration<typeof parameters>[] = [
   {
     name: "recovery-restart",
     about: "Any one server is destroyed and replaced, and any one restarts. Checks liveness.",
-    set: { restarts: 1, late: "learn and request", extension: "recovery", liveness: true },
+    set: { restarts: 1, late: "learn and request", ownVotes: "apart", extension: "recovery", liveness: true },
   },
   {
     name: "recovery-retry",

@@ -8,6 +8,7 @@ import { type Address, type Delivery, type Draft, type NodeDefinition, type Node
 import { ownerOf } from "../basic-paxos/epoch.ts";
 import type { Missing } from "./catching-up.ts";
 import type { Message, Slot } from "./messages.ts";
+import type { Recovering } from "./recovery.ts";
 import {
   isWaiting,
   onAccepted,
@@ -108,6 +109,8 @@ export const memberRules = {
    * change.
    */
   hasCaughtUp: ({ snapshot }: Snapshotting, slot: Slot, alpha: number): boolean => slot < snapshot.executed + alpha,
+  /** A replacement that is still recovering might lead in an epoch that the destroyed server has already used. */
+  mayTakeOver: ({ unheard }: Partial<Recovering>): boolean => unheard === undefined || unheard.size === 0,
 };
 
 /** Extends a `serverWithMembers` that also takes snapshots. */
@@ -117,7 +120,7 @@ export function changingMembers(
   const { servers, alpha, rules } = options;
   /** Wraps the handlers that can change the membership. */
   function afterwards(
-    self: Draft<Server & Snapshotting & Joining>,
+    self: Draft<Server & Snapshotting & Joining & Partial<Recovering>>,
     _: object,
     context: Delivery<Message | Missing | { readonly type: "snapshot" }, Voted>,
     plain: () => void,
@@ -128,6 +131,7 @@ export function changingMembers(
     takeSnapshot(self);
     // Otherwise a leader would keep relying on promises from the old members, or keep leading after its removal.
     self.leadership = null;
+    if (!rules.mayTakeOver(self)) return;
     const leader = ownerOf(self.promised, servers);
     const isNext = rules.mayLead(self, leader)
       ? context.index === leader

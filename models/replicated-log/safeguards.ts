@@ -23,9 +23,7 @@ export function safeguardsIn(options: Options): Properties {
   return [
     ...(losesVotes(options) ? [recoversBeforeVoting, promisesOutliveDisks] : []),
     ...(losesVotes(options) || hasMembers ? [] : [...ofPaxos, leadersCoverTheChosen]),
-    // The servers break this one if both happen, because a replacement takes over as soon as it learns of a membership
-    // change. See "Known ways to lose data" in docs/guides/replicated-log.md.
-    ...(losesVotes(options) && hasMembers ? [] : [leadsOnlyWhenEntitled]),
+    leadsOnlyWhenEntitled,
     // Otherwise a leader closes a proposal in the step in which it counts the deciding vote.
     ...(has(options, "votes apart") || options.servers > 3 ? [countsOnlyCurrentVotes] : []),
     ...(hasMembers ? [votesOnlyAfterTheChange] : []),

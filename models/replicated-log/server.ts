@@ -160,6 +160,9 @@ const onAccept: On<"accept"> = (self, { epoch, slot, value }, context, { rules }
   context.send(context.from, { type: "accepted", epoch, slot, value });
 };
 
+/** The leader waits for its own vote, from which a replaced server recovers any vote that was counted (recovery.ts). */
+const mayDecide = (voters: ReadonlySet<Address>, leader: Address): boolean => voters.has(leader);
+
 /** A quorum of votes in one epoch chooses the value. */
 export const onAccepted: On<"accepted"> = (self, { epoch, slot, value }, context, { servers, rules }) => {
   // Count only votes for the current epoch; otherwise votes from two epochs could add up to a quorum.
@@ -167,6 +170,7 @@ export const onAccepted: On<"accepted"> = (self, { epoch, slot, value }, context
   const proposal = self.leadership.open.get(slot);
   if (proposal === undefined) return; // already closed by the leader's own `learn`
   proposal.voters.add(context.from);
+  if (!rules.mayDecide(proposal.voters, context.self)) return;
   if (rules.isQuorum(proposal.voters, servers)) toAll({ type: "learn", slot, value }, context);
 };
 
@@ -250,6 +254,7 @@ export const soundRules = {
   isLater,
   adopt,
   mayVote,
+  mayDecide,
   onDisk,
   canExecute,
   isNew,

@@ -44,6 +44,8 @@ export function followJournals(system: HostedSystem, paths: readonly string[], o
   };
   for (const member of inOrder(members)) {
     const line = member.next as JournalLine;
+    const { node } = member;
+    if (line.version !== undefined) node.definition = system.nodeOf(node.identity.address, node.nodes, line.version);
     const fault = faultIn(line, member, members);
     if (fault !== undefined) return refused(member, fault);
     member.next = undefined;
@@ -149,7 +151,8 @@ function membersOf(system: HostedSystem, paths: readonly string[]): Member[] {
       throw new SynodError("cannotRead", `the journal of ${self} begins after the loss of its disk`, {
         hint: "Start the node once with `compactAfter: 1`: a journal that begins with a state can be followed.",
       });
-    return new Member(new HostedNode(system.nodeOf(self, nodes), self, nodes, system.inPlace), first, reader);
+    const definition = system.nodeOf(self, nodes, first.version);
+    return new Member(new HostedNode(definition, self, nodes, system.inPlace), first, reader);
   });
 }
 

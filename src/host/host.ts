@@ -62,6 +62,8 @@ export interface HostOptions extends NetworkOptions {
    * hold only one reference to each Map, Set, array and object they mutate, and handlers must not return a value.
    */
   readonly inPlace?: boolean;
+  /** The node as it behaved when an earlier journal format was current, by version. It only replays such journals. */
+  readonly earlierVersions?: Readonly<Record<number, AnyNode>>;
 }
 
 const DEFAULT_TIMEOUT: Patience = { after: 200, atMost: 5000 };
@@ -258,13 +260,18 @@ class Host {
     for (const { event, sentIn = 0 } of lines)
       if (event?.kind === "deliver" && sentIn >= RENEWED) this.renewed.add(event.from);
     const known = lines.findLastIndex(({ state }) => state !== undefined);
-    for (const { n, event, sends, state } of lines.slice(Math.max(known, 0))) {
+    const replayed = lines.slice(Math.max(known, 0));
+    // Each process starts with a line that has its version, so all of these lines have the same one.
+    const { definition } = this.node;
+    this.node.definition = this.options.earlierVersions?.[replayed[0]?.version ?? NEWEST] ?? definition;
+    for (const { n, event, sends, state } of replayed) {
       if (state !== undefined) Object.assign(this.node, { state, count: n });
       else if (event !== undefined && digestOf(this.node.take(event) ?? []) !== sends)
         throw new SynodError("cannotRead", `event ${n} in the journal of ${event.node} has a different result now`, {
           hint: "The code has changed since the journal was written. Run the old version again and stop it with close().",
         });
     }
+    this.node.definition = definition;
   }
 
   /** Takes a step and returns whether the event had any effect. */

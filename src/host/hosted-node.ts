@@ -22,8 +22,11 @@ import { reactInPlace } from "./in-place.ts";
 export interface HostedSystem {
   /** The name of the model. */
   readonly name: string;
-  /** Returns the definition of the node at `self`, given the addresses of all nodes. */
-  nodeOf(self: Address, all: readonly Address[]): AnyNode;
+  /**
+   * Returns the definition of the node at `self`, given the addresses of all nodes. `version` is the format version of
+   * the journal lines to replay, and defaults to the newest.
+   */
+  nodeOf(self: Address, all: readonly Address[], version?: number): AnyNode;
   /** See `inPlace` in `HostOptions`. */
   readonly inPlace?: boolean;
 }
@@ -58,7 +61,8 @@ export class HostedNode {
   state: Value;
   /** The number of the last step. */
   count = 0;
-  readonly definition: AnyNode;
+  /** It is replaced while lines of an earlier format version are replayed. */
+  definition: AnyNode;
   readonly identity: Identity;
   /** The addresses of all nodes with an endpoint. */
   readonly nodes: readonly Address[];

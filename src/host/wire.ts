@@ -17,7 +17,7 @@ import { Network, type NetworkOptions } from "./network.ts";
  * rolling upgrades remain possible.
  */
 const OLDEST = 1;
-export const NEWEST = 1;
+export const NEWEST = 2;
 
 /** The maximum message length in characters, and the maximum number of bytes buffered for a slow receiver. */
 const LONGEST = 1 << 28;

@@ -23,7 +23,7 @@ const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]
   reordering: [178, 9],
   impatience: [37_296, 18],
   restart: [80_596, 20],
-  "votes-apart": [74_106, 23],
+  "votes-apart": [74_931, 23],
   "catching-up": [71_080, 21],
   loss: [317, 14],
   snapshots: [534_036, 23],

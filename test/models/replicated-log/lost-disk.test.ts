@@ -1,5 +1,4 @@
-// Two runs in which the served log breaks agreement after a disk loss. docs/guides/replicated-log.md lists both under
-// "Known ways to lose data". When one is fixed, its scenario can no longer be executed.
+// Two runs in which the served log would break agreement after a disk loss, but for one rule each.
 import { check, scenario } from "synod";
 import { expect, test } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
@@ -19,7 +18,7 @@ const firstElection = `
   server 1 -> server 0  promise
 `;
 
-test("a value that is chosen without the leader's own vote is lost with a disk", async () => {
+test("a value is chosen only with the leader's own vote, or it could be lost with a disk", async () => {
   const steps = `${firstElection}
     client 0 -> server 0  request
     server 0 -> server 1  accept
@@ -39,10 +38,12 @@ test("a value that is chosen without the leader's own vote is lost with a disk",
     server 1 -> server 1  accept
     server 1 -> server 0  accept
   `;
-  expect(await agreementAfter({ clients: 2, timeouts: 1 }, steps)).toBe("violated");
+  const options = { clients: 2, timeouts: 1 };
+  expect(await agreementAfter({ ...options, bug: "decides-without-own-vote" }, steps)).toBe("violated");
+  await expect(agreementAfter(options, steps)).rejects.toMatchObject({ code: "SYN022" });
 });
 
-test("a replacement that learns of a membership change reuses an epoch of the destroyed server", async () => {
+test("a replacement that learns of a membership change does not reuse an epoch of the destroyed server", async () => {
   const steps = `${firstElection}
     client 0 -> server 0  request
     server 0 -> server 0  accept
@@ -85,5 +86,7 @@ test("a replacement that learns of a membership change reuses an epoch of the de
     server 1 -> server 1  accept
     server 1 -> server 2  accept
   `;
-  expect(await agreementAfter({ requests: 2, window: 1, timeouts: 1, duplications: 2 }, steps)).toBe("violated");
+  const options = { requests: 2, window: 1, timeouts: 1, duplications: 2 };
+  expect(await agreementAfter({ ...options, bug: "leads-while-recovering" }, steps)).toBe("violated");
+  await expect(agreementAfter(options, steps)).rejects.toMatchObject({ code: "SYN022" });
 });
