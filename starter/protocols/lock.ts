@@ -25,6 +25,7 @@ const client = defineNode<Client, Message>({
   initial: () => ({ phase: "idle" }),
   // Actions are steps that a client may take on its own whenever they are enabled.
   actions: {
+    // synod-dismiss: a client that could ask repeatedly would make the state space infinite, so no check would pass.
     ask: {
       enabled: ({ phase }) => phase === "idle",
       run(self, { send }) {
@@ -89,8 +90,8 @@ export const lock = defineModel({
   build: ({ clients }) => ({
     system: actorSystem({
       nodes: { client: Array.from({ length: clients }, () => client), server: [server] },
-      // Each message is delivered exactly once, in any order.
-      network: bag({ noop: "leave" }),
+      // Each message is delivered exactly once, in any order, even if the receiver ignores it.
+      network: bag({ noop: "consume" }),
     }),
     properties: [
       mutualExclusion,

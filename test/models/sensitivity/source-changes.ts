@@ -337,6 +337,14 @@ const lock: ChangedModel = {
       fails: "mutual-exclusion",
     },
     {
+      what: "a request for a busy lock is dropped",
+      file: "starter/protocols/lock.ts",
+      right: "self.queue.push(from);",
+      wrong: "",
+      configuration: "",
+      fails: "everybody-can-finish",
+    },
+    {
       what: "a release is ignored",
       file: "starter/protocols/lock.ts",
       right: "self.holder = self.queue.shift() ?? null;",
