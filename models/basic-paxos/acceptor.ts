@@ -51,7 +51,7 @@ export interface AcceptorOptions {
 
 export function acceptor({ learning, nacks, rules }: AcceptorOptions) {
   const refuse = ({ promised }: Acceptor, { from, send }: Delivery<Message>) => {
-    // Otherwise acceptors would always send nacks, which only helps proposers and has no other effect.
+    // synod-dismiss: always sending nacks is safe too, since they only help proposers to pick their next epoch.
     if (nacks) send(from, { type: "nack", promised });
   };
 

@@ -26,6 +26,7 @@ export interface Bug {
   readonly breaks: Partial<Rules>;
 }
 
+// synod-dismiss: these rules are not the protocol. A changed bug is still caught, or is still harmless.
 export const bugs = {
   "no-promise-guard": {
     about: "An acceptor answers every prepare with a promise, even one for an earlier epoch.",

@@ -110,6 +110,11 @@ const sound: readonly PaxosConfiguration[] = [
     set: { ...votesOnly, acceptors: 4 },
   },
   {
+    name: "four-acceptors-duplication",
+    about: "One proposer needs three votes, and must recognise a duplicate that arrives after another acceptor's vote.",
+    set: { acceptors: 4, proposers: 1, epochs: 1, duplications: 1 },
+  },
+  {
     name: "five-acceptors",
     about: "Duelling proposers and five acceptors, so two quorums may share only one acceptor. No learners.",
     set: { ...votesOnly, acceptors: 5 },

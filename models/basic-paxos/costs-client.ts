@@ -12,6 +12,7 @@ export interface Client {
   reply: Value | null;
 }
 
+// synod-dismiss: no configuration has clients. They serve `synod costs`, which measures the time to the first reply.
 export const client = defineNode<Client, Message>({
   name: "client",
   initial: () => ({ reply: null }),

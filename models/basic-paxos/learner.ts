@@ -39,7 +39,7 @@ export const notifiedLearner = defineNode<Learner, Message>({
   initial: () => ({ decided: null }),
   on: {
     learn(self, { value }) {
-      // Otherwise a later result would overwrite this one, although with the same value.
+      // synod-dismiss: a later result could just as well overwrite this one, because it has the same value.
       self.decided ??= value;
     },
   },
@@ -52,14 +52,14 @@ export function countingLearner({ acceptors, rules }: { readonly acceptors: numb
     initial: () => ({ decided: null, heard: [] }),
     on: {
       accepted(self, { epoch, value }, { from }) {
-        // Otherwise the learner would keep counting and decide the same value again.
+        // synod-dismiss: a learner that kept counting would only decide the same value again.
         if (self.decided !== null) return;
         const vote = { from, epoch, value };
         self.heard = including(self.heard, vote, textOf);
         const voters = self.heard.filter((other) => rules.countTogether(other, vote)).map((other) => other.from);
         if (new Set(voters).size < majority(acceptors)) return;
         self.decided = value;
-        // Otherwise there would be more states but no new behaviour.
+        // synod-dismiss: the votes are never read again, so clearing them only saves states.
         self.heard = [];
       },
     },

@@ -7,7 +7,7 @@ export function including<T>(set: readonly T[], item: T, keyOf: (item: T) => str
   const key = keyOf(item);
   const at = positionOf(key, set, keyOf);
   const items = [...set];
-  // Otherwise there would be more states but no new behaviour.
+  // Otherwise a duplicated message would count twice towards a quorum.
   if (at === set.length || keyOf(set[at] as T) !== key) items.splice(at, 0, item);
   return items;
 }
@@ -18,6 +18,7 @@ function positionOf<T>(key: string, set: readonly T[], keyOf: (item: T) => strin
   let high = set.length;
   while (low < high) {
     const middle = (low + high) >> 1;
+    // synod-dismiss: `>` sorts in descending order, which finds duplicates just as well.
     if (keyOf(set[middle] as T) < key) low = middle + 1;
     else high = middle;
   }

@@ -191,6 +191,14 @@ const basicPaxos: ChangedModel = {
       fails: "proposers-never-go-back",
     },
     {
+      what: "only a duplicate of the latest vote is recognised",
+      file: "models/basic-paxos/ordered-set.ts",
+      right: "keyOf(set[middle] as T) < key",
+      wrong: "false",
+      configuration: "four-acceptors-duplication",
+      fails: "learns-only-chosen",
+    },
+    {
       what: "a proposer never proposes",
       file: "models/basic-paxos/proposer.ts",
       right: "attempt.promises.length < quorum",
