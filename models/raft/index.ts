@@ -52,6 +52,12 @@ export const raft = defineModel({
       set: { terms: 1, timeouts: 1, members: "change" },
     },
     {
+      name: "command-after-removal",
+      about: "Once a server has been removed, it does not count towards later commands (dissertation, 4.1).",
+      set: { terms: 1, timeouts: 1, commandsPerTerm: 3, members: "change" },
+      stages: [{ reach: "a-member-is-removed", set: { commandsPerTerm: 1 } }, {}],
+    },
+    {
       name: "several-commands",
       about: "A leader replicates two commands concurrently, and its messages may be reordered (§5.3).",
       set: { terms: 1, timeouts: 1, commandsPerTerm: 2 },

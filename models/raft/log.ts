@@ -17,6 +17,7 @@ export function isUpToDate(
   mine: Log,
 ): boolean {
   const ownTerm = lastTerm(mine);
-  // Otherwise a candidate might be rejected wrongly, or be elected without all committed entries.
+  // A weaker test could elect a candidate that lacks committed entries.
+  // synod-dismiss: a stricter test only withholds votes, which can stall elections but cannot elect the wrong server.
   return theirs.lastLogTerm > ownTerm || (theirs.lastLogTerm === ownTerm && theirs.lastLogIndex >= mine.length);
 }

@@ -44,18 +44,21 @@ export function withChangingMembers(
   const removing = (server: Address): Spontaneous<Server, Message> => ({
     enabled: (self, index) =>
       self.role === "leader" &&
-      // Otherwise a leader could remove itself, which needs additional rules (dissertation, 4.2.2).
+      // synod-dismiss: a leader could safely remove itself, because only members count towards a majority. It would
+      // then have to step down (dissertation, 4.2.2), which the model leaves out.
       server !== all[index] &&
-      // Otherwise the change might have no effect.
+      // synod-dismiss: removing a server again would only append the same membership.
       membersIn(self.log, all).includes(server) &&
-      // The model is bounded to one change per term. Otherwise, ignoring the term, there would be only one in total.
+      // One change per term ensures that a leader never has two in progress.
+      // synod-dismiss: ignoring the term is stricter, since it allows only one change in total.
       !self.log.some(({ term, members }) => term === self.currentTerm && members !== undefined) &&
       // See `soundMembership` for what happens without it.
       mayChange(self),
     run(self, { broadcast }) {
       const members = membersIn(self.log, all).filter((member) => member !== server);
+      // synod-dismiss: without the entry, this action would repeat forever, so the check would never finish.
       self.log = [...self.log, { term: self.currentTerm, command: `removal of ${server}`, members }];
-      // Otherwise the followers would not get the entry until the next heartbeat.
+      // synod-dismiss: if the entry were left out, the followers would reject the message and get it in the retry.
       broadcast("server", entriesAfter(self, self.log.length - 1));
     },
   });

@@ -84,7 +84,7 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
     timers: {
       /** Followers and candidates (§5.2): start an election if no message has arrived from a leader. */
       "election timeout": {
-        // Otherwise a leader might take over from itself.
+        // synod-dismiss: a leader that timed out would start a needless election, which is safe at any time.
         enabled: ({ role }) => role !== "leader",
         run(self, { self: me, broadcast, reached }) {
           if (self.currentTerm === terms) return reached("terms");
@@ -118,11 +118,15 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
         run(self, { broadcast, reached }) {
           const term = self.currentTerm;
           if (term > commands) return reached("commands");
+          // synod-dismiss: this count only bounds the model. Without it, the check would never finish.
           const earlier = self.log.filter((entry) => entry.term === term).length;
           if (earlier >= commandsPerTerm) return reached("commandsPerTerm");
           // Command names are unique, so that the properties can detect when one command replaces another.
+          // synod-dismiss: the protocol itself never reads them.
           const command = earlier === 0 ? `command ${term}` : `command ${term}.${earlier + 1}`;
+          // synod-dismiss: without the entry, this action would repeat forever, so the check would never finish.
           self.log = [...self.log, { term, command }];
+          // synod-dismiss: if the entry were left out, the followers would reject the message and get it in the retry.
           broadcast("server", entriesAfter(self, self.log.length - 1));
         },
       },
@@ -135,27 +139,26 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
        */
       requestVote(self, message, { from, send }) {
         join(self, message.term);
-        // The same candidate may ask again. Otherwise a lost vote could never be resent.
+        // synod-dismiss: Figure 2 lets the same candidate ask again, but in this model it asks only once per term.
         const isFree = self.votedFor === null || self.votedFor === from;
         const voteGranted = message.term === self.currentTerm && isFree && rules.mayLead(message, self.log);
         if (voteGranted) self.votedFor = from;
-        // A rejection matters only to a candidate that needs to learn of a later term. Without it, that candidate would
-        // wait for the next election.
+        // synod-dismiss: a rejection only tells a candidate of a later term, so sending more or fewer of them is safe.
         if (voteGranted || message.term < self.currentTerm)
           send(from, { type: "voted", term: self.currentTerm, voteGranted });
       },
 
       /** A candidate becomes the leader once a majority has voted for it (§5.2). */
       voted(self, { term, voteGranted }, { from }) {
-        // Otherwise the candidate would learn of a later term only from that term's leader.
+        // synod-dismiss: only a rejection can carry a later term, and ignoring it only prolongs an outdated candidacy.
         join(self, term);
-        // A rejection always carries a later term, and a delayed vote cannot form a competing majority, so the model
-        // would behave the same without it.
+        // Only votes granted in this term count. A rejection of an earlier request can carry this term too.
+        // synod-dismiss: the role check is redundant, because no two servers can get a majority in the same term.
         if (self.role !== "candidate" || term < self.currentTerm || !voteGranted) return;
         self.votes.add(from);
         if (!isMajority(self.votes, self.log)) return;
         self.role = "leader";
-        // Otherwise there would be more states but no new behaviour.
+        // synod-dismiss: a leader never reads its votes, so clearing them only saves states.
         self.votes = new Set();
       },
 
@@ -164,9 +167,9 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
         const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
         join(self, term);
         if (term < self.currentTerm)
-          // Otherwise the old leader would learn of the later term only from the new leader.
+          // synod-dismiss: the entries are refused either way. The reply only makes the old leader step down sooner.
           return send(from, { type: "appended", term: self.currentTerm, success: false, index: prevLogIndex });
-        // Otherwise a candidate would keep waiting for votes that went to the leader.
+        // synod-dismiss: a candidate that carried on could not win, because a majority has voted for this leader.
         self.role = "follower";
         if (termAt(self.log, prevLogIndex) !== prevLogTerm)
           return send(from, { type: "appended", term, success: false, index: prevLogIndex });
@@ -174,9 +177,9 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
         const conflict = entries.findIndex((entry, at) => termAt(self.log, prevLogIndex + at + 1) !== entry.term);
         if (conflict >= 0) self.log = [...self.log.slice(0, prevLogIndex), ...entries];
         const index = prevLogIndex + entries.length;
-        // Messages always extend to the end of the leader's log, so the result would be `leaderCommit` without it too.
+        // synod-dismiss: messages always extend to the end of the leader's log, so `leaderCommit` is at most `index`.
         self.commitIndex = Math.max(self.commitIndex, Math.min(leaderCommit, index));
-        // Otherwise heartbeats would be acknowledged too, which gives the leader no new information.
+        // synod-dismiss: acknowledging heartbeats, as Figure 2 does, is safe too. Leaving it out saves states.
         if (entries.length > 0) send(from, { type: "appended", term, success: true, index });
       },
 
@@ -185,7 +188,7 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
        * §5.4). The next heartbeat announces the new commit index.
        */
       appended(self, { term, success, index }, { self: me, from, send, record }) {
-        // Otherwise a deposed leader would keep sending messages that are rejected.
+        // synod-dismiss: only a rejection can carry a later term. A leader that ignored the term would retry in vain.
         join(self, term);
         // A rejection carries the follower's term, so a deposed leader can get one from the current term. Without the
         // role check, it would answer with its own entries as if it led that term.
@@ -195,14 +198,17 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
         // end of a log that has since been truncated, so clamp the index. Otherwise a follower would treat a missing
         // entry as a match and apply stale entries.
         if (!success)
+          // synod-dismiss: the clamp is needed for safety, but the run that shows it is too long to search for. It is
+          // a scenario in the tests instead: `npx vitest run test/models/raft -t "a late rejection"`.
           return index > 0 ? send(from, entriesAfter(self, Math.min(index - 1, self.log.length))) : undefined;
-        // Otherwise a stale reply would lower the match index and delay commits.
+        // synod-dismiss: a stale reply would lower the match index to one that is still true, and only delay commits.
         if (index > (self.matchIndex.get(from) ?? 0)) self.matchIndex.set(from, index);
         const isCommitted = (entry: Entry, at: number) =>
           // See `soundRules` for what happens without it.
           rules.mayCount(entry.term, self.currentTerm) && isMajority(holdersOf(self, me, at + 1), self.log);
         const last = self.log.findLastIndex(isCommitted) + 1;
         // Otherwise a leader would recommit entries that were committed while it was a follower.
+        // synod-dismiss: `<` is equivalent, because the rest does nothing if the two are equal.
         if (last <= self.commitIndex) return;
         for (let each = self.commitIndex + 1; each <= last; each++)
           record({ index: each, entry: self.log[each - 1], term: self.currentTerm });

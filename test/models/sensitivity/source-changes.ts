@@ -88,6 +88,14 @@ const raft: ChangedModel = {
       fails: "commits-with-its-members",
     },
     {
+      what: "a command restores the original membership",
+      file: "models/raft/membership.ts",
+      right: "({ members }) => members !== undefined",
+      wrong: "() => true",
+      configuration: "command-after-removal",
+      fails: "commits-with-its-members",
+    },
+    {
       what: "a deposed leader answers a rejection",
       file: "models/raft/server.ts",
       right: 'self.role !== "leader"',
