@@ -10,6 +10,7 @@ describe("distinct states", () => {
     ["broadcast", 49_383],
     ["two-leaders", 126_954],
     ["unanimous", 75_240],
+    ["four-acceptors-duplication", 14_377],
   ];
 
   test.each([["", 75_240], ["alone", 279], ["nacks-three-epochs", 14_198], ...(process.env.SYNOD_FULL ? large : [])])(
