@@ -88,6 +88,14 @@ const raft: ChangedModel = {
       fails: "commits-with-its-members",
     },
     {
+      what: "a command restores the original membership",
+      file: "models/raft/membership.ts",
+      right: "({ members }) => members !== undefined",
+      wrong: "() => true",
+      configuration: "command-after-removal",
+      fails: "commits-with-its-members",
+    },
+    {
       what: "a deposed leader answers a rejection",
       file: "models/raft/server.ts",
       right: 'self.role !== "leader"',
@@ -189,6 +197,14 @@ const basicPaxos: ChangedModel = {
       wrong: "true",
       configuration: "nacks-three-epochs",
       fails: "proposers-never-go-back",
+    },
+    {
+      what: "only a duplicate of the latest vote is recognised",
+      file: "models/basic-paxos/ordered-set.ts",
+      right: "keyOf(set[middle] as T) < key",
+      wrong: "false",
+      configuration: "four-acceptors-duplication",
+      fails: "learns-only-chosen",
     },
     {
       what: "a proposer never proposes",
@@ -335,6 +351,14 @@ const lock: ChangedModel = {
       wrong: "isFree = true",
       configuration: "",
       fails: "mutual-exclusion",
+    },
+    {
+      what: "a request for a busy lock is dropped",
+      file: "starter/protocols/lock.ts",
+      right: "self.queue.push(from);",
+      wrong: "",
+      configuration: "",
+      fails: "everybody-can-finish",
     },
     {
       what: "a release is ignored",
