@@ -97,8 +97,9 @@ export class Analysis {
     const { source, edit } = this.changes[index] as Change;
     const mutant = new Mutant(this.program, this.original, source, edit);
     const verdict = await routineCheck(mutant, this.baselines, new Budget(this.seconds.routine, this.signal));
-    if (verdict.status !== "survived") return verdict;
+    if (verdict.status === "caught") return verdict;
     const proof = await this.larger.proofFor(mutant, new Budget(this.seconds.larger, this.signal));
+    if (verdict.status === "undecided") return { ...verdict, ...(proof && { proof }) };
     if (proof !== undefined) return { status: "proven", proof };
     const { difference, facts } = verdict;
     if (difference === undefined) return this.unexercised(mutant);
@@ -171,12 +172,13 @@ function planOf(
   const reasons = new Map<number, string>();
   const comments = sources.flatMap((source) =>
     dismissalsIn(source).flatMap(({ line, reason, from, to }): DismissalComment[] => {
-      const mutants = changes.flatMap(({ source: own, edit }, at) =>
-        own === source && edit.syntax.line >= from && edit.syntax.line <= to ? [at] : [],
+      const mutants = changes.flatMap(({ source: file, edit }, at) =>
+        file === source && edit.syntax.line >= from && edit.syntax.line <= to ? [at] : [],
       );
       if (reason !== "") for (const at of mutants) reasons.set(at, reason);
       // With a selection of lines, a comment may apply to mutants that were not checked.
-      const isSelected = places.every((place) => place.path !== source.path || (place.from <= from && place.to >= to));
+      const own = places.filter(({ path }) => path === source.path);
+      const isSelected = own.length === 0 || own.some((place) => place.from <= from && place.to >= to);
       return isSelected ? [{ file: fileOf(source, folder), line, hasReason: reason !== "", mutants }] : [];
     }),
   );

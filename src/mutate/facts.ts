@@ -1,4 +1,4 @@
-/** Collects the local states that nodes take, and the steps between them. Proposed invariants are derived from these. */
+/** Collects the local states of nodes and the steps between them, from which invariants are proposed. */
 import { memoised } from "../define/memo.ts";
 import type { Checkable } from "../define/model.ts";
 import type { Effect, System } from "../define/system.ts";

@@ -75,7 +75,7 @@ function handlersIn(original: Original, sound: readonly Baseline[], all: readonl
   // Methods of the same name may be unrelated, or be the replacements that seeded bugs use.
   const isUnrelatedMethod = (syntax: SyntaxNode, file: readonly SyntaxNode[]) =>
     [...around(syntax)].some(({ node }) => node.type === "ObjectExpression") &&
-    !file.some((each) => handlers.has(each));
+    (hasRun(syntax, "steps", all) || !file.some((each) => handlers.has(each)));
   const helpers = files
     .flatMap((file) => file.filter((each) => isFunction(each) && !isAssembly(each) && !isUnrelatedMethod(each, file)))
     .filter((each) => !hasRun(each, "elsewhere", all));

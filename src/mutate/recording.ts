@@ -1,6 +1,6 @@
 /**
- * Records the steps that a search computes. A group's steps depend only on the values it reads, so if a mutant gives the
- * same answer to every recorded call, its state space is exactly that of the original, and it need not be searched.
+ * Records the steps that a search computes. A group's steps depend only on the values it reads. So if a mutant gives
+ * the same answer to every recorded call, it has exactly the state space of the original, and need not be searched.
  */
 import type { Checkable } from "../define/model.ts";
 import {

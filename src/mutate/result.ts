@@ -64,8 +64,8 @@ export type Outcome =
   | { readonly status: "unnoticed"; readonly difference: string; readonly proposal?: Proposal }
   /** No step in any checked configuration has a different effect. */
   | { readonly status: "unexercised"; readonly reason: string; readonly neverRuns: boolean }
-  /** The check of the mutant did not finish within its budget. */
-  | { readonly status: "undecided"; readonly configuration: string };
+  /** The check of the mutant did not finish within its budget. It may still be known to fail in a larger one. */
+  | { readonly status: "undecided"; readonly configuration: string; readonly proof?: Proof };
 
 export type Status = Outcome["status"];
 
@@ -94,9 +94,11 @@ export interface Plan {
   readonly comments: readonly DismissalComment[];
 }
 
+export const proofOf = (outcome: Outcome): Proof | undefined => ("proof" in outcome ? outcome.proof : undefined);
+
 /** A comment cannot dismiss a change that is known to break a property. */
-export const isDismissed = ({ status, dismissed }: MutantResult): boolean =>
-  dismissed !== undefined && status !== "proven" && status !== "caught";
+export const isDismissed = (result: MutantResult): boolean =>
+  result.dismissed !== undefined && result.status !== "caught" && proofOf(result) === undefined;
 
 /** Returns whether a mutant needs attention. */
 export const isOpen = (result: MutantResult): boolean => result.status !== "caught" && !isDismissed(result);

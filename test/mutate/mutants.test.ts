@@ -268,6 +268,30 @@ export default defineModel({ name: "bank", about: "pays", build: () => ({
     `);
   });
 
+  test("an undecided mutant that fails in a larger configuration cannot be dismissed", () => {
+    const model = `
+import { action, always, defineModel, integer, transitionSystem, violation } from "synod";
+// synod-dismiss: it only counts.
+const next = (n, size) => n !== size && { n: n + 1 };
+export default defineModel({
+  name: "counter",
+  about: "counts",
+  parameters: { size: integer({ default: 1, min: 1, max: 2, about: "the size" }) },
+  build: ({ size }) => ({
+    system: transitionSystem({
+      initial: { n: 0 },
+      actions: [action({ name: "add", reads: ["n"], next: ({ n }) => next(n, size) })],
+    }),
+    properties: [always("small", ({ n }) => (size === 2 && n > 2 ? violation("too large") : undefined))],
+  }),
+});`;
+    const { synod } = projectIn(parent, { "counter.ts": model });
+    const { code, stdout } = synod("mutants counter.ts --budget 1 --fail-on-survivors");
+    expect(stdout).toContain("synod check counter.ts --set size=2");
+    expect(stdout.replaceAll(/\s+/g, " ")).toContain("did not finish, but the change violates small in counter");
+    expect(code).toBe(1);
+  });
+
   test("a service", () => {
     const text = readFileSync(join(root, "starter/services/tickets.ts"), "utf8").replace(
       "[worker, worker]",

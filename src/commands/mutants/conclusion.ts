@@ -5,7 +5,7 @@ import { sum } from "../../base/numbers.ts";
 import { printable } from "../../base/printable.ts";
 import { SynodError } from "../../errors.ts";
 import { catchesOf, isAsItShould } from "../../measure/mutants.ts";
-import { isOpen } from "../../mutate/result.ts";
+import { isOpen, proofOf } from "../../mutate/result.ts";
 import { documentText } from "../../report/json.ts";
 import { type Matrix, matrixEnding, matrixMarkdown } from "../../report/mutants.ts";
 import { commandOf, commentWarnings, countsOf, resultsOf } from "../../report/mutation/findings.ts";
@@ -102,7 +102,7 @@ export function conclude(terminal: Terminal, options: Options, run: MutantsRun):
 function exitCodeOf(run: MutantsRun): number {
   if (!matrixOf(run).rows.every(isAsItShould)) return EXIT.violated;
   const open = run.failOnSurvivors && run.source ? resultsOf(run.source).filter(isOpen) : [];
-  if (open.some(({ status }) => status !== "undecided")) return EXIT.violated;
+  if (open.some((each) => each.status !== "undecided" || proofOf(each) !== undefined)) return EXIT.violated;
   return open.length > 0 ? EXIT.inconclusive : EXIT.held;
 }
 
@@ -129,7 +129,7 @@ function sourceData(source: SourceRun): object {
   return {
     configurations: source.plan.configurations,
     counts: countsOf(results),
-    mutants: results.map((each) => (each.status === "proven" ? { ...each, command: commandOf(each.proof) } : each)),
+    mutants: results.map((each) => ({ ...each, command: commandOf(each) })),
     warnings: commentWarnings(source),
     seconds: source.seconds,
   };

@@ -7,7 +7,7 @@
 export type ProbeKind = "ran" | "truth" | "order";
 
 /** The outcomes of each kind of probe. The last two outcomes of `truth` are for values other than booleans. */
-export const RAN = 0;
+const RAN = 0;
 export const TRUTH = { true: 0, false: 1, truthy: 2, falsy: 3 } as const;
 export const ORDER = { less: 0, equal: 1, greater: 2, unordered: 3 } as const;
 export const ANY_OUTCOME: readonly number[] = [0, 1, 2, 3];

@@ -7,7 +7,8 @@ import {
   isDismissed,
   isOpen,
   type MutantResult,
-  type Proof,
+  type Outcome,
+  proofOf,
   type Status,
 } from "../../mutate/result.ts";
 import type { SourceRun } from "./run.ts";
@@ -48,7 +49,7 @@ const neverRuns = (result: MutantResult): boolean => result.status === "unexerci
 
 /** Lower ranks are shown first. */
 function rankOf(result: MutantResult): number {
-  if (result.status === "proven") return 0;
+  if (proofOf(result) !== undefined) return 0;
   if (result.status === "unnoticed") return result.proposal === undefined ? 2 : 1;
   if (result.status === "unexercised") return result.neverRuns ? 3 : 4;
   return 5;
@@ -80,7 +81,7 @@ export function changeOf({ original, replacement, mutator }: MutantResult): read
   return [oneLine(original), replacement === "" ? `(${removed})` : oneLine(replacement)];
 }
 
-export function failureText({ kind, by, configuration }: Failure): string {
+function failureText({ kind, by, configuration }: Failure): string {
   if (kind === "violated") return `violates ${by} in ${configuration}`;
   if (kind === "vacuous") return `makes ${configuration} inconclusive (${by})`;
   if (kind === "unmet") return `the seeded bug ${configuration} no longer violates ${by}`;
@@ -90,8 +91,11 @@ export function failureText({ kind, by, configuration }: Failure): string {
 /** Quotes a command-line argument for a POSIX shell, if necessary. */
 const quoted = (word: string): string => (/^[\w./=@:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
-/** Returns the command that fails once the change has been made. */
-export function commandOf({ selector, set, random }: Proof): string {
+/** Returns the command that fails once the change has been made, if one is known. */
+export function commandOf(outcome: Outcome): string | undefined {
+  const proof = proofOf(outcome);
+  if (proof === undefined) return undefined;
+  const { selector, set, random } = proof;
   const settings = Object.entries(set).map(([name, value]) => ` --set ${quoted(`${name}=${value}`)}`);
   const runs = random === undefined ? "" : ` --seed ${random.seed} --runs ${random.runs}`;
   return `synod ${random === undefined ? "check" : "simulate"} ${quoted(selector)}${settings.join("")}${runs}`;
@@ -108,8 +112,10 @@ export function explanationOf(result: MutantResult): string {
       return result.difference;
     case "unexercised":
       return result.reason;
-    case "undecided":
-      return `the search of ${result.configuration} did not finish`;
+    case "undecided": {
+      const known = result.proof === undefined ? "" : `, but the change ${failureText(result.proof)}`;
+      return `the search of ${result.configuration} did not finish${known}`;
+    }
   }
 }
 
@@ -120,10 +126,10 @@ export interface CommentWarning extends Pick<DismissalComment, "file" | "line"> 
 /** Returns the problems with dismissal comments, as far as the known outcomes reveal them. */
 export function commentWarnings({ plan, outcomes }: SourceRun): CommentWarning[] {
   return plan.comments.flatMap(({ file, line, hasReason, mutants }) => {
-    const statuses = mutants.map((at) => outcomes[at]?.status);
+    const covered = mutants.map((at) => outcomes[at]);
     const warning = (problem: string) => [{ file, line, message: `this ${DISMISS} comment ${problem}` }];
     if (!hasReason) return warning("gives no reason, so it is ignored");
-    if (statuses.includes("proven")) return warning("cannot dismiss a proven hole");
-    return statuses.every((status) => status === "caught") ? warning("applies to no surviving mutant") : [];
+    if (covered.some((each) => each && proofOf(each))) return warning("cannot dismiss a proven hole");
+    return covered.every((each) => each?.status === "caught") ? warning("applies to no surviving mutant") : [];
   });
 }

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { plural } from "../../base/numbers.ts";
 import { printable } from "../../base/printable.ts";
 import { ANNOTATIONS, command, placeIn } from "../github.ts";
+import { present } from "../parts/layout.ts";
 import { plainText } from "../parts/markup.ts";
 import type { Report, Setting } from "../run.ts";
 import { changeOf, commandOf, countsText, explanationOf, type Finding, findingsIn, resultsOf } from "./findings.ts";
@@ -44,8 +45,7 @@ export function mutationAnnotations(run: SourceRun, isFailing: boolean, setting:
 
 function sentencesOf([first]: Finding): string[] {
   const change = changeOf(first).map((code) => printable(code, 300));
-  const sentences = [explanationOf(first)];
-  if (first.status === "proven") sentences.push(commandOf(first.proof));
+  const sentences = present(explanationOf(first), commandOf(first));
   if (first.status === "unnoticed" && first.proposal) sentences.push(`proposed: ${first.proposal.about}`);
   return [change.join(" → "), ...sentences.map((sentence) => printable(sentence, 1000))];
 }

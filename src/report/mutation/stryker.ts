@@ -1,5 +1,6 @@
 /** The report format of Stryker's mutation-testing-elements (schema version 2), whose viewer shows the source. */
 import { isDismissed, type MutantResult } from "../../mutate/result.ts";
+import { present } from "../parts/layout.ts";
 import { commandOf, explanationOf, resultsOf } from "./findings.ts";
 import type { SourceRun } from "./run.ts";
 
@@ -21,14 +22,13 @@ export function strykerText(run: SourceRun): string {
 
 function mutantOf(result: MutantResult, id: number) {
   const { mutator, replacement, start, end, dismissed } = result;
-  const command = result.status === "proven" ? `: ${commandOf(result.proof)}` : "";
   return {
     id: String(id),
     mutatorName: mutator,
     replacement,
     location: { start, end },
     status: statusOf(result),
-    statusReason: isDismissed(result) ? dismissed : explanationOf(result) + command,
+    statusReason: isDismissed(result) ? dismissed : present(explanationOf(result), commandOf(result)).join(": "),
   };
 }
 

@@ -76,7 +76,8 @@ function mutantLines(result: MutantResult, more: number, layout: Layout, pathOf:
   const others = more === 0 ? "" : ` (+${count(more)} on this line)`;
   const lines = [...titleLines(result, layout), ...indented([printable(explanationOf(result), 400) + others], width)];
   // A command is not wrapped, so that it can be copied.
-  if (result.status === "proven") lines.push(`    ${style.cyan(printable(commandOf(result.proof), 2000))}`);
+  const command = commandOf(result);
+  if (command !== undefined) lines.push(`    ${style.cyan(printable(command, 2000))}`);
   if (result.status !== "unnoticed" || result.proposal === undefined) return lines;
   const { about, name, code } = result.proposal;
   lines.push(...indented([printable(`proposed: ${about} (${pathOf(name)})`, 400)], width, style.green));
