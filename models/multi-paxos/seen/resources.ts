@@ -52,12 +52,14 @@ export function isExhausted(
   leaders: readonly LeaderState[],
   clients: readonly ClientState[],
 ): boolean {
-  return leaders.some((leader) => {
-    const { leadership } = leader;
-    if (leadership.phase !== "leading" || freeSlot(leadership, leader) < slots) return false;
-    const placed = requestsInSlots(leader);
-    const isPlaced = (client: number, seq: ClientState["sent"]) =>
-      placed.some((request) => isSameRequest(request, { client, seq }));
-    return clients.some((each, client) => outstandingOf(each).some((seq) => !isPlaced(client, seq)));
-  });
+  return leaders.some((leader) => lacksSlot(leader, slots, clients));
+}
+
+function lacksSlot(leader: LeaderState, slots: number, clients: readonly ClientState[]): boolean {
+  const { leadership } = leader;
+  if (leadership.phase !== "leading" || freeSlot(leadership, leader) < slots) return false;
+  const placed = requestsInSlots(leader);
+  const isPlaced = (client: number, seq: ClientState["sent"]) =>
+    placed.some((request) => isSameRequest(request, { client, seq }));
+  return clients.some((each, client) => outstandingOf(each).some((seq) => !isPlaced(client, seq)));
 }
