@@ -65,7 +65,7 @@ export class Leader extends Learner {
   /** Phase 1b: once a quorum has promised, earlier epochs cannot choose anything new in any slot. */
   promise(self: LeaderState, { type: _, epoch, from: firstSlot, ...promise }: MessageOf<"promise">, post: Post): void {
     const { leadership } = self;
-    // Otherwise promises for earlier epochs or for other slots would count.
+    // Otherwise promises for earlier epochs would count, or those for other slots that a predecessor requested.
     if (leadership.phase !== "preparing" || leadership.epoch !== epoch || leadership.from !== firstSlot) return;
     leadership.promises = this.withPromise(leadership.promises, { from: post.from, ...promise });
     if (this.arePromised(self, leadership.promises, firstSlot)) this.lead(self, leadership, post);
@@ -121,7 +121,7 @@ export class Leader extends Learner {
   }
 
   hasToFinish({ chosen }: LeaderState, slot: Slot): boolean {
-    // Otherwise values known to be chosen would be proposed again.
+    // Otherwise a chosen slot whose votes have been deleted would look like a gap, and get a noop.
     return at(chosen, slot) === undefined;
   }
 

@@ -16,7 +16,7 @@ export const controls = {
     breaks: () => ({ mayVote: (self, epoch) => epoch > self.promised }),
   },
   "chosen-proposed-again": {
-    about: "A new leader re-proposes values that it knows to be chosen.",
+    about: "A new leader re-proposes values that it knows to be chosen. This is safe only without snapshots.",
     topic: "epochs and promises",
     violates: null,
     configuration: "duel",

@@ -60,6 +60,17 @@ export const recoveryConfigurations = {
     stages: itsVote,
     full: true,
   },
+  "destroyed-while-preparing": {
+    about:
+      "A server prepares slot 0 and is destroyed. Its replacement prepares slot 1 in the same epoch. Starts with a promise for slot 0 in flight.",
+    set: { ...destroyed, requests: 2, slots: 2, prepareWindow: 1 },
+    stages: [
+      { reach: "a-request-is-answered", set: { slots: 1 } },
+      { reach: "a-prepare-outlives-its-leader", set: { slots: 1 } },
+      { reach: "a-promise-is-for-other-slots" },
+      {},
+    ],
+  },
   "destroyed-learner": {
     about:
       "Leaders and their learners are separate from the acceptors. One is destroyed, and its replacement catches up from any other.",

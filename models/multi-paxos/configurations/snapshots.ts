@@ -26,6 +26,12 @@ export const snapshotConfigurations = {
     set: { ...election, ...votesOnly, ...own, clients: 2, slots: 2 },
     full: true,
   },
+  "snapshots-false-gap": {
+    about:
+      "Starts with a promise in flight that reports slot 0 as deleted and a vote in slot 1. The new leader may learn slot 0 first. Further snapshots are two slots apart.",
+    set: { ...election, ...own, requests: 2, slots: 2 },
+    stages: [{ reach: "a-deleted-slot-looks-like-a-gap" }, { set: { snapshotEvery: 2 } }],
+  },
   "snapshots-cache": {
     about: "One request is sent to one leader and then to the next, which can only know of it from a snapshot.",
     set: { ...election, ...own, resends: 1, slots: 2, learning: "leader-only", stops: true },

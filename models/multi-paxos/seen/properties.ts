@@ -17,7 +17,6 @@ import {
   aNoopIsChosen,
   anEarlierVoteIsAdopted,
   anInstalledCacheAnswers,
-  aPromiseOutlivesItsAcceptor,
   aRecoveredServerIsCounted,
   aReplacedLearnerCatchesUp,
   aReplyIsSentAgain,
@@ -29,7 +28,6 @@ import {
   aSlotIsTooOld,
   aSnapshotIsInstalled,
   aValueIsChosen,
-  aVoteOutlivesItsAcceptor,
   backlogsAreBounded,
   cachesAreBounded,
   chosenIsRecoverable,
@@ -223,12 +221,6 @@ export function faultFreePropertiesIn({
 function seenIn({ watched, application }: Options): readonly Property<MultiPaxosView>[] {
   return watched ? [linearizable(inSequence(applications[application]))] : [];
 }
-
-/**
- * The intermediate goals of staged searches. In each, a destroyed server's message is in flight and its replacement is
- * unaware of it.
- */
-export const landmarks: readonly Property<MultiPaxosView>[] = [aPromiseOutlivesItsAcceptor, aVoteOutlivesItsAcceptor];
 
 type Witness = Sometimes<MultiPaxosView>;
 

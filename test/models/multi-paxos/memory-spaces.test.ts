@@ -62,6 +62,17 @@ test.runIf(isFull)("multi-paxos/destroyed-broadcast-vectors holds after a vote o
 });
 
 test.runIf(isFull).each([
+  ["snapshots-false-gap", 7_887, [8]],
+  ["destroyed-while-preparing", 4_981, [4, 10, 14]],
+])("multi-paxos/%s has %i states after stages that end at steps %j", async (name, distinct, ends) => {
+  expect(await check(multiPaxos.configured(name))).toMatchObject({
+    verdict: "held",
+    distinct,
+    stages: ends.map((steps) => ({ steps })),
+  });
+});
+
+test.runIf(isFull).each([
   ["destroyed-five-vectors", "a-promise-outlives-its-acceptor", 195_969],
   ["destroyed-five-vectors-vote", "a-vote-outlives-its-acceptor", 925_417],
 ])("multi-paxos/%s holds after reaching %s and has %i states", { timeout: 120_000 }, async (name, reach, distinct) => {

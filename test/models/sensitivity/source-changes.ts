@@ -230,6 +230,22 @@ const multiPaxos: ChangedModel = {
       fails: "backlogs-are-bounded",
     },
     {
+      what: "a new leader finishes slots that it knows to be chosen",
+      file: "models/multi-paxos/leader.ts",
+      right: "return at(chosen, slot) === undefined",
+      wrong: "return true",
+      configuration: "snapshots-false-gap",
+      fails: "agreement",
+    },
+    {
+      what: "a leader counts a promise for other slots",
+      file: "models/multi-paxos/leader.ts",
+      right: "leadership.from !== firstSlot",
+      wrong: "false",
+      configuration: "destroyed-while-preparing",
+      fails: "agreement",
+    },
+    {
       what: "a server truncates without waiting for the others",
       file: "models/multi-paxos/snapshots/truncation.ts",
       right: "reachedBy(all, needed)",
