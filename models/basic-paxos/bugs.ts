@@ -26,7 +26,6 @@ export interface Bug {
   readonly breaks: Partial<Rules>;
 }
 
-// synod-dismiss: these rules are not the protocol. A changed bug is still caught, or is still harmless.
 export const bugs = {
   "no-promise-guard": {
     about: "An acceptor answers every prepare with a promise, even one for an earlier epoch.",
@@ -176,6 +175,7 @@ export const bugs = {
     topic: "epochs and promises",
     violates: null,
     needs: {},
+    // synod-dismiss: this control is not the protocol, and `>=` is the sound rule.
     breaks: { mayPromise: (self, epoch) => epoch > self.promised },
   },
 } satisfies Record<string, Bug>;

@@ -1,10 +1,12 @@
 // The edits that the mutation operators propose, and the comments that dismiss them.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { type ParserOptions, parse } from "@babel/parser";
 import { expect, test } from "vitest";
 import { dismissalsIn } from "../../src/mutate/source/dismissals.ts";
+import { instrumented } from "../../src/mutate/source/instrument.ts";
 import { edited, editsOf } from "../../src/mutate/source/mutators.ts";
-import { parsed } from "../../src/mutate/source/syntax.ts";
+import { isFunction, parsed, type SyntaxNode, within } from "../../src/mutate/source/syntax.ts";
 
 function mutantsOf(code: string): string[] {
   const source = parsed("/model.ts", code);
@@ -25,6 +27,10 @@ test.each<[code: string, mutants: string[]]>([
   ["return 2 * Math.max(a, b | c);", ["return 2 * Math.min(a, b | c);", "return 2 * a;", "return 2 * (b | c);"]],
   ["return a || b;", []],
   ["const a = b.filter((c) => c.ok);", ["const a = b.filter((c) => true);", "const a = b.filter((c) => false);"]],
+  [
+    "const a = b.some(() => { return c; });",
+    ["const a = b.some(() => { return true; });", "const a = b.some(() => { return false; });"],
+  ],
   ["for (const a of b) c.push(a);", ["for (const a of b) {}"]],
   ["return context.send(a);", ["return undefined;"]],
   ["return { ...a, b, c: 0 };", ["return { ...a, ...{}, c: 0 };", "return { ...a, b, ...{} };"]],
@@ -48,14 +54,21 @@ test.each<[code: string, mutants: string[]]>([
   expect(mutantsOf(code)).toEqual(mutants);
 });
 
-test("every mutant of the Raft model is valid TypeScript and differs from all others", () => {
-  const folder = join(import.meta.dirname, "../../models/raft");
-  const files = process.env.SYNOD_FULL === undefined ? ["log.ts", "membership.ts"] : readdirSync(folder);
-  for (const file of files) {
-    const text = readFileSync(join(folder, file), "utf8");
-    const mutants = mutantsOf(text);
-    expect(new Set([text, ...mutants]).size).toBe(mutants.length + 1);
-    for (const mutant of mutants) parsed(file, mutant);
+test("the project's own files stay valid with probes, and with any one edit", { timeout: 600_000 }, () => {
+  const folders =
+    process.env.SYNOD_FULL === undefined ? ["starter"] : ["models", "properties", "services", "log", "src"];
+  const paths = folders
+    .map((folder) => join(import.meta.dirname, "../..", folder))
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)));
+  for (const path of paths.filter((each) => each.endsWith(".ts"))) {
+    const source = parsed(path, readFileSync(path, "utf8"));
+    const edits = editsOf(source);
+    const placed = new Map([...within(source.root)].filter(isFunction).map((each) => [each as SyntaxNode, { ran: 0 }]));
+    for (const { probe } of edits) placed.set(probe.syntax, { ...placed.get(probe.syntax), [probe.kind]: 0 } as never);
+    const options = { sourceType: "module", plugins: ["typescript"] } satisfies ParserOptions;
+    expect(() => parse(instrumented(source, placed), options), path).not.toThrow();
+    for (const edit of edits)
+      expect(() => parse(edited(source, edit), options), `${path}:${edit.syntax.line}`).not.toThrow();
   }
 });
 

@@ -110,8 +110,10 @@ function isTested(syntax: SyntaxNode): boolean {
   if (holder.type === "IfStatement" || holder.type === "ConditionalExpression") return holder.test === node;
   if (holder.type === "UnaryExpression") return holder.operator === "!";
   if (logicalOperatorOf(holder) !== undefined) return isTested(parent) || isLoopTest(parent);
-  if (holder.type !== "ArrowFunctionExpression" || holder.body !== node) return false;
-  return nameOf(parent) === "enabled" || TAKE_PREDICATES.includes(calledBy(parent.parent?.node) ?? "");
+  const isBody = holder.type === "ArrowFunctionExpression" && holder.body === node && node.type !== "BlockStatement";
+  const owner = isBody || holder.type === "ReturnStatement" ? functionAround(syntax) : undefined;
+  if (owner === undefined) return false;
+  return nameOf(owner) === "enabled" || TAKE_PREDICATES.includes(calledBy(owner.parent?.node) ?? "");
 }
 
 function isLoopTest(syntax: SyntaxNode): boolean {
