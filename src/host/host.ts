@@ -138,7 +138,7 @@ class Host {
       measure,
       ...rest
     } = options;
-    const { leaves, inPlace, fromOthers, says, ...others } = rest;
+    const { leaves, inPlace, fromOthers, says, earlierVersions, ...others } = rest;
     const network = new Network(others);
     if (!network.has(self))
       throw new SynodError("badParameter", `${self} has no endpoint`, {

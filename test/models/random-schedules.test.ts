@@ -50,9 +50,8 @@ const subjects: readonly Subject[] = [
     guarantees: ofTheLog,
   },
   {
-    // With `ownVotes=apart`, a lost disk can lose a chosen value (see replicated-log/known-faults.test.ts).
     name: "replicated-log with a lost disk",
-    build: (bug) => replicatedLog.configured("large", { extension: "all", ownVotes: "at once", bug }),
+    build: (bug) => replicatedLog.configured("large", { extension: "all", bug }),
     faults: [...faults, "destroy"],
     guarantees: ofTheLog,
   },
