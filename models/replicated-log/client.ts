@@ -31,7 +31,8 @@ export function client({ outstanding, commandOf }: ClientOptions) {
   return defineNode<Client, Message, Answered>({
     name: "client",
     initial: () => ({ sent: 0, waiting: new Map() }),
-    // These fields survive a crash; otherwise the client would reuse request numbers.
+    // These fields survive a crash. Without `sent`, the client would reuse request numbers.
+    // synod-dismiss: without `waiting`, it would abandon its outstanding requests, which still execute at most once.
     durable: ["sent", "waiting"],
     start: requestMore,
     on: {
@@ -43,7 +44,7 @@ export function client({ outstanding, commandOf }: ClientOptions) {
     },
     timers: {
       resend: {
-        // Enabled only while a request is outstanding; otherwise the timer would fire with nothing to resend.
+        // synod-dismiss: otherwise the timer would fire with nothing to resend, which has no effect.
         enabled: ({ waiting }) => waiting.size > 0,
         run({ waiting }, { broadcast }) {
           for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))

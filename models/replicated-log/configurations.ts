@@ -100,6 +100,11 @@ const sound: readonly Configuration<typeof parameters>[] = [
     set: { ...takeover, servers: 2, requests: 2, late: "learn and request", extension: "snapshots", liveness: true },
   },
   {
+    name: "snapshots-loss",
+    about: "Any one message may be lost, so a learner may need a snapshot to catch up. Checks liveness.",
+    set: { servers: 2, requests: 2, losses: 1, late: "learn and request", extension: "snapshots", liveness: true },
+  },
+  {
     name: "recovery",
     about: "Server 1 takes over, and any one server is destroyed and replaced. Only the leader learns decisions.",
     set: { ...takeover, late: "learn", extension: "recovery" },
@@ -126,6 +131,21 @@ const sound: readonly Configuration<typeof parameters>[] = [
     set: { servers: 1, duplications: 2, extension: "sessions" },
   },
   {
+    name: "sessions-retry",
+    about: "A session has two requests. One message may be lost, and one may be duplicated. Checks liveness.",
+    set: { servers: 1, requests: 2, losses: 1, duplications: 1, extension: "sessions", liveness: true },
+  },
+  {
+    name: "sessions-gap",
+    about: "A server times out while two requests of a session are in flight, and may fill a gap with a noop.",
+    set: { servers: 1, outstanding: 2, timeouts: 1, impatient: "server 0", ownVotes: "apart", extension: "sessions" },
+  },
+  {
+    name: "sessions-eviction",
+    about: "Two clients and room for one session, so either client may evict the other. There are no faults.",
+    set: { servers: 1, clients: 2, extension: "sessions" },
+  },
+  {
     name: "too-many-sessions",
     about: "Like sessions, but with two clients and room for one session, so either client may evict the other.",
     set: { servers: 1, clients: 2, duplications: 2, extension: "sessions" },
@@ -135,6 +155,11 @@ const sound: readonly Configuration<typeof parameters>[] = [
     name: "members",
     about: "The first request changes the membership from all servers to server 1 alone.",
     set: { servers: 2, clients: 2, timeouts: 1, impatient: "server 1", window: 2, extension: "members" },
+  },
+  {
+    name: "members-loss",
+    about: "The only request changes the membership. Any timer may fire, and any message may be lost. Checks liveness.",
+    set: { servers: 2, timeouts: 1, losses: 1, window: 1, extension: "members", liveness: true },
   },
   {
     name: "members-restart",
@@ -162,6 +187,22 @@ const sound: readonly Configuration<typeof parameters>[] = [
     name: "served-pipelining",
     about: "All features on one server. Three requests carry acknowledgements, and may find it busy. Checks liveness.",
     set: { ...served, servers: 1, requests: 3, outstanding: 2, liveness: true },
+  },
+  {
+    name: "served-recovery",
+    about: "All features. Starts after a membership change. Then either server is destroyed and replaced.",
+    set: { ...served, servers: 2, diskLosses: 1, timeouts: 1, impatient: "learners" },
+    stages: [
+      { reach: "a-request-is-answered", set: { diskLosses: 0, timeouts: 0 } },
+      { reach: "new-members-decide", set: { diskLosses: 0, timeouts: 0 } },
+      {},
+    ],
+  },
+  {
+    name: "served-skipping",
+    about: "All features. A request may be chosen in a slot that a membership change skips. Only the leader learns.",
+    set: { ...served, servers: 2, requests: 2, outstanding: 2, window: 2, late: "learn and request" },
+    stages: [{ reach: "two-requests-are-proposed" }, {}],
   },
   {
     name: "served-three",

@@ -95,19 +95,19 @@ const sessionsFollowFromLog = alwaysEach<LogView, ServerView>(
   "sessions-follow-from-log",
   ({ learners }) => learners,
   ({ name, executed, caches }, view) => {
-    const describe = (floor: number, cached: readonly number[]) => ({ floor, cached: new Set(cached) });
+    const describe = (floor: number, cached: readonly number[], used = 0) => ({ floor, cached: new Set(cached), used });
     const expected = new Map<string, object>();
-    for (const [client, { floor, cached }] of view.executionUpTo(executed).sessions)
-      expected.set(client, describe(floor, cached));
+    for (const [client, { floor, cached, used }] of view.executionUpTo(executed).sessions)
+      expected.set(client, describe(floor, cached, used));
     const actual = new Map<string, object>();
-    for (const { client, floor, replies } of caches) {
+    for (const { client, floor, replies, used } of caches) {
       const cached = replies.map(({ seq }) => seq);
-      actual.set(client, describe(floor, cached));
+      actual.set(client, describe(floor, cached, used));
     }
     if (sameValue(actual, expected)) return undefined;
     return violation(`${name} has the wrong sessions after the slots before ${executed}`, { actual, expected });
   },
-  { about: "The log determines which clients a server knows, and which of their replies it caches." },
+  { about: "The log determines which clients a server knows, when each was last active, and its cached replies." },
 );
 
 const membersFollowFromLog = alwaysEach<LogView, ServerView>(

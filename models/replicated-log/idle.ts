@@ -16,15 +16,19 @@ export function idleIn(options: Options): readonly string[] {
     "client: resend": !hasAllTimers,
     // All fields of a client are durable.
     "client: restart": restarts > 0 && options.extension !== "served",
-    "server: ask": has(options, "catching-up") && !asks && !(hasMembers && timeouts > 0),
+    "server: ask": has(options, "catching-up") && !asks && !(hasMembers && timeouts > 0 && hasSeveralSlots),
     "server: missing": has(options, "catching-up") && !asks && !(hasMembers && timeouts > 0),
     "server: snapshot": hasSnapshots && !refersToOldSlots,
+    // A membership change includes a snapshot.
+    "server: take a snapshot": hasMembers && !hasSeveralSlots,
     "server: recover": (hasSnapshots || has(options, "recovery")) && !losesVotes(options),
     "server: recover (timer)": has(options, "recovery") && !(losesVotes(options) && timeouts > 0),
     "server: known": has(options, "recovery") && !losesVotes(options),
     "server: join": hasMembers && timeouts < 2,
-    "server: tell": hasMembers && !hasAllTimers,
+    "server: tell": hasMembers && !hasLearnerTimers,
     "server: leave": has(options, "leaving") && (servers === 1 || !hasLearnerTimers),
+    // The new members must learn of the change before they can close a session.
+    "client: closed": options.extension === "served" && servers > 1 && late !== "nothing" && !options.unknownCommand,
     // A client ignores the refusal of a busy leader.
     "client: refused": has(options, "refusals") && !options.unknownCommand,
   };

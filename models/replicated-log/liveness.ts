@@ -73,6 +73,15 @@ const goals: readonly Goal[] = [
       view.learners.some(({ caches }) => caches.every(({ replies }) => replies.length === 0)),
   },
   {
+    name: "new-members-are-told",
+    about: "If a server has been removed, the new members learn of the change without an election.",
+    feature: "members",
+    isReached: ({ learners }) =>
+      learners
+        .filter(({ name, members }) => !members.includes(name))
+        .every(({ members, since }) => learners.every((each) => !members.includes(each.name) || each.since >= since)),
+  },
+  {
     name: "new-members-take-over",
     about: "After a membership change, one of the new members leads.",
     feature: "members",

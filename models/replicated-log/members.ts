@@ -59,6 +59,7 @@ export function serverWithMembers(
     const members = namedIn(command, reply);
     // Otherwise a command that names the current members would be treated as a change.
     if (members === undefined || sameValue(members, present.members))
+      // synod-dismiss: a new object would be equal to the old one; keeping it only saves work.
       return { state: after === state ? self.state : { ...present, state: after }, reply };
     // `executed` has already advanced past this command's slot.
     const since = rules.begin(self.executed - 1, alpha);
@@ -133,6 +134,8 @@ export function changingMembers(
     self.leadership = null;
     if (!rules.mayTakeOver(self)) return;
     const leader = ownerOf(self.promised, servers);
+    // synod-dismiss: this only selects who takes over at once. Any member may, and a timer makes one do so if none
+    // does.
     const isNext = rules.mayLead(self, leader)
       ? context.index === leader
       : context.self === memberedIn(self).members[0];
@@ -143,7 +146,8 @@ export function changingMembers(
     initial: () => ({ ahead: null }),
     timers: {
       timeout: {
-        // Otherwise non-members, and servers that are not waiting for anything, would take over.
+        // Otherwise non-members would take over.
+        // synod-dismiss: without `isWaiting`, an idle leader would start needless elections, which is safe.
         enabled: (self, index) => rules.mayLead(self, index) && isWaiting(self),
         run: (_, __, plain) => plain(),
       },
@@ -152,6 +156,7 @@ export function changingMembers(
         enabled: ({ ahead }) => ahead !== null,
         run(self, { send }) {
           send(self.ahead as Address, { type: "missing", slot: self.executed });
+          // synod-dismiss: otherwise the server would keep asking after it has caught up, which only costs messages.
           self.ahead = null;
         },
       },
@@ -160,6 +165,7 @@ export function changingMembers(
        * of a change, because the new members would not know that they may lead.
        */
       tell: {
+        // synod-dismiss: announcements from members too would only cost messages.
         enabled: (self, index) => !rules.mayLead(self, index),
         run: ({ executed }, { broadcast }) => broadcast("server", { type: "missing", slot: executed }),
       },
@@ -170,11 +176,13 @@ export function changingMembers(
       accept(self, { slot }, { from }, plain) {
         // See `hasCaughtUp`.
         if (rules.hasCaughtUp(self, slot, alpha)) plain();
+        // synod-dismiss: otherwise the server would catch up later, when its `timeout` or `tell` timer fires.
         else self.ahead = from;
       },
       missing(self, { slot }, { from }, plain) {
         plain();
         // The sender has executed every slot before this one.
+        // synod-dismiss: asking a server that is not ahead would only cost a message.
         if (slot > self.executed) self.ahead = from;
       },
     },

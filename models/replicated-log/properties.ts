@@ -32,28 +32,28 @@ const ofSessions: Properties = [
 ];
 
 /** The application state is an append-only list, so it records the order in which commands were executed. */
-const ofMembers: Properties = [
-  always("one-order", ({ learners, clients }) => {
-    const lists = [
-      ...learners.map(({ name, application }) => ({ name, text: application })),
-      ...clients.flatMap(({ name, returned }) => returned.map(({ reply }) => ({ name, text: reply }))),
-    ].sort((a, b) => a.text.length - b.text.length);
-    const last = lists.at(-1);
-    const other = lists.find(({ text }) => !last?.text.startsWith(text));
-    return other && violation(`${other.name} has ${other.text}, but ${last?.name} has ${last?.text}`);
-  }),
-  sometimes(
-    "new-members-go-on",
-    ({ learners }) =>
-      learners.some(({ application }) => application.startsWith("a1 ")) &&
-      learners.filter(({ application }) => application === "").length >= learners.length / 2,
-    { about: "The new members have executed a request while most other servers are still unaware of the change." },
-  ),
-];
+const oneOrder = always<LogView>("one-order", ({ learners, clients }) => {
+  const lists = [
+    ...learners.map(({ name, application }) => ({ name, text: application })),
+    ...clients.flatMap(({ name, returned }) => returned.map(({ reply }) => ({ name, text: reply }))),
+  ].sort((a, b) => a.text.length - b.text.length);
+  const last = lists.at(-1);
+  const other = lists.find(({ text }) => !last?.text.startsWith(text));
+  return other && violation(`${other.name} has ${other.text}, but ${last?.name} has ${last?.text}`);
+});
+
+const newMembersGoOn = sometimes<LogView>(
+  "new-members-go-on",
+  ({ learners }) =>
+    learners.some(({ application }) => application.startsWith("a1 ")) &&
+    learners.filter(({ application }) => application === "").length >= learners.length / 2,
+  { about: "The new members have executed a request while most other servers are still unaware of the change." },
+);
 
 export function propertiesIn(options: Options): Properties {
   const safety = [...guaranteesIn(options), ...safeguardsIn(options)];
-  if (options.extension === "members") return [...safety, ...ofMembers];
+  if (options.extension === "members")
+    return [...safety, oneOrder, ...(options.clients * options.requests > 1 ? [newMembersGoOn] : [])];
   if (options.extension === "sessions") return [...safety, ...ofSessions];
   if (options.extension === "served") return [...safety, ...witnessesOfServed(options)];
   return [
@@ -72,11 +72,12 @@ function progressIn({ timeouts, impatient, late, restarts, losses, extension }: 
   return impatient === "all" && late === "nothing" ? [everyRequestCanBeAnswered] : [];
 }
 
-function witnessesOfServed({ servers, requests, outstanding, window, unknownCommand }: Options): Properties {
+function witnessesOfServed({ servers, requests, outstanding, window, late, unknownCommand }: Options): Properties {
+  const canChange = servers > 1 && late === "nothing";
   const isBusy = Math.min(requests, outstanding) > window;
   return [
     aValueIsChosen,
-    ...(unknownCommand && requests === 1 ? [] : [aRequestIsAnswered, ...(servers > 1 ? [newMembersDecide] : [])]),
+    ...(unknownCommand && requests === 1 ? [] : [aRequestIsAnswered, ...(canChange ? [newMembersDecide] : [])]),
     ...(isBusy ? [aBusyLeaderRefuses] : []),
   ];
 }

@@ -14,6 +14,8 @@ export interface ReferenceSession {
   floor: number;
   /** The numbers of the executed requests after `floor`. */
   cached: number[];
+  /** The last slot in which the session was used. Only sessions that can be evicted record it. */
+  used?: Slot;
 }
 
 export interface Execution {
@@ -34,18 +36,20 @@ export function referenceOf(options: Options) {
   function open(sessions: Execution["sessions"], client: string, slot: Slot): void {
     const [oldest = ""] = sessions.keys();
     if (sessions.size >= most) sessions.delete(oldest);
-    sessions.set(client, { floor: slot * outstanding, cached: [] });
+    sessions.set(client, { floor: slot * outstanding, cached: [], used: slot });
   }
 
   /** Updates the sessions, and returns whether the program executes the request. */
   function admit({ sessions }: Execution, { client, seq, op, acknowledged }: NamedRequest, slot: Slot): boolean {
     if (op === OPEN && !sessions.has(client)) open(sessions, client, slot);
     // Without the sessions feature, every client has an implicit session.
-    const session = sessions.get(client) ?? (hasSessions ? undefined : { floor: 0, cached: [] });
+    const implicit: ReferenceSession | undefined = hasSessions ? undefined : { floor: 0, cached: [] };
+    const session = sessions.get(client) ?? implicit;
     if (session === undefined || seq <= session.floor) return false;
     sessions.delete(client);
     if (op === CLOSE) return false;
     sessions.set(client, session);
+    if (hasSessions) session.used = slot;
     if (session.cached.includes(seq)) return false;
     session.floor = Math.max(session.floor, seq - outstanding, acknowledged);
     session.cached = [...session.cached, seq].filter((each) => each > session.floor);

@@ -21,9 +21,11 @@ export function safeguardsIn(options: Options): Properties {
   const { clients, requests, outstanding, window } = options;
   const hasMembers = has(options, "members");
   return [
-    ...(losesVotes(options) ? [recoversBeforeVoting, promisesOutliveDisks] : []),
+    ...(losesVotes(options) ? [recoversBeforeVoting, promisesOutliveDisks, votesNeverGoBack] : []),
     ...(losesVotes(options) || hasMembers ? [] : [...ofPaxos, leadersCoverTheChosen]),
     leadsOnlyWhenEntitled,
+    // This one concerns progress, not safety.
+    ...(options.liveness ? [closesDecidedProposals] : []),
     // Otherwise a leader closes a proposal in the step in which it counts the deciding vote.
     ...(has(options, "votes apart") || options.servers > 3 ? [countsOnlyCurrentVotes] : []),
     ...(hasMembers ? [votesOnlyAfterTheChange] : []),
@@ -89,6 +91,21 @@ const countsOnlyCurrentVotes = alwaysEach<LogView, ServerView>(
 const hasVoted = (voter: ServerView, slot: number, epoch: number): boolean =>
   voter.votes.some((vote) => vote.slot === slot && vote.epoch >= epoch) || slot < voter.base || voter.isRecovering;
 
+const closesDecidedProposals = stepEach<LogView, ServerView>(
+  "closes-decided-proposals",
+  servers,
+  (was, is) => {
+    const { name, leadership } = is;
+    if (leadership?.phase !== "leading") return undefined;
+    const slot = [...leadership.open.keys()].find((each) => knowsDecision(is, each) && !knowsDecision(was, each));
+    return slot === undefined ? undefined : violation(`slot ${slot}: ${name} learns the decision, but waits for votes`);
+  },
+  { about: "A leader stops waiting for votes in a slot when it learns the decision or gets a snapshot of the slot." },
+);
+
+const knowsDecision = ({ base, learned }: ServerView, slot: number): boolean =>
+  slot < base || learned.some((each) => each.slot === slot);
+
 const proposesWithinTheWindow = stepEach<LogView, ServerView>(
   "proposes-within-the-window",
   servers,
@@ -143,4 +160,16 @@ const promisesOutliveDisks = alwaysEach<LogView, ServerView>(
     return violation(`${name} leads epoch ${epoch}, but a majority may still vote in an earlier one`);
   },
   { about: "A majority remains bound to a leader's epoch, even if one of its servers is replaced." },
+);
+
+const votesNeverGoBack = stepEach<LogView, ServerView>(
+  "votes-never-go-back",
+  servers,
+  (was, is) => {
+    const older = is.votes.find(({ slot, epoch }) =>
+      was.votes.some((vote) => vote.slot === slot && vote.epoch > epoch),
+    );
+    return older && violation(`slot ${older.slot}: ${is.name} has gone back to a vote of epoch ${older.epoch}`);
+  },
+  { about: "A replacement keeps the latest of the votes that the other servers report for a slot." },
 );

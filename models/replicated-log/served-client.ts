@@ -16,6 +16,7 @@ export interface ServedClient extends Client {
 type Said = Message | Closed | Refused;
 
 /** `commandOf` counts the commands of the session from 1, whatever their request numbers are. */
+// synod-dismiss: this client only generates the load of the model, and `connect` does not run it.
 export function servedClient({ outstanding, commandOf }: ClientOptions) {
   function send({ waiting }: ServedClient, number: number, command: string, context: Context<Said, Answered>): void {
     const request = { type: "request", number, command, acknowledged: Math.min(...waiting.keys()) - 1 } as const;

@@ -35,10 +35,11 @@ export const snapshots = (
     { self: me, from, send }: Delivery<Said, Voted>,
     plain: () => void,
   ): void {
-    // See `mayAnswer`. Without the epoch check, every delayed message from a former leader would be answered with a
-    // full snapshot.
+    // See `mayAnswer`.
+    // synod-dismiss: without the epoch check, every delayed message from a former leader would be answered with a full
+    // snapshot, which is safe but wasteful.
     if (rules.mayAnswer(self, slot) || epoch < self.promised) plain();
-    // Otherwise a leader whose own vote is delayed would send itself a full snapshot.
+    // synod-dismiss: otherwise a leader whose own vote is delayed would send itself a snapshot that it already has.
     else if (from !== me) send(from, { type: "snapshot", snapshot: self.snapshot });
   }
 
@@ -49,12 +50,12 @@ export const snapshots = (
     restart(self, _, plain) {
       // Otherwise the learner would restart at slot 0, which other servers may have discarded.
       install(self, self.snapshot);
-      // The base server may have its own restart handler.
+      // synod-dismiss: the base server may have its own restart handler, but none has one so far.
       plain();
     },
     actions: {
       "take a snapshot": {
-        // Otherwise the server would take snapshots more often than necessary.
+        // synod-dismiss: otherwise the server would take snapshots more often than necessary, which is safe.
         enabled: ({ executed, snapshot }) => executed >= snapshot.executed + every,
         run: takeSnapshot,
       },
@@ -72,10 +73,12 @@ export const snapshots = (
       /** A preparing leader continues from the snapshot and requests the missing promise again. */
       snapshot(self, { snapshot }, { from, send }) {
         // Otherwise a learner might revert to an older snapshot, or never catch up.
+        // synod-dismiss: installing a snapshot of exactly the executed slots would leave the same state.
         if (snapshot.executed > self.executed) install(self, snapshot);
         // Otherwise a recovering server would keep asking for slots that the others have discarded.
+        // synod-dismiss: two snapshots of the same slots are equal, so a tie may go either way.
         else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot);
-        // Otherwise non-leaders would send prepares that are never answered.
+        // synod-dismiss: otherwise other servers would send useless prepares. That is safe, as they ignore promises.
         if (self.leadership?.phase !== "preparing") return;
         // Otherwise the leader might wait forever for this promise.
         send(from, { type: "prepare", epoch: self.promised, slot: self.executed });

@@ -48,6 +48,7 @@ function serverIn(options: Options) {
   return assemble(sizesOf(options), featuresOf(options), application, broken);
 }
 
+// synod-dismiss: this only selects the commands that the model's clients send.
 function clientIn(options: Options): ReturnType<typeof client> {
   const { clients, requests, outstanding, extension, unknownCommand } = options;
   const hasSessions = has(options, "sessions");
@@ -55,8 +56,8 @@ function clientIn(options: Options): ReturnType<typeof client> {
     const served = servedClient({
       outstanding,
       commandOf(index, number) {
-        if (unknownCommand && index === clients - 1 && number === requests) return UNKNOWN;
-        return number <= requests ? commandOf(index, number) : undefined;
+        if (number > requests) return undefined;
+        return unknownCommand && index === clients - 1 && number === requests ? UNKNOWN : commandOf(index, number);
       },
     });
     // Properties read only the fields that all clients have.
@@ -73,6 +74,7 @@ function clientIn(options: Options): ReturnType<typeof client> {
 }
 
 /** Suppresses the behaviour that is irrelevant to a configuration. */
+// synod-dismiss: this only narrows the model, so a change would add runs or steps that the protocol allows.
 const bounded = ({ late }: Options, hasElections: boolean): NodeExtension<Server, object, Message, Voted> => ({
   on: {
     learn: (_, __, { self, from }, plain) => (late === "nothing" || from === self) && plain(),

@@ -18,7 +18,7 @@ import { referenceOf, valuesOf } from "./reference.ts";
 import type { Refused } from "./refusals.ts";
 import type { ServedClient } from "./served-client.ts";
 import type { Server, Voted } from "./server.ts";
-import { CLOSE, OPEN } from "./sessions.ts";
+import { CLOSE, OPEN, type OpenSession } from "./sessions.ts";
 import type { Snapshotting } from "./snapshots.ts";
 import { commandOf, list, nameOf, requestIn } from "./values.ts";
 
@@ -229,10 +229,11 @@ function serverView(name: Address, self: ServerState, options: Options) {
       return textOfCache(self.sessions);
     },
     get caches() {
-      return [...self.sessions].map(([client, { acknowledged, replies }]) => ({
+      return [...self.sessions].map(([client, session]) => ({
         client,
-        floor: acknowledged,
-        replies: [...replies].map(([seq, reply]) => ({ seq, reply })),
+        floor: session.acknowledged,
+        replies: [...session.replies].map(([seq, reply]) => ({ seq, reply })),
+        used: (session as Partial<OpenSession>).used,
       }));
     },
     get phase() {

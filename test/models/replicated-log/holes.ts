@@ -71,6 +71,8 @@ const byFile: Readonly<Record<string, readonly Row[]>> = {
       "pipelining",
       "executes-only-chosen",
     ],
+    ["decides without its own vote", "=> voters.has(leader)", "=> true", "recovery-restart", "chosen-is-recoverable"],
+    ["keeps a decided proposal open", "self.leadership.open.delete(slot);", ";", "loss", "closes-decided-proposals"],
     ["executes a request in two slots twice", "!replies.has(number)", "true", "third-leader", "exactly-once"],
     [
       "lowers the acknowledged number",
@@ -196,6 +198,7 @@ const byFile: Readonly<Record<string, readonly Row[]>> = {
       "snapshots-behind",
       "the-latest-election-ends",
     ],
+    ["ignores a later snapshot", "install(self, snapshot);", ";", "snapshots-loss", "learners-catch-up"],
     ["never discards a slot", "log.delete(slot)", "", "snapshots-behind", "truncates-behind-snapshot"],
     [
       "never takes a snapshot",
@@ -220,6 +223,13 @@ const byFile: Readonly<Record<string, readonly Row[]>> = {
       "    plain();",
       "recovery",
       "recovers-before-voting",
+    ],
+    [
+      "keeps the vote reported last",
+      "rules.isLater(vote, self.votes.get(slot))",
+      "true",
+      "recovery",
+      "votes-never-go-back",
     ],
     ["counts as recovered at once", "unheard.size === 0", "true", "recovery", "recovers-before-voting"],
     [
@@ -248,6 +258,15 @@ const byFile: Readonly<Record<string, readonly Row[]>> = {
   ],
   "sessions.ts": [
     ["numbers every session from 1", "beginsAfter: lastNumberIn", "beginsAfter: () => 0", "sessions", "executes-once"],
+    ["never evicts a session", "self.sessions.size >= most", "false", "sessions-eviction", "sessions-follow-from-log"],
+    ["ignores the use of a session", "sessions.set(value.client, used);", "", "sessions", "sessions-follow-from-log"],
+    [
+      "lets an acknowledged request close its session",
+      "undefined && number > session",
+      "undefined && number >= session",
+      "sessions-retry",
+      "sessions-follow-from-log",
+    ],
     ["never closes a session", "self.sessions.delete(client);", ";", "served-pipelining", "sessions-are-closed"],
   ],
   "members.ts": [
@@ -274,6 +293,22 @@ const byFile: Readonly<Record<string, readonly Row[]>> = {
       "members",
       "votes-only-after-the-change",
     ],
+    [
+      "counts skipped requests as uses of a session",
+      "self.chosen.delete(self.executed);",
+      ";",
+      "served-skipping",
+      "sessions-follow-from-log",
+    ],
+    [
+      "takes over while it recovers",
+      "if (!rules.mayTakeOver(self)) return;",
+      "",
+      "served-recovery",
+      "leads-only-when-entitled",
+    ],
+    ["takes over as a non-member", "rules.mayLead(self, index) && ", "", "members-loss", "leads-only-when-entitled"],
+    ["never announces a change", "!rules.mayLead(self, index)", "false", "members-loss", "new-members-are-told"],
     ["takes no snapshot at a change", "    takeSnapshot(self);\n", "", "members", "executes-in-order"],
     ["keeps leading after a change", "    self.leadership = null;\n", "", "members", "leads-only-when-entitled"],
   ],

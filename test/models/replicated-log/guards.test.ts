@@ -1,0 +1,68 @@
+// Rules for situations that the model cannot reach: two lost disks, a faulty client, and servers with different code.
+import type { Address, Message } from "synod";
+import { expect, test } from "vitest";
+import { addressesOf, assemble, type Feature, servedSizes } from "../../../models/replicated-log/assembly.ts";
+import { NOOP } from "../../../models/replicated-log/messages.ts";
+import type { Server } from "../../../models/replicated-log/server.ts";
+import { OPEN } from "../../../models/replicated-log/sessions.ts";
+import { list } from "../../../models/replicated-log/values.ts";
+import type { AnyNode } from "../../../src/define/nodes/actors.ts";
+
+/** Returns server 1 of three, which knows only the commands `open` and `old`. */
+function serverWith(feature: Feature, fields: object = {}) {
+  const sizes = servedSizes({ servers: 3, window: 1, outstanding: 1, sessions: 1, every: 1 });
+  const isKnown = (command: string) => command === OPEN || command === "old";
+  const node: AnyNode = assemble(sizes, [feature], { program: list, isKnown, membersIn: () => undefined });
+  const state = { ...node.initial(1), ...fields } as Server;
+  /** Delivers a message, and returns the messages that the server sends. */
+  function deliver<Sent extends Message>(from: Address, message: Sent): Message[] {
+    const sent: Message[] = [];
+    const send = (_: string, each: Message) => void sent.push(each);
+    const context = { self: "server 1", index: 1, from, send, broadcast: send, record() {}, reached() {} } as const;
+    node.on[message.type]?.(state, message, context);
+    return sent;
+  }
+  const learn = (slot: number, number: number, command: string) =>
+    deliver("server 0", { type: "learn", slot, value: { client: "client 0", number, command } });
+  return { state, deliver, learn };
+}
+
+test("a server answers a replacement only if it has recovered itself", () => {
+  const recover = { type: "recover", slot: 0 };
+  expect(serverWith("recovery").deliver("server 2", recover)).toMatchObject([{ type: "known" }]);
+  const unheard = new Set(addressesOf(1));
+  expect(serverWith("recovery", { unheard }).deliver("server 2", recover)).toEqual([]);
+});
+
+test.each([
+  [1, "old"],
+  [2, ""],
+])("request %i of a new session leaves the state %j, because a client must not skip numbers", (number, expected) => {
+  const { state, learn } = serverWith("sessions");
+  learn(0, 0, OPEN);
+  learn(1, number, "old");
+  expect(state).toMatchObject({ executed: 2, state: expected });
+});
+
+test("a server executes a noop and a known command, and stalls at an unknown one", () => {
+  const { state, deliver, learn } = serverWith("refusals");
+  deliver("server 0", { type: "learn", slot: 0, value: NOOP });
+  learn(1, 1, "old");
+  learn(2, 2, "new");
+  expect(state).toMatchObject({ executed: 2, state: "old" });
+});
+
+test("only a leader refuses an unknown command, because the leader may know more commands than a follower", () => {
+  const request = { type: "request", number: 1, command: "new" };
+  expect(serverWith("refusals").deliver("client 0", request)).toEqual([]);
+  const leader = serverWith("refusals", { leadership: { phase: "leading", next: 0, open: new Map() } });
+  expect(leader.deliver("client 0", request)).toEqual([{ type: "refused", number: 1, reason: "unknown" }]);
+});
+
+test("a busy leader refuses a new request, but repeats the reply to an executed one", () => {
+  const { deliver, learn } = serverWith("refusals", { leadership: { phase: "leading", next: 2, open: new Map() } });
+  learn(0, 1, "old");
+  const answerTo = (number: number) => deliver("client 0", { type: "request", number, command: "old" });
+  expect(answerTo(1)).toEqual([{ type: "reply", number: 1, reply: "old" }]);
+  expect(answerTo(2)).toEqual([{ type: "refused", number: 2, reason: "busy" }]);
+});
