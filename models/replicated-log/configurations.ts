@@ -141,11 +141,6 @@ const sound: readonly Configuration<typeof parameters>[] = [
     set: { servers: 1, outstanding: 2, timeouts: 1, impatient: "server 0", ownVotes: "apart", extension: "sessions" },
   },
   {
-    name: "sessions-eviction",
-    about: "Two clients and room for one session, so either client may evict the other. There are no faults.",
-    set: { servers: 1, clients: 2, extension: "sessions" },
-  },
-  {
     name: "too-many-sessions",
     about: "Like sessions, but with two clients and room for one session, so either client may evict the other.",
     set: { servers: 1, clients: 2, duplications: 2, extension: "sessions" },
@@ -187,6 +182,12 @@ const sound: readonly Configuration<typeof parameters>[] = [
     name: "served-pipelining",
     about: "All features on one server. Three requests carry acknowledgements, and may find it busy. Checks liveness.",
     set: { ...served, servers: 1, requests: 3, outstanding: 2, liveness: true },
+  },
+  {
+    name: "served-eviction",
+    about: "All features on one server. Starts with one open session, which a second client may evict.",
+    set: { ...served, servers: 1, clients: 2 },
+    stages: [{ reach: "a-request-is-answered" }, {}],
   },
   {
     name: "served-recovery",

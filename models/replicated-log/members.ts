@@ -176,8 +176,7 @@ export function changingMembers(
       accept(self, { slot }, { from }, plain) {
         // See `hasCaughtUp`.
         if (rules.hasCaughtUp(self, slot, alpha)) plain();
-        // synod-dismiss: otherwise the server would catch up later, when its `timeout` or `tell` timer fires.
-        else self.ahead = from;
+        else self.ahead = from; // synod-dismiss: otherwise it would catch up later, when `timeout` or `tell` fires.
       },
       missing(self, { slot }, { from }, plain) {
         plain();

@@ -26,8 +26,8 @@ export const refusals = (
       // newer code; the model has only one version, so guards.test.ts checks that.
       if (leadership?.phase !== "leading") plain();
       else if (!isKnown(command)) send(from, { type: "refused", number, reason: "unknown" });
-      // synod-dismiss: see `isNew`.
-      else if (isFull && isNew) send(from, { type: "refused", number, reason: "busy" });
+      else if (isFull && isNew)
+        send(from, { type: "refused", number, reason: "busy" }); // synod-dismiss: see `isNew`.
       else plain();
     },
   },

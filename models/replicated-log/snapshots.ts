@@ -39,8 +39,8 @@ export const snapshots = (
     // synod-dismiss: without the epoch check, every delayed message from a former leader would be answered with a full
     // snapshot, which is safe but wasteful.
     if (rules.mayAnswer(self, slot) || epoch < self.promised) plain();
-    // synod-dismiss: otherwise a leader whose own vote is delayed would send itself a snapshot that it already has.
-    else if (from !== me) send(from, { type: "snapshot", snapshot: self.snapshot });
+    // Otherwise a leader whose own vote is delayed would send itself a snapshot that it already has.
+    else if (from !== me) send(from, { type: "snapshot", snapshot: self.snapshot }); // synod-dismiss: efficiency only.
   }
 
   return {
@@ -76,8 +76,7 @@ export const snapshots = (
         // synod-dismiss: installing a snapshot of exactly the executed slots would leave the same state.
         if (snapshot.executed > self.executed) install(self, snapshot);
         // Otherwise a recovering server would keep asking for slots that the others have discarded.
-        // synod-dismiss: two snapshots of the same slots are equal, so a tie may go either way.
-        else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot);
+        else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot); // synod-dismiss: ties are equal.
         // synod-dismiss: otherwise other servers would send useless prepares. That is safe, as they ignore promises.
         if (self.leadership?.phase !== "preparing") return;
         // Otherwise the leader might wait forever for this promise.

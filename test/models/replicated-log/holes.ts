@@ -258,7 +258,7 @@ const byFile: Readonly<Record<string, readonly Row[]>> = {
   ],
   "sessions.ts": [
     ["numbers every session from 1", "beginsAfter: lastNumberIn", "beginsAfter: () => 0", "sessions", "executes-once"],
-    ["never evicts a session", "self.sessions.size >= most", "false", "sessions-eviction", "sessions-follow-from-log"],
+    ["never evicts a session", "self.sessions.size >= most", "false", "served-eviction", "sessions-follow-from-log"],
     ["ignores the use of a session", "sessions.set(value.client, used);", "", "sessions", "sessions-follow-from-log"],
     [
       "lets an acknowledged request close its session",

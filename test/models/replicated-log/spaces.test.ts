@@ -37,7 +37,6 @@ const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]
   sessions: [258, 11],
   "sessions-retry": [178, 12],
   "sessions-gap": [326, 19],
-  "sessions-eviction": [77, 9],
   "too-many-sessions": [9438, 13],
   members: [98_352, 27],
   "members-loss": [1262, 16],
@@ -46,6 +45,7 @@ const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]
   served: [9629, 33],
   "served-refusals": [2752, 22],
   "served-pipelining": [375, 24],
+  "served-eviction": [484, 28],
   "served-recovery": [4053, 33],
   "served-skipping": [1874, 22],
 };
