@@ -44,7 +44,7 @@ export function client({ outstanding, commandOf }: ClientOptions) {
     },
     timers: {
       resend: {
-        // synod-dismiss: otherwise the timer would fire with nothing to resend, which has no effect.
+        // synod-dismiss: without an outstanding request, the timer would fire with nothing to resend.
         enabled: ({ waiting }) => waiting.size > 0,
         run({ waiting }, { broadcast }) {
           for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))

@@ -134,8 +134,7 @@ export function changingMembers(
     self.leadership = null;
     if (!rules.mayTakeOver(self)) return;
     const leader = ownerOf(self.promised, servers);
-    // synod-dismiss: this only selects who takes over at once. Any member may, and a timer makes one do so if none
-    // does.
+    // synod-dismiss: this only selects which member takes over at once. If none does, one will when its timer fires.
     const isNext = rules.mayLead(self, leader)
       ? context.index === leader
       : context.self === memberedIn(self).members[0];

@@ -21,13 +21,12 @@ export const refusals = (
       const isFull = leadership?.phase === "leading" && leadership.next >= executed + window;
       // A request that has already been executed gets its cached reply.
       // synod-dismiss: no default configuration resends an executed request to a busy leader; guards.test.ts does.
-      const isNew = !sessions.get(from)?.replies.has(number);
+      const isBusy = isFull && !sessions.get(from)?.replies.has(number);
       // synod-dismiss: the base server ignores the request. A follower must not refuse it, because the leader may run
       // newer code; the model has only one version, so guards.test.ts checks that.
       if (leadership?.phase !== "leading") plain();
       else if (!isKnown(command)) send(from, { type: "refused", number, reason: "unknown" });
-      else if (isFull && isNew)
-        send(from, { type: "refused", number, reason: "busy" }); // synod-dismiss: see `isNew`.
+      else if (isBusy) send(from, { type: "refused", number, reason: "busy" });
       else plain();
     },
   },

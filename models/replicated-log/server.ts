@@ -100,7 +100,7 @@ function promise(self: Server, epoch: Epoch): void {
 
 /** Reports every vote, because a single vote may be the leader's only evidence that a value was chosen. */
 const report = ({ votes }: Server, first: Slot): [Slot, Vote][] =>
-  // synod-dismiss: a leader ignores votes before the slot that it asked for, but promises would grow with the log.
+  // synod-dismiss: the leader would ignore votes in earlier slots, but promises would grow with the log.
   [...votes].filter(([slot]) => slot >= first).sort(([a], [b]) => a - b);
 
 /** Phase 1b. */
@@ -222,7 +222,7 @@ export const onLearn: On<"learn"> = (self, { slot, value }, context, options) =>
   self.chosen.set(slot, value);
   while (options.rules.canExecute(self)) {
     const next = self.chosen.get(self.executed++) ?? NOOP; // absent only with a seeded bug
-    // synod-dismiss: a noop has no request number, so `isNew` would skip it too.
+    // synod-dismiss: noops are skipped here for clarity. They have no number, so `isNew` would reject them too.
     if (next !== NOOP) execute(self, next, context, options);
   }
 };

@@ -130,8 +130,7 @@ export const inSession: NodeExtension<Client, object, Message | Closed, Answered
   on: {
     reply(self, { number, reply }, _, plain) {
       // Otherwise a delayed duplicate of this reply would reset the request numbers.
-      // synod-dismiss: the servers are safe whatever numbers a client uses; a wrong one only gets the answer `closed`.
-      // While request 0 is outstanding, no other one is.
+      // synod-dismiss: only the model has this client, and the servers are safe whatever numbers a client uses.
       if (number === 0 && self.waiting.has(0)) self.sent = Number(reply);
       plain();
     },
