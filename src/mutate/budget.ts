@@ -19,6 +19,8 @@ function threadClock(): () => number {
 
 export const cpuSeconds = threadClock();
 
+const GRACE_SECONDS = 2;
+
 export class Budget {
   /** Options for `check` and `simulate` that stop them once the budget is spent or the command is interrupted. */
   readonly limits: { readonly signal: AbortSignal; readonly onProgress: () => void };
@@ -37,6 +39,11 @@ export class Budget {
 
   isSpent(): boolean {
     return this.interruption.aborted || cpuSeconds() > this.deadline;
+  }
+
+  /** Returns whether the budget was spent so long ago that the work is evidently ignoring `limits`. */
+  isOverdue(): boolean {
+    return cpuSeconds() > this.deadline + GRACE_SECONDS;
   }
 
   /** Runs work that is shared between mutants, without charging it to this budget. */

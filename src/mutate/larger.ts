@@ -89,8 +89,8 @@ export class LargerConfigurations {
     const { candidate, method } = attempt;
     const { target, selector } = candidate;
     if (candidate.fails) return undefined;
-    const ran = await mutant.run(target, (model) => attempted(model, method, budget));
-    const by = ran.failure === undefined ? violatedIn(ran.result) : ran.failure.by;
+    const ran = await mutant.run(target, budget, (model) => attempted(model, method, budget));
+    const by = ran.result === undefined ? ran.failure?.by : violatedIn(ran.result);
     if (by === undefined) return undefined;
     await budget.excluding(() => this.confirm(candidate, round));
     if (candidate.fails) return undefined;

@@ -1,17 +1,17 @@
 /** A program with one edit applied, and the ways to run it. */
-import { type CheckOptions, check } from "../check/check.ts";
 import type { CheckResult } from "../check/result.ts";
 import { memoised } from "../define/memo.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";
 import type { SimulationResult } from "../simulate/result.ts";
+import type { Budget } from "./budget.ts";
 import { built, nameOfTarget, type Original, type Tallies, type Target } from "./original.ts";
 import type { Instantiate, Program } from "./program.ts";
 import type { Failure } from "./result.ts";
 import { instrumented } from "./source/instrument.ts";
 import { type Edit, edited } from "./source/mutators.ts";
 import { ANY_OUTCOME, Probes, type Tally } from "./source/outcomes.ts";
-import { parsed, type Source } from "./source/syntax.ts";
+import { isFunction, parsed, type Source, within } from "./source/syntax.ts";
 
 /** The unchanged files, with only their loops instrumented. */
 const guarded = new WeakMap<Source, string>();
@@ -44,29 +44,37 @@ export class Mutant {
   }
 
   /** Builds a configuration of the mutant and passes it to `run`. An exception of the model becomes a failure. */
-  async run<Result>(target: Target, run: (model: Checkable) => Promise<Result> | Result): Promise<Ran<Result>> {
-    const { source, edit } = this;
+  async run<Result>(
+    target: Target,
+    budget: Budget,
+    run: (model: Checkable) => Promise<Result> | Result,
+  ): Promise<Ran<Result>> {
     this.instantiate ??= await this.program.compile((each) =>
-      each === source ? instrumented(parsed(source.path, edited(source, edit))) : memoised(guarded, each, instrumented),
+      each === this.source ? this.editedText() : memoised(guarded, each, instrumented),
     );
-    const probes = new Probes(this.original.longestLoop);
+    const probes = new Probes(this.original.longestLoop, () => budget.isOverdue());
     const configuration = nameOfTarget(target);
-    const endless = { failure: { kind: "endless", by: "a loop does not end", configuration } } as const;
+    let ran: Ran<Result>;
     try {
       const { sound: _, ...model } = built(await this.instantiate(probes), target);
-      const result = await run(model);
-      return probes.hasEndlessLoop ? endless : { result };
+      ran = { result: await run(model) };
     } catch (thrown) {
-      return probes.hasEndlessLoop ? endless : { failure: { kind: "error", by: reasonOf(thrown), configuration } };
+      ran = { failure: { kind: "error", by: reasonOf(thrown), configuration } };
     }
+    if (probes.hasEndlessLoop) return { failure: { kind: "endless", by: "a loop does not end", configuration } };
+    return probes.wasStopped ? {} : ran;
   }
 
-  async check(target: Target, options: CheckOptions, wrap = (model: Checkable) => model): Promise<Ran<CheckResult>> {
-    return await this.run(target, (model) => check(wrap(model), options));
+  /** The functions of the edited file get probes only so that they can enforce the budget. */
+  private editedText(): string {
+    const source = parsed(this.source.path, edited(this.source, this.edit));
+    const functions = [...within(source.root)].filter(isFunction);
+    return instrumented(source, new Map(functions.map((each) => [each, { ran: 0 }])));
   }
 }
 
-export type Ran<Result> = { readonly result: Result; readonly failure?: never } | { readonly failure: Failure };
+/** A run has a result or a failure, or neither if it was stopped. */
+export type Ran<Result> = { readonly result?: Result; readonly failure?: Failure };
 
 /** Returns the name of a property that a search or simulation found to be violated. */
 export function violatedIn(result: CheckResult | SimulationResult): string | undefined {

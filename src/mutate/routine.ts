@@ -1,5 +1,5 @@
 /** Determines whether `synod check` would fail for a mutant, without repeating the searches that it cannot affect. */
-import type { CheckOptions } from "../check/check.ts";
+import { type CheckOptions, check } from "../check/check.ts";
 import type { CheckResult } from "../check/result.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
 import { simulate } from "../simulate/simulate.ts";
@@ -42,12 +42,12 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
 
   async function search(baseline: Baseline, limits: CheckOptions): Promise<Failure | "passed" | "unfinished"> {
     const isSound = baseline.model.expect === undefined;
-    const ran = await mutant.check(baseline.target, { ...limits, ...budget.limits }, (model) =>
-      isSound ? facts.collectedFrom(model) : model,
+    const ran = await mutant.run(baseline.target, budget, (model) =>
+      check(isSound ? facts.collectedFrom(model) : model, { ...limits, ...budget.limits }),
     );
     if (ran.failure !== undefined) return ran.failure;
     const { result } = ran;
-    if (result.inconclusive?.kind === "limit") return "unfinished";
+    if (result === undefined || result.inconclusive?.kind === "limit") return "unfinished";
     // An observer may have changed.
     if (isSound && result.distinct !== baseline.result.distinct) difference ??= `${result.name} has different states`;
     return result.asExpected ? "passed" : failureIn(result);
@@ -56,7 +56,7 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
   for (const baseline of baselines) {
     const { target, building, steps, elsewhere, model } = baseline;
     if (!mutant.mayDifferIn(building, steps, elsewhere)) continue;
-    const compared = await mutant.run(target, (changed) => comparison(baseline, changed, budget));
+    const compared = await mutant.run(target, budget, (changed) => comparison(baseline, changed, budget));
     if (compared.failure !== undefined) return { status: "caught", failure: compared.failure };
     if (compared.result === undefined) return { status: "undecided", configuration: model.name };
     const { isSettled, text } = compared.result;
@@ -86,15 +86,15 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
 }
 
 /** A violation that is too deep to search for still means that the check cannot pass. */
-async function failureAtRandom(mutant: Mutant, { target, model }: Baseline, { limits }: Budget) {
+async function failureAtRandom(mutant: Mutant, { target, model }: Baseline, budget: Budget) {
   // A staged search covers only some of the runs.
   if (model.expect !== undefined || model.stages !== undefined) return undefined;
-  const ran = await mutant.run(target, (changed) => {
+  const ran = await mutant.run(target, budget, (changed) => {
     const properties = changed.properties.filter(({ kind }) => kind === "always" || kind === "step");
-    return simulate({ ...changed, properties }, { seed: 1, runs: 32, depth: 100, ...limits });
+    return simulate({ ...changed, properties }, { seed: 1, runs: 32, depth: 100, ...budget.limits });
   });
   if (ran.failure !== undefined) return ran.failure;
-  const by = violatedIn(ran.result);
+  const by = ran.result && violatedIn(ran.result);
   return by === undefined ? undefined : ({ kind: "violated", by, configuration: model.name } satisfies Failure);
 }
 

@@ -345,6 +345,14 @@ export const counter = defineModel({
     );
   });
 
+  test("from a call that outlasts the budget", () => {
+    const head = "const slow = (n) => (n < 1 ? 0 : slow(n - 1) + slow(n - 1));\nconst depth = (n) => (n > 5 ? 99 : 0);";
+    const model = counter(head, "n < 3 && { n: n + 1 + slow(depth(n)) }", "n < 9");
+    const { mutate } = projectIn(parent, { "tally.ts": model });
+    const results = mutate(`tally.ts --budget 0.5 ${at("const depth", model)}`).mutants.map(summary);
+    expect(results).toContain("undecided: n > 5 → true");
+  });
+
   test("from equal keys, if an update computes something else", () => {
     const head = "const more = (old) => old + 5;";
     const model = counter(head, 'n < 3 && { n: n + 1, total: update(["add"], more) }', "n < 9");

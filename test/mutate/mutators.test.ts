@@ -81,6 +81,7 @@ test.each<[what: string, code: string, covered: [reason: string, from: number, t
   ["code without a reason", "// synod-dismiss: ...\nf();", ["", 2, 2]],
   ["code with only a linter's suffix", "// synod-dismiss-next-line\nf();", ["", 2, 2]],
   ["nothing after a blank line", "// synod-dismiss: why\n\nf();", ["why", 1, 1]],
+  ["an else clause", "if (a) f();\n// synod-dismiss: why\nelse g();", ["why", 3, 3]],
   ["nothing at the end of a block", "function f() {\n// synod-dismiss: why\n}\ng();", ["why", 2, 2]],
 ])("a dismissal covers %s", (_, code, [reason, from, to]) => {
   expect(dismissalsIn(parsed("/model.ts", code))).toMatchObject([{ reason, from, to }]);

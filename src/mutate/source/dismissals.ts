@@ -36,10 +36,10 @@ export function dismissalsIn(source: Source): Dismissal[] {
   });
 }
 
-/** Returns whether only comments lie between two positions. A blank line or the end of a block separates them. */
+/** Returns whether only comments and an `else` lie between two positions. A blank line or the end of a block separates them. */
 function isAdjacent({ text }: Source, from: number, to: number): boolean {
   const between = text.slice(from, to);
-  return !/\n\s*\n/.test(between) && between.replaceAll(/\/\/.*|\/\*[\s\S]*?\*\//g, "").trim() === "";
+  return !/\n\s*\n/.test(between) && between.replaceAll(/\/\/.*|\/\*[\s\S]*?\*\/|else/g, "").trim() === "";
 }
 
 function reasonIn(lines: readonly string[]): string {

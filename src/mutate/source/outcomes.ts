@@ -35,6 +35,7 @@ export class Tally {
 /** A loop in a mutant is cut off after this many iterations, unless the unchanged model has loops of that order. */
 const ITERATIONS = 10_000;
 const TIMES_LONGER = 100;
+const CALLS_PER_CHECK = 1024;
 
 /** The object that instrumented code calls. Each instance of the model's modules has its own. */
 export class Probes {
@@ -43,14 +44,22 @@ export class Probes {
   longestLoop = 0;
   /** Whether a loop was cut off. The exception alone is not enough, because the model may catch it. */
   hasEndlessLoop = false;
+  /** Whether a call was cut off because the budget had long been spent. */
+  wasStopped = false;
+  private calls = 0;
   private readonly mostIterations: number;
+  private readonly isOverdue: () => boolean;
 
   /** `longestLoop` is that of the unchanged model. Without it, loops have no limit. */
-  constructor(longestLoop = Number.POSITIVE_INFINITY) {
+  constructor(longestLoop = Number.POSITIVE_INFINITY, isOverdue = () => false) {
+    this.isOverdue = isOverdue;
     this.mostIterations = Math.max(ITERATIONS, TIMES_LONGER * longestLoop);
   }
 
   ran(probe: number): undefined {
+    // A search checks its budget only between states, but one property may run handlers for minutes.
+    this.wasStopped ||= ++this.calls % CALLS_PER_CHECK === 0 && this.isOverdue();
+    if (this.wasStopped) throw new Error("the budget is spent");
     this.tally?.note(probe, RAN);
   }
 
