@@ -27,8 +27,9 @@ export function protocolEdits(original: Original, baselines: readonly Baseline[]
   const durable = new Set(sound.flatMap(({ model }) => systemsOf(model)).flatMap(durableFieldsOf));
   /** A call that never ran is not known to return nothing. */
   const isVoid = (call: SyntaxNode) => {
+    const tallies = sound.flatMap(({ building, steps }) => [building, steps]);
     const count = (outcomes?: number[]) =>
-      sum(sound.map(({ steps }) => steps.count(original.probeOn(call, "truth"), outcomes)));
+      sum(tallies.map((each) => each.count(original.probeOn(call, "truth"), outcomes)));
     return count() > 0 && count([TRUTH.falsy]) === count();
   };
   const files = [...original.edits].map(([source, edits]) => {

@@ -86,7 +86,7 @@ test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct <
 
 test.runIf(isFull)("replicated-log/served-three has the expected size and all properties hold", async () => {
   const result = await check(replicatedLog.configured("served-three"), { engine: "diagrams" });
-  expect(result).toMatchObject({ verdict: "held", distinct: 61_951_166_735, notIdle: [] });
+  expect(result).toMatchObject({ verdict: "held", distinct: 46_270_329_206, notIdle: [] });
 });
 
 test.each(Object.entries(lengths).filter(([, length]) => isFull || length < 9))(
