@@ -175,7 +175,7 @@ export const bugs = {
     topic: "epochs and promises",
     violates: null,
     needs: {},
-    // synod-dismiss: this control is not the protocol, and `>=` is the sound rule.
+    // synod-dismiss: `>=` would only turn this harmless variant back into the sound rule.
     breaks: { mayPromise: (self, epoch) => epoch > self.promised },
   },
 } satisfies Record<string, Bug>;

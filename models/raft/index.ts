@@ -48,7 +48,7 @@ export const raft = defineModel({
     },
     {
       name: "members-removed",
-      about: "A leader may remove two other servers, one at a time (dissertation, 4.1).",
+      about: "A leader may remove either of the other servers (dissertation, 4.1).",
       set: { terms: 1, timeouts: 1, members: "change" },
     },
     {

@@ -58,7 +58,7 @@ export function withChangingMembers(
       const members = membersIn(self.log, all).filter((member) => member !== server);
       // synod-dismiss: without the entry, this action would repeat forever, so the check would never finish.
       self.log = [...self.log, { term: self.currentTerm, command: `removal of ${server}`, members }];
-      // synod-dismiss: if the entry were left out, the followers would reject the message and get it in the retry.
+      // synod-dismiss: followers would reject a message without the entry, and the retry would include it.
       broadcast("server", entriesAfter(self, self.log.length - 1));
     },
   });

@@ -122,11 +122,11 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
           const earlier = self.log.filter((entry) => entry.term === term).length;
           if (earlier >= commandsPerTerm) return reached("commandsPerTerm");
           // Command names are unique, so that the properties can detect when one command replaces another.
-          // synod-dismiss: the protocol itself never reads them.
+          // synod-dismiss: the protocol never reads the name of a command.
           const command = earlier === 0 ? `command ${term}` : `command ${term}.${earlier + 1}`;
           // synod-dismiss: without the entry, this action would repeat forever, so the check would never finish.
           self.log = [...self.log, { term, command }];
-          // synod-dismiss: if the entry were left out, the followers would reject the message and get it in the retry.
+          // synod-dismiss: followers would reject a message without the entry, and the retry would include it.
           broadcast("server", entriesAfter(self, self.log.length - 1));
         },
       },

@@ -22,7 +22,7 @@ export const catchingUp: NodeExtension<Server, object, Message | Missing, Voted>
     /** If a resent request already has an open slot, the proposal may have been lost, so the leader resends it. */
     request(self, { number }, { from, broadcast }, plain) {
       const { leadership } = self;
-      // synod-dismiss: the base server ignores a request too unless it leads.
+      // synod-dismiss: calling the base server changes nothing here, because only a leader handles requests.
       if (leadership?.phase !== "leading") return plain();
       const slot = slotOf(self, leadership, from, number);
       const proposal = leadership.open.get(slot ?? -1);

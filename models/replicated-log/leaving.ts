@@ -8,7 +8,7 @@ export const leaving: NodeExtension<Server, { left: Slot | null }, Message, Vote
   initial: () => ({ left: null }),
   timers: {
     leave: {
-      // synod-dismiss: nothing in the protocol reads `left`, so firing more often would only lengthen the journal.
+      // synod-dismiss: no other rule reads `left`, so extra firings are safe. They would waste time and journal space.
       enabled: (self, index) => self.left !== (self.state as Membered).since && !memberRules.mayLead(self, index),
       run(self) {
         self.left = (self.state as Membered).since;

@@ -175,12 +175,14 @@ export function changingMembers(
       accept(self, { slot }, { from }, plain) {
         // See `hasCaughtUp`.
         if (rules.hasCaughtUp(self, slot, alpha)) plain();
-        else self.ahead = from; // synod-dismiss: otherwise it would catch up later, when `timeout` or `tell` fires.
+        // synod-dismiss: in the model, `timeout` or `tell` makes up for this. In a real server every accept stops
+        // those timers, so guards.test.ts checks this rule instead.
+        else self.ahead = from;
       },
       missing(self, { slot }, { from }, plain) {
         plain();
         // The sender has executed every slot before this one.
-        // synod-dismiss: asking a server that is not ahead would only cost a message.
+        // synod-dismiss: otherwise two servers that are level would keep asking each other, which is wasteful but safe.
         if (slot > self.executed) self.ahead = from;
       },
     },

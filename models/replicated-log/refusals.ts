@@ -22,8 +22,8 @@ export const refusals = (
       // A request that has already been executed gets its cached reply.
       // synod-dismiss: no default configuration resends an executed request to a busy leader; guards.test.ts does.
       const isBusy = isFull && !sessions.get(from)?.replies.has(number);
-      // synod-dismiss: the base server ignores the request. A follower must not refuse it, because the leader may run
-      // newer code; the model has only one version, so guards.test.ts checks that.
+      // synod-dismiss: a follower ignores requests with or without `plain`. It must not refuse one, because the leader
+      // may run newer code. The model has only one version, so guards.test.ts checks that.
       if (leadership?.phase !== "leading") plain();
       else if (!isKnown(command)) send(from, { type: "refused", number, reason: "unknown" });
       else if (isBusy) send(from, { type: "refused", number, reason: "busy" });

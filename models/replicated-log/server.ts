@@ -100,7 +100,8 @@ function promise(self: Server, epoch: Epoch): void {
 
 /** Reports every vote, because a single vote may be the leader's only evidence that a value was chosen. */
 const report = ({ votes }: Server, first: Slot): [Slot, Vote][] =>
-  // synod-dismiss: the leader would ignore votes in earlier slots, but promises would grow with the log.
+  // synod-dismiss: votes in earlier slots would only make messages longer. A leader ignores them, and a replacement
+  // may safely keep them (recovery.ts).
   [...votes].filter(([slot]) => slot >= first).sort(([a], [b]) => a - b);
 
 /** Phase 1b. */

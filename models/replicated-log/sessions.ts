@@ -116,8 +116,8 @@ function use({ chosen, sessions }: Draft<Server>, slot: Slot): void {
 
 function leastRecentlyUsed({ sessions }: Draft<Server>): Address {
   const all = [...sessions] as [Address, OpenSession][];
-  // synod-dismiss: this needs two open sessions, and so three clients. `synod simulate replicated-log/served-pipelining
-  // --set clients=3 --set liveness=false --seed 1 --runs 100` catches a wrong choice, and no two sessions tie.
+  // synod-dismiss: no default configuration has two open sessions, so guards.test.ts checks this choice instead.
+  // `<=` is equivalent, because no two sessions were last used in the same slot.
   return all.reduce((least, each) => (each[1].used < least[1].used ? each : least))[0];
 }
 
@@ -130,7 +130,8 @@ export const inSession: NodeExtension<Client, object, Message | Closed, Answered
   on: {
     reply(self, { number, reply }, _, plain) {
       // Otherwise a delayed duplicate of this reply would reset the request numbers.
-      // synod-dismiss: only the model has this client, and the servers are safe whatever numbers a client uses.
+      // synod-dismiss: only the model has this client. If it ignored the starting number, its requests would be
+      // answered with `closed` and would not execute.
       if (number === 0 && self.waiting.has(0)) self.sent = Number(reply);
       plain();
     },

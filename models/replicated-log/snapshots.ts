@@ -40,7 +40,8 @@ export const snapshots = (
     // snapshot, which is safe but wasteful.
     if (rules.mayAnswer(self, slot) || epoch < self.promised) plain();
     // Otherwise a leader whose own vote is delayed would send itself a snapshot that it already has.
-    else if (from !== me) send(from, { type: "snapshot", snapshot: self.snapshot }); // synod-dismiss: efficiency only.
+    // synod-dismiss: a server that received its own snapshot would not install it.
+    else if (from !== me) send(from, { type: "snapshot", snapshot: self.snapshot });
   }
 
   return {
@@ -50,7 +51,7 @@ export const snapshots = (
     restart(self, _, plain) {
       // Otherwise the learner would restart at slot 0, which other servers may have discarded.
       install(self, self.snapshot);
-      // synod-dismiss: the base server may have its own restart handler, but none has one so far.
+      // synod-dismiss: this does nothing yet, because no inner layer has a restart handler.
       plain();
     },
     actions: {
@@ -76,8 +77,10 @@ export const snapshots = (
         // synod-dismiss: installing a snapshot of exactly the executed slots would leave the same state.
         if (snapshot.executed > self.executed) install(self, snapshot);
         // Otherwise a recovering server would keep asking for slots that the others have discarded.
-        else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot); // synod-dismiss: ties are equal.
-        // synod-dismiss: otherwise other servers would send useless prepares. That is safe, as they ignore promises.
+        // synod-dismiss: two snapshots of the same slots are equal, so either may be kept.
+        else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot);
+        // synod-dismiss: a server that is not preparing ignores promises, so a prepare from it would be safe. It could
+        // delay an election, because the receiver promises each epoch only once.
         if (self.leadership?.phase !== "preparing") return;
         // Otherwise the leader might wait forever for this promise.
         send(from, { type: "prepare", epoch: self.promised, slot: self.executed });

@@ -1,4 +1,4 @@
-// Rules for situations that the model cannot reach: two lost disks, a faulty client, and servers with different code.
+// Rules that the default check cannot test, such as those for two lost disks, a faulty client or different code.
 import type { Address, Message } from "synod";
 import { expect, test } from "vitest";
 import { addressesOf, assemble, type Feature, servedSizes } from "../../../models/replicated-log/assembly.ts";
@@ -9,10 +9,10 @@ import { list } from "../../../models/replicated-log/values.ts";
 import type { AnyNode } from "../../../src/define/nodes/actors.ts";
 
 /** Returns server 1 of three, which knows only the commands `open` and `old`. */
-function serverWith(feature: Feature, fields: object = {}) {
-  const sizes = servedSizes({ servers: 3, window: 1, outstanding: 1, sessions: 1, every: 1 });
+function serverWith(features: Feature | Feature[], fields: object = {}) {
+  const sizes = servedSizes({ servers: 3, window: 1, outstanding: 1, sessions: 3, every: 1 });
   const isKnown = (command: string) => command === OPEN || command === "old";
-  const node: AnyNode = assemble(sizes, [feature], { program: list, isKnown, membersIn: () => undefined });
+  const node: AnyNode = assemble(sizes, [features].flat(), { program: list, isKnown, membersIn: () => undefined });
   const state = { ...node.initial(1), ...fields } as Server;
   /** Delivers a message, and returns the messages that the server sends. */
   function deliver<Sent extends Message>(from: Address, message: Sent): Message[] {
@@ -22,8 +22,8 @@ function serverWith(feature: Feature, fields: object = {}) {
     node.on[message.type]?.(state, message, context);
     return sent;
   }
-  const learn = (slot: number, number: number, command: string) =>
-    deliver("server 0", { type: "learn", slot, value: { client: "client 0", number, command } });
+  const learn = (slot: number, number: number, command: string, client = "client 0") =>
+    deliver("server 0", { type: "learn", slot, value: { client, number, command } });
   return { state, deliver, learn };
 }
 
@@ -65,4 +65,18 @@ test("a busy leader refuses a new request, but repeats the reply to an executed 
   const answerTo = (number: number) => deliver("client 0", { type: "request", number, command: "old" });
   expect(answerTo(1)).toEqual([{ type: "reply", number: 1, reply: "old" }]);
   expect(answerTo(2)).toEqual([{ type: "refused", number: 2, reason: "busy" }]);
+});
+
+test("a new session evicts the least recently used one", () => {
+  const { state, learn } = serverWith("sessions");
+  for (const slot of [0, 1, 2]) learn(slot, 0, OPEN, `client ${slot}`);
+  learn(3, 1, "old", "client 0");
+  learn(4, 0, OPEN, "client 3");
+  expect([...state.sessions.keys()].sort()).toEqual(["client 0", "client 2", "client 3"]);
+});
+
+test("a server that is too far behind to vote notes from whom it can catch up", () => {
+  const { state, deliver } = serverWith(["catching-up", "snapshots", "members"]);
+  expect(deliver("server 0", { type: "accept", epoch: 0, slot: 3, value: NOOP })).toEqual([]);
+  expect(state).toMatchObject({ votes: new Map(), ahead: "server 0" });
 });
