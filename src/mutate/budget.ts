@@ -41,6 +41,11 @@ export class Budget {
     return this.interruption.aborted || cpuSeconds() > this.deadline;
   }
 
+  /** Returns a budget that ends with this one, or after `seconds` if that is sooner. */
+  limitedTo(seconds: number): Budget {
+    return new Budget(Math.min(seconds, this.deadline - cpuSeconds()), this.interruption);
+  }
+
   /** Returns whether the budget was spent so long ago that the work is evidently ignoring `limits`. */
   isOverdue(): boolean {
     return cpuSeconds() > this.deadline + GRACE_SECONDS;

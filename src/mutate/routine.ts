@@ -26,8 +26,8 @@ type Verdict = Survival | Extract<Outcome, { status: "caught" | "undecided" }>;
 const usedDiagrams = ({ generated }: CheckResult): boolean => Number.isNaN(generated);
 
 /**
- * A mutant may make one state space infinite and fail quickly in another, so each search is limited at first. A limit
- * would rule out decision diagrams.
+ * A mutant may make one state space infinite and fail quickly in another, so each search is limited at first, in
+ * time and in states. A limit on states would rule out decision diagrams.
  */
 const firstLimits = ({ result }: Baseline) => (usedDiagrams(result) ? {} : { maxStates: 2 * result.distinct + 3000 });
 
@@ -40,10 +40,14 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
   let isCompared = true;
   const postponed: Baseline[] = [];
 
-  async function search(baseline: Baseline, limits: CheckOptions): Promise<Failure | "passed" | "unfinished"> {
+  async function search(
+    baseline: Baseline,
+    limits: CheckOptions,
+    share = budget,
+  ): Promise<Failure | "passed" | "unfinished"> {
     const isSound = baseline.model.expect === undefined;
-    const ran = await mutant.run(baseline.target, budget, (model) =>
-      check(isSound ? facts.collectedFrom(model) : model, { ...limits, ...budget.limits }),
+    const ran = await mutant.run(baseline.target, share, (model) =>
+      check(isSound ? facts.collectedFrom(model) : model, { ...limits, ...share.limits }),
     );
     if (ran.failure !== undefined) return ran.failure;
     const { result } = ran;
@@ -67,7 +71,7 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
     // Code that also runs outside of steps can change a property, and so a verdict, without changing a step.
     const mayChangeProperties = mutant.edit.mutator !== "durable" && mutant.mayDifferIn(building, elsewhere);
     if (isSettled && !mayChangeProperties) continue;
-    const found = await search(baseline, firstLimits(baseline));
+    const found = await search(baseline, firstLimits(baseline), budget.limitedTo(3 * baseline.seconds + 1));
     if (found === "passed") continue;
     if (found !== "unfinished") return { status: "caught", failure: found };
     postponed.push(baseline);

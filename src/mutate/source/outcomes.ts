@@ -35,7 +35,7 @@ export class Tally {
 /** A loop in a mutant is cut off after this many iterations, unless the unchanged model has loops of that order. */
 const ITERATIONS = 10_000;
 const TIMES_LONGER = 100;
-const CALLS_PER_CHECK = 1024;
+const CALLS_PER_CHECK = 32;
 
 /** The object that instrumented code calls. Each instance of the model's modules has its own. */
 export class Probes {
