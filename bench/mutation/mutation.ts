@@ -2,7 +2,8 @@
  * Measures `synod mutants`, and compares its results with `synod check` on edited files. Run `node build.mjs`, then
  * `node --import tsx bench/mutation/mutation.ts`. To skip the measurements, pass JSON reports of earlier runs.
  */
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
@@ -32,13 +33,16 @@ function measured(model: string): Report {
 }
 
 /** Returns whether `synod check` fails after the mutant has been written to a copy of the models. */
-function failsCheck(model: string, mutant: MutantResult): boolean {
+async function failsCheck(model: string, mutant: MutantResult): Promise<boolean> {
   const copy = join(folder, mutant.file);
   const text = readFileSync(join(ROOT, mutant.file), "utf8");
   writeFileSync(copy, textWith(text, mutant));
   // The time limit ends the mutants that loop forever.
-  const args = ["dist/cli.cjs", "check", join(folder, "models", model, "index.ts"), "--time", "2m", "--out", folder];
-  const { status } = spawnSync(process.execPath, args, { cwd: ROOT });
+  const args = ["dist/cli.cjs", "check", join(folder, "models", model, "index.ts"), "--time", "1m", "--out", folder];
+  const check = spawn(process.execPath, args, { cwd: ROOT, stdio: ["ignore", "pipe", "ignore"] });
+  // One configuration that fails or is inconclusive decides the result, and the others may take long.
+  check.stdout.on("data", (chunk) => /^[✗?] /m.test(String(chunk)) && check.kill("SIGKILL"));
+  const [status] = await once(check, "close");
   writeFileSync(copy, text);
   return status !== 0;
 }
@@ -53,13 +57,14 @@ try {
   cpSync(join(ROOT, "models"), join(folder, "models"), { recursive: true });
   const random = xoroshiro128plus(SEED);
   const sample = Array.from({ length: SAMPLE }).flatMap(() => pool.splice(uniformInt(random, 0, pool.length - 1), 1));
-  const agreeing = sample.filter(({ model, mutant }) => {
-    const agrees = failsCheck(model, mutant) === (mutant.status === "caught");
+  let agreeing = 0;
+  for (const { model, mutant } of sample) {
+    const agrees = (await failsCheck(model, mutant)) === (mutant.status === "caught");
     console.log(`${agrees ? "agrees " : "DIFFERS"} ${mutant.file}:${mutant.start.line} ${mutant.status}`);
-    return agrees;
-  });
-  console.log(`${agreeing.length} of ${sample.length} results equal that of synod check on the edited file`);
-  process.exitCode = agreeing.length === SAMPLE ? 0 : 1;
+    if (agrees) agreeing++;
+  }
+  console.log(`${agreeing} of ${sample.length} results equal that of synod check on the edited file`);
+  process.exitCode = agreeing === SAMPLE ? 0 : 1;
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
