@@ -62,7 +62,7 @@ export function acceptor({ learning, nacks, rules }: AcceptorOptions) {
     on: {
       /** Phase 1b: promise not to vote in any earlier epoch, and report the latest vote. */
       prepare(self, { epoch }, context) {
-        // Otherwise the proposer might retry with an epoch that is still too low.
+        // synod-dismiss: without the nack, the proposer might only retry with an epoch that is still too low.
         if (!rules.mayPromise(self, epoch)) return refuse(self, context);
         const vote = rules.report(self);
         rules.promise(self, epoch);
@@ -74,7 +74,7 @@ export function acceptor({ learning, nacks, rules }: AcceptorOptions) {
        * message delay, directly to every learner.
        */
       accept(self, { epoch, value }, context) {
-        // Otherwise the proposer might retry with an epoch that is still too low.
+        // synod-dismiss: without the nack, the proposer might only retry with an epoch that is still too low.
         if (!rules.mayVote(self, epoch)) return refuse(self, context);
         rules.vote(self, { epoch, value });
         context.record({ type: "voted", epoch, value });

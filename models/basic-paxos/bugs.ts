@@ -139,6 +139,7 @@ export const bugs = {
     topic: "failure recovery",
     violates: "agreement",
     needs: { restarts: 1 },
+    // synod-dismiss: losing both fields is a bug too.
     breaks: { acceptorKeeps: ["vote"] },
   },
   "lose-vote": {
@@ -146,6 +147,7 @@ export const bugs = {
     topic: "failure recovery",
     violates: "agreement",
     needs: { restarts: 1 },
+    // synod-dismiss: losing both fields is a bug too.
     breaks: { acceptorKeeps: ["promised"] },
   },
   amnesia: {

@@ -31,6 +31,7 @@ export function asked(proposer: NodeDefinition<Proposer, Message, Happening>): t
 }
 
 /** Makes a learner reply to its client as soon as it learns the decision. */
+// synod-dismiss: like `client`, this serves only `synod costs`.
 export function answering<L extends Learner>(learner: NodeDefinition<L, Message>): typeof learner {
   const { learn, accepted } = learner.on;
   const thenAnswer =
