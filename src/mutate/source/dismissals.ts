@@ -36,7 +36,7 @@ export function dismissalsIn(source: Source): Dismissal[] {
   });
 }
 
-/** Returns whether only comments and an `else` lie between two positions. A blank line or the end of a block separates them. */
+/** Returns whether only comments and an `else` lie between two positions, with no blank line. */
 function isAdjacent({ text }: Source, from: number, to: number): boolean {
   const between = text.slice(from, to);
   return !/\n\s*\n/.test(between) && between.replaceAll(/\/\/.*|\/\*[\s\S]*?\*\/|else/g, "").trim() === "";
