@@ -6,11 +6,14 @@ import { type Address, extendNode, type NodeDefinition } from "synod";
 import { acknowledgementRules, withAcknowledgements } from "./acknowledgements.ts";
 import type { Bug } from "./bugs.ts";
 import { catchingUp } from "./catching-up.ts";
+import { withForwarding } from "./forwarding.ts";
+import { type Following, stableLeadership } from "./leadership.ts";
 import { leaving } from "./leaving.ts";
-import { changingMembers, memberRules, serverWithMembers } from "./members.ts";
+import { changingMembers, type Joining, memberRules, serverWithMembers } from "./members.ts";
 import { type Message, NOOP } from "./messages.ts";
-import { recovery, recoveryRules, votesApart } from "./recovery.ts";
+import { type Recovering, recovery, recoveryRules, votesApart } from "./recovery.ts";
 import { refusals } from "./refusals.ts";
+import { rejoining } from "./rejoining.ts";
 import { type Program, type Server, server, soundRules, type Voted } from "./server.ts";
 import { nextForSessions, sessionRules, sessions } from "./sessions.ts";
 import { type Snapshotting, snapshotRules, snapshots } from "./snapshots.ts";
@@ -26,6 +29,9 @@ export const ALL_FEATURES = [
   "snapshots",
   "members", // requires catching-up and snapshots
   "leaving", // requires members
+  "rejoining", // requires recovery and snapshots
+  "leadership", // requires recovery and members
+  "forwarding", // requires leadership
 ] as const;
 
 export type Feature = (typeof ALL_FEATURES)[number];
@@ -67,6 +73,7 @@ export function servedSizes(sizes: Omit<Sizes, "alpha" | "first">): Sizes {
 
 /** The part of a server that every combination of features has. */
 export type ServerNode = NodeDefinition<Server, Message, Voted>;
+type ServerWith<Fields> = NodeDefinition<Server & Fields, Message, Voted>;
 
 /** Returns a server with the given features. `broken` overrides rules, for seeding a bug. */
 export function assemble(
@@ -87,9 +94,11 @@ export function assemble(
     "catching-up": (node: ServerNode) => extendNode(node, catchingUp),
     recovery: (node: ServerNode) => extendNode(node, recovery(addressesOf(sizes.servers), rules)),
     snapshots: (node: ServerNode) => extendNode(node, snapshots(sizes.every, rules)),
-    members: (node: NodeDefinition<Server & Snapshotting, Message, Voted>) =>
-      extendNode(node, changingMembers(options)),
+    members: (node: ServerWith<Snapshotting>) => extendNode(node, changingMembers(options)),
     leaving: (node: ServerNode) => extendNode(node, leaving),
+    rejoining: (node: ServerWith<Snapshotting & Recovering>) => extendNode(node, rejoining(rules)),
+    leadership: (node: ServerWith<Snapshotting & Recovering & Joining>) => extendNode(node, stableLeadership(options)),
+    forwarding: (node: ServerWith<Following>) => withForwarding(node, sizes.sessions),
   };
   const core = has("members") ? serverWithMembers(options, sizes.first, application.membersIn) : server(options);
   // The fields and messages of the result depend on the features, which are known only at run time.

@@ -13,10 +13,13 @@ import type { Rules, Server, Voted } from "./server.ts";
 /** Sent by the replacement to all servers to request their promise and their votes from this slot onwards. */
 export type Recover = { readonly type: "recover"; readonly slot: Slot };
 
-type Said =
-  | Message
-  | Recover
-  | { readonly type: "known"; readonly promised: Epoch; readonly votes: readonly (readonly [Slot, Vote])[] };
+/** What a server tells a replacement. */
+export interface Report {
+  readonly promised: Epoch;
+  readonly votes: readonly (readonly [Slot, Vote])[];
+}
+
+type Said = Message | Recover | ({ readonly type: "known" } & Report);
 
 export interface Recovering {
   /** The servers that have not answered yet. Empty once recovery is complete. */
@@ -39,7 +42,7 @@ export const recoveryRules = {
 export const votesApart = { toSelf: ["prepare", "learn"] } as const;
 
 /** Returns whether a leader has proposed something that it has not voted for yet (`votesApart`). */
-const owesVote = ({ leadership, votes, promised }: Server): boolean =>
+export const owesVote = ({ leadership, votes, promised }: Server): boolean =>
   // synod-dismiss: waiting until no proposal is open would be safe too, but could delay a recovery.
   leadership?.phase === "leading" && [...leadership.open.keys()].some((slot) => votes.get(slot)?.epoch !== promised);
 
@@ -86,15 +89,19 @@ export function recovery(
         if (owesVote(self)) return;
         send(from, { type: "known", promised: self.promised, votes: rules.report(self, slot) });
       },
-      known(self, { promised, votes }, { from }) {
+      known(self, report, { from }) {
         // Otherwise the replacement would never finish recovering.
         if (!self.unheard.delete(from)) return;
-        // Otherwise the replacement might break a promise made by the old server.
-        // synod-dismiss: assigning an equal epoch would change nothing.
-        if (promised > self.promised) self.promised = promised;
-        // Otherwise a vote cast by the old server might be missing from a quorum.
-        for (const [slot, vote] of votes) if (rules.isLater(vote, self.votes.get(slot))) self.votes.set(slot, vote);
+        adoptReport(self, report, rules);
       },
     },
   };
+}
+
+export function adoptReport(self: Server, { promised, votes }: Report, rules: Rules): void {
+  // Otherwise the replacement might break a promise made by the old server.
+  // synod-dismiss: assigning an equal epoch would change nothing.
+  if (promised > self.promised) self.promised = promised;
+  // Otherwise a vote cast by the old server might be missing from a quorum.
+  for (const [slot, vote] of votes) if (rules.isLater(vote, self.votes.get(slot))) self.votes.set(slot, vote);
 }

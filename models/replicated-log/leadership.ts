@@ -1,0 +1,160 @@
+/**
+ * Stable leadership. Paxos is safe whenever a server takes over, but every takeover interrupts the service. A leader
+ * therefore sends heartbeats, and a server that misses them takes over only if a majority has missed them too (the
+ * pre-vote). A leader steps down if it stops hearing from a majority, and hands over before it shuts down.
+ */
+import type { Address, Context, Delivery, Draft, NodeExtension } from "synod";
+import type { Epoch } from "../basic-paxos/epoch.ts";
+import { type Joining, type Membered, memberRules } from "./members.ts";
+import type { Message, Slot } from "./messages.ts";
+import { type Recovering, recoveryRules } from "./recovery.ts";
+import { type Server, type ServerOptions, takeOver, type Voted } from "./server.ts";
+import type { Snapshotting } from "./snapshots.ts";
+
+type Said =
+  | Message
+  | { readonly type: "heartbeat"; readonly epoch: Epoch; readonly executed: Slot }
+  | { readonly type: "alive"; readonly promised: Epoch }
+  | { readonly type: "preVote"; readonly executed: Slot }
+  | { readonly type: "preVoted"; readonly promised: Epoch }
+  | { readonly type: "handover"; readonly epoch: Epoch; readonly successor: Address };
+
+export interface Following {
+  /** The leader that this server has heard from since its election timer last fired. */
+  leader: Address | null;
+  /** During a pre-vote, the servers that agree to an election. */
+  supporters: Set<Address> | null;
+  /** The servers that have answered this leader since its last quorum check, and the member that did so last. */
+  responders: Set<Address>;
+  successor: Address | null;
+  /** The value of `executed` at the last quorum check. */
+  checked: Slot;
+}
+
+type Base = Server & Snapshotting & Recovering & Joining;
+type Self = Draft<Base & Following>;
+
+const isLeading = ({ leadership }: Server): boolean => leadership?.phase === "leading";
+const membersOf = ({ state }: Server) => (state as Membered).members;
+const mayStand = (self: Base, index: number): boolean =>
+  memberRules.mayLead(self, index) && recoveryRules.hasRecovered(self);
+
+/** Extends a server that has all the inner features. */
+export function stableLeadership(options: ServerOptions): NodeExtension<Base, Following, Said, Voted> {
+  const isMajority = (self: Server, some: ReadonlySet<Address>) =>
+    memberRules.isQuorum(some, options.servers, membersOf(self));
+
+  function elect(self: Self, context: Context<Said, Voted>): void {
+    self.supporters = null;
+    if (mayStand(self, context.index)) takeOver(self, context, options);
+  }
+
+  return {
+    initial: () => ({ leader: null, supporters: null, responders: new Set(), successor: null, checked: 0 }),
+    timers: {
+      /** Starts a pre-vote instead of an election. It changes no promise, so it cannot depose a leader. */
+      timeout: {
+        enabled: (self, index) => !isLeading(self) && mayStand(self, index),
+        run(self, context) {
+          self.leader = null;
+          self.supporters = new Set([context.self]);
+          if (isMajority(self, self.supporters)) elect(self, context);
+          else context.broadcast("server", { type: "preVote", executed: self.executed });
+        },
+      },
+      heartbeat: {
+        enabled: isLeading,
+        run: ({ promised, executed }, { broadcast }) =>
+          broadcast("server", { type: "heartbeat", epoch: promised, executed }),
+      },
+      /** Otherwise the heartbeats of a leader that can send but not receive would prevent every election. */
+      "check quorum": {
+        enabled: isLeading,
+        run(self, context) {
+          if (!isMajority(self, new Set([...self.responders, context.self]))) self.leadership = null;
+          else if (self.executed === self.checked) proposeAgain(self, context);
+          self.responders = new Set();
+          self.checked = self.executed;
+        },
+      },
+      /** A real server takes this step when it is closed. */
+      "hand over": {
+        enabled: (self) => isLeading(self) && self.successor !== null,
+        run(self, { broadcast }) {
+          self.leadership = null;
+          broadcast("server", { type: "handover", epoch: self.promised, successor: self.successor as Address });
+        },
+      },
+    },
+    on: {
+      heartbeat(self, { epoch, executed }, context) {
+        follow(self, epoch, context);
+        // Otherwise a server that missed the last decisions would stay behind until the next request.
+        if (executed > self.executed) self.ahead = context.from;
+        // A replacement cannot vote yet, so it must not count toward the leader's majority.
+        if (recoveryRules.hasRecovered(self)) context.send(context.from, { type: "alive", promised: self.promised });
+      },
+      accept(self, { epoch }, context, plain) {
+        plain();
+        if (context.from !== context.self) follow(self, epoch, context);
+      },
+      alive(self, { promised }, context) {
+        // Otherwise a leader would keep its followers from electing one that this server can vote for.
+        if (promised > self.promised) self.leadership = null;
+        else countResponse(self, context);
+      },
+      promise: alsoCountingResponse,
+      accepted: alsoCountingResponse,
+      preVote(self, { executed }, { from, index, send }) {
+        if (isLeading(self) || !recoveryRules.hasRecovered(self)) return;
+        // A server that considers itself a non-member has no election timer to tell it that its leader is gone.
+        if (self.leader !== null && memberRules.mayLead(self, index)) return;
+        // Otherwise the election would have to wait for a snapshot.
+        if (executed >= self.snapshot.executed) send(from, { type: "preVoted", promised: self.promised });
+      },
+      preVoted(self, { promised }, context) {
+        if (self.supporters === null || isLeading(self)) return;
+        self.supporters.add(context.from);
+        // Otherwise the supporter would ignore the prepare. A higher promise is always safe.
+        if (promised > self.promised) {
+          self.promised = promised;
+          self.leadership = null;
+        }
+        if (isMajority(self, self.supporters)) elect(self, context);
+      },
+      handover(self, { epoch, successor }, context) {
+        if (epoch < self.promised) return;
+        self.leader = null;
+        if (successor === context.self) elect(self, context);
+      },
+    },
+  };
+}
+
+function follow(self: Self, epoch: Epoch, { from }: Delivery<Said, Voted>): void {
+  if (epoch < self.promised) return;
+  self.leader = from;
+  self.supporters = null;
+  self.leadership = null;
+}
+
+function countResponse(self: Self, { from, self: me }: Delivery<Said, Voted>): void {
+  if (self.leadership === null || from === me || !membersOf(self).includes(from)) return;
+  self.responders.add(from);
+  self.successor = from;
+}
+
+function alsoCountingResponse(self: Self, _: object, context: Delivery<Said, Voted>, plain: () => void): void {
+  plain();
+  countResponse(self, context);
+}
+
+/** Otherwise a lost proposal whose client has gone would block all later slots, since no election would repeat it. */
+function proposeAgain({ leadership, promised }: Self, { self, send, broadcast }: Context<Said, Voted>): void {
+  if (leadership?.phase !== "leading") return;
+  for (const [slot, { value }] of [...leadership.open].sort(([a], [b]) => a - b)) {
+    const proposal = { type: "accept", epoch: promised, slot, value } as const;
+    send(self, proposal);
+    broadcast("server", proposal);
+  }
+}
