@@ -14,8 +14,8 @@ import {
 } from "synod";
 import { pairsOf } from "synod/properties";
 import { client } from "../models/replicated-log/client.ts";
-import { server, soundRules } from "../models/replicated-log/server.ts";
-import { type Commands, commandText, programOf, type ReplicatedLog } from "./log.ts";
+import { type Program, server, soundRules } from "../models/replicated-log/server.ts";
+import { type Commands, commandText, errorIn, programOf, type ReplicatedLog, replyIn } from "./log.ts";
 
 /** A command name followed by its arguments. */
 export type Call<All> = {
@@ -46,7 +46,7 @@ interface Seen {
 /**
  * Returns a three-server model that runs the log's commands on the core protocol, without the extensions that `serve`
  * adds. It checks that servers which executed the same commands have the same state, and that every call can be
- * answered. A nondeterministic command is reported as an error.
+ * answered. A nondeterministic command, or a value that is not plain data, is reported as an error.
  */
 export function checkable<State, All extends Commands<State>>(
   log: ReplicatedLog<State, All>,
@@ -61,7 +61,7 @@ export function checkable<State, All extends Commands<State>>(
   for (const [name] of calls)
     if (!Object.hasOwn(log.commands, name))
       throw new SynodError("badDefinition", `there is no command ${String(name)}`);
-  const one = server({ servers: 3, window: 9, outstanding: 1, program: programOf(log), rules: soundRules });
+  const one = server({ servers: 3, window: 9, outstanding: 1, program: strict(programOf(log)), rules: soundRules });
   const asking = client({
     outstanding: 1,
     commandOf: (index, number) => {
@@ -89,6 +89,16 @@ export function checkable<State, All extends Commands<State>>(
   const idle = ["client: resend", ...(timeouts === 0 ? ["server: timeout"] : [])];
   return { name: "replicated-log", parameters: { calls: calls.length }, system, properties, idle, warnings };
 }
+
+/** Makes a program throw SYN012 when it refuses a value. The refusal would otherwise count as an answer. */
+const strict = ({ initial, apply }: Program): Program => ({
+  initial,
+  apply(state, command) {
+    const outcome = apply(state, command);
+    if (replyIn(outcome.reply).kind === "notAValue") throw errorIn(outcome.reply);
+    return outcome;
+  },
+});
 
 /** Throws SYN017 if `holds` returns something that is always truthy, such as a Promise or a violation. */
 function isTrue(answer: unknown): boolean {

@@ -11,6 +11,7 @@ import {
   type Commands,
   commandText,
   endpointsOf,
+  errorIn,
   MEMBERS,
   nameIn,
   OUTSTANDING,
@@ -242,7 +243,7 @@ class Requests {
     else {
       const { value, error } = replyIn(message.reply);
       if (error === undefined) request.resolve(value);
-      else request.reject(new Error(error));
+      else request.reject(errorIn(message.reply));
     }
     this.sendMore();
   }

@@ -3,12 +3,20 @@
  * crashes. The server is that of the `replicated-log` model with all its features, which is checked as
  * `extension=served`.
  */
-import { type Address, SynodError, sameValue } from "synod";
-import { asKept, detached, freeze, fromJson, type NetworkOptions, toJson } from "synod/host";
-import { ALL_FEATURES, addressesOf, assemble, servedSizes } from "../models/replicated-log/assembly.ts";
+import { type Address, SynodError } from "synod";
+import type { NetworkOptions } from "synod/host";
+import {
+  ALL_FEATURES,
+  addressesOf,
+  assemble,
+  type ServerNode,
+  servedSizes,
+} from "../models/replicated-log/assembly.ts";
 import type { Bug } from "../models/replicated-log/bugs.ts";
-import type { Program } from "../models/replicated-log/server.ts";
 import { CLOSE, OPEN } from "../models/replicated-log/sessions.ts";
+import { marked, programByMark, replyIn, uncheckedProgramOf } from "./program.ts";
+
+export { commandText, errorIn, measureData, programOf, replyIn } from "./program.ts";
 
 /**
  * A pure function that returns the next state and a reply. Every server executes it, so it must depend only on its
@@ -66,6 +74,9 @@ const SIZES = {
   every: 100,
 };
 
+/** The first journal format whose servers validate commands. */
+const VALIDATING_VERSION = 3;
+
 /** Returns the server node, which combines the core protocol with all extensions. */
 export function serverOf<State, All extends Commands<State>>(
   log: ReplicatedLog<State, All>,
@@ -73,13 +84,28 @@ export function serverOf<State, All extends Commands<State>>(
   sizes: typeof SIZES = SIZES,
   /** Rules to override, for seeding a bug. */
   broken: Bug["breaks"] = {},
-) {
+  /** The journal format. A node for an earlier format behaves as the servers that wrote it did. */
+  version = VALIDATING_VERSION,
+): ServerNode {
   const all = addressesOf(servers);
   const commands = { ...log.commands, [MEMBERS]: (_: State, ...named: readonly number[]) => membersFrom(named, all) };
   const isKnown = (command: string) => unknownIn(command, log.commands) === undefined;
-  const application = { program: programOf({ ...log, commands }), isKnown, membersIn };
-  return assemble(servedSizes({ servers, ...sizes }), ALL_FEATURES, application, broken);
+  const validates = version >= VALIDATING_VERSION;
+  const program = (validates ? programByMark : uncheckedProgramOf)({ initial: log.initial, commands });
+  const node = assemble(servedSizes({ servers, ...sizes }), ALL_FEATURES, { program, isKnown, membersIn }, broken);
+  return validates ? marking(node) : node;
 }
+
+/** Makes a server mark each command that it receives, so that every server validates it. */
+const marking = (node: ServerNode): ServerNode => ({
+  ...node,
+  on: {
+    ...node.on,
+    // A client may send something other than a string, which must not escape validation.
+    request: (self, message, context) =>
+      node.on.request?.(self, { ...message, command: marked(String(message.command)) }, context),
+  },
+});
 
 /** The name of the command that changes the membership. */
 export const MEMBERS = "members";
@@ -94,17 +120,6 @@ function membersFrom(named: readonly number[], all: readonly Address[]): { reado
 
 const membersIn = (command: string, reply: string) =>
   nameIn(command) === MEMBERS ? (replyIn(reply).value as readonly Address[] | undefined) : undefined;
-
-/** The maximum length of a command or reply. A single promise may carry the commands of all slots in flight. */
-const LONGEST = 200_000;
-
-/** Serializes a command. Throws if the result is too long. */
-export function commandText(name: string, args: readonly unknown[]): string {
-  const text = toJson([name, ...args]);
-  if (text.length > LONGEST)
-    throw new SynodError("tooLarge", `the command ${name} has ${text.length} characters, but the limit is ${LONGEST}`);
-  return text;
-}
 
 /** Returns the command's name if this server does not know it, which happens when the client is newer. */
 export function unknownIn(command: string, commands: object): string | undefined {
@@ -121,37 +136,4 @@ export function nameIn(command: string): string {
     // A client may send any string. The empty name matches no command.
     return "";
   }
-}
-
-/** Parses a reply into its value or error. */
-export const replyIn = (text: string) => fromJson(text) as { readonly value?: unknown; readonly error?: string };
-
-export function programOf<State, All extends Commands<State>>({
-  initial,
-  commands,
-}: ReplicatedLog<State, All>): Program {
-  return {
-    initial,
-    apply(last, text) {
-      // Pass plain data to the command, because parts of a draft cannot be stored in the next state.
-      const before = detached(last);
-      // A chosen command must be executed, because all later ones wait for it. Every server gets the same error.
-      try {
-        const [name, ...args] = fromJson(text) as [string, ...unknown[]];
-        const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-        if (command === undefined) throw new Error(`there is no command ${name}`);
-        const result = command(before as State, ...args);
-        // Without this check, a Promise or a bare state would be mistaken for a command that has no effect.
-        if (result?.constructor !== Object || !("state" in result || "reply" in result || sameValue(result, {})))
-          throw new Error(`${name} must return { state, reply }, or one of them`);
-        const { state = before, reply } = result;
-        const value = toJson({ value: reply });
-        if (value.length > LONGEST) throw new Error(`the reply to ${name} is too long`);
-        // Drop fields that JSON would omit right away, so that the state is the same before and after a restart.
-        return { state: state === before ? before : asKept(freeze(state, true)), reply: value };
-      } catch (thrown) {
-        return { state: before, reply: toJson({ error: thrown instanceof Error ? thrown.message : String(thrown) }) };
-      }
-    },
-  };
 }

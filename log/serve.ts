@@ -80,7 +80,7 @@ export function serveWith<State, All extends Commands<State>>(
     says: (state: Server & Recovering) => describe(state, self, log.commands),
     measure,
     inPlace: true,
-    earlierVersions: { 1: serverOf(log, servers.length, undefined, { ...RULES_OF_VERSION_1, ...broken }) },
+    earlierVersions: { 1: serverOf(log, servers.length, undefined, { ...RULES_OF_VERSION_1, ...broken }, 1) },
   });
 }
 
@@ -89,6 +89,7 @@ export function journalsOf<State, All extends Commands<State>>(log: ReplicatedLo
   return {
     name: "replicated-log",
     inPlace: true,
-    nodeOf: (_self, { length }, version) => serverOf(log, length, undefined, version === 1 ? RULES_OF_VERSION_1 : {}),
+    nodeOf: (_self, { length }, version) =>
+      version === 1 ? serverOf(log, length, undefined, RULES_OF_VERSION_1, version) : serverOf(log, length),
   };
 }

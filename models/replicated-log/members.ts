@@ -35,6 +35,10 @@ export interface Membered {
 const memberedIn = ({ state }: Pick<Server, "state">) => state as Membered;
 
 export interface MemberOptions extends ServerOptions {
+  /** The program also receives the sessions, so that it can limit the size of the cached replies. */
+  readonly program: Program & {
+    apply(state: unknown, command: string, sessions: Server["sessions"]): ReturnType<Program["apply"]>;
+  };
   readonly rules: Omit<Rules, "isQuorum"> & typeof memberRules;
   /** The number of slots from a change to the first slot of the new members. */
   readonly alpha: number;
@@ -55,7 +59,7 @@ export function serverWithMembers(
 
   function apply(self: Server, command: string): ReturnType<Program["apply"]> {
     const { state, ...present } = memberedIn(self);
-    const { state: after, reply } = program.apply(state, command);
+    const { state: after, reply } = program.apply(state, command, self.sessions);
     const members = namedIn(command, reply);
     // Otherwise a command that names the current members would be treated as a change.
     if (members === undefined || sameValue(members, present.members))
