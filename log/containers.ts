@@ -98,5 +98,16 @@ export function rebuilt({ shape, names = [] }: Contents, items: readonly unknown
 const WIDE = /[^ !#-[\]-~]/;
 
 /** Returns the size of a string as JSON in UTF-8. */
-export const bytesOf = (text: string): number =>
-  WIDE.test(text) ? Buffer.byteLength(JSON.stringify(text)) : text.length + 2;
+export function bytesOf(text: string): number {
+  return isNarrow(text) ? text.length + 2 : Buffer.byteLength(JSON.stringify(text));
+}
+
+function isNarrow(text: string): boolean {
+  if (text.length > 24) return !WIDE.test(text);
+  // For short strings, such as most field names, a loop is faster than the regular expression.
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code < 0x20 || code > 0x7e || code === 0x22 || code === 0x5c) return false;
+  }
+  return true;
+}

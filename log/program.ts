@@ -142,6 +142,8 @@ type Call = readonly [name: string, ...args: unknown[]];
 function callIn(text: string): Call {
   const what = "the command";
   requireShort(what, isMarked(text) ? text.length - MARK.length : text.length);
+  // Each level takes two brackets, so most commands are too short to be too deep.
+  if (text.length <= 2 * DEEPEST) return fromJson(text) as Call;
   // `JSON.parse` accepts any depth, but decoding tagged values is recursive.
   if (text.includes('"#')) measured(JSON.parse(text), { what, limit: ENCODED_LIMIT });
   return measured(fromJson(text), { what, limit: ARGUMENTS_LIMIT }).value as Call;

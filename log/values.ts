@@ -124,7 +124,8 @@ class Walk {
     const { freezes = false } = this.rules;
     const value = copy === undefined ? original : rebuilt(contents, copy);
     const result = { value: freezes ? freeze(value) : value, bytes, depth, long };
-    if (bytes < SMALLEST_CACHED) return result;
+    // A whole state is cached however small it is, because the next command starts from it.
+    if (bytes < SMALLEST_CACHED && !(freezes && this.stack.length === 0)) return result;
     if (freezes) frozen.set(value, result);
     if (!freezes || value !== original) {
       this.seen ??= new Map();
@@ -147,7 +148,7 @@ class Walk {
 
   private requireRoom(bytes: number): void {
     const { what, limit } = this.rules;
-    if (bytes > limit.bytes) throw new SynodError("tooLarge", `${what} is too large`);
+    if (bytes > limit.bytes) throw new SynodError("tooLarge", `${what} has more than ${limit.bytes} bytes as JSON`);
   }
 
   private notPlain(found: string): SynodError {

@@ -38,8 +38,12 @@ test("keeps its stored layout", () => {
       4159213040,
     ]
   `);
-  expect(JSON.stringify(numbered([..."hgfedcba"]))).toMatchInlineSnapshot(`"{"size":8,"root":[["a",7],["b",6],["c",5],["d",4],["e",3],["f",2],["g",1],["h",0]]}"`);
-  expect(JSON.stringify(numbered([..."abcdefghi"]))).toMatchInlineSnapshot(`"{"size":9,"root":{"a":[["f",5]],"b":[["c",2]],"c":[["b",1]],"d":[["a",0],["e",4],["h",7]],"e":[],"f":[["g",6]],"g":[],"h":[],"i":[],"j":[],"k":[],"l":[],"m":[],"n":[],"o":[["d",3],["i",8]],"p":[]}}"`);
+  expect(JSON.stringify(numbered([..."hgfedcba"]))).toMatchInlineSnapshot(
+    `"{"size":8,"root":[["a",7],["b",6],["c",5],["d",4],["e",3],["f",2],["g",1],["h",0]]}"`,
+  );
+  expect(JSON.stringify(numbered([..."abcdefghi"]))).toMatchInlineSnapshot(
+    `"{"size":9,"root":{"a":[["f",5]],"b":[["c",2]],"c":[["b",1]],"d":[["a",0],["e",4],["h",7]],"e":[],"f":[["g",6]],"g":[],"h":[],"i":[],"j":[],"k":[],"l":[],"m":[],"n":[],"o":[["d",3],["i",8]],"p":[]}}"`,
+  );
 });
 
 test("has a bounded depth when hashes collide", () => {

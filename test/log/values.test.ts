@@ -61,7 +61,10 @@ test.each<[string, unknown, string]>([
 
 test("keeps any plain data as it would be read back, and measures it exactly", () => {
   const options = { withBigInt: true, withMap: true, withSet: true, withNullPrototype: true, withSparseArray: true };
-  const key = fc.oneof(fc.string({ unit: "binary", maxLength: 3 }), fc.constantFrom("#map", "__proto__", '"'));
+  const key = fc.oneof(
+    fc.string({ unit: fc.constantFrom(...'a#"\\\né😀\ud800'), maxLength: 3 }),
+    fc.constantFrom("#map", "__proto__", "é".repeat(30)),
+  );
   const property = fc.property(fc.anything({ ...options, key, maxDepth: 3 }), (value) => {
     const { state, error } = run(0, () => ({ state: [value] }));
     expect(error).toBeUndefined();
