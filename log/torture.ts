@@ -2,11 +2,11 @@
 import { performance } from "node:perf_hooks";
 import { clearTimeout, setTimeout } from "node:timers";
 import { SynodError } from "synod";
-import type { Torturable, Usage, Used } from "synod/host";
+import type { Host, Torturable, Usage, Used } from "synod/host";
 import { judgeHistory, type SequentialObject, type TimedOperation } from "synod/properties";
 import type { Call } from "./checkable.ts";
 import { type Client, connect } from "./client.ts";
-import { type Commands, commandText, programOf, type ReplicatedLog, replyIn } from "./log.ts";
+import { type Command, type Commands, commandText, programOf, type ReplicatedLog, replyIn } from "./log.ts";
 import { journalsOf, serve } from "./serve.ts";
 
 /** Options for `torturable`. */
@@ -15,6 +15,8 @@ export interface TorturableOptions<All> {
   readonly call: (random: () => number) => Call<All>;
   /** Names the independent part of the state that a call accesses. Checking each part separately is faster. */
   readonly partOf?: (call: Call<All>) => string;
+  /** The number of bytes of filler that the servers keep beside the state, to make snapshots large. Defaults to 0. */
+  readonly ballast?: number;
 }
 
 /** Each client is replaced by a new one after this many calls. */
@@ -23,16 +25,21 @@ const CALLS = 20;
 const DRAIN_TIMEOUT = 30_000;
 /** The time limit for the linearizability check, in seconds. */
 const CHECK_SECONDS = 60;
+/** The length of each string in the ballast. */
+const PIECE = 10_000;
 
 /** Returns a system for `synod torture`. The same system lets `synod follow` validate the journals. */
 export function torturable<State, All extends Commands<State>>(
   log: ReplicatedLog<State, All>,
-  { call, partOf }: TorturableOptions<All>,
+  { call, partOf, ballast = 0 }: TorturableOptions<All>,
 ): Torturable {
   const object = objectOf(log, partOf);
+  if (!Number.isInteger(ballast) || ballast < 0)
+    throw new SynodError("badParameter", `\`ballast\` must be a number of bytes, not ${ballast}`);
   return {
-    ...journalsOf(log),
-    serve: (options) => serve(log, options),
+    ...(ballast === 0 ? serversOf(log) : serversOf(withBallast(log, ballast))),
+    // With fewer servers there is only one member.
+    recovery: { fewestServers: 3, isComplete: (server: Host) => server.metrics().unheard === 0 },
     async use({ servers, clients, signal }: Usage): Promise<Used> {
       const history = (await Promise.all(clients.map(operationsOf))).flat();
       const times = history.flatMap(({ invokedAt, returnedAt }) => (returnedAt ? [returnedAt - invokedAt] : []));
@@ -73,6 +80,35 @@ export function torturable<State, All extends Commands<State>>(
         return operations;
       }
     },
+  };
+}
+
+function serversOf<State, All extends Commands<State>>(log: ReplicatedLog<State, All>): Torturable {
+  return { ...journalsOf(log), serve: (options) => serve(log, options) };
+}
+
+interface Ballasted<State> {
+  readonly ballast: readonly string[];
+  readonly own: State;
+}
+
+/** Returns a log with the same commands and replies, whose state also holds filler that no command touches. */
+function withBallast<State>(
+  { initial, commands }: ReplicatedLog<State, Commands<State>>,
+  bytes: number,
+): ReplicatedLog<Ballasted<State>, Commands<Ballasted<State>>> {
+  // The pieces differ, so that trace validation notices a snapshot whose parts arrive in the wrong order.
+  const ballast = Array.from({ length: Math.ceil(bytes / PIECE) }, (_, at) => "".padEnd(PIECE, `${at} `));
+  const wrapped =
+    (command: Command<State>): Command<Ballasted<State>> =>
+    (before, ...args) => {
+      const result = command(before.own, ...args);
+      if (result?.state === undefined) return result as { readonly reply?: unknown };
+      return { ...result, state: { ...before, own: result.state } };
+    };
+  return {
+    initial: { ballast, own: initial },
+    commands: Object.fromEntries(Object.entries(commands).map(([name, command]) => [name, wrapped(command)])),
   };
 }
 

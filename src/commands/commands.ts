@@ -197,8 +197,9 @@ Exit codes: 0 every line matches a step and no property is violated,
   synod torture seats.ts --seed 7      repeat the same faults`,
     notes: `
 The file exports torturable(log, { call }). The injected faults are kill -9,
-power failures (which discard unsynced data), pauses and partitions. Afterwards
-the history must be linearizable and the journals must match a run of the model.
+power failures (which discard unsynced data), pauses, partitions, cut links, and
+lost or damaged folders. Afterwards the history must be linearizable and the
+journals must match a run of the model.
 If either check fails, the journals are kept in torture/ in --out.
 Exit codes: 0 both checks pass, 1 a check fails,
             2 usage or internal error, 3 the analysis reached a limit,

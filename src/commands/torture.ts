@@ -2,7 +2,7 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { plural, seconds } from "../base/numbers.ts";
+import { count, plural, seconds } from "../base/numbers.ts";
 import { lookingAt } from "../base/running.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import type { Torturable } from "../host/torturable.ts";
@@ -10,9 +10,11 @@ import { documentText } from "../report/json.ts";
 import { indented, type Layout, printable, wrapped } from "../report/parts/layout.ts";
 import { inColour } from "../report/parts/trace-text.ts";
 import { SEEDS } from "../simulate/random.ts";
-import { type Tortured, torture } from "../torture/torture.ts";
+import { isLoss } from "../torture/faults.ts";
+import { journalsAtLoss, journalsIn, lossFolder } from "../torture/lost-journals.ts";
+import { type Tortured, type TortureOptions, torture } from "../torture/torture.ts";
 import { EXIT } from "./exit.ts";
-import { dataOf, exitCodeOf, type Finding, followLogs, VERDICT_OUTPUT } from "./follow.ts";
+import { dataOf, exitCodeOf, type Finding, type FollowedLog, followLogs, VERDICT_OUTPUT } from "./follow.ts";
 import { exportsOf, withMethods } from "./models.ts";
 import type { Options } from "./options.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
@@ -35,25 +37,58 @@ export async function tortureCommand(terminal: Terminal, options: Options): Prom
   const tortured = await torture(system, setting);
   // The time limit applies to the run, not to the checks that follow it.
   lookingAt("");
-  const journals = Array.from({ length: servers }, (_, self) => join(place, `${self}`, "journal.ndjson"));
   // Do not list journals that pass validation, and write the pages next to the journals.
   const following = { ...options, quiet: true, out: place, limits: {} };
-  const logs = signal.aborted ? [] : await followLogs(terminal, following, system, journals).catch(reasonOf);
-  const unread = { verdict: "unknown", message: `the journals cannot be validated: ${logs}` } as const;
-  const followed = typeof logs === "string" ? [unread] : logs.map(({ finding }) => finding);
+  const follow = (within: string) => followLogs(terminal, following, system, journalsIn(within, servers));
+  const { logs, followed, suspect } = await validate(tortured, setting, place, follow);
   const findings = [...findingsOn(tortured), ...followed];
   const exitCode = exitCodeOf(findings, signal);
   const isKept = exitCode === EXIT.violated || exitCode === EXIT.inconclusive;
   if (!isKept) rmSync(resolve(folder, place), { recursive: true, force: true });
   if (options.isText) {
     const title = `seed ${seed}: ${faultsIn(tortured)} in ${seconds(tortured.seconds)}`;
-    const next = isKept ? [againWith(seed, word, options), `synod follow ${word} ${place}/*/journal.ndjson`] : [];
+    const next = isKept ? [againWith(seed, word, options), `synod follow ${word} ${suspect}/*/journal.ndjson`] : [];
     stdout.write(textOf(word, title, findings, next, layoutOf(terminal, options)));
   } else {
-    const data = typeof logs === "string" ? [] : logs.map(dataOf);
+    const data = logs.map(dataOf);
     stdout.write(documentText({ command: "torture", exitCode, seed, ...tortured, findings, logs: data }));
   }
   return exitCode;
+}
+
+/**
+ * Validates the final journals, and then each lost journal together with the other journals of its time. `suspect` is
+ * the directory of the journals that deserve a closer look.
+ */
+async function validate(
+  { faults }: Tortured,
+  { folder, servers, signal }: Pick<TortureOptions, "folder" | "servers" | "signal">,
+  place: string,
+  follow: (within: string) => Promise<FollowedLog[]>,
+): Promise<{ logs: FollowedLog[]; followed: Finding[]; suspect: string }> {
+  const losers = faults.filter(isLoss).flatMap((each) => each.servers);
+  const logs: FollowedLog[] = [];
+  const followed: Finding[] = [];
+  let suspect = place;
+  try {
+    if (!signal.aborted) logs.push(...(await follow(place)));
+    followed.push(...logs.map(({ finding }) => finding));
+    let lines = 0;
+    for (const loss of losers.keys()) {
+      if (signal.aborted) return { logs, followed, suspect };
+      lines += journalsAtLoss(folder, servers, losers, loss);
+      const [log] = await follow(lossFolder(place, loss));
+      if (log === undefined || log.verdict === "explained") continue;
+      suspect = lossFolder(place, loss);
+      const finding = { ...log.finding, message: `before disk loss ${loss + 1}, ${log.finding.message}` };
+      return { logs: [...logs, log], followed: [...followed, finding], suspect };
+    }
+    const message = `all ${count(lines)} lines of ${plural(losers.length, "lost journal")} are steps of the model`;
+    if (losers.length > 0) followed.unshift({ verdict: "holds", message });
+  } catch (thrown) {
+    followed.push({ verdict: "unknown", message: `the journals cannot be validated: ${reasonOf(thrown)}` });
+  }
+  return { logs, followed, suspect };
 }
 
 /** Returns the command that repeats the same faults. */

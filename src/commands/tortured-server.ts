@@ -1,16 +1,21 @@
 /** A child process of `synod torture`. It runs one server until the parent disconnects. */
+import { setTimeout as wait } from "node:timers/promises";
 import { reasonOf, SynodError } from "../errors.ts";
 import type { Torturable } from "../host/torturable.ts";
-import { recordSyncs } from "../torture/disk.ts";
+import { recordSyncs, writeBack } from "../torture/disk.ts";
 import type { Said, Start } from "../torture/servers.ts";
 import { torturableIn } from "./torture.ts";
 
-const { file, ...options }: Start = JSON.parse(process.argv[2] as string);
+/** How often to check whether the server has recovered, in milliseconds. */
+const POLL = 50;
+
+const { file, isRecovering, ...options }: Start = JSON.parse(process.argv[2] as string);
 // Ctrl-C is sent to every process in the terminal. Ignore it, because the parent stops its servers itself.
 process.on("SIGINT", () => undefined);
 process.on("uncaughtException", (thrown) => {
   if (!(thrown instanceof SynodError)) console.error(thrown);
-  process.send?.({ failure: reasonOf(thrown) } satisfies Said, () => process.exit(1));
+  const isRefusal = (thrown as Partial<SynodError> | undefined)?.kind === "cannotRead";
+  process.send?.({ failure: reasonOf(thrown), isRefusal } satisfies Said, () => process.exit(1));
 });
 let hasStarted = false;
 recordSyncs(options.folder, (what) => {
@@ -24,4 +29,13 @@ process.on("disconnect", async () => {
   await server?.close();
   process.exit();
 });
-server = (await torturableIn(file)).serve(options);
+const system = await torturableIn(file);
+server = system.serve(options);
+if (isRecovering) {
+  while (!hasStarted || !system.recovery?.isComplete(server)) await wait(POLL);
+  // If a power failure undid the recovery after the next loss, two disks would be lost at once. So let the server write
+  // its last steps, and sync them.
+  await wait(POLL);
+  writeBack(options.folder);
+  if (process.connected) process.send?.({ hasRecovered: true } satisfies Said);
+}

@@ -39,4 +39,11 @@ export interface Torturable extends HostedSystem {
   serve(options: TorturedServer): { close(): Promise<unknown> };
   /** Runs the clients. If this is omitted, only the journals are checked. */
   use?(usage: Usage): Promise<Used>;
+  /** Declares that the system survives the loss of one disk at a time. Otherwise no folder is lost or damaged. */
+  readonly recovery?: {
+    /** The smallest number of servers that survives the loss. */
+    readonly fewestServers: number;
+    /** Returns whether a server that lost its disk has recovered, given the result of `serve`. */
+    isComplete(server: ReturnType<Torturable["serve"]>): boolean;
+  };
 }

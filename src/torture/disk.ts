@@ -1,7 +1,7 @@
 /**
  * Simulates power failures, after which a disk keeps all synced data and possibly some unsynced data. `kill -9` alone
  * loses no written data, so each server records how much it has synced, and parts of the remainder are zeroed before it
- * restarts.
+ * restarts. The same record shows where damage to synced data must be noticed.
  */
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
@@ -11,9 +11,11 @@ import type { Random } from "../simulate/random.ts";
 /** The unit of atomic disk writes, in bytes. */
 const SECTOR = 512;
 const RECORD = "synced";
-const JOURNAL = "journal.ndjson";
+export const JOURNAL = "journal.ndjson";
 /** The name under which the pre-compaction journal is kept until the directory is synced. */
 const REPLACED = "replaced";
+/** Marks the syncs that a host makes after its steps (`fdatasync`), unlike those made when a file is opened. */
+const OF_STEPS = "steps";
 
 /** Patches `node:fs` to record writes, syncs and renames. Calls `then` after each sync. */
 export function recordSyncs(folder: string, then: (what: "file" | "folder") => void): void {
@@ -23,35 +25,41 @@ export function recordSyncs(folder: string, then: (what: "file" | "folder") => v
   const written = new Map<number, number>();
   const { writeSync, renameSync } = fs;
   /** Returns a function that marks the file's current contents as synced. */
-  const syncing = (file: number) => {
+  const syncing = (file: number, purpose: string) => {
     const stats = fs.fstatSync(file);
     const size = written.get(stats.ino) ?? stats.size;
     return () => {
       if (stats.ino === fs.statSync(folder).ino) fs.rmSync(join(folder, REPLACED), { force: true });
-      if (stats.isFile()) writeSync(record, `${stats.ino} ${size}\n`);
+      if (stats.isFile()) writeSync(record, `${stats.ino} ${size} ${purpose}\n`);
       then(stats.isFile() ? "file" : "folder");
     };
   };
-  const recorded = (sync: typeof fs.fsync) => (file: number, callback: fs.NoParamCallback) => {
-    const isOnDisk = syncing(file);
-    sync(file, (failure) => {
-      if (failure === null) isOnDisk();
-      callback(failure);
-    });
-  };
-  const recordedNow = (sync: typeof fs.fsyncSync) => (file: number) => {
-    const isOnDisk = syncing(file);
-    sync(file);
-    isOnDisk();
-  };
+  const recorded =
+    (sync: typeof fs.fsync, purpose = "") =>
+    (file: number, callback: fs.NoParamCallback) => {
+      const isOnDisk = syncing(file, purpose);
+      sync(file, (failure) => {
+        if (failure === null) isOnDisk();
+        callback(failure);
+      });
+    };
+  const recordedNow =
+    (sync: typeof fs.fsyncSync, purpose = "") =>
+    (file: number) => {
+      const isOnDisk = syncing(file, purpose);
+      sync(file);
+      isOnDisk();
+    };
   Object.assign(fs, {
     fsync: recorded(fs.fsync),
-    fdatasync: recorded(fs.fdatasync),
+    fdatasync: recorded(fs.fdatasync, OF_STEPS),
     fsyncSync: recordedNow(fs.fsyncSync),
-    fdatasyncSync: recordedNow(fs.fdatasyncSync),
-    writeSync(file: number, bytes: Buffer, from: number, length: number, at: number) {
+    fdatasyncSync: recordedNow(fs.fdatasyncSync, OF_STEPS),
+    writeSync(file: number, bytes: Buffer, from: number, length: number, at?: number | null) {
       const done = writeSync(file, bytes, from, length, at);
-      if (bytes.at(-1) !== 0) written.set(fs.fstatSync(file).ino, at + done);
+      // A write without a position appends, so the size of the file is accurate.
+      if (typeof at !== "number") written.delete(fs.fstatSync(file).ino);
+      else if (bytes.at(-1) !== 0) written.set(fs.fstatSync(file).ino, at + done);
       return done;
     },
     renameSync(from: string, to: string) {
@@ -63,6 +71,35 @@ export function recordSyncs(folder: string, then: (what: "file" | "folder") => v
   syncBuiltinESMExports();
 }
 
+/** Syncs the journal from outside the server, as the operating system eventually does. */
+export function writeBack(folder: string): void {
+  const file = fs.openSync(join(folder, JOURNAL), "r+");
+  fs.fsyncSync(file);
+  fs.closeSync(file);
+}
+
+/** Returns the recorded syncs of a file, oldest first. */
+function syncsOf(folder: string, ino: number) {
+  const records = fs.readFileSync(join(folder, RECORD), "utf8").split("\n");
+  return records
+    .map((each) => each.split(" "))
+    .filter(([file]) => file === `${ino}`)
+    .map(([, size, purpose]) => ({ size: Number(size), purpose }));
+}
+
+/** Truncates or zeroes a journal from a random position, so that at least one synced step is lost. */
+export function damage(folder: string, kind: "truncated journal" | "zeroed tail", random: Random): void {
+  const journal = join(folder, JOURNAL);
+  const { ino, size } = fs.statSync(journal);
+  const syncs = syncsOf(folder, ino).filter(({ purpose }) => purpose === OF_STEPS);
+  // The server may have been killed before it could take note of its last sync. The first line is always synced.
+  const synced = syncs.at(-2)?.size ?? fs.readFileSync(journal).indexOf("\n");
+  // Small losses are the hardest to notice, so make them as likely as large ones.
+  const lost = random.oneIn(2) ? random.below(SECTOR) : random.below(synced);
+  fs.truncateSync(journal, Math.max(1, synced - 1 - lost));
+  if (kind === "zeroed tail") fs.truncateSync(journal, size);
+}
+
 /** Zeroes all or part of a journal's unsynced tail. */
 export function losePower(folder: string, random: Random): void {
   const journal = join(folder, JOURNAL);
@@ -71,8 +108,7 @@ export function losePower(folder: string, random: Random): void {
   fs.rmSync(replaced, { force: true });
   const file = fs.openSync(journal, "r+");
   const { ino, size } = fs.fstatSync(file);
-  const records = fs.readFileSync(join(folder, RECORD), "utf8").split("\n");
-  const synced = Number(records.findLast((each) => each.startsWith(`${ino} `))?.split(" ")[1] ?? 0);
+  const synced = syncsOf(folder, ino).at(-1)?.size ?? 0;
   const rest = Buffer.alloc(Math.max(0, size - synced));
   fs.readSync(file, rest, 0, rest.length, synced);
   // Disks usually write older sectors first, but not always.

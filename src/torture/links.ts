@@ -52,6 +52,14 @@ async function linkTo(port: number) {
 export async function linksAmong(ports: readonly number[]) {
   /** Indexed by sender, then by receiver. */
   const links = await Promise.all(ports.map(() => Promise.all(ports.map(linkTo))));
+  /** Cuts the chosen links and returns a function that heals them. */
+  function cutWhere(isChosen: (from: number, to: number) => boolean): () => void {
+    const cut = links.flatMap((own, from) => own.filter((_, to) => isChosen(from, to)));
+    for (const link of cut) link.cut();
+    return () => {
+      for (const link of cut) link.heal();
+    };
+  }
   return {
     /** Returns the endpoints that a server should use or, without `self`, the direct endpoints for clients. */
     endpointsFor: (self?: number) =>
@@ -59,15 +67,10 @@ export async function linksAmong(ports: readonly number[]) {
     /**
      * Partitions servers from the rest (they still receive if `isOneWay`). Returns a function that heals the partition.
      */
-    part(some: readonly number[], isOneWay: boolean): () => void {
-      const cut = links.flatMap((own, from) =>
-        own.filter((_, to) => some.includes(from) !== some.includes(to) && !(isOneWay && some.includes(to))),
-      );
-      for (const link of cut) link.cut();
-      return () => {
-        for (const link of cut) link.heal();
-      };
-    },
+    part: (some: readonly number[], isOneWay: boolean) =>
+      cutWhere((from, to) => some.includes(from) !== some.includes(to) && !(isOneWay && some.includes(to))),
+    /** Cuts both directions between two servers. Returns a function that heals them. */
+    cut: (pair: readonly number[]) => cutWhere((from, to) => pair.includes(from) && pair.includes(to)),
     close() {
       for (const link of links.flat()) link.close();
     },

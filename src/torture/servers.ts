@@ -1,27 +1,34 @@
 /** Runs the servers under test, one process each, and injects faults into them. */
 import { type ChildProcess, fork } from "node:child_process";
+import { rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { clearTimeout, setTimeout } from "node:timers";
 import type { TorturedServer } from "../host/torturable.ts";
 import type { Random } from "../simulate/random.ts";
 import { threadFile } from "../threads/thread.ts";
-import { losePower } from "./disk.ts";
-import type { Fault } from "./faults.ts";
+import { damage, losePower } from "./disk.ts";
+import { type Fault, isLoss } from "./faults.ts";
 import { freePorts, linksAmong } from "./links.ts";
+import { keepJournal } from "./lost-journals.ts";
 
 /** The argument passed to a server process. */
 export interface Start extends TorturedServer {
   /** The module that exports the system. */
   readonly file: string;
+  /** Whether the server has lost its disk and has not yet reported its recovery. */
+  readonly isRecovering: boolean;
 }
 
-/** The message that a server process sends once it has started or failed. */
+/** The message that a server process sends once it has started, failed or recovered from the loss of its disk. */
 export interface Said {
   readonly failure?: string;
+  /** Whether the failure is a refusal to read the folder. */
+  readonly isRefusal?: boolean;
+  readonly hasRecovered?: boolean;
 }
 
-/** How long a server may take to start or stop, in milliseconds. */
-const TIMEOUT = 60_000;
+/** How long a server may take to start, stop or recover, in milliseconds. */
+export const TIMEOUT = 60_000;
 
 /**
  * Starts the servers of a module, keeping their journals in the given directory. Resolves only once all of them are
@@ -33,15 +40,19 @@ export async function startServers(file: string, journals: string, count: number
   /** The process of each server, excluding those being stopped. */
   const running: (ChildProcess | undefined)[] = [];
   const folderOf = (self: number) => join(journals, `${self}`);
+  /** The server that has lost its disk and has not recovered yet. */
+  let recovering: number | undefined;
+  let losses = 0;
 
-  /** Resolves once the server reports that it is running. */
-  async function start(self: number, isFirstStart = false): Promise<void> {
+  /** Resolves once the server reports that it is running or, if its folder is damaged, that it refuses to run. */
+  async function start(self: number, isFirstStart = false, damagedBy?: Fault["kind"]): Promise<void> {
     const absolute = folderOf(self);
     const fromHere = relative("", absolute);
     // Use the shorter path, because the directory lock is a socket whose path length is limited.
     const folder = fromHere.length < absolute.length ? fromHere : absolute;
     const servers = links.endpointsFor(self);
-    const given: Start = { file, self, folder, servers, isFirstStart, compactAfter: Number.MAX_SAFE_INTEGER };
+    const compactAfter = Number.MAX_SAFE_INTEGER;
+    const given: Start = { file, self, folder, servers, isFirstStart, compactAfter, isRecovering: recovering === self };
     // Server output goes to stderr, because stdout is reserved for the command's result.
     const stdio = ["ignore", 2, 2, "ipc"] as const;
     const server = fork(threadFile("tortured-server"), [JSON.stringify(given)], { stdio: [...stdio], execArgv: [] });
@@ -53,7 +64,12 @@ export async function startServers(file: string, journals: string, count: number
         if (failure !== undefined && running[self] === server) fail(`server ${self} ${failure}`);
         resolve();
       };
-      server.on("message", ({ failure }: Said) => end(failure && `failed: ${failure}`));
+      server.on("message", ({ failure, isRefusal, hasRecovered }: Said) => {
+        if (hasRecovered) recovering = recovering === self ? undefined : recovering;
+        else if (damagedBy === undefined) end(failure && `failed: ${failure}`);
+        else if (isRefusal) void kill(self).then(() => end());
+        else end(failure === undefined ? `started despite a ${damagedBy}` : `failed: ${failure}`);
+      });
       server.on("exit", (code, signal) => end(`exited (${signal ?? `exit code ${code}`})`));
     });
   }
@@ -70,18 +86,36 @@ export async function startServers(file: string, journals: string, count: number
     clearTimeout(overdue);
   }
 
+  const kill = (self: number) => stop(self, (server) => server.kill("SIGKILL"));
+
+  /** Takes a server's disk away. Returns a function that restarts it with an empty folder, as an operator would. */
+  async function loseDisk(self: number, kind: Fault["kind"], random: Random): Promise<() => unknown> {
+    await kill(self);
+    keepJournal(journals, losses++, self);
+    if (kind === "truncated journal" || kind === "zeroed tail") {
+      damage(folderOf(self), kind, random);
+      await start(self, false, kind);
+      await kill(self);
+    }
+    rmSync(folderOf(self), { recursive: true });
+    recovering = self;
+    return () => start(self);
+  }
+
   /** Injects a fault and returns a function that heals it. */
   async function inflict({ kind, servers: some }: Fault, random: Random): Promise<() => unknown> {
     if (kind === "partition" || kind === "one-way partition") return links.part(some, kind === "one-way partition");
+    if (kind === "cut link") return links.cut(some);
+    if (isLoss({ kind })) return loseDisk(some[0] as number, kind, random);
     if (kind === "pause") {
       for (const self of some) running[self]?.kill("SIGSTOP");
       return () => some.map((self) => running[self]?.kill("SIGCONT"));
     }
-    const kill = async (self: number) => {
-      await stop(self, (server) => server.kill("SIGKILL"));
+    const crash = async (self: number) => {
+      await kill(self);
       if (kind === "power failure") losePower(folderOf(self), random);
     };
-    await Promise.all(some.map(kill));
+    await Promise.all(some.map(crash));
     return () => Promise.all(some.map((self) => start(self)));
   }
 
@@ -92,5 +126,5 @@ export async function startServers(file: string, journals: string, count: number
   }
 
   await Promise.all(ports.map((_, self) => start(self, true)));
-  return { endpoints: links.endpointsFor(), inflict, close };
+  return { endpoints: links.endpointsFor(), inflict, recovering: () => recovering, close };
 }

@@ -1,6 +1,6 @@
 /**
- * Runs a torture test: clients use a hosted system while its servers are killed, paused, partitioned and subjected to
- * power failures. Client replies are checked here. The servers' steps are journaled for later trace validation.
+ * Runs a torture test: clients use a hosted system while its servers are killed, paused and partitioned, and lose their
+ * power or their disks. Client replies are checked here. The servers' steps are journaled for later trace validation.
  */
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
@@ -8,8 +8,8 @@ import { setTimeout as wait } from "node:timers/promises";
 import { SynodError } from "../errors.ts";
 import type { Torturable, Used } from "../host/torturable.ts";
 import { Random, SEEDS, seedOfRun } from "../simulate/random.ts";
-import { type Fault, faultsFrom } from "./faults.ts";
-import { startServers } from "./servers.ts";
+import { type Fault, faultsFrom, isLoss } from "./faults.ts";
+import { startServers, TIMEOUT } from "./servers.ts";
 
 export interface TortureOptions {
   /** The module that exports the system, which each server loads. */
@@ -32,9 +32,12 @@ export interface Tortured {
   /** The injected faults, in the order in which they ended. */
   readonly faults: readonly Fault[];
   readonly used?: Omit<Used, "judge"> & ReturnType<Used["judge"]>;
-  /** Present if a server exited unexpectedly or hung. */
+  /** Present if a server exited unexpectedly, hung, started with a damaged folder or did not recover. */
   readonly failure?: string;
 }
+
+/** How often to check whether a server has recovered, in milliseconds. */
+const POLL = 20;
 
 /** Runs the test. Throws SYN006 if a server fails to start the first time. */
 export async function torture(system: Torturable, options: TortureOptions): Promise<Tortured> {
@@ -58,10 +61,13 @@ export async function torture(system: Torturable, options: TortureOptions): Prom
   /** Resolves early if the test stops. */
   const pause = (milliseconds: number) => wait(milliseconds, undefined, { signal }).catch(() => undefined);
   const ended = pause(1000 * time).then(() => end());
-  const strikes = (options.faults ?? faultsFrom(seed, count)).map(async (planned, at) => {
+  const mayLoseDisks = system.recovery !== undefined && count >= system.recovery.fewestServers;
+  const strikes = (options.faults ?? faultsFrom(seed, count, mayLoseDisks)).map(async (planned, at) => {
     const random = new Random(seed + 2 + at);
     for (const fault of planned) {
       await pause(fault.after);
+      // Only one disk may be lost at a time.
+      while (isLoss(fault) && servers.recovering() !== undefined && !signal.aborted) await pause(POLL);
       if (signal.aborted) return;
       const heal = await servers.inflict(fault, random);
       await pause(fault.lasts);
@@ -75,6 +81,12 @@ export async function torture(system: Torturable, options: TortureOptions): Prom
     const usage = { servers: servers.endpoints, clients: sourcesFrom(seed, clients), signal };
     [used] = await Promise.all([system.use?.(usage), ended]);
     seconds = (performance.now() - begun) / 1000;
+    await Promise.all(strikes);
+    const deadline = performance.now() + TIMEOUT;
+    while (servers.recovering() !== undefined && failure === undefined && !options.signal.aborted) {
+      if (performance.now() > deadline) end(`server ${servers.recovering()} did not recover its lost disk in a minute`);
+      await wait(POLL);
+    }
   } finally {
     end();
     await Promise.all(strikes);

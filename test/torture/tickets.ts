@@ -2,6 +2,7 @@
 // which leaves no journal to validate.
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
+import { join } from "node:path";
 import type { Torturable } from "synod/host";
 import { replicatedLog, torturable } from "synod/log";
 import { serveWith } from "../../log/serve.ts";
@@ -32,6 +33,8 @@ export default {
   ...torturable(tickets, { call: () => ["draw"] }),
   serve(options) {
     if (bug === "sends-before-sync") sendBeforeSync();
+    if (bug === "starts-over")
+      for (const name of ["journal.ndjson", "progress"]) fs.rmSync(join(options.folder, name), { force: true });
     const compactAfter = Number(process.env.SYNOD_COMPACT_AFTER ?? options.compactAfter);
     return serveWith(breaks[bug] ?? {}, tickets, { ...options, compactAfter });
   },

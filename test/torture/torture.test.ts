@@ -6,20 +6,22 @@ import { expect, test } from "vitest";
 import { followJournals, type Torturable } from "../../src/host/index.ts";
 import { Journal, textOf } from "../../src/host/journal.ts";
 import { Random } from "../../src/simulate/random.ts";
-import { losePower, recordSyncs } from "../../src/torture/disk.ts";
+import { damage, losePower, recordSyncs } from "../../src/torture/disk.ts";
 import { type Fault, faultsFrom } from "../../src/torture/faults.ts";
 import { freePorts, linksAmong } from "../../src/torture/links.ts";
+import { journalsAtLoss, journalsIn, lossFolder } from "../../src/torture/lost-journals.ts";
 import { torture } from "../../src/torture/torture.ts";
 import { bundled } from "../bundled.ts";
 import { temporaryFolder } from "../folder.ts";
+import ballasted from "./ballasted.ts";
 import raft from "./raft.ts";
 import tickets from "./tickets.ts";
 
 const folder = temporaryFolder("torture");
 recordSyncs(folder, () => undefined);
 
-function planOf(seed: number): Fault[] {
-  return faultsFrom(seed, 3).flatMap((faults) => {
+function planOf(seed: number, mayLoseDisks = true): Fault[] {
+  return faultsFrom(seed, 3, mayLoseDisks).flatMap((faults) => {
     const planned = faults[Symbol.iterator]();
     return Array.from({ length: 50 }, () => planned.next().value as Fault);
   });
@@ -28,8 +30,12 @@ function planOf(seed: number): Fault[] {
 test("a seed determines the plan, which includes every kind of fault", () => {
   expect(planOf(1)).toEqual(planOf(1));
   expect(planOf(2)).not.toEqual(planOf(1));
-  const kinds = ["kill", "one-way partition", "partition", "pause", "power failure"];
-  expect([...new Set(planOf(1).map(({ kind }) => kind))].sort()).toEqual(kinds);
+  const kinds = ["cut link", "kill", "one-way partition", "partition", "pause", "power failure"];
+  const losses = ["lost folder", "truncated journal", "zeroed tail"];
+  expect(new Set(planOf(1, false).map(({ kind }) => kind))).toEqual(new Set(kinds));
+  expect(new Set(planOf(1).map(({ kind }) => kind))).toEqual(new Set([...kinds, ...losses]));
+  const cuts = planOf(1).filter(({ kind }) => kind === "cut link");
+  expect(new Set(cuts.map(({ servers }) => servers.toSorted().join()))).toEqual(new Set(["0,1", "0,2", "1,2"]));
   expect(planOf(1).every(({ servers }) => servers.length > 0)).toBe(true);
 });
 
@@ -78,6 +84,28 @@ test("a power failure can undo a journal replacement if the directory is not syn
   expect(new Set(seeds.map((seed) => left(true, seed)))).toEqual(new Set(["new"]));
 });
 
+test.each(["truncated journal", "zeroed tail"] as const)("a %s loses a step that was synced", async (kind) => {
+  const path = join(folder, "journal.ndjson");
+  for (let seed = 0; seed < 10; seed++) {
+    rmSync(path, { force: true });
+    const journal = new Journal(path);
+    journal.open();
+    for (const n of [1, 2, 3]) {
+      journal.append([textOf({ n, state: "x".repeat(1000) })]);
+      await new Promise((resolve) => journal.sync(resolve));
+    }
+    journal.close();
+    const before = readFileSync(path);
+    damage(folder, kind, new Random(seed));
+    const after = readFileSync(path);
+    const kept = kind === "zeroed tail" ? after.indexOf(0) : after.length;
+    expect(kept).toBeLessThanOrEqual(before.indexOf("\n", before.indexOf('"n":2')));
+    expect(after.equals(Buffer.concat([before.subarray(0, kept)], kind === "zeroed tail" ? before.length : kept))).toBe(
+      true,
+    );
+  }
+});
+
 function sync(path: string): void {
   const file = openSync(path, "r");
   fsyncSync(file);
@@ -117,7 +145,29 @@ test("a server behind a one-way partition receives messages, but its own are del
   for (const server of servers) server.close();
 });
 
-const systems: Readonly<Record<string, Torturable>> = { raft, tickets };
+test("a cut link separates two servers only from each other", async () => {
+  const ports = await freePorts(3);
+  const links = await linksAmong(ports);
+  const heard: string[] = [];
+  const servers = ports.map((port) =>
+    createServer((socket) => socket.on("data", (text) => heard.push(`${text}`))).listen(port, "127.0.0.1"),
+  );
+  const heal = links.cut([2, 0]);
+  for (const pair of ["01", "02", "10", "12", "20", "21"]) {
+    const [, port] = (links.endpointsFor(Number(pair[0]))[Number(pair[1])] as string).split(":");
+    dial(Number(port), "127.0.0.1")
+      .on("error", () => undefined)
+      .write(pair);
+  }
+  await expect.poll(() => heard.length).toBeGreaterThanOrEqual(4);
+  await new Promise((resolve) => setTimeout(resolve, 50));
+  expect(heard.toSorted()).toEqual(["01", "10", "12", "21"]);
+  heal();
+  links.close();
+  for (const server of servers) server.close();
+});
+
+const systems: Readonly<Record<string, Torturable>> = { ballasted, raft, tickets };
 
 /** Tortures a file's servers, optionally with a seeded bug, until a few seconds after the last fault. */
 async function tortured(name: string, bug: string, servers: number, rest: number, ...faults: readonly Fault[]) {
@@ -142,8 +192,7 @@ async function tortured(name: string, bug: string, servers: number, rest: number
     faults: [plan()],
   });
   expect(result.faults).toEqual(faults);
-  const journals = Array.from({ length: servers }, (_, self) => join(place, `${self}/journal.ndjson`));
-  return { ...result, followed: () => followJournals(system, journals) };
+  return { ...result, place, followed: (within = place) => followJournals(system, journalsIn(within, servers)) };
 }
 
 const LONG = 300_000;
@@ -155,6 +204,50 @@ test("a power failure exposes a server that sends before syncing", { timeout: LO
   for (let attempt = 0; attempt < 12 && failure === undefined; attempt++)
     ({ failure } = await tortured("tickets", "sends-before-sync", 3, 1, fault));
   expect(failure).toMatch(/^server 0 failed: line \d+ of .*journal.ndjson is damaged/);
+});
+
+const loss = (kind: Fault["kind"], server: number, after = 0): Fault => ({ kind, servers: [server], after, lasts: 1 });
+
+test("lost journals are validated", { timeout: LONG }, async () => {
+  const losers = [1, 2, 1];
+  const faults = losers.map((server) => loss("lost folder", server, 300));
+  const { failure, used, place, followed } = await tortured("tickets", "none", 3, 0, ...faults);
+  expect(failure).toBeUndefined();
+  expect(used).toMatchObject({ verdict: "holds", unanswered: 0 });
+  expect(followed().verdict).toBe("explained");
+  for (const at of losers.keys()) {
+    expect(journalsAtLoss(place, 3, losers, at)).toBeGreaterThan(0);
+    expect(followed(lossFolder(place, at)).verdict).toBe("explained");
+  }
+  // Without one of its steps, a lost journal is rejected.
+  const [, lost = ""] = journalsIn(lossFolder(place, 2), 3);
+  const lines = readFileSync(lost, "utf8").split("\n");
+  const step = lines.findIndex((line) => line.includes('"kind":"deliver"'));
+  writeFileSync(lost, lines.toSpliced(step, 1).join("\n"));
+  expect(followed(lossFolder(place, 2)).verdict).toBe("not explained");
+});
+
+test.runIf(process.env.SYNOD_FULL)("with ballast, a large snapshot is sent", { timeout: LONG }, async () => {
+  const { failure, used, place, followed } = await tortured("ballasted", "none", 3, 0, loss("lost folder", 1, 5000));
+  expect(failure).toBeUndefined();
+  expect(used).toMatchObject({ verdict: "holds", unanswered: 0 });
+  expect(followed().verdict).toBe("explained");
+  const [, replaced = ""] = journalsIn(place, 3);
+  const lines = readFileSync(replaced, "utf8").split("\n");
+  expect(lines.some((line) => line.includes('"kind":"deliver"') && line.length > 1_000_000)).toBe(true);
+});
+
+test("a server that starts with a damaged folder is a violation", { timeout: LONG }, async () => {
+  const { failure } = await tortured("tickets", "starts-over", 3, 0, loss("zeroed tail", 1, 300));
+  expect(failure).toBe("server 1 started despite a zeroed tail");
+});
+
+test("a server refuses a damaged folder, and rejoins with an empty one", { timeout: LONG }, async () => {
+  const faults = [loss("truncated journal", 1, 1000), loss("zeroed tail", 0)];
+  const { failure, used, followed } = await tortured("tickets", "none", 3, 0, ...faults);
+  expect(failure).toBeUndefined();
+  expect(used).toMatchObject({ verdict: "holds", unanswered: 0 });
+  expect(followed().verdict).toBe("explained");
 });
 
 // Server 0 is the first leader, at the latest after requests have waited for a second.
