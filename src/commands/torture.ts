@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import { count, plural, seconds } from "../base/numbers.ts";
 import { lookingAt } from "../base/running.ts";
 import { reasonOf, SynodError } from "../errors.ts";
+import type { FollowOptions } from "../follow/limits.ts";
 import type { Torturable } from "../host/torturable.ts";
 import { documentText } from "../report/json.ts";
 import { indented, type Layout, printable, wrapped } from "../report/parts/layout.ts";
@@ -18,6 +19,9 @@ import { dataOf, exitCodeOf, type Finding, type FollowedLog, followLogs, VERDICT
 import { exportsOf, withMethods } from "./models.ts";
 import type { Options } from "./options.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
+
+/** Validation has no limit. The replay for a page has, because with a large state it would take far longer. */
+const FOLLOW_LIMITS: FollowOptions = { replayTime: 2 };
 
 export async function tortureCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, signal, stdout } = terminal;
@@ -38,7 +42,7 @@ export async function tortureCommand(terminal: Terminal, options: Options): Prom
   // The time limit applies to the run, not to the checks that follow it.
   lookingAt("");
   // Do not list journals that pass validation, and write the pages next to the journals.
-  const following = { ...options, quiet: true, out: place, limits: {} };
+  const following = { ...options, quiet: true, out: place, limits: FOLLOW_LIMITS };
   const follow = (within: string) => followLogs(terminal, following, system, journalsIn(within, servers));
   const { logs, followed, suspect } = await validate(tortured, setting, place, follow);
   const findings = [...findingsOn(tortured), ...followed];

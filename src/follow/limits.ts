@@ -24,6 +24,8 @@ export interface FollowOptions {
   readonly maxStates?: number;
   /** The memory limit for the whole process, in bytes. Defaults to three quarters of the available memory. */
   readonly maxMemory?: number;
+  /** The time limit in seconds for replaying the last steps for the report. It does not affect the verdict. */
+  readonly replayTime?: number;
   /** Called about ten times a second. */
   onProgress?(progress: FollowProgress): void;
 }
@@ -36,7 +38,7 @@ export const REASONS = {
 };
 export type Limit = keyof typeof REASONS;
 
-const OPTIONS = ["time", "maxStates", "maxMemory", "onProgress"];
+const OPTIONS = ["time", "maxStates", "maxMemory", "replayTime", "onProgress"];
 const PROGRESS_SECONDS = 0.1;
 /** How many seconds a replay may still take after a limit has been reached. */
 const GRACE = 0.1;
@@ -68,7 +70,8 @@ export class Limits {
   /** Starts a timer for a replay. The returned function reports whether its time is up. */
   replayTimer(): () => boolean {
     const left = (this.options.time ?? Number.POSITIVE_INFINITY) - this.seconds;
-    const until = this.seconds + (this.exceeded() === undefined ? Math.max(GRACE, SHARE * left) : GRACE);
+    const share = this.exceeded() === undefined ? Math.max(GRACE, SHARE * left) : GRACE;
+    const until = this.seconds + Math.min(share, this.options.replayTime ?? share);
     return () => this.seconds > until;
   }
 

@@ -192,7 +192,11 @@ async function tortured(name: string, bug: string, servers: number, rest: number
     faults: [plan()],
   });
   expect(result.faults).toEqual(faults);
-  return { ...result, place, followed: (within = place) => followJournals(system, journalsIn(within, servers)) };
+  return {
+    ...result,
+    place,
+    followed: (within = place) => followJournals(system, journalsIn(within, servers), { replayTime: 0 }),
+  };
 }
 
 const LONG = 300_000;
@@ -228,7 +232,11 @@ test("lost journals are validated", { timeout: LONG }, async () => {
 });
 
 test.runIf(process.env.SYNOD_FULL)("with ballast, a large snapshot is sent", { timeout: LONG }, async () => {
-  const { failure, used, place, followed } = await tortured("ballasted", "none", 3, 0, loss("lost folder", 1, 5000));
+  const after = (milliseconds: number) => tortured("ballasted", "none", 3, 0, loss("lost folder", 1, milliseconds));
+  let result = await after(2000);
+  // The first snapshot is taken after 100 slots, which takes longer on a busy machine.
+  if ((result.used?.requests ?? 0) < 300) result = await after(20_000);
+  const { failure, used, place, followed } = result;
   expect(failure).toBeUndefined();
   expect(used).toMatchObject({ verdict: "holds", unanswered: 0 });
   expect(followed().verdict).toBe("explained");
