@@ -4,7 +4,6 @@
  */
 import { copyFileSync, mkdirSync, truncateSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { numberOf, roleOf } from "../define/event.ts";
 import { type JournalLine, JournalReader } from "../host/journal.ts";
 import { JOURNAL } from "./disk.ts";
 
@@ -49,6 +48,7 @@ export function journalsAtLoss(folder: string, servers: number, losers: readonly
 
 /** The first lines of a journal. */
 class Prefix {
+  readonly address: string | undefined;
   readonly path: string;
   readonly reader: JournalReader;
   bytes = 0;
@@ -61,6 +61,7 @@ class Prefix {
     this.path = path;
     this.reader = new JournalReader(path);
     this.next = this.reader.next();
+    this.address = (this.next?.event ?? this.next)?.node;
   }
 
   /** Includes lines until one receives a message whose sending is not included. Returns whether it included any. */
@@ -68,8 +69,7 @@ class Prefix {
     const before = this.lines;
     while (this.next !== undefined) {
       const { n, event, sentIn = 0 } = this.next;
-      const isFromServer = event?.kind === "deliver" && roleOf(event.from) === roleOf(event.node);
-      const sender = isFromServer ? all[numberOf(event.from)] : undefined;
+      const sender = event?.kind === "deliver" ? all.find(({ address }) => address === event.from) : undefined;
       if (sender !== undefined && sender !== this && sender.step < sentIn) break;
       this.step = n;
       this.bytes = this.reader.read;

@@ -232,7 +232,9 @@ test("lost journals are validated", { timeout: LONG }, async () => {
 });
 
 test.runIf(process.env.SYNOD_FULL)("with ballast, a large snapshot is sent", { timeout: LONG }, async () => {
-  const after = (milliseconds: number) => tortured("ballasted", "none", 3, 0, loss("lost folder", 1, milliseconds));
+  // The second loss waits until server 1 has recovered.
+  const after = (milliseconds: number) =>
+    tortured("ballasted", "none", 3, 0, loss("lost folder", 1, milliseconds), loss("lost folder", 2));
   let result = await after(2000);
   // The first snapshot is taken after 100 slots, which takes longer on a busy machine.
   if ((result.used?.requests ?? 0) < 300) result = await after(20_000);
