@@ -40,8 +40,11 @@ export type Client<All> = {
 
 /** The maximum number of queued requests. Further requests are rejected. */
 const MAX_QUEUED = 10_000;
-/** The initial retransmission timeout in milliseconds. It doubles for as long as no reply arrives. */
+/** The usual retransmission timeout in milliseconds. It doubles once no reply has arrived for a whole election. */
 const INITIAL_RETRY_DELAY = 200;
+const ELECTION_TIME = 2000;
+/** The first timeout after the leader has closed its connection, since it may just have handed over. */
+const HANDOVER_RETRY_DELAY = 10;
 const MAX_RETRY_DELAY = 1000;
 /** Node's maximum timer delay in milliseconds. */
 const LONGEST_TIMEOUT = 2 ** 31 - 1;
@@ -128,6 +131,8 @@ class Requests {
   private sent = -1;
   /** Numbers of rejected requests. They are reused, because gaps would soon exhaust the session's window. */
   private readonly free: number[] = [];
+  /** Set by the first timeout, because the cause may be that this client cannot reach the leader. */
+  private mayForward = false;
   private retryDelay = INITIAL_RETRY_DELAY;
   private timer: NodeJS.Timeout | undefined;
   /** The error with which all calls are rejected once the client is closed. */
@@ -136,7 +141,23 @@ class Requests {
 
   constructor(options: NetworkOptions) {
     this.servers = Object.keys(options.endpoints) as Address[];
-    this.caller = new Caller(options, (letter) => this.receive(letter));
+    this.caller = new Caller(options, (letter) => this.receive(letter), {
+      onLost: (server) => server === this.leader && this.findNextLeader(),
+      onForeign: () => this.abandon("the servers now belong to another log; connect again"),
+    });
+  }
+
+  private findNextLeader(): void {
+    this.leader = undefined;
+    this.retryDelay = HANDOVER_RETRY_DELAY;
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    this.sendMore();
+  }
+
+  private abandon(reason: string): void {
+    this.rejectAll(closed(reason));
+    this.caller.close();
   }
 
   add(command: string): Promise<unknown> {
@@ -194,8 +215,11 @@ class Requests {
   private callAll(): void {
     const [first] = this.waiting.keys();
     this.leader = undefined;
+    this.mayForward = true;
     this.send(first as number);
-    this.retryDelay = Math.min(2 * this.retryDelay, MAX_RETRY_DELAY);
+    const waited = performance.now() - (this.waiting.get(first as number) as Request).sentAt;
+    const longest = waited > ELECTION_TIME ? MAX_RETRY_DELAY : Math.max(this.retryDelay, INITIAL_RETRY_DELAY);
+    this.retryDelay = Math.min(2 * this.retryDelay, longest);
     this.timer = setTimeout(() => this.callAll(), this.retryDelay);
   }
 
@@ -206,7 +230,13 @@ class Requests {
     request.copies += servers.length;
     // The servers may discard cached replies up to this number.
     const acknowledged = Math.min(...this.waiting.keys(), ...this.free) - 1;
-    const message = { type: "request", number, command: request.command, acknowledged };
+    const message = {
+      type: "request",
+      number,
+      command: request.command,
+      acknowledged,
+      mayForward: this.mayForward || undefined,
+    };
     for (const to of servers) this.caller.send({ from: this.self, to, message, sentIn: 0 });
   }
 
@@ -220,10 +250,8 @@ class Requests {
     // Another copy of a rejected request may still be executed, so keep retransmitting until a reply arrives.
     if (request === undefined || (message.type === "refused" && message.reason === "busy" && request.copies > 1))
       return;
-    if (message.type === "closed") {
-      this.rejectAll(closed("the servers closed this session because too many were open; connect again"));
-      return this.caller.close();
-    }
+    if (message.type === "closed")
+      return this.abandon("the servers closed this session because too many were open; connect again");
     // Only a reply to the oldest request stops the timer, since that request may have been lost.
     if (message.number === this.waiting.keys().next().value) {
       clearTimeout(this.timer);

@@ -9,6 +9,7 @@ import {
   ALL_FEATURES,
   addressesOf,
   assemble,
+  type Feature,
   type ServerNode,
   servedSizes,
 } from "../models/replicated-log/assembly.ts";
@@ -74,8 +75,9 @@ const SIZES = {
   every: 100,
 };
 
-/** The first journal format whose servers validate commands. */
+/** The first journal format whose servers validate commands and have these features. */
 const VALIDATING_VERSION = 3;
+const LATER_FEATURES: readonly Feature[] = ["rejoining", "leadership", "forwarding"];
 
 /** Returns the server node, which combines the core protocol with all extensions. */
 export function serverOf<State, All extends Commands<State>>(
@@ -92,7 +94,8 @@ export function serverOf<State, All extends Commands<State>>(
   const isKnown = (command: string) => unknownIn(command, log.commands) === undefined;
   const validates = version >= VALIDATING_VERSION;
   const program = (validates ? programByMark : uncheckedProgramOf)({ initial: log.initial, commands });
-  const node = assemble(servedSizes({ servers, ...sizes }), ALL_FEATURES, { program, isKnown, membersIn }, broken);
+  const features = ALL_FEATURES.filter((each) => validates || !LATER_FEATURES.includes(each));
+  const node = assemble(servedSizes({ servers, ...sizes }), features, { program, isKnown, membersIn }, broken);
   return validates ? marking(node) : node;
 }
 

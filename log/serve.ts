@@ -1,11 +1,23 @@
 /** Runs one server of a replicated log in this process. */
-import { type Host, type HostedSystem, host } from "synod/host";
+import { SynodError } from "synod";
+import { type Host, type HostedSystem, type HostOptions, host, type Patience } from "synod/host";
+import { addressesOf } from "../models/replicated-log/assembly.ts";
 import type { Bug } from "../models/replicated-log/bugs.ts";
 import { type Membered, memberRules } from "../models/replicated-log/members.ts";
-import { NOOP } from "../models/replicated-log/messages.ts";
+import { NOOP, type Slot } from "../models/replicated-log/messages.ts";
 import type { Recovering } from "../models/replicated-log/recovery.ts";
 import type { Server } from "../models/replicated-log/server.ts";
-import { type Commands, endpointsOf, type ReplicatedLog, type SystemOptions, serverOf, unknownIn } from "./log.ts";
+import type { Snapshotting } from "../models/replicated-log/snapshots.ts";
+import {
+  type Commands,
+  endpointsOf,
+  measureData,
+  type ReplicatedLog,
+  type SystemOptions,
+  serverOf,
+  unknownIn,
+} from "./log.ts";
+import { restoredFrom } from "./restore.ts";
 
 /** Options for `serve`. */
 export interface ServeOptions extends SystemOptions {
@@ -18,21 +30,58 @@ export interface ServeOptions extends SystemOptions {
    * lost its disk, and does not participate until the others have reported the promises it may have made.
    */
   readonly isFirstStart?: boolean;
-  /** The size in bytes at which the journal is replaced by a snapshot of the state. Defaults to 64 MB. */
+  /**
+   * The size in bytes at which the journal is replaced by a snapshot of the state. By default that happens at 64 MB, or
+   * sooner if replaying the journal would take long.
+   */
   readonly compactAfter?: number;
+  /**
+   * A backup, or the folder of a surviving server, from which a new log takes its first state. Every server of the new
+   * log needs a copy of the same one, together with `isFirstStart` and an empty folder.
+   */
+  readonly restoreFrom?: string;
 }
 
-/** Long enough for a new leader on a busy machine to start serving hundreds of clients at once. */
-const SILENCE = { after: 1000, atMost: 4000, from: ["request"], until: ["accept", "accepted", "learn"] };
-const TIMERS = {
-  // A server takes over if the leader leaves requests unanswered.
-  timeout: SILENCE,
-  tell: SILENCE,
-  // Messages must not stop these timers, because under load they arrive constantly.
-  ask: { after: 50, atMost: 1000, until: [] },
-  leave: { after: 0, until: [] },
-  join: { after: 50, atMost: 1000, until: [] },
-  recover: { after: 100, atMost: 1000, until: [] },
+/** Messages do not stop these timers, because under load they arrive constantly. */
+const regularly = (after: number, atMost = after): Patience => ({ after, atMost, until: [] });
+
+const TIMERS: Readonly<Record<string, Patience>> = {
+  heartbeat: regularly(100),
+  // The backoff lets an election finish even on a slow disk.
+  timeout: { after: 700, atMost: 4000, until: ["heartbeat", "accept", "prepare"] },
+  "check quorum": regularly(1000),
+  // No message starts this timer. It fires only when the server is closed.
+  "hand over": { after: 0, from: [] },
+  tell: { after: 1000, atMost: 4000, from: ["request"], until: ["heartbeat", "accept", "accepted", "learn"] },
+  ask: regularly(50, 1000),
+  leave: regularly(0),
+  join: regularly(50, 1000),
+  recover: regularly(100, 1000),
+};
+
+/**
+ * The leader's own vote counts only once it is synced (`votesApart`), so its proposal can be sent before that. Replies
+ * report decisions, and the other messages here promise nothing. A heartbeat waits for the decisions that it counts.
+ */
+const LEAVES: NonNullable<HostOptions["leaves"]> = {
+  accept: "at once",
+  reply: "at once",
+  alive: "at once",
+  forward: "at once",
+  learn: "later",
+  heartbeat: "later",
+};
+
+/** A restarted server must stand by every promise and vote that it has sent. Its other messages may change. */
+const BINDING = ["promise", "accepted"];
+
+const LARGE: NonNullable<HostOptions["large"]> = {
+  snapshot: {
+    summaryOf: ({ snapshot }: Snapshotting) => snapshot.executed,
+    // A candidate repeats its prepare when the snapshot arrives (snapshots.ts).
+    isWanted: ({ executed, leadership }: Server, offered: Slot) =>
+      offered > executed || leadership?.phase === "preparing",
+  },
 };
 
 /** The servers that wrote journal format 1 lacked two rules, so their steps must be replayed without them. */
@@ -51,14 +100,19 @@ function describe(self: Server & Recovering, index: number, commands: object): s
   return leadership.phase === "leading" ? "leads" : "will lead once a majority of the members responds";
 }
 
-function measure({ leadership, executed, sessions, unheard, state }: Server & Recovering) {
+function measure(self: Server & Recovering) {
+  const { leadership, executed, sessions, unheard, state } = self;
   const isLeading = leadership?.phase === "leading";
   const underWay = isLeading ? leadership.next - executed : 0;
   const members = (state as Membered).members.length;
-  return { leading: Number(isLeading), members, executed, underWay, clients: sessions.size, unheard: unheard.size };
+  const ofProtocol = { leading: Number(isLeading), members, executed, underWay, unheard: unheard.size };
+  return { ...ofProtocol, clients: sessions.size, ...measureData(self) };
 }
 
-/** Starts a server. Calling `close` on the result stops it once all its steps have been synced. */
+/**
+ * Starts a server. Throws if its options or its journal are invalid. Await `ready` on the result to learn whether it
+ * could start, and call `close` to stop it once all its steps have been synced.
+ */
 export function serve<State, All extends Commands<State>>(log: ReplicatedLog<State, All>, options: ServeOptions): Host {
   return serveWith({}, log, options);
 }
@@ -67,20 +121,30 @@ export function serve<State, All extends Commands<State>>(log: ReplicatedLog<Sta
 export function serveWith<State, All extends Commands<State>>(
   broken: Bug["breaks"],
   log: ReplicatedLog<State, All>,
-  { servers, self, ...options }: ServeOptions,
+  { servers, self, restoreFrom, ...options }: ServeOptions,
 ): Host {
-  return host(serverOf(log, servers.length, undefined, broken), {
+  const endpoints = endpointsOf(servers);
+  const node = serverOf(log, servers.length, undefined, broken);
+  const system = journalsOf(log);
+  const earlier = (version: number) => system.nodeOf(`server ${self}`, addressesOf(servers.length), version);
+  if (restoreFrom !== undefined && (typeof restoreFrom !== "string" || !options.isFirstStart))
+    throw new SynodError("badParameter", "`restoreFrom` must be a path, and requires `isFirstStart`");
+  return host(node, {
     ...options,
+    ...(restoreFrom !== undefined && { restored: restoredFrom(restoreFrom, system, node) }),
     self: `server ${self}`,
-    endpoints: endpointsOf(servers),
+    endpoints,
     timers: TIMERS,
-    // The leader's own vote counts only once it is synced (`votesApart`), so its proposal can be sent before that.
-    leaves: { accept: "at once", reply: "at once", learn: "later" },
+    atClose: "hand over",
+    leaves: LEAVES,
+    binding: BINDING,
+    large: LARGE,
     fromOthers: ["request"],
+    hasIdentity: true,
     says: (state: Server & Recovering) => describe(state, self, log.commands),
     measure,
     inPlace: true,
-    earlierVersions: { 1: serverOf(log, servers.length, undefined, { ...RULES_OF_VERSION_1, ...broken }, 1) },
+    earlierVersions: { 1: earlier(1), 2: earlier(2) },
   });
 }
 
@@ -89,7 +153,9 @@ export function journalsOf<State, All extends Commands<State>>(log: ReplicatedLo
   return {
     name: "replicated-log",
     inPlace: true,
+    large: Object.keys(LARGE),
+    binding: BINDING,
     nodeOf: (_self, { length }, version) =>
-      version === 1 ? serverOf(log, length, undefined, RULES_OF_VERSION_1, version) : serverOf(log, length),
+      serverOf(log, length, undefined, version === 1 ? RULES_OF_VERSION_1 : {}, version),
   };
 }

@@ -5,13 +5,14 @@
 import { statSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { plural } from "../base/numbers.ts";
-import { type Address, roleOf } from "../define/event.ts";
+import { type Address, type Message, roleOf } from "../define/event.ts";
 import { nameGivenTwice } from "../define/names.ts";
 import { sameValue } from "../define/value.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { type FollowOptions, Limits, REASONS } from "../follow/limits.ts";
 import { differences } from "../follow/matching.ts";
 import type { Followed, Unexplained } from "../follow/result.ts";
+import type { Letter } from "./caller.ts";
 import { digestOf, HostedNode, type HostedSystem, isLost, writerOf } from "./hosted-node.ts";
 import { type JournalLine, JournalReader } from "./journal.ts";
 import { lastStepsOf } from "./last-steps.ts";
@@ -45,7 +46,9 @@ export function followJournals(system: HostedSystem, paths: readonly string[], o
   for (const member of inOrder(members)) {
     const line = member.next as JournalLine;
     const { node } = member;
-    if (line.version !== undefined) node.definition = system.nodeOf(node.identity.address, node.nodes, line.version);
+    const { version = node.version } = line;
+    const isUpgrade = version !== node.version;
+    if (isUpgrade) node.behaveAs(system.nodeOf(node.identity.address, node.nodes, version), version);
     const fault = faultIn(line, member, members);
     if (fault !== undefined) return refused(member, fault);
     member.next = undefined;
@@ -54,6 +57,7 @@ export function followJournals(system: HostedSystem, paths: readonly string[], o
       last.add({ event, sentIn });
       steps++;
     }
+    if (isUpgrade) last.clear();
     limits.progress("searching", ++explained);
     const limit = limits.exceeded();
     if (limit) return result("gave up", `${REASONS[limit]} after ${plural(explained, "line")}`);
@@ -82,8 +86,8 @@ function* inOrder(members: readonly Member[]): Generator<Member> {
 class Member {
   readonly node: HostedNode;
   next: JournalLine | undefined;
-  /** Digests of the undelivered messages, keyed by the number of the step that sent them. */
-  readonly sent = new Map<number, number[]>();
+  /** The undelivered messages, keyed by the number of the step that sent them. Small ones are kept as digests. */
+  readonly sent = new Map<number, (number | Letter)[]>();
   /** The number of the step before the first line. Messages sent up to that step are not checked. */
   readonly before: number;
   /** The step numbers of the node's restarts. */
@@ -152,7 +156,9 @@ function membersOf(system: HostedSystem, paths: readonly string[]): Member[] {
         hint: "Start the node once with `compactAfter: 1`: a journal that begins with a state can be followed.",
       });
     const definition = system.nodeOf(self, nodes, first.version);
-    return new Member(new HostedNode(definition, self, nodes, system.inPlace), first, reader);
+    const node = new HostedNode(definition, self, nodes, system.inPlace, system.large);
+    node.behaveAs(definition, first.version ?? node.version);
+    return new Member(node, first, reader);
   });
 }
 
@@ -185,9 +191,12 @@ function faultIn(line: JournalLine, member: Member, members: readonly Member[]):
   if (event.kind === "deliver") {
     const sender = senderOf(event.from, members);
     if (sender !== undefined && sentIn > sender.before && !isLost(sentIn, sender.restarts)) {
-      const text = writerOf(event.from, sentIn)(event.node, event.message);
+      const digestFor = (to: Address, message: Message) => crc32(writerOf(event.from, sentIn)(to, message));
+      const digest = digestFor(event.node, event.message);
       const letters = sender.sent.get(sentIn) ?? [];
-      const at = letters.indexOf(crc32(text));
+      const at = letters.findIndex(
+        (each) => (typeof each === "number" ? each : digestFor(each.to, each.message)) === digest,
+      );
       if (at < 0) return neverSent(line);
       letters.splice(at, 1);
       if (letters.length === 0) sender.sent.delete(sentIn);
@@ -208,7 +217,7 @@ function faultIn(line: JournalLine, member: Member, members: readonly Member[]):
     return { reason: `the model sends different messages here: ${messages.join(", ") || "none"}` };
   }
   const known = letters.filter(({ to }) => members.some((each) => each.node.identity.address === to));
-  const digests = known.map(({ text }) => crc32(text));
+  const digests = known.map(({ text, large }) => large ?? crc32(text));
   if (digests.length > 0) sent.set(n, digests);
   return state === undefined ? undefined : faultInState(line, node);
 }

@@ -16,6 +16,8 @@ import {
 } from "../define/nodes/reaction.ts";
 import type { Value } from "../define/value.ts";
 import { toJson } from "../trace/encoding.ts";
+import type { Letter } from "./caller.ts";
+import { IDENTIFIED, NEWEST } from "./connection.ts";
 import { reactInPlace } from "./in-place.ts";
 
 /** A system whose nodes run as hosts. `synod follow` accepts a module that exports one. */
@@ -29,6 +31,10 @@ export interface HostedSystem {
   nodeOf(self: Address, all: readonly Address[], version?: number): AnyNode;
   /** See `inPlace` in `HostOptions`. */
   readonly inPlace?: boolean;
+  /** The keys of `large` in `HostOptions`. */
+  readonly large?: readonly string[];
+  /** See `binding` in `HostOptions`. */
+  readonly binding?: readonly string[];
 }
 
 /** A step of a node, as recorded in the journal. */
@@ -42,7 +48,9 @@ export type HostedEvent =
 export interface Posted {
   readonly to: Address;
   readonly type: string;
+  /** For a large message, this has only the type, because most such messages are never transferred. */
   readonly text: string;
+  readonly large?: Letter;
 }
 
 /**
@@ -61,16 +69,24 @@ export class HostedNode {
   state: Value;
   /** The number of the last step. */
   count = 0;
-  /** It is replaced while lines of an earlier format version are replayed. */
+  /** These two are replaced while lines of an earlier format version are replayed. */
   definition: AnyNode;
+  version = NEWEST;
   readonly identity: Identity;
   /** The addresses of all nodes with an endpoint. */
   readonly nodes: readonly Address[];
   private readonly initial: Value;
   private readonly inPlace: boolean;
+  private readonly large: readonly string[];
 
   /** With `inPlace`, steps mutate the state directly (see in-place.ts). */
-  constructor(definition: AnyNode, self: Address, nodes: readonly Address[], inPlace = false) {
+  constructor(
+    definition: AnyNode,
+    self: Address,
+    nodes: readonly Address[],
+    inPlace = false,
+    large: readonly string[] = [],
+  ) {
     const index = numberOf(self);
     this.nodes = nodes;
     const all = [...nodes].sort((a, b) => numberOf(a) - numberOf(b));
@@ -78,6 +94,13 @@ export class HostedNode {
     this.identity = { address: self, index, addressesOf: (role) => all.filter((each) => roleOf(each) === role) };
     this.state = this.initial = initialStateOf(definition, self, index);
     this.inPlace = inPlace;
+    this.large = large;
+  }
+
+  /** Switches to the definition that wrote the lines of a format version. */
+  behaveAs(definition: AnyNode, version: number): void {
+    this.definition = definition;
+    this.version = version;
   }
 
   isEnabled(step: NonNullable<AnyNode["timers"]>[string] | undefined): boolean {
@@ -91,8 +114,13 @@ export class HostedNode {
     if ((isNoop || reached.length > 0) && !isBeginning(event)) return undefined;
     this.state = local;
     this.count += event.kind === "restart" ? LOST : 1;
-    const write = writerOf(this.identity.address, this.count);
-    return sent.map(({ to, message }) => ({ to, type: message.type, text: write(to, message) }));
+    const from = this.identity.address;
+    const write = writerOf(from, this.count);
+    return sent.map(({ to, message }) => {
+      const { type } = message;
+      if (this.version < IDENTIFIED || !this.large.includes(type)) return { to, type, text: write(to, message) };
+      return { to, type, text: write(to, { type }), large: { from, sentIn: this.count, message, to } };
+    });
   }
 
   private reactionTo(event: HostedEvent): Pick<Reaction, "local" | "sent" | "reached" | "isNoop"> {

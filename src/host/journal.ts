@@ -3,31 +3,37 @@
  * growing file is slower. A crash may truncate the last line, and a power failure may leave zeros in unsynced lines. No
  * other node depends on such lines, so they are dropped. Any other invalid line counts as corruption.
  */
+import { randomUUID } from "node:crypto";
 import {
   accessSync,
   closeSync,
   constants,
   existsSync,
+  fchmodSync,
   fdatasync,
   fdatasyncSync,
   fstatSync,
+  fsync,
   fsyncSync,
   ftruncateSync,
   mkdirSync,
   openSync,
   readSync,
   renameSync,
+  rmSync,
   statSync,
   writeSync,
 } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { performance } from "node:perf_hooks";
+import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import type { Address } from "../define/event.ts";
 import type { Value } from "../define/value.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { fromJson, toJson } from "../trace/encoding.ts";
 import type { HostedEvent } from "./hosted-node.ts";
+import { slicesOf } from "./slices.ts";
 
 /** A sync that takes longer than this many milliseconds counts as slow. */
 const SLOW = 100;
@@ -36,6 +42,10 @@ const SLOW = 100;
  * another thread would take twice as long.
  */
 const FAST = 10;
+export const JOURNAL = "journal.ndjson";
+/** The permissions of files and of new folders. A journal holds all of the application's data. */
+export const PRIVATE = 0o600;
+const PRIVATE_FOLDER = 0o700;
 const ZEROS = Buffer.alloc(1 << 18);
 
 /** One line of a host's journal. */
@@ -46,13 +56,24 @@ export interface JournalLine {
   readonly sentIn?: number;
   /** A digest of the messages sent in the event (0 if none). Detects journals written by different code. */
   readonly sends?: number;
-  /** The state after a restart or replacement. In a line without an event, a snapshot after the preceding event. */
+  /** How many of those messages were binding, if the host has the option `binding`. */
+  readonly binds?: number;
+  /**
+   * The state after a restart or replacement, unless it is large. In a line without an event, a snapshot after the
+   * preceding event.
+   */
   readonly state?: Value;
   readonly node?: Address;
   /** The format version. Present in the first line that each process writes, and in snapshots. */
   readonly version?: number;
   /** The addresses of all nodes. Present in the first line. */
   readonly nodes?: readonly Address[];
+  /** The identity of the system. Present in snapshots, and in the first line that each process writes knowing it. */
+  readonly identity?: string;
+  /** In a snapshot, the nodes that are known to have replaced their disk. */
+  readonly renewed?: readonly Address[];
+  /** Whether this snapshot is a backup, from which no node may continue. */
+  readonly isBackup?: boolean;
   /**
    * The number of bytes known to be synced. It gets a line of its own, which readers skip, and is written with the
    * first lines after a sync. Until then, corruption is indistinguishable from the zeros left by a power failure.
@@ -73,13 +94,17 @@ export class Journal {
   private reserved = 0;
   /** The `synced` line for the last sync, which is written with the next batch of lines. */
   private mark = "";
+  /** The file that another thread is syncing. */
+  private syncing = -1;
+  /** During a compaction, the lines appended since its snapshot was taken. */
+  private tail: string[] | undefined;
 
   /** Creates the directory if it does not exist. */
   constructor(path: string) {
     this.path = resolve(path);
     const folder = dirname(this.path);
     try {
-      const created = mkdirSync(folder, { recursive: true });
+      const created = mkdirSync(folder, { recursive: true, mode: PRIVATE_FOLDER });
       accessSync(folder, constants.W_OK);
       // A new file or directory survives a power failure only if its parent directory is synced too.
       for (let each = folder; created !== undefined && each.length >= created.length; each = dirname(each))
@@ -104,7 +129,11 @@ export class Journal {
       throw new SynodError("cannotRead", `another process has just written to ${this.path}`, {
         hint: "Restart once the other process has exited.",
       });
-    this.file = openSync(this.path, constants.O_CREAT | constants.O_WRONLY);
+    this.file = openSync(this.path, constants.O_CREAT | constants.O_WRONLY, PRIVATE);
+    // Earlier releases created the file with the default permissions.
+    const { mode, uid } = fstatSync(this.file);
+    if ((mode & 0o777) !== PRIVATE && uid === process.getuid?.()) fchmodSync(this.file, PRIVATE);
+    this.reader?.close();
     // Truncate and sync before appending. Otherwise a power failure could leave part of an old line after new ones.
     ftruncateSync(this.file, this.size);
     fsyncSync(this.file);
@@ -118,7 +147,19 @@ export class Journal {
 
   /** Appends lines. Throws if the write fails. */
   append(lines: readonly string[]): void {
-    if (lines.length > 0) this.write(`${this.mark}${lines.join("\n")}\n`);
+    if (lines.length === 0) return;
+    const text = `${lines.join("\n")}\n`;
+    this.tail?.push(text);
+    this.write(`${this.mark}${text}`);
+  }
+
+  /** Throws if the open file has been deleted, replaced or truncated, which the writes themselves do not notice. */
+  requireIntact(): void {
+    const found = statSync(this.path, { throwIfNoEntry: false });
+    if (found?.ino === fstatSync(this.file).ino && found.size >= this.reserved) return;
+    throw new SynodError("cannotWrite", `${this.path} was deleted, replaced or truncated while its node was running`, {
+      hint: "Start the node in an empty folder without isFirstStart, so that it rejoins as if it had lost its disk.",
+    });
   }
 
   private write(text: string): void {
@@ -135,14 +176,18 @@ export class Journal {
   /** Calls `then` once all lines are on disk. After a failure, the contents of the disk are unknown. */
   sync(then: (failure: unknown) => void): void {
     const since = performance.now();
-    const { size } = this;
+    const { size, file } = this;
     const end = (failure: unknown) => {
-      if (!failure) this.mark = markAt(size);
+      this.syncing = -1;
+      // A compaction or a failure has left this file open for the sync.
+      if (file !== this.file) closeSync(file);
+      else if (!failure) this.mark = markAt(size);
       this.took = performance.now() - since;
       if (this.took > SLOW) this.slowSyncs++;
       then(failure);
     };
-    if (this.took > FAST) return fdatasync(this.file, end);
+    this.syncing = file;
+    if (this.took > FAST) return fdatasync(file, end);
     let failure: unknown = null;
     try {
       fdatasyncSync(this.file);
@@ -152,18 +197,29 @@ export class Journal {
     end(failure);
   }
 
-  /** Replaces the whole journal with a single line. */
-  compact(line: string): void {
-    const file = openSync(`${this.path}.new`, "w");
-    const bytes = Buffer.from(`${line}\n`);
-    write(file, bytes, 0);
-    fsyncSync(file);
-    renameSync(`${this.path}.new`, this.path);
-    syncFolder(dirname(this.path));
-    closeSync(this.file);
-    this.file = file;
-    this.size = this.reserved = bytes.length;
+  /**
+   * Replaces the journal with a snapshot of all lines appended so far. Lines may be appended meanwhile. Returns the
+   * time in milliseconds that the serialization took.
+   */
+  async compact(snapshot: JournalLine): Promise<number> {
+    this.tail = [];
+    const { file, size, took } = await writeSnapshot(`${this.path}.new`, snapshot);
+    const tail = Buffer.from(this.tail.join(""));
+    this.tail = undefined;
+    try {
+      if (!this.isOpen) return took;
+      this.requireIntact();
+      write(file, tail, size);
+      fsyncSync(file);
+      renameSync(`${this.path}.new`, this.path);
+      this.switchTo(file);
+    } finally {
+      if (this.file !== file) closeSync(file);
+    }
+    this.size = this.reserved = size + tail.length;
     this.mark = markAt(this.size);
+    syncFolder(dirname(this.path));
+    return took;
   }
 
   /** Writes the final `synced` line and truncates the preallocated zeros. */
@@ -174,7 +230,12 @@ export class Journal {
 
   close(): void {
     this.reader?.close();
-    if (this.isOpen) closeSync(this.file);
+    this.switchTo(-1);
+  }
+
+  private switchTo(file: number): void {
+    if (this.isOpen && this.file !== this.syncing) closeSync(this.file);
+    this.file = file;
   }
 }
 
@@ -266,6 +327,53 @@ function syncFolder(path: string): void {
   const folder = openSync(path, "r");
   fsyncSync(folder);
   closeSync(folder);
+}
+
+/** Writes a snapshot to a file of its own, which is replaced only once the new one is complete. */
+export async function saveSnapshot(path: string, snapshot: JournalLine): Promise<void> {
+  const draft = `${path}.${randomUUID()}`;
+  try {
+    closeSync((await writeSnapshot(draft, snapshot)).file);
+    renameSync(draft, path);
+    syncFolder(dirname(path));
+  } catch (failure) {
+    rmSync(draft, { force: true });
+    throw new SynodError("cannotWrite", `cannot write ${path}: ${reasonOf(failure)}`);
+  }
+}
+
+/**
+ * Writes and syncs a new file with one line, and leaves it open. Other events are handled between the slices. `took` is
+ * the time in milliseconds that the serialization took.
+ */
+async function writeSnapshot(path: string, snapshot: JournalLine) {
+  const chunks: Buffer[] = [];
+  let sum = 0;
+  let took = 0;
+  let since = performance.now();
+  for (const slice of slicesOf(snapshot)) {
+    const chunk = Buffer.from(slice);
+    sum = crc32(chunk, sum);
+    // As in `textOf`, the checksum takes the place of the opening brace.
+    chunks.push(chunks.length === 0 ? chunk.subarray(1) : chunk);
+    took += performance.now() - since;
+    await setImmediate();
+    since = performance.now();
+  }
+  const file = openSync(path, "w", PRIVATE);
+  let size = 0;
+  try {
+    for (const chunk of [Buffer.from(`{"sum":${sum},`), ...chunks, Buffer.from("\n")]) {
+      write(file, chunk, size);
+      size += chunk.length;
+      await setImmediate();
+    }
+    await new Promise((resolve, reject) => fsync(file, (failure) => (failure ? reject(failure) : resolve(undefined))));
+  } catch (failure) {
+    closeSync(file);
+    throw failure;
+  }
+  return { file, size, took };
 }
 
 const markAt = (synced: number) => `${textOf({ synced })}\n`;

@@ -42,10 +42,16 @@ export function lastStepsOf(hosted: HostedSystem, nodes: readonly HostedNode[]) 
     present = begun();
   }
 
+  /** Forgets the recorded steps, because a node's definition has changed and could not replay them. */
+  function clear(): void {
+    former = undefined;
+    present = begun();
+  }
+
   const copiesOf = (states: readonly string[]) =>
     new Map(
       nodes.map(({ definition, identity: { address }, nodes: all }, at) => {
-        const copy = new HostedNode(definition, address, all, hosted.inPlace);
+        const copy = new HostedNode(definition, address, all, hosted.inPlace, hosted.large);
         return [address, Object.assign(copy, fromJson(states[at] as string))];
       }),
     );
@@ -78,7 +84,7 @@ export function lastStepsOf(hosted: HostedSystem, nodes: readonly HostedNode[]) 
     return runOf(hosted, addresses, copies, last, requireTime);
   }
 
-  return { add, shown };
+  return { add, clear, shown };
 }
 
 /** `copies` holds the nodes as they were before the last steps. This function advances them through those steps. */
@@ -104,9 +110,11 @@ function runOf(
   const names = new Map(clients.map((each, at) => [JSON.stringify(each), `"client ${at}"`]));
   const renamed = (text: string) => fromJson(text.replaceAll(/"[^"\\]* \d+"/g, (name) => names.get(name) ?? name));
   const events = (steps: readonly HostedStep[]) => renamed(toJson(steps.map(({ event }) => event))) as Event[];
+  const definitionOf = (each: Address) =>
+    all.includes(each) ? (copies.get(each)?.definition ?? hosted.nodeOf(each, all)) : CLIENT;
   const nodes: Record<string, AnyNode[]> = Object.create(null);
   for (const each of [...all, ...clients.map((_, at): Address => `client ${at}`)])
-    nodes[roleOf(each)] = [...(nodes[roleOf(each)] ?? []), all.includes(each) ? hosted.nodeOf(each, all) : CLIENT];
+    nodes[roleOf(each)] = [...(nodes[roleOf(each)] ?? []), definitionOf(each)];
   const network = bag({ noop: "consume" });
   const faults = { restart: last.filter(({ event }) => event.kind === "restart").length };
   const system = actorSystem({ nodes, network, faults });

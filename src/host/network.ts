@@ -2,6 +2,7 @@
  * Connections between nodes use plain TCP on a single machine and mutual TLS across machines. With TLS, both ends need
  * a certificate from the same authority, and a peer may send as a node only if its certificate names that node's host.
  */
+import { X509Certificate } from "node:crypto";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import * as tls from "node:tls";
 import type { Address } from "../define/event.ts";
@@ -27,11 +28,13 @@ export interface Certificates {
 interface Endpoint {
   readonly host: string;
   readonly port: number;
+  /** The host as it was given. It differs only for `localhost`, which is never looked up. */
+  readonly name: string;
 }
 
 const LOOPBACK = "127.0.0.1";
-/** The maximum number of connections to a node. */
-const CONNECTIONS = 1024;
+/** The maximum number of connections to a node. It leaves room above the limit for clients (wire.ts). */
+const CONNECTIONS = 2048;
 /** The TLS handshake timeout in milliseconds. */
 const HANDSHAKE_TIMEOUT = 10_000;
 /** The minimum interval in milliseconds between warnings about connections to the same node. */
@@ -40,6 +43,8 @@ const WARNING_INTERVAL = 60_000;
 const DOWN = ["ECONNREFUSED", "ECONNRESET", "EPIPE", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH"];
 
 export class Network {
+  /** The addresses that have an endpoint. */
+  readonly addresses: readonly Address[];
   private readonly endpoints: ReadonlyMap<string, Endpoint>;
   private readonly certificates: Certificates | undefined;
   private readonly log: (line: string) => void;
@@ -53,6 +58,7 @@ export class Network {
     this.log = log;
     const isSafe = certificates !== undefined;
     this.endpoints = new Map(Object.entries(endpoints).map(([name, text]) => [name, endpointIn(text, name, isSafe)]));
+    this.addresses = Object.keys(endpoints) as Address[];
     const texts = [...this.endpoints.values()].map(({ host, port }) => `${host}:${port}`);
     const twice = texts.find((text, at) => texts.indexOf(text) !== at);
     if (twice !== undefined) throw new SynodError("badParameter", `two nodes cannot both listen on ${twice}`);
@@ -67,7 +73,11 @@ export class Network {
 
   connect(to: Address): Socket {
     const endpoint = this.endpoints.get(to) as Endpoint;
-    const socket = this.certificates ? tls.connect({ ...endpoint, ...this.certificates }) : connect({ ...endpoint });
+    const { host, port } = endpoint;
+    const checkServerIdentity = (_: string, certificate: tls.PeerCertificate) => mismatchOf(endpoint, certificate);
+    const socket = this.certificates
+      ? tls.connect({ host, port, ...this.certificates, checkServerIdentity })
+      : connect({ host, port });
     // If the node is down, the OS may connect the socket to itself, which would keep the node from binding its port.
     socket.on("connect", () => socket.localPort === socket.remotePort && socket.destroy());
     return socket.on("error", (failure: NodeJS.ErrnoException) => {
@@ -105,9 +115,9 @@ export class Network {
   isFrom(socket: Socket, address: string): boolean {
     const endpoint = this.endpoints.get(address);
     if (endpoint === undefined || !(socket instanceof tls.TLSSocket)) return true;
-    const isSo = tls.checkServerIdentity(endpoint.host, socket.getPeerCertificate()) === undefined;
+    const isSo = mismatchOf(endpoint, socket.getPeerCertificate()) === undefined;
     if (!isSo)
-      this.refuse(socket, `it claims to be ${address}, but its certificate is not for ${endpoint.host}`, address);
+      this.refuse(socket, `it claims to be ${address}, but its certificate is not for ${endpoint.name}`, address);
     return isSo;
   }
 
@@ -138,8 +148,12 @@ function endpointIn(text: string, name: string, isSafe: boolean): Endpoint {
     throw new SynodError("badParameter", `${name} cannot listen on ${text} without certificates`, {
       hint: `Set \`tls\`, or run all nodes on this machine: ${LOOPBACK}.`,
     });
-  return { host, port };
+  return { host, port, name: other };
 }
+
+/** A certificate for `localhost` may name the host or its address. */
+const mismatchOf = ({ host, name }: Endpoint, certificate: tls.PeerCertificate): Error | undefined =>
+  tls.checkServerIdentity(host, certificate) && tls.checkServerIdentity(name, certificate);
 
 function requireUsable({ key, cert, ca }: Certificates): void {
   // Without an explicit `ca`, Node would trust any certificate signed by a public authority.
@@ -153,4 +167,22 @@ function requireUsable({ key, cert, ca }: Certificates): void {
   } catch (failure) {
     throw new SynodError("badParameter", `the certificates in \`tls\` cannot be used: ${reasonOf(failure)}`);
   }
+  requireCurrent("cert", [new X509Certificate(cert)]);
+  const authorities = String(ca).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  requireCurrent(
+    "ca",
+    authorities.map((each) => new X509Certificate(each)),
+  );
+}
+
+/** One valid certificate is enough, because `ca` lists the old and the new authority during a rotation. */
+function requireCurrent(name: string, all: readonly X509Certificate[]): void {
+  const faults = all.map(({ validFrom, validTo }) => {
+    if (Date.parse(validTo) < Date.now()) return `expired on ${new Date(validTo).toISOString()}`;
+    return Date.parse(validFrom) > Date.now() ? `is not valid until ${new Date(validFrom).toISOString()}` : undefined;
+  });
+  if (faults.length > 0 && !faults.includes(undefined))
+    throw new SynodError("badParameter", `the certificate in \`tls.${name}\` ${faults[0]}`, {
+      hint: "Renew it, or correct the clock of this machine.",
+    });
 }

@@ -25,12 +25,12 @@ const folder = temporaryFolder("journal");
 
 const justSynced = () => synced.splice(0).map((path) => relative(folder, path));
 
-test("syncs the directory entries of new directories and files before relying on them", () => {
+test("syncs the directory entries of new directories and files before relying on them", async () => {
   const journal = new Journal(join(folder, "data/0/journal.ndjson"));
   expect([...journal.read()]).toEqual([]);
   journal.open();
   expect(justSynced()).toEqual(["data", "", "data/0/journal.ndjson", "data/0"]);
-  journal.compact(textOf({ n: 1 }));
+  await journal.compact({ n: 1 });
   expect(justSynced()).toEqual(["data/0/journal.ndjson.new", "data/0"]);
   journal.close();
   const later = new Journal(join(folder, "data/0/journal.ndjson"));

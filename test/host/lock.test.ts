@@ -1,6 +1,6 @@
 // A directory stays locked for as long as the process that locked it is alive.
 import { spawn } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { lock } from "../../src/host/lock.ts";
@@ -34,6 +34,11 @@ test("a killed process loses its lock, and a suspended process keeps it", async 
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test("rejects a path that is too long for a lock", async () => {
-  await expect(lock(join(folder, "long".repeat(25)))).rejects.toThrow("its path is too long");
+test("locks a directory whose path is too long for a socket", async () => {
+  const long = join(folder, "long".repeat(50));
+  mkdirSync(long);
+  const first = await lock(long);
+  await expect(lock(long)).rejects.toThrow(`another process uses the folder ${long}`);
+  first.close();
+  expect(readdirSync(long)).toEqual([]);
 });

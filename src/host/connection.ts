@@ -1,0 +1,138 @@
+/** One connection between two processes: the greeting, and then lines of text in both directions. */
+import type { Socket } from "node:net";
+import { TLSSocket } from "node:tls";
+import type { Identity } from "./identity.ts";
+import type { Network } from "./network.ts";
+
+/**
+ * The range of message and journal format versions that this build supports. Any change to either format, including in
+ * the nodes shipped with this package, must increment `NEWEST` and keep supporting the previous version, so that
+ * rolling upgrades remain possible.
+ */
+const OLDEST = 1;
+export const NEWEST = 3;
+/** The version that introduced identities and the transfer of large messages. */
+export const IDENTIFIED = 3;
+
+/** The maximum line length in characters, and the maximum number of bytes buffered for a slow receiver. */
+const LONGEST = 1 << 28;
+const WAITING = 1 << 26;
+/** After this many milliseconds without an expected sign of life, a connection is closed. */
+export const SILENCE_TIMEOUT = 10_000;
+const UNKNOWN = "unknown";
+
+/** What all connections of a process share. */
+export interface Party {
+  readonly network: Network;
+  readonly identity: Identity | undefined;
+}
+
+interface Listeners {
+  /** Called for each identity that the peer presents. */
+  readonly onIdentity?: (theirs: string) => void;
+  /** Called once the peer is known not to belong to another system. No line is passed on before that. */
+  readonly onOpen?: () => void;
+  readonly onLine: (line: string) => void;
+}
+
+export class Connection {
+  readonly socket: Socket;
+  /** The newest version that the peer supports, or 0 before its greeting. */
+  version = 0;
+  isOpen = false;
+  private readonly party: Party;
+  private readonly listeners: Listeners;
+  /** The peer's identity. It is undefined until the greeting is complete. */
+  private theirs: string | undefined;
+  private rest = "";
+  /** The lines that arrived before this process knew its own identity. */
+  private held: string[] = [];
+
+  constructor(socket: Socket, party: Party, listeners: Listeners) {
+    this.socket = socket;
+    this.party = party;
+    this.listeners = listeners;
+    socket.setNoDelay(true).setKeepAlive(true, SILENCE_TIMEOUT).setEncoding("utf8");
+    // The identity has a line of its own, which earlier versions ignore. It is repeated once it is known.
+    const identityLine = () => `log ${party.identity?.value ?? UNKNOWN}\n`;
+    const onAdopted = () => {
+      socket.write(identityLine());
+      this.compareIdentities();
+    };
+    socket.write(`synod ${OLDEST} ${NEWEST}\n${identityLine()}`);
+    party.identity?.listeners.add(onAdopted);
+    socket.on("close", () => party.identity?.listeners.delete(onAdopted));
+    socket.on("data", (text: string) => this.read(text));
+    // An early close is the only sign that our certificate was rejected. Without TLS, a proxy may cause one too.
+    socket.on("end", () => this.version === 0 && socket instanceof TLSSocket && socket.authorized && this.refuse());
+    socket.on("error", () => socket.destroy());
+  }
+
+  /** Queues a line until the end of this turn of the event loop. It is dropped if the receiver is far behind. */
+  write(line: string): void {
+    const text = leaving.get(this.socket) ?? "";
+    if (this.socket.writableLength + text.length >= WAITING) return;
+    if (leaving.size === 0) process.nextTick(flush);
+    leaving.set(this.socket, `${text}${line}\n`);
+  }
+
+  private read(text: string): void {
+    this.rest += text;
+    if (this.rest.length > LONGEST) this.refuse("a message is too long");
+    // A long message arrives in many chunks, and splitting the whole buffer after each one would take quadratic time.
+    if (!text.includes("\n")) return;
+    const lines = this.rest.split("\n");
+    this.rest = lines.pop() ?? "";
+    for (const line of lines) {
+      if (this.socket.destroyed) return;
+      if (this.version === 0) this.readGreeting(line);
+      else if (line.startsWith("log ")) this.readIdentity(line.slice("log ".length));
+      else if (this.isOpen) this.listeners.onLine(line);
+      else this.held.push(line);
+    }
+    if (this.held.length > 0) this.socket.pause();
+  }
+
+  private readGreeting(line: string): void {
+    const [, oldest, newest] = /^synod (\d+) (\d+)$/.exec(line) ?? [];
+    if (!(Number(oldest) <= NEWEST && Number(newest) >= OLDEST))
+      return this.refuse(newest && `it uses protocol version ${newest}, but this program uses ${NEWEST}`);
+    this.version = Number(newest);
+    if (this.version < IDENTIFIED) this.readIdentity(UNKNOWN);
+  }
+
+  private readIdentity(theirs: string): void {
+    if (!/^[\w-]{1,64}$/.test(theirs)) return this.refuse();
+    this.theirs = theirs;
+    if (theirs !== UNKNOWN) this.listeners.onIdentity?.(theirs);
+    this.compareIdentities();
+  }
+
+  private compareIdentities(): void {
+    const { theirs, party } = this;
+    if (theirs === undefined || this.socket.destroyed) return;
+    if (theirs !== UNKNOWN && party.identity !== undefined) {
+      const own = party.identity.value;
+      if (own === undefined) return;
+      if (own !== theirs) return this.refuse(`it belongs to the log ${theirs}, not to the log ${own}`, "identity");
+    }
+    if (this.isOpen) return;
+    this.isOpen = true;
+    this.listeners.onOpen?.();
+    for (const line of this.held.splice(0)) this.listeners.onLine(line);
+    this.socket.resume();
+  }
+
+  private refuse(reason = "it is not a node of Synod, or rejects this certificate", about?: string): void {
+    this.party.network.refuse(this.socket, reason, about);
+  }
+}
+
+/** Output buffered per socket during this turn of the event loop, because one write is faster than many. */
+const leaving = new Map<Socket, string>();
+
+/** Sends all buffered lines. */
+export function flush(): void {
+  for (const [socket, text] of leaving) socket.write(text);
+  leaving.clear();
+}
