@@ -3,13 +3,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Log from "synod/log";
 
-/** The part of `table` that the store uses. Older checkouts do not have it. */
-interface Tables {
-  empty(): object;
-  set(table: object, key: string, value: string): object;
-}
-
-type Library = typeof Log & { readonly table?: Tables };
+/** Older checkouts do not have `table`. */
+type Library = Omit<typeof Log, "table"> & Partial<Pick<typeof Log, "table">>;
 type Shelf = Readonly<Record<string, string>>;
 type Store = Log.ReplicatedLog<
   object,
@@ -29,7 +24,7 @@ export function storeOf({ replicatedLog, table }: Library, name: StoreName): Sto
   if (name === "shelves") return replicatedLog({ initial: {}, commands: { put: putOnShelf } });
   if (table === undefined) throw new Error("this build of synod/log does not export `table`");
   const put: Store["commands"]["put"] = (before, shelf, key, value) => ({
-    state: table.set(before, `${shelf}/${key}`, value),
+    state: table.set(before as Log.Table<string>, `${shelf}/${key}`, value),
   });
-  return replicatedLog({ initial: table.empty(), commands: { put } });
+  return replicatedLog({ initial: table.empty() as object, commands: { put } });
 }
