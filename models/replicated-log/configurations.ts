@@ -206,6 +206,41 @@ const sound: readonly Configuration<typeof parameters>[] = [
     stages: [{ reach: "two-requests-are-proposed" }, {}],
   },
   {
+    name: "served-leadership",
+    about: "All features on three idle servers. Starts with an established leader. Then any two timers fire.",
+    set: { ...served, clients: 0, timeouts: 3, liveness: true },
+    stages: [{ reach: "a-leader-is-established", set: { timeouts: 1 } }, {}],
+  },
+  {
+    name: "served-stalls",
+    about: "All features on three servers. Starts with an open session. Any one message may be lost. Checks liveness.",
+    set: { ...served, unknownCommand: true, losses: 1, late: "learn and request", liveness: true },
+    stages: [{ reach: "a-slot-is-discarded", set: { losses: 0 } }, {}],
+  },
+  {
+    name: "served-forwarding",
+    about: "All features. The client cannot reach the only member, and uses the other server. Checks liveness.",
+    set: { ...served, servers: 2, unknownCommand: true, timeouts: 2, late: "request to server 0", liveness: true },
+  },
+  {
+    name: "served-rejoining",
+    about: "All features on three servers. A follower is replaced after the leader has discarded a slot.",
+    set: { ...served, unknownCommand: true, diskLosses: 1 },
+    stages: [
+      { reach: "a-slot-is-discarded", set: { diskLosses: 0 } },
+      { reach: "a-vote-follows-a-snapshot", set: { diskLosses: 0 } },
+      { reach: "server-1-is-replaced" },
+      {},
+    ],
+  },
+  {
+    name: "served-disk-loss",
+    about: "Like served-rejoining, but any one server is replaced at any point after the first discarded slot.",
+    set: { ...served, unknownCommand: true, diskLosses: 1 },
+    stages: [{ reach: "a-slot-is-discarded", set: { diskLosses: 0 } }, {}],
+    full: true,
+  },
+  {
     name: "served-three",
     about: "Like served, but with three servers, of which server 0 is removed. Servers restart and messages are lost.",
     set: { ...served, restarts: 1, losses: 1 },

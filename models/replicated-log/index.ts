@@ -10,6 +10,7 @@ import { idleIn } from "./idle.ts";
 import { livenessIn } from "./liveness.ts";
 import { parameters } from "./parameters.ts";
 import { landmarksIn, propertiesIn } from "./properties.ts";
+import { stabilityIn } from "./stability.ts";
 import { systemOf } from "./system.ts";
 import { type LogState, type LogView, viewOf } from "./view.ts";
 
@@ -23,7 +24,11 @@ export const replicatedLog = defineModel({
     const view = viewOf(options);
     return {
       system: systemOf(options),
-      properties: [...over<LogState, LogView>(view, propertiesIn(options)), ...livenessIn(options)],
+      properties: [
+        ...over<LogState, LogView>(view, propertiesIn(options)),
+        ...livenessIn(options),
+        ...stabilityIn(options),
+      ],
       landmarks: over<LogState, LogView>(view, landmarksIn(options)),
       idle: idleIn(options),
     };

@@ -11,21 +11,23 @@ import { type Recovering, recoveryRules } from "./recovery.ts";
 import { type Server, type ServerOptions, takeOver, type Voted } from "./server.ts";
 import type { Snapshotting } from "./snapshots.ts";
 
-type Said =
-  | Message
+export type LeadershipMessage =
   | { readonly type: "heartbeat"; readonly epoch: Epoch; readonly executed: Slot }
-  | { readonly type: "alive"; readonly promised: Epoch }
+  | { readonly type: "alive"; readonly promised: Epoch; readonly executed: Slot }
   | { readonly type: "preVote"; readonly executed: Slot }
   | { readonly type: "preVoted"; readonly promised: Epoch }
   | { readonly type: "handover"; readonly epoch: Epoch; readonly successor: Address };
+
+type Said = Message | LeadershipMessage;
 
 export interface Following {
   /** The leader that this server has heard from since its election timer last fired. */
   leader: Address | null;
   /** During a pre-vote, the servers that agree to an election. */
   supporters: Set<Address> | null;
-  /** The servers that have answered this leader since its last quorum check, and the member that did so last. */
+  /** The servers that have answered this leader since its last quorum check. */
   responders: Set<Address>;
+  /** The member that last answered a heartbeat and could lead at once. */
   successor: Address | null;
   /** The value of `executed` at the last quorum check. */
   checked: Slot;
@@ -39,14 +41,26 @@ const membersOf = ({ state }: Server) => (state as Membered).members;
 const mayStand = (self: Base, index: number): boolean =>
   memberRules.mayLead(self, index) && recoveryRules.hasRecovered(self);
 
+/** A server that needs a snapshot is a poor candidate, because its election would have to wait for the transfer. */
+const needsSnapshot = (executed: Slot, { snapshot }: Snapshotting): boolean => executed < snapshot.executed;
+
+/** Any other member will do if none has answered a heartbeat yet, or if the membership has changed since. */
+function successorOf(self: Server & Following, index: number): Address | undefined {
+  const others = membersOf(self).filter((each) => each !== `server ${index}`);
+  return others.find((each) => each === self.successor) ?? others[0];
+}
+
 /** Extends a server that has all the inner features. */
 export function stableLeadership(options: ServerOptions): NodeExtension<Base, Following, Said, Voted> {
   const isMajority = (self: Server, some: ReadonlySet<Address>) =>
     memberRules.isQuorum(some, options.servers, membersOf(self));
 
-  function elect(self: Self, context: Context<Said, Voted>): void {
+  /** Takes over in an epoch after `known`. Otherwise the servers that have promised it would ignore the prepare. */
+  function elect(self: Self, known: Epoch, context: Context<Said, Voted>): void {
     self.supporters = null;
-    if (mayStand(self, context.index)) takeOver(self, context, options);
+    if (!mayStand(self, context.index)) return;
+    self.promised = Math.max(self.promised, known) as Epoch;
+    takeOver(self, context, options);
   }
 
   return {
@@ -58,7 +72,7 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
         run(self, context) {
           self.leader = null;
           self.supporters = new Set([context.self]);
-          if (isMajority(self, self.supporters)) elect(self, context);
+          if (isMajority(self, self.supporters)) elect(self, self.promised, context);
           else context.broadcast("server", { type: "preVote", executed: self.executed });
         },
       },
@@ -79,10 +93,11 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
       },
       /** A real server takes this step when it is closed. */
       "hand over": {
-        enabled: (self) => isLeading(self) && self.successor !== null,
-        run(self, { broadcast }) {
+        enabled: (self, index) => isLeading(self) && successorOf(self, index) !== undefined,
+        run(self, { index, broadcast }) {
+          const successor = successorOf(self, index) as Address;
           self.leadership = null;
-          broadcast("server", { type: "handover", epoch: self.promised, successor: self.successor as Address });
+          broadcast("server", { type: "handover", epoch: self.promised, successor });
         },
       },
     },
@@ -92,40 +107,36 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
         // Otherwise a server that missed the last decisions would stay behind until the next request.
         if (executed > self.executed) self.ahead = context.from;
         // A replacement cannot vote yet, so it must not count toward the leader's majority.
-        if (recoveryRules.hasRecovered(self)) context.send(context.from, { type: "alive", promised: self.promised });
+        if (!recoveryRules.hasRecovered(self)) return;
+        context.send(context.from, { type: "alive", promised: self.promised, executed: self.executed });
       },
       accept(self, { epoch }, context, plain) {
         plain();
         if (context.from !== context.self) follow(self, epoch, context);
       },
-      alive(self, { promised }, context) {
-        // Otherwise a leader would keep its followers from electing one that this server can vote for.
+      alive(self, { promised, executed }, { from }) {
+        // Otherwise a removed server with a high promise would depose one leader after another.
+        if (!isLeading(self) || !membersOf(self).includes(from)) return;
+        // The sender cannot vote for this leader, whose heartbeats would keep the others from electing a new one.
         if (promised > self.promised) self.leadership = null;
-        else countResponse(self, context);
+        self.responders.add(from);
+        if (!needsSnapshot(executed, self)) self.successor = from;
       },
-      promise: alsoCountingResponse,
-      accepted: alsoCountingResponse,
       preVote(self, { executed }, { from, index, send }) {
         if (isLeading(self) || !recoveryRules.hasRecovered(self)) return;
         // A server that considers itself a non-member has no election timer to tell it that its leader is gone.
         if (self.leader !== null && memberRules.mayLead(self, index)) return;
-        // Otherwise the election would have to wait for a snapshot.
-        if (executed >= self.snapshot.executed) send(from, { type: "preVoted", promised: self.promised });
+        if (!needsSnapshot(executed, self)) send(from, { type: "preVoted", promised: self.promised });
       },
       preVoted(self, { promised }, context) {
         if (self.supporters === null || isLeading(self)) return;
         self.supporters.add(context.from);
-        // Otherwise the supporter would ignore the prepare. A higher promise is always safe.
-        if (promised > self.promised) {
-          self.promised = promised;
-          self.leadership = null;
-        }
-        if (isMajority(self, self.supporters)) elect(self, context);
+        if (isMajority(self, self.supporters)) elect(self, promised, context);
       },
       handover(self, { epoch, successor }, context) {
         if (epoch < self.promised) return;
         self.leader = null;
-        if (successor === context.self) elect(self, context);
+        if (successor === context.self) elect(self, epoch, context);
       },
     },
   };
@@ -136,17 +147,6 @@ function follow(self: Self, epoch: Epoch, { from }: Delivery<Said, Voted>): void
   self.leader = from;
   self.supporters = null;
   self.leadership = null;
-}
-
-function countResponse(self: Self, { from, self: me }: Delivery<Said, Voted>): void {
-  if (self.leadership === null || from === me || !membersOf(self).includes(from)) return;
-  self.responders.add(from);
-  self.successor = from;
-}
-
-function alsoCountingResponse(self: Self, _: object, context: Delivery<Said, Voted>, plain: () => void): void {
-  plain();
-  countResponse(self, context);
 }
 
 /** Otherwise a lost proposal whose client has gone would block all later slots, since no election would repeat it. */

@@ -5,8 +5,8 @@
  */
 import { always, calmRuns, type Property, violation } from "synod";
 import type { Feature } from "./assembly.ts";
-import { CHANGE, has, losesVotes, nextMembersOf, type Options } from "./parameters.ts";
-import { systemOf } from "./system.ts";
+import { CHANGE, has, isCutOff, losesVotes, nextMembersOf, type Options } from "./parameters.ts";
+import { LEADER_TIMERS, systemOf } from "./system.ts";
 import { type LogState, type LogView, type ServerView, viewOf } from "./view.ts";
 
 interface Goal {
@@ -107,13 +107,19 @@ function clientsHaveFinished({ clients }: LogView): boolean {
   return clients.every(({ outstanding }) => outstanding.length === 0);
 }
 
-function isLatest(phase: ServerView["phase"], { leaders }: LogView): boolean {
+export function isLatest(phase: ServerView["phase"], { leaders }: LogView): boolean {
   const latest = Math.max(...leaders.map(({ promised }) => promised));
   return leaders.some((server) => server.phase === phase && server.epoch === latest);
 }
 
 /** Enough for every timer to fire several times. */
 const TIMEOUTS = 40;
+
+/** Returns the parameters of a fault-free run. A cut link stays cut. */
+export function calm(options: Options): Options {
+  const late = isCutOff(options) ? options.late : "nothing";
+  return { ...options, timeouts: 1, impatient: "all", late, restarts: 0, losses: 0, duplications: 0, diskLosses: 0 };
+}
 
 export function livenessIn(options: Options): readonly Property<LogState>[] {
   if (!options.liveness) return [];
@@ -128,9 +134,10 @@ export function livenessIn(options: Options): readonly Property<LogState>[] {
 
 function propertiesFor(some: readonly Goal[], hasElections: boolean, options: Options): Property<LogState>[] {
   const view = viewOf(options);
-  const calm = { ...options, timeouts: 1, restarts: 0, losses: 0, duplications: 0, diskLosses: 0 };
+  // A leader hands over only when it is closed. Its other timers would hide an idle feature, as elections do.
+  const stopped = hasElections ? ["hand over"] : ["timeout", ...LEADER_TIMERS];
   const runsTo = (wanted: readonly Goal[]) =>
-    calmRuns(systemOf({ ...calm, impatient: "all", late: "nothing" }, hasElections), {
+    calmRuns(systemOf(calm(options), stopped), {
       timeouts: TIMEOUTS,
       until: (state) => wanted.every(({ isReached }) => isReached(view(state), options)) || undefined,
     });

@@ -6,7 +6,7 @@ import { type BugName, bugs } from "./bugs.ts";
 
 export const parameters = {
   servers: integer({ default: 3, min: 1, max: 9, about: "number of servers" }),
-  clients: integer({ default: 1, min: 1, max: 9, about: "number of clients" }),
+  clients: integer({ default: 1, min: 0, max: 9, about: "number of clients" }),
   requests: integer({ default: 1, min: 1, max: 9, about: "number of requests per client" }),
   outstanding: integer({ default: 1, min: 1, max: 9, about: "maximum outstanding requests per client" }),
   window: integer({ default: 9, min: 1, max: 9, about: "maximum slots in flight (the pipelining window)" }),
@@ -18,8 +18,8 @@ export const parameters = {
   }),
   late: choice({
     default: "nothing",
-    of: ["nothing", "learn", "learn and request"],
-    about: "which messages are never delivered to followers, to reduce the state space",
+    of: ["nothing", "learn", "learn and request", "request to server 0"],
+    about: "which messages never reach followers, to reduce the state space, or server 0, to cut it off from clients",
   }),
   ownVotes: choice({
     default: "at once",
@@ -70,6 +70,9 @@ export const has = (options: Options, feature: Feature): boolean => featuresOf(o
 
 /** Whether a server may be destroyed with its disk, and replaced. */
 export const losesVotes = (options: Options): boolean => has(options, "recovery") && options.diskLosses > 0;
+
+/** Whether the clients can neither reach server 0 nor hear from it. */
+export const isCutOff = ({ late }: Options): boolean => late === "request to server 0";
 
 /** A server may take a snapshot after every slot. */
 export function sizesOf({ servers, clients, window, outstanding, extension }: Options): Sizes {

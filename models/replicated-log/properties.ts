@@ -72,7 +72,9 @@ function progressIn({ timeouts, impatient, late, restarts, losses, extension }: 
   return impatient === "all" && late === "nothing" ? [everyRequestCanBeAnswered] : [];
 }
 
-function witnessesOfServed({ servers, requests, outstanding, window, late, unknownCommand }: Options): Properties {
+function witnessesOfServed(options: Options): Properties {
+  const { servers, clients, requests, outstanding, window, late, unknownCommand } = options;
+  if (clients === 0) return [aLeaderIsEstablished, aLeaderHandsOver];
   const canChange = servers > 1 && late === "nothing";
   const isBusy = Math.min(requests, outstanding) > window;
   return [
@@ -90,6 +92,16 @@ const newMembersDecide = sometimes<LogView>(
   },
   { about: "A value is chosen in the first slot after a membership change." },
 );
+
+const aLeaderIsEstablished = sometimes<LogView>(
+  "a-leader-is-established",
+  (view) =>
+    view.inFlight("alive").length === 0 &&
+    view.leaders.every(({ phase, leader, promised }) => phase === "leading" || (leader !== null && promised >= 0)),
+  { about: "Every other server has made a promise, follows a leader, and has answered its heartbeats." },
+);
+
+const aLeaderHandsOver = sometimes<LogView>("a-leader-hands-over", (view) => view.inFlight("handover").length > 0);
 
 const aBusyLeaderRefuses = sometimes<LogView>("a-busy-leader-refuses", ({ refusals }) => refusals.includes("busy"), {
   about: "A leader refuses a request because its window is full.",
@@ -113,6 +125,22 @@ const aRequestIsProposedInTwoSlots = sometimes<LogView>("a-request-is-proposed-i
   proposals.some(({ slot, value }) => proposals.some((other) => other.value === value && other.slot !== slot)),
 );
 
+const aSlotIsDiscarded = sometimes<LogView>("a-slot-is-discarded", ({ acceptors }) =>
+  acceptors.some(({ base }) => base > 0),
+);
+
+const aVoteFollowsASnapshot = sometimes<LogView>("a-vote-follows-a-snapshot", ({ acceptors }) =>
+  acceptors.some(({ base, votes }) => base > 0 && votes.length > 0),
+);
+
+const server1IsReplaced = sometimes<LogView>(
+  "server-1-is-replaced",
+  ({ acceptors }) => acceptors[1]?.isRecovering === true,
+);
+
 /** The intermediate goals of staged searches. */
-export const landmarksIn = ({ bug }: Options): Properties =>
-  bug === "none" ? [twoRequestsAreProposed, aRequestIsProposedInTwoSlots] : [twoLeadersAtOnce];
+export function landmarksIn({ bug, extension }: Options): Properties {
+  if (bug !== "none") return [twoLeadersAtOnce];
+  const ofServed = extension === "served" ? [aSlotIsDiscarded, aVoteFollowsASnapshot, server1IsReplaced] : [];
+  return [twoRequestsAreProposed, aRequestIsProposedInTwoSlots, ...ofServed];
+}

@@ -24,6 +24,7 @@ export function safeguardsIn(options: Options): Properties {
     ...(losesVotes(options) ? [recoversBeforeVoting, promisesOutliveDisks, votesNeverGoBack] : []),
     ...(losesVotes(options) || hasMembers ? [] : [...ofPaxos, leadersCoverTheChosen]),
     leadsOnlyWhenEntitled,
+    ...(has(options, "leadership") && options.timeouts > 0 && options.servers > 2 ? [preVotesChangeNoPromise] : []),
     // This one concerns progress, not safety.
     ...(options.liveness ? [closesDecidedProposals] : []),
     // Otherwise a leader closes a proposal in the step in which it counts the deciding vote.
@@ -69,6 +70,16 @@ const leadsOnlyWhenEntitled = alwaysEach<LogView, ServerView>(
     return members.includes(name) ? undefined : violation(`${name} is ${phase}, although it is not a member`);
   },
   { about: "A server prepares and leads only in an epoch that it owns, and only as a member that has recovered." },
+);
+
+const preVotesChangeNoPromise = stepEach<LogView, ServerView>(
+  "pre-votes-change-no-promise",
+  servers,
+  (was, is) => {
+    if (is.supporters <= was.supporters || is.promised === was.promised) return undefined;
+    return violation(`${is.name} has promised epoch ${is.promised} before its pre-vote has ended`);
+  },
+  { about: "A server keeps its promise while it collects supporters, so it can still vote for a leader." },
 );
 
 const countsOnlyCurrentVotes = alwaysEach<LogView, ServerView>(

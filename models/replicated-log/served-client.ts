@@ -11,6 +11,8 @@ import { CLOSE, type Closed, OPEN } from "./sessions.ts";
 export interface ServedClient extends Client {
   /** The session's requests have the numbers after this one. */
   base: number;
+  /** Set by the first timeout. Followers then pass its requests on to the leader. */
+  mayForward?: true;
 }
 
 type Said = Message | Closed | Refused;
@@ -18,9 +20,10 @@ type Said = Message | Closed | Refused;
 /** `commandOf` counts the commands of the session from 1, whatever their request numbers are. */
 // synod-dismiss: this client only generates the load of the model, and `connect` does not run it.
 export function servedClient({ outstanding, commandOf }: ClientOptions) {
-  function send({ waiting }: ServedClient, number: number, command: string, context: Context<Said, Answered>): void {
+  function send(self: ServedClient, number: number, command: string, context: Context<Said, Answered>): void {
+    const { waiting, mayForward } = self;
     const request = { type: "request", number, command, acknowledged: Math.min(...waiting.keys()) - 1 } as const;
-    context.broadcast("server", request);
+    context.broadcast("server", { ...request, ...(mayForward && { mayForward }) });
   }
 
   function requestMore(self: ServedClient, context: Context<Said, Answered>): void {
@@ -63,6 +66,7 @@ export function servedClient({ outstanding, commandOf }: ClientOptions) {
       resend: {
         enabled: ({ waiting }) => waiting.size > 0,
         run(self, context) {
+          self.mayForward = true;
           for (const [number, command] of [...self.waiting].sort(([a], [b]) => a - b))
             send(self, number, command, context);
         },

@@ -1,21 +1,28 @@
 /** The nodes, the network and the faults of the model. */
-import { actorSystem, bag, extendNode, type NodeExtension } from "synod";
+import { type Address, actorSystem, bag, extendNode, type NodeExtension } from "synod";
 import { type Application, addressesOf, assemble } from "./assembly.ts";
 import { bugs } from "./bugs.ts";
-import { client } from "./client.ts";
+import { type Answered, type Client, client } from "./client.ts";
 import type { Message } from "./messages.ts";
-import { CHANGE, featuresOf, has, losesVotes, nextMembersOf, type Options, sizesOf } from "./parameters.ts";
+import { CHANGE, featuresOf, has, isCutOff, losesVotes, nextMembersOf, type Options, sizesOf } from "./parameters.ts";
+import type { Refused } from "./refusals.ts";
 import { servedClient } from "./served-client.ts";
 import type { Server, Voted } from "./server.ts";
-import { CLOSE, inSession } from "./sessions.ts";
+import { CLOSE, type Closed, inSession } from "./sessions.ts";
 import { commandOf, list, shown, UNKNOWN } from "./values.ts";
 import { replies, votes } from "./view.ts";
 
-export function systemOf(options: Options, hasElections = options.impatient !== "learners") {
+/** The timers with which a served leader keeps or gives up its role. */
+export const LEADER_TIMERS = ["heartbeat", "check quorum", "hand over"];
+
+/** `stopped` names the timers of servers that never fire. */
+export function systemOf(options: Options, stopped: readonly string[] = stoppedIn(options)) {
   const { clients, timeouts, impatient, restarts, losses, duplications } = options;
   const all = addressesOf(options.servers);
-  const one = extendNode(serverIn(options), bounded(options, hasElections));
-  const asking = clientIn(options);
+  const server = serverIn(options);
+  const timers = Object.keys(server.timers ?? {}).filter((name) => stopped.includes(name));
+  const one = extendNode(server, bounded(options, timers));
+  const asking = isCutOff(options) ? extendNode(clientIn(options), deafToServer0) : clientIn(options);
   const impatientNodes = {
     "server 0": all.slice(0, 1),
     "server 1": all.slice(1, 2),
@@ -36,6 +43,8 @@ export function systemOf(options: Options, hasElections = options.impatient !== 
     show: shown,
   });
 }
+
+const stoppedIn = ({ impatient }: Options) => (impatient === "learners" ? ["timeout", ...LEADER_TIMERS] : []);
 
 function serverIn(options: Options) {
   const next = nextMembersOf(options);
@@ -75,10 +84,22 @@ function clientIn(options: Options): ReturnType<typeof client> {
 
 /** Suppresses the behaviour that is irrelevant to a configuration. */
 // synod-dismiss: this only narrows the model, so a change would add runs or steps that the protocol allows.
-const bounded = ({ late }: Options, hasElections: boolean): NodeExtension<Server, object, Message, Voted> => ({
-  on: {
-    learn: (_, __, { self, from }, plain) => (late === "nothing" || from === self) && plain(),
-    request: (_, __, { index }, plain) => (late !== "learn and request" || index === 0) && plain(),
-  },
-  timers: { timeout: { run: (_, __, plain) => hasElections && plain() } },
-});
+function bounded(options: Options, stopped: readonly string[]): NodeExtension<Server, object, Message, Voted> {
+  const { late } = options;
+  const getsRequests = (index: number) => (index === 0 ? !isCutOff(options) : late !== "learn and request");
+  return {
+    on: {
+      learn: (_, __, { self, from }, plain) => (late === "nothing" || from === self) && plain(),
+      request: (_, __, { index }, plain) => getsRequests(index) && plain(),
+    },
+    timers: Object.fromEntries(stopped.map((name) => [name, { run() {} }])),
+  };
+}
+
+// synod-dismiss: this only narrows the model, like `bounded`.
+const unlessFromServer0 = (_: object, __: object, { from }: { readonly from: Address }, plain: () => void) =>
+  from !== "server 0" && plain();
+
+const deafToServer0: NodeExtension<Client, object, Message | Closed | Refused, Answered> = {
+  on: { reply: unlessFromServer0, closed: unlessFromServer0, refused: unlessFromServer0 },
+};

@@ -10,6 +10,7 @@ import { including } from "../basic-paxos/ordered-set.ts";
 import { majority } from "../basic-paxos/quorum.ts";
 import { addressesOf, type ServerNode } from "./assembly.ts";
 import type { Answered, Client, client } from "./client.ts";
+import type { Following, LeadershipMessage } from "./leadership.ts";
 import type { Membered } from "./members.ts";
 import type { Slot } from "./messages.ts";
 import { has, type Options } from "./parameters.ts";
@@ -138,6 +139,15 @@ export function viewOf(options: Options) {
       get refusals() {
         return state.network.ofType("refused" as never).map(({ message }) => (message as Refused).reason);
       },
+      /** Returns the leadership messages of one type that are in flight. */
+      inFlight<Type extends LeadershipMessage["type"]>(type: Type) {
+        type InFlight = {
+          readonly from: Address;
+          readonly to: Address;
+          readonly message: Extract<LeadershipMessage, { type: Type }>;
+        };
+        return state.network.ofType(type as never) as readonly InFlight[];
+      },
       get allAnswered() {
         return this.clients.every(({ returned }) => returned.length === requests);
       },
@@ -164,7 +174,7 @@ function submittedBy(self: Client & Partial<ServedClient>, index: number, option
 }
 
 type ServerState = LogState["nodes"]["server"][number] &
-  Partial<Snapshotting & Recovering & { readonly left: Slot | null }>;
+  Partial<Snapshotting & Recovering & Following & { readonly left: Slot | null }>;
 
 function serverView(name: Address, self: ServerState, options: Options) {
   const votesIn = memoisedArray((votes: ServerState["votes"]) =>
@@ -224,6 +234,14 @@ function serverView(name: Address, self: ServerState, options: Options) {
     },
     get leadership(): Readonly<Server["leadership"]> {
       return self.leadership;
+    },
+    /** The leader that this server follows. */
+    get leader() {
+      return self.leader ?? null;
+    },
+    /** The number of servers that agree to this server's pre-vote. */
+    get supporters() {
+      return self.supporters?.size ?? 0;
     },
     get cache() {
       return textOfCache(self.sessions);

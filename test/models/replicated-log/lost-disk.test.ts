@@ -30,7 +30,10 @@ test("a value is chosen only with the leader's own vote, or it could be lost wit
     server 2 -> server 0  accepted
     server 1 -> server 0  recover
     server 0 -> server 1  known
+    server 2 timeout
     server 1 timeout
+    server 1 -> server 2  preVote
+    server 2 -> server 1  preVoted
     server 1 -> server 1  promise
     server 1 -> server 0  prepare
     server 0 -> server 1  promise
@@ -38,7 +41,7 @@ test("a value is chosen only with the leader's own vote, or it could be lost wit
     server 1 -> server 1  accept
     server 1 -> server 0  accept
   `;
-  const options = { clients: 2, timeouts: 1 };
+  const options = { clients: 2, timeouts: 2 };
   expect(await agreementAfter({ ...options, bug: "decides-without-own-vote" }, steps)).toBe("violated");
   await expect(agreementAfter(options, steps)).rejects.toMatchObject({ code: "SYN022" });
 });

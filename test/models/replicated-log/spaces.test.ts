@@ -46,8 +46,13 @@ const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]
   "served-refusals": [2752, 22],
   "served-pipelining": [375, 24],
   "served-eviction": [484, 28],
-  "served-recovery": [4053, 33],
+  "served-recovery": [13_448, 33],
   "served-skipping": [1874, 22],
+  "served-leadership": [19_212, 26],
+  "served-stalls": [2491, 25],
+  "served-forwarding": [931, 28],
+  "served-rejoining": [269_292, 37],
+  "served-disk-loss": [3_431_554, 38],
 };
 
 /** The length of the shortest counterexample for each bug. */
