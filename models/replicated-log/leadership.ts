@@ -85,7 +85,9 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
       "check quorum": {
         enabled: isLeading,
         run(self, context) {
-          if (!isMajority(self, new Set([...self.responders, context.self]))) self.leadership = null;
+          // A leader that runs older code may be stalled at an unknown command, which its successor may know.
+          const isStalled = self.chosen.has(self.executed);
+          if (isStalled || !isMajority(self, new Set([...self.responders, context.self]))) self.leadership = null;
           else if (self.executed === self.checked) proposeAgain(self, context);
           self.responders = new Set();
           self.checked = self.executed;

@@ -1,31 +1,9 @@
 // Rules that the default check cannot test, such as those for two lost disks, a faulty client or different code.
-import type { Address, Message } from "synod";
 import { expect, test } from "vitest";
-import { addressesOf, assemble, type Feature, servedSizes } from "../../../models/replicated-log/assembly.ts";
+import { addressesOf } from "../../../models/replicated-log/assembly.ts";
 import { NOOP } from "../../../models/replicated-log/messages.ts";
-import type { Server } from "../../../models/replicated-log/server.ts";
 import { OPEN } from "../../../models/replicated-log/sessions.ts";
-import { list } from "../../../models/replicated-log/values.ts";
-import type { AnyNode } from "../../../src/define/nodes/actors.ts";
-
-/** Returns server 1 of three, which knows only the commands `open` and `old`. */
-function serverWith(features: Feature | Feature[], fields: object = {}) {
-  const sizes = servedSizes({ servers: 3, window: 1, outstanding: 1, sessions: 3, every: 1 });
-  const isKnown = (command: string) => command === OPEN || command === "old";
-  const node: AnyNode = assemble(sizes, [features].flat(), { program: list, isKnown, membersIn: () => undefined });
-  const state = { ...node.initial(1), ...fields } as Server;
-  /** Delivers a message, and returns the messages that the server sends. */
-  function deliver<Sent extends Message>(from: Address, message: Sent): Message[] {
-    const sent: Message[] = [];
-    const send = (_: string, each: Message) => void sent.push(each);
-    const context = { self: "server 1", index: 1, from, send, broadcast: send, record() {}, reached() {} } as const;
-    node.on[message.type]?.(state, message, context);
-    return sent;
-  }
-  const learn = (slot: number, number: number, command: string, client = "client 0") =>
-    deliver("server 0", { type: "learn", slot, value: { client, number, command } });
-  return { state, deliver, learn };
-}
+import { serverWith } from "./one-server.ts";
 
 test("a server answers a replacement only if it has recovered itself", () => {
   const recover = { type: "recover", slot: 0 };

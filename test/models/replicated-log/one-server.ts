@@ -1,0 +1,29 @@
+/** Drives a single server by hand, for the rules that no small configuration reaches. */
+import type { Address, Context, Message } from "synod";
+import { assemble, type Feature, servedSizes } from "../../../models/replicated-log/assembly.ts";
+import type { Server } from "../../../models/replicated-log/server.ts";
+import { OPEN } from "../../../models/replicated-log/sessions.ts";
+import { list } from "../../../models/replicated-log/values.ts";
+import type { AnyNode } from "../../../src/define/nodes/actors.ts";
+
+/** Returns server 1 of three, which knows only the commands `open` and `old`. */
+export function serverWith(features: Feature | readonly Feature[], fields: object = {}) {
+  const sizes = servedSizes({ servers: 3, window: 1, outstanding: 1, sessions: 3, every: 1 });
+  const isKnown = (command: string) => command === OPEN || command === "old";
+  const node: AnyNode = assemble(sizes, [features].flat(), { program: list, isKnown, membersIn: () => undefined });
+  const state = { ...node.initial(1), ...fields } as Server;
+  /** Runs a step, and returns the messages that the server sends, including those to itself. */
+  function sentBy(step: (context: Context) => unknown): Message[] {
+    const sent: Message[] = [];
+    const send = (_: string, each: Message) => void sent.push(each);
+    step({ self: "server 1", index: 1, send, broadcast: send, record() {}, reached() {} });
+    return sent;
+  }
+  const deliver = <Sent extends Message>(from: Address, message: Sent) =>
+    sentBy((context) => node.on[message.type]?.(state, message, { ...context, from }));
+  const fire = (timer: string) => sentBy((context) => node.timers?.[timer]?.run(state, context));
+  const isEnabled = (timer: string) => node.timers?.[timer]?.enabled?.(state, 1);
+  const learn = (slot: number, number: number, command: string, client = "client 0") =>
+    deliver("server 0", { type: "learn", slot, value: { client, number, command } });
+  return { state, deliver, fire, isEnabled, learn };
+}
