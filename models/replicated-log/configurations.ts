@@ -207,8 +207,14 @@ const sound: readonly Configuration<typeof parameters>[] = [
   },
   {
     name: "served-leadership",
-    about: "All features on three idle servers. Starts with an established leader. Then any two timers fire.",
-    set: { ...served, clients: 0, timeouts: 3, liveness: true },
+    about: "All features on three idle servers. Starts with an established leader. Any timer fires. Checks liveness.",
+    set: { ...served, clients: 0, timeouts: 2, liveness: true },
+    stages: [{ reach: "a-leader-is-established", set: { timeouts: 1 } }, {}],
+  },
+  {
+    name: "served-elections",
+    about: "Like served-leadership, but any two timers fire, so a pre-vote can succeed. Checks only safety.",
+    set: { ...served, clients: 0, timeouts: 3 },
     stages: [{ reach: "a-leader-is-established", set: { timeouts: 1 } }, {}],
   },
   {
