@@ -45,6 +45,7 @@ export const alone = [
   "commands/mutants-workers",
   "host/journal",
   "host/wire",
+  "log/stalled-disk",
   "define/site",
   "report/docs",
   "define/validation",

@@ -19,7 +19,7 @@ import type { Letter } from "./caller.ts";
 import { CompactionPolicy, isLargeState } from "./compaction.ts";
 import { flush, IDENTIFIED, NEWEST } from "./connection.ts";
 import { digestOf, type HostedEvent, HostedNode, isBeginning, type Posted } from "./hosted-node.ts";
-import { Identity } from "./identity.ts";
+import { Identity, RESTORED } from "./identity.ts";
 import { JOURNAL, Journal, type JournalLine, lineIn, saveSnapshot, textOf } from "./journal.ts";
 import { lock } from "./lock.ts";
 import { type HostOptions, networkIn } from "./options.ts";
@@ -73,6 +73,8 @@ class Host {
   private readonly identity: Identity | undefined;
   /** The identity that this process has written to the journal. */
   private savedIdentity: string | undefined;
+  /** Whether the node may have sent a binding message. */
+  private hasHistory: boolean;
   /** Unwritten lines, and messages waiting for a sync. Both are serialized early because the state may change. */
   private readonly lines: string[] = [];
   private readonly letters: Posted[] = [];
@@ -108,6 +110,7 @@ class Host {
     this.progress = new Progress(folder);
     const lines = this.load();
     const kind = this.beginningAfter(lines);
+    this.hasHistory = kind === "restart" && lines[0]?.event?.kind !== "replace";
     this.identity = hasIdentity ? this.identityAfter(lines, kind) : undefined;
     const receiver = { receive: (letter: Letter) => this.receive(letter), wants: (offer: Letter) => this.wants(offer) };
     this.wire = new Wire({ network, identity: this.identity }, receiver);
@@ -133,17 +136,18 @@ class Host {
     // The first line is usually a snapshot, which a compaction would not make any faster to load.
     for (const line of this.journal.read()) if (lines.push(line) === 1) since = performance.now();
     requireOwn(lines, this.node, folder);
-    if (restored !== undefined && lines.length > 0 && identityIn(lines) !== restored.identity)
-      throw new SynodError("alreadyThere", `cannot restore into ${folder}: it has the journal of another log`, {
-        hint: "Use an empty folder.",
+    if (restored !== undefined && lines.length > 0)
+      throw new SynodError("alreadyThere", `cannot restore into ${folder}: it already has a journal`, {
+        hint: "Use an empty folder. If this node has been restored already, start it without the option.",
       });
     this.replay(lines);
     this.policy.work = performance.now() - since;
     // A node whose journal is gone altogether rejoins like one that has lost its disk.
     if (this.node.count < synced && (isFirstStart || existsSync(join(folder, JOURNAL))))
       throw truncation(folder, this.node.count, synced);
-    if (restored === undefined || lines.length > 0) return lines;
-    const snapshot = { n: 1, node: self, version: NEWEST, nodes: this.node.nodes, ...restored };
+    if (restored === undefined) return lines;
+    const identity = `${RESTORED}${restored.identity}`;
+    const snapshot = { n: 1, node: self, version: NEWEST, nodes: this.node.nodes, state: restored.state, identity };
     this.lines.push(textOf(snapshot));
     this.replay([snapshot]);
     return [snapshot];
@@ -174,10 +178,13 @@ class Host {
     const creates = self === founder && (kind === "start" || isUpgrade);
     const value = creates ? randomBytes(8).toString("hex") : identityIn(lines);
     const onForeign = (theirs: string) => {
-      const reason = `${folder} belongs to the log ${this.identity?.value}, but most servers belong to the log ${theirs}`;
+      const own = this.identity?.value;
+      const reason = own
+        ? `${folder} belongs to the log ${own}, but most servers belong to the log ${theirs}`
+        : `${folder} was in use without the backup from which the log ${theirs} was restored`;
       this.fail(new SynodError("cannotRead", reason, { hint: "Check the folder and the list of servers." }));
     };
-    return new Identity({ value, nodes: nodes.length, founder, onForeign });
+    return new Identity({ value, nodes: nodes.length, founder, onForeign, hasHistory: () => this.hasHistory });
   }
 
   private async begin(kind: Beginning): Promise<void> {
@@ -186,6 +193,8 @@ class Host {
       // Take the lock first, so that a node started twice by mistake cannot modify the journal.
       this.lock = await lock(folder);
       await this.wire.listen(self);
+      // The record of a journal that is gone would make the new one look truncated.
+      if (kind === "replace") this.progress.record(0);
       this.journal.open();
       // This syncs before any connection is accepted, so a new identity is on disk when others learn it.
       this.write(true);
@@ -272,6 +281,8 @@ class Host {
     await new Promise((resolve) => setImmediate(resolve));
     this.disconnect();
     await this.compacting;
+    // The folder may belong to another process by now.
+    if (this.hasFailed) return;
     // Write a final snapshot, so that a newer version of the application need not replay this version's steps.
     if (this.policy.isAutomatic && isLargeState(this.state)) await this.compact();
     else this.lines.push(textOf(this.snapshot()));
@@ -317,6 +328,7 @@ class Host {
     }
     if (letters === undefined) return false;
     const binds = options.binding && bindingIn(letters, options.binding);
+    if (binds) this.hasHistory = true;
     const identity = this.identity?.value === this.savedIdentity ? undefined : this.identity?.value;
     this.savedIdentity = this.identity?.value;
     const line = { n: node.count, event, sentIn, sends: digestOf(letters), binds, identity };
@@ -439,6 +451,8 @@ class Host {
     if (!this.append()) return;
     clearTimeout(this.later);
     this.later = undefined;
+    // A node whose disk hangs must fall silent, so that the others stop relying on it.
+    if (this.journal.isStalled) return;
     for (const letter of [...this.immediate.splice(0), ...this.deferred.splice(0)]) this.send(letter);
     // Flush now, because a sync may follow and block the process.
     flush();

@@ -9,6 +9,9 @@ import type { Address } from "../define/event.ts";
 /** How many milliseconds to wait for more nodes before believing a minority of them. */
 const PATIENCE = 1000;
 
+/** The prefix of the identity of a system that started from a backup. */
+export const RESTORED = "restored-";
+
 export interface IdentityOptions {
   /** The identity, if it is known from the journal. */
   readonly value?: string | undefined;
@@ -16,7 +19,9 @@ export interface IdentityOptions {
   readonly nodes: number;
   /** The node that is believed at once, because it creates the identity and may be the only one to know it. */
   readonly founder?: Address | undefined;
-  /** Called if most nodes have another identity. */
+  /** Whether this node has acted without an identity. It then cannot join a system that started from a backup. */
+  readonly hasHistory?: () => boolean;
+  /** Called if most nodes have another identity, or if this node cannot take theirs. */
   readonly onForeign: (theirs: string) => void;
 }
 
@@ -50,6 +55,7 @@ export class Identity {
   }
 
   private adopt(value: string): void {
+    if (value.startsWith(RESTORED) && this.options.hasHistory?.()) return this.options.onForeign(value);
     this.value = value;
     for (const listener of [...this.listeners]) listener();
   }

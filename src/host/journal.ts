@@ -3,6 +3,7 @@
  * growing file is slower. A crash may truncate the last line, and a power failure may leave zeros in unsynced lines. No
  * other node depends on such lines, so they are dropped. Any other invalid line counts as corruption.
  */
+import { constants as buffers } from "node:buffer";
 import { randomUUID } from "node:crypto";
 import {
   accessSync,
@@ -42,6 +43,8 @@ const SLOW = 100;
  * another thread would take twice as long.
  */
 const FAST = 10;
+/** A sync that has not returned after this many milliseconds counts as stalled. */
+const STALLED = 2000;
 export const JOURNAL = "journal.ndjson";
 /** The permissions of files and of new folders. A journal holds all of the application's data. */
 export const PRIVATE = 0o600;
@@ -96,6 +99,7 @@ export class Journal {
   private mark = "";
   /** The file that another thread is syncing. */
   private syncing = -1;
+  private syncingSince = 0;
   /** During a compaction, the lines appended since its snapshot was taken. */
   private tail: string[] | undefined;
 
@@ -145,6 +149,10 @@ export class Journal {
     return this.file >= 0;
   }
 
+  get isStalled(): boolean {
+    return this.syncing >= 0 && performance.now() > this.syncingSince + STALLED;
+  }
+
   /** Appends lines. Throws if the write fails. */
   append(lines: readonly string[]): void {
     if (lines.length === 0) return;
@@ -187,6 +195,7 @@ export class Journal {
       then(failure);
     };
     this.syncing = file;
+    this.syncingSince = since;
     if (this.took > FAST) return fdatasync(file, end);
     let failure: unknown = null;
     try {
@@ -203,7 +212,13 @@ export class Journal {
    */
   async compact(snapshot: JournalLine): Promise<number> {
     this.tail = [];
-    const { file, size, took } = await writeSnapshot(`${this.path}.new`, snapshot);
+    const { chunks, took } = await encode(snapshot);
+    // This takes a window full of very long messages. The journal stays as it is until a later attempt.
+    if (!isReadable(chunks)) {
+      this.tail = undefined;
+      return took;
+    }
+    const { file, size } = await writeFile(`${this.path}.new`, chunks);
     const tail = Buffer.from(this.tail.join(""));
     this.tail = undefined;
     try {
@@ -333,7 +348,9 @@ function syncFolder(path: string): void {
 export async function saveSnapshot(path: string, snapshot: JournalLine): Promise<void> {
   const draft = `${path}.${randomUUID()}`;
   try {
-    closeSync((await writeSnapshot(draft, snapshot)).file);
+    const { chunks } = await encode(snapshot);
+    if (!isReadable(chunks)) throw new Error("the state and the messages in flight are too large");
+    closeSync((await writeFile(draft, chunks)).file);
     renameSync(draft, path);
     syncFolder(dirname(path));
   } catch (failure) {
@@ -342,11 +359,12 @@ export async function saveSnapshot(path: string, snapshot: JournalLine): Promise
   }
 }
 
-/**
- * Writes and syncs a new file with one line, and leaves it open. Other events are handled between the slices. `took` is
- * the time in milliseconds that the serialization took.
- */
-async function writeSnapshot(path: string, snapshot: JournalLine) {
+/** A line is read back as one string. */
+const isReadable = (chunks: readonly Buffer[]): boolean =>
+  chunks.reduce((sum, { length }) => sum + length, 0) <= buffers.MAX_STRING_LENGTH;
+
+/** Serializes a line, handling other events between the slices. `took` is the time spent on it in milliseconds. */
+async function encode(snapshot: JournalLine) {
   const chunks: Buffer[] = [];
   let sum = 0;
   let took = 0;
@@ -360,10 +378,15 @@ async function writeSnapshot(path: string, snapshot: JournalLine) {
     await setImmediate();
     since = performance.now();
   }
+  return { chunks: [Buffer.from(`{"sum":${sum},`), ...chunks, Buffer.from("\n")], took };
+}
+
+/** Writes and syncs a new file, and leaves it open. */
+async function writeFile(path: string, chunks: readonly Buffer[]) {
   const file = openSync(path, "w", PRIVATE);
   let size = 0;
   try {
-    for (const chunk of [Buffer.from(`{"sum":${sum},`), ...chunks, Buffer.from("\n")]) {
+    for (const chunk of chunks) {
       write(file, chunk, size);
       size += chunk.length;
       await setImmediate();
@@ -373,7 +396,7 @@ async function writeSnapshot(path: string, snapshot: JournalLine) {
     closeSync(file);
     throw failure;
   }
-  return { file, size, took };
+  return { file, size };
 }
 
 const markAt = (synced: number) => `${textOf({ synced })}\n`;

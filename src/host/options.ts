@@ -56,7 +56,7 @@ export interface HostOptions extends NetworkOptions {
   readonly hasIdentity?: boolean;
   /** A timer that fires when the node is closed, if its step is enabled. */
   readonly atClose?: string;
-  /** The state and the identity with which a restored system starts, in place of the node's `start`. */
+  /** The state and identity with which a restored system starts, in place of `start`. The folder must be empty. */
   readonly restored?: { readonly state: Value; readonly identity: string };
 }
 

@@ -1,5 +1,5 @@
 // What a log does about foreign servers, damaged folders and failures to start, and how it is backed up and restored.
-import { cpSync, mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { journalsOf, replicatedLog } from "../../log/index.ts";
@@ -110,7 +110,7 @@ test("a backup of a running server restores into a new log, and cannot serve as 
   await hosts.find((each) => "1a" in dataOf(each))?.backup(restoreFrom);
   await log.client().put("2a", "Grace");
   await closeAll(hosts);
-  expect(() => log.start(0, { restoreFrom, isFirstStart: true })).toThrow("it has the journal of another log");
+  expect(() => log.start(0, { restoreFrom, isFirstStart: true })).toThrow("it already has a journal");
   const next = await cluster("restored");
   expect(() => next.start(0, { restoreFrom })).toThrow("requires `isFirstStart`");
   const restored = next.create({ restoreFrom });
@@ -124,6 +124,31 @@ test("a backup of a running server restores into a new log, and cannot serve as 
   expect(() => log.start(0)).toThrow("is a backup");
   truncateSync(restoreFrom, 100);
   expect(() => log.start(0, { restoreFrom, isFirstStart: true })).toThrow("neither a complete backup nor a journal");
+});
+
+test("servers that started without the backup stop instead of giving up their writes", async () => {
+  const old = await cluster("source", 1);
+  const [source] = old.create();
+  await old.client().put("1a", "Ada");
+  const restoreFrom = join(parent, "source.backup");
+  await source?.backup(restoreFrom);
+  const log = await cluster("forgetful");
+  const hosts = [1, 2].map((self) => log.start(self, { isFirstStart: true }));
+  await log.client().put("2a", "Grace");
+  log.start(0, { isFirstStart: true, restoreFrom });
+  const refusal = "was in use without the backup";
+  await Promise.all(hosts.map(({ stopped }) => expect(stopped).rejects.toThrow(refusal)));
+  expect(dataOf(hosts.find((each) => "2a" in dataOf(each)) ?? { state: null })).toEqual({ "2a": "Grace" });
+});
+
+test("closing a server that could not lock its folder writes nothing there", async () => {
+  const log = await cluster("locked", 1);
+  const large = { ...store, initial: { filler: "x".repeat(2_000_000) } };
+  await log.start(0, { isFirstStart: true }, large).ready;
+  const second = log.start(0, {}, large);
+  await expect(second.ready).rejects.toThrow("another process uses the folder");
+  await second.close();
+  expect(existsSync(`${log.journalOf(0)}.new`)).toBe(false);
 });
 
 test("the folder of a single survivor restores with the commands that it knows only from its votes", async () => {

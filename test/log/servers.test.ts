@@ -46,6 +46,15 @@ test("a leader resends its proposal when a client retries, since the proposal ma
   expect((node.state as { votes: Map<number, unknown> }).votes.size).toBe(1);
 });
 
+test("a leader refuses a forwarded request only once, because the client reuses its number", () => {
+  const node = leader();
+  const request = { type: "request", number: 1, command: commandText("unknown", []) };
+  expect(deliver(node, "server 1", { type: "forward", client: "client 7", request } as never)).toEqual([
+    "relay to server 1",
+  ]);
+  expect(deliver(node, "client 7", request)).toEqual(["refused to client 7"]);
+});
+
 test("a leader answers a recovering server only after voting for its own proposals", () => {
   const node = leader();
   const recover = { type: "recover", slot: 0 } as never;
