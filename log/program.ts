@@ -158,6 +158,8 @@ function resultOf(commands: Machine["commands"], state: unknown, [name, ...args]
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command === undefined) throw new Error(`there is no command ${name}`);
   const result = command(state as never, ...(args as never[])) as Result | undefined;
+  // An unhandled rejection would end every server that executes the command, again after each restart.
+  if (result instanceof Promise) result.catch(() => undefined);
   // Without this check, a Promise or a bare state would be mistaken for a command that has no effect.
   if (result?.constructor !== Object || !("state" in result || "reply" in result || sameValue(result, {})))
     throw new Error(`${name} must return { state, reply }, or one of them`);

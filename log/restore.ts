@@ -5,6 +5,7 @@ import { type HostedSystem, type HostOptions, lastStateIn } from "synod/host";
 import type { ServerNode } from "../models/replicated-log/assembly.ts";
 import type { Membered } from "../models/replicated-log/members.ts";
 import { NOOP } from "../models/replicated-log/messages.ts";
+import { type Recovering, recoveryRules } from "../models/replicated-log/recovery.ts";
 import type { Server } from "../models/replicated-log/server.ts";
 import { nameIn } from "./log.ts";
 
@@ -15,6 +16,8 @@ export function restoredFrom(
   node: ServerNode,
 ): NonNullable<HostOptions["restored"]> {
   const { state, node: self, nodes, step, identity } = lastStateIn(system, path);
+  if (!recoveryRules.hasRecovered(state as Recovering))
+    throw new SynodError("cannotRead", `cannot restore from ${path}: ${self} had lost its disk and not yet recovered`);
   const old = { ...node.initial(0), ...(state as Server), leadership: null };
   executeVotes(old, system.nodeOf(self, nodes), self);
   const fresh = node.initial(0);

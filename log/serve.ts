@@ -5,7 +5,7 @@ import { addressesOf } from "../models/replicated-log/assembly.ts";
 import type { Bug } from "../models/replicated-log/bugs.ts";
 import { type Membered, memberRules } from "../models/replicated-log/members.ts";
 import { NOOP, type Slot } from "../models/replicated-log/messages.ts";
-import type { Recovering } from "../models/replicated-log/recovery.ts";
+import { type Recovering, recoveryRules } from "../models/replicated-log/recovery.ts";
 import type { Server } from "../models/replicated-log/server.ts";
 import type { Snapshotting } from "../models/replicated-log/snapshots.ts";
 import {
@@ -141,6 +141,7 @@ export function serveWith<State, All extends Commands<State>>(
     large: LARGE,
     fromOthers: ["request"],
     hasIdentity: true,
+    isComplete: recoveryRules.hasRecovered,
     says: (state: Server & Recovering) => describe(state, self, log.commands),
     measure,
     inPlace: true,

@@ -228,8 +228,11 @@ class Host {
 
   /** Writes the current state to a file without interrupting the node. Rejects with SYN030 if that fails. */
   async backup(path: string): Promise<void> {
-    if (dirname(resolve(path)) === resolve(this.options.folder))
-      throw new SynodError("badParameter", `the backup ${path} must be outside the node's own folder`);
+    const { folder, self, isComplete = () => true } = this.options;
+    if (typeof path !== "string" || dirname(resolve(path)) === resolve(folder))
+      throw new SynodError("badParameter", "a backup needs the path of a file outside the node's own folder");
+    if (this.hasFailed || !isComplete(this.state as never))
+      throw new SynodError("cannotWrite", `${self} has failed or is still recovering, so it cannot write a backup`);
     await saveSnapshot(path, { ...this.snapshot(), isBackup: true });
   }
 

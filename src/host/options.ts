@@ -54,6 +54,8 @@ export interface HostOptions extends NetworkOptions {
   readonly large?: Readonly<Record<string, LargeMessage>>;
   /** Whether the system has a random identity, by which its nodes refuse the messages and folders of other systems. */
   readonly hasIdentity?: boolean;
+  /** Returns whether a state is worth a backup. That of a node which is still recovering its data is not. */
+  readonly isComplete?: (state: never) => boolean;
   /** A timer that fires when the node is closed, if its step is enabled. */
   readonly atClose?: string;
   /** The state and identity with which a restored system starts, in place of `start`. The folder must be empty. */
@@ -69,7 +71,7 @@ export interface LargeMessage {
 /** Validates the options and returns the network that they describe. Throws SYN003 or SYN004. */
 export function networkIn(options: HostOptions): Network {
   const { self, folder, isFirstStart, compactAfter, timers, measure, leaves, inPlace, fromOthers, ...rest } = options;
-  const { says, earlierVersions, binding, large, hasIdentity, atClose, restored, ...ofNetwork } = rest;
+  const { says, earlierVersions, binding, large, hasIdentity, isComplete, atClose, restored, ...ofNetwork } = rest;
   const network = new Network(ofNetwork);
   if (!network.has(self))
     throw new SynodError("badParameter", `${self} has no endpoint`, {

@@ -83,6 +83,7 @@ export interface LastState {
 /** Reads a backup, a journal or a node's folder, without changing it. Throws SYN024 if it is missing or damaged. */
 export function lastStateIn(system: HostedSystem, path: string): LastState {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory();
+  if (isFolder === undefined) throw new SynodError("cannotRead", `${path} does not exist`);
   const synced = isFolder ? new Progress(path).read() : 0;
   const reader = new JournalReader(isFolder ? join(path, JOURNAL) : path);
   const lines: JournalLine[] = [];

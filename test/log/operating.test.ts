@@ -141,6 +141,26 @@ test("servers that started without the backup stop instead of giving up their wr
   expect(dataOf(hosts.find((each) => "2a" in dataOf(each)) ?? { state: null })).toEqual({ "2a": "Grace" });
 });
 
+test("a server that has lost its disk is no source for a backup or a restore", async () => {
+  const log = await cluster("empty");
+  const server = log.start(1);
+  await server.ready;
+  await expect(server.backup(join(parent, "empty.backup"))).rejects.toThrow("is still recovering");
+  await server.close();
+  const restoring = (restoreFrom: string) => () => log.start(0, { isFirstStart: true, restoreFrom });
+  expect(restoring(log.folderOf(1))).toThrow("server 1 had lost its disk and not yet recovered");
+  expect(restoring(join(parent, "empty.backup"))).toThrow("does not exist");
+});
+
+test("an async command that throws fails its call and stops no server", async () => {
+  const log = await cluster("async", 1);
+  const put = async () => Promise.reject(new Error("too late"));
+  log.start(0, { isFirstStart: true }, { ...store, commands: { ...store.commands, put: put as never } });
+  const client = log.client();
+  await expect(client.put("1a", "Ada")).rejects.toThrow("put must return { state, reply }");
+  expect(await client.all()).toEqual({});
+});
+
 test("closing a server that could not lock its folder writes nothing there", async () => {
   const log = await cluster("locked", 1);
   const large = { ...store, initial: { filler: "x".repeat(2_000_000) } };
