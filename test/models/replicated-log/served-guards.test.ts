@@ -134,7 +134,8 @@ describe("a leader", () => {
 
   test("steps down if it is stalled at an unknown command", () => {
     const { state, deliver, fire, learn } = served(leading());
-    learn(0, 1, "new");
+    learn(0, 0, OPEN);
+    learn(1, 1, "new");
     deliver("server 0", alive);
     fire("check quorum");
     expect(state.leadership).toBeNull();
