@@ -56,7 +56,7 @@ export function host<Local extends object, M extends Message, Recorded>(
 
 /** A running node, as returned by `host`. */
 class Host {
-  /** Resolves once the node has locked its folder and is listening. Rejects if it cannot, as when the port is in use. */
+  /** Resolves once the node has locked its folder and is listening. Rejects if it cannot do either. */
   readonly ready: Promise<void>;
   /** Resolves after `close`. Rejects if the node stops by itself, as when its disk is full or its folder is deleted. */
   readonly stopped: Promise<void>;
