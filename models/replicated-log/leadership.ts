@@ -3,7 +3,7 @@
  * therefore sends heartbeats, and a server that misses them takes over only if a majority has missed them too (the
  * pre-vote). A leader steps down if it stops hearing from a majority, and hands over before it shuts down.
  */
-import type { Address, Context, Delivery, Draft, NodeExtension } from "synod";
+import type { Address, Context, Draft, NodeExtension } from "synod";
 import type { Epoch } from "../basic-paxos/epoch.ts";
 import { type Joining, type Membered, memberRules } from "./members.ts";
 import type { Message, Slot } from "./messages.ts";
@@ -21,7 +21,7 @@ export type LeadershipMessage =
 type Said = Message | LeadershipMessage;
 
 export interface Following {
-  /** The leader that this server has heard from since its election timer last fired. */
+  /** The leader whose heartbeat this server has received since its election timer last fired. */
   leader: Address | null;
   /** During a pre-vote, the servers that agree to an election. */
   supporters: Set<Address> | null;
@@ -105,16 +105,16 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
     },
     on: {
       heartbeat(self, { epoch, executed }, context) {
-        follow(self, epoch, context);
+        if (epoch >= self.promised) {
+          self.leader = context.from;
+          self.supporters = null;
+          self.leadership = null;
+        }
         // Otherwise a server that missed the last decisions would stay behind until the next request.
         if (executed > self.executed) self.ahead = context.from;
         // A replacement cannot vote yet, so it must not count toward the leader's majority.
         if (!recoveryRules.hasRecovered(self)) return;
         context.send(context.from, { type: "alive", promised: self.promised, executed: self.executed });
-      },
-      accept(self, { epoch }, context, plain) {
-        plain();
-        if (context.from !== context.self) follow(self, epoch, context);
       },
       alive(self, { promised, executed }, { from }) {
         // Otherwise a removed server with a high promise would depose one leader after another.
@@ -142,13 +142,6 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
       },
     },
   };
-}
-
-function follow(self: Self, epoch: Epoch, { from }: Delivery<Said, Voted>): void {
-  if (epoch < self.promised) return;
-  self.leader = from;
-  self.supporters = null;
-  self.leadership = null;
 }
 
 /** Otherwise a lost proposal whose client has gone would block all later slots, since no election would repeat it. */

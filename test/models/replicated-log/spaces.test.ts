@@ -46,14 +46,14 @@ const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]
   "served-refusals": [2752, 22],
   "served-pipelining": [375, 24],
   "served-eviction": [484, 28],
-  "served-recovery": [13_448, 33],
+  "served-recovery": [8882, 33],
   "served-skipping": [1874, 22],
   "served-leadership": [3017, 17],
   "served-elections": [19_212, 26],
   "served-stalls": [2491, 25],
   "served-forwarding": [931, 28],
-  "served-rejoining": [269_292, 37],
-  "served-disk-loss": [3_431_554, 38],
+  "served-rejoining": [178_992, 37],
+  "served-disk-loss": [2_545_481, 38],
 };
 
 /** The length of the shortest counterexample for each bug. */
