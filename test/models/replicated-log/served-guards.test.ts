@@ -1,4 +1,4 @@
-// Rules of leadership, forwarding and rejoining that matter only after more timeouts or faults than a search can afford.
+// Rules of leadership, forwarding and rejoining that need more timeouts or faults than a default search has.
 import type { Message } from "synod";
 import { describe, expect, test } from "vitest";
 import { ALL_FEATURES } from "../../../models/replicated-log/assembly.ts";
@@ -94,10 +94,18 @@ describe("a heartbeat", () => {
     expect(state).toMatchObject({ leader: "server 0", leadership: null });
   });
 
-  test("does not make a server catch up that is level", () => {
+  test("is followed in the promised epoch", () => {
+    const { state, deliver } = served({ promised: 6 });
+    deliver("server 0", heartbeat);
+    expect(state).toMatchObject({ leader: "server 0" });
+  });
+
+  test("makes a server catch up only if it is behind", () => {
     const { state, deliver } = served();
     deliver("server 0", heartbeat);
     expect(state).toMatchObject({ ahead: null });
+    deliver("server 0", { ...heartbeat, executed: 1 });
+    expect(state).toMatchObject({ ahead: "server 0" });
   });
 
   test("is not answered by a replacement", () => {
@@ -112,6 +120,10 @@ describe("a leader", () => {
     const timers = ["heartbeat", "check quorum", "hand over"];
     expect(timers.map(served(leading()).isEnabled)).toEqual([true, true, true]);
     expect(timers.map(served().isEnabled)).toEqual([false, false, false]);
+  });
+
+  test("never hands over to itself", () => {
+    expect(served({ ...leading(), ...withMembers(1) }).isEnabled("hand over")).toBe(false);
   });
 
   test("steps down if a member has promised a later epoch, but not if another server has", () => {
