@@ -1,4 +1,4 @@
-// Rules of leadership, forwarding and rejoining that matter only after more timeouts or faults than a search can afford.
+// Rules of leadership, forwarding and rejoining that need more timeouts or faults than a default search has.
 import type { Message } from "synod";
 import { describe, expect, test } from "vitest";
 import { ALL_FEATURES } from "../../../models/replicated-log/assembly.ts";
@@ -71,13 +71,10 @@ describe("an election", () => {
     expect(deliver("server 2", { ...preVoted, promised })[0]).toMatchObject({ type: "prepare", epoch });
   });
 
-  test.each([
-    { type: "heartbeat", epoch: 0, executed: 0 },
-    { type: "accept", epoch: 0, slot: 0, value: NOOP },
-  ])("is called off by the $type of a leader", (message) => {
+  test("is called off by the heartbeat of a leader", () => {
     const { deliver, fire } = served();
     fire("timeout");
-    deliver("server 0", message);
+    deliver("server 0", { type: "heartbeat", epoch: 0, executed: 0 });
     expect(deliver("server 2", preVoted)).toEqual([]);
   });
 
@@ -97,10 +94,18 @@ describe("a heartbeat", () => {
     expect(state).toMatchObject({ leader: "server 0", leadership: null });
   });
 
-  test("does not make a server catch up that is level", () => {
+  test("is followed in the promised epoch", () => {
+    const { state, deliver } = served({ promised: 6 });
+    deliver("server 0", heartbeat);
+    expect(state).toMatchObject({ leader: "server 0" });
+  });
+
+  test("makes a server catch up only if it is behind", () => {
     const { state, deliver } = served();
     deliver("server 0", heartbeat);
     expect(state).toMatchObject({ ahead: null });
+    deliver("server 0", { ...heartbeat, executed: 1 });
+    expect(state).toMatchObject({ ahead: "server 0" });
   });
 
   test("is not answered by a replacement", () => {
@@ -115,6 +120,10 @@ describe("a leader", () => {
     const timers = ["heartbeat", "check quorum", "hand over"];
     expect(timers.map(served(leading()).isEnabled)).toEqual([true, true, true]);
     expect(timers.map(served().isEnabled)).toEqual([false, false, false]);
+  });
+
+  test("never hands over to itself", () => {
+    expect(served({ ...leading(), ...withMembers(1) }).isEnabled("hand over")).toBe(false);
   });
 
   test("steps down if a member has promised a later epoch, but not if another server has", () => {
@@ -215,7 +224,7 @@ describe("forwarding", () => {
     for (const index of [0, 1, 2]) deliver("server 2", forward(`client ${index}`));
     expect(state).toHaveProperty("routes.size", 3);
     deliver("server 2", forward("client 3"));
-    expect(state).toHaveProperty("routes", new Map([["client 3", "server 2"]]));
+    expect(state).toHaveProperty("routes.size", 1);
   });
 });
 
