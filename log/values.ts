@@ -33,8 +33,11 @@ export interface Rules {
   readonly earlier?: Measured;
 }
 
-/** The parts that a walk has checked and frozen. `Object.isFrozen` would say nothing about their contents. */
-const frozen = new WeakMap<object, Measured>();
+/**
+ * The parts that a walk has checked and frozen. `Object.isFrozen` would say nothing about their contents. An entry must
+ * not refer to its key, or V8 would keep every outdated state until the next full garbage collection.
+ */
+const frozen = new WeakMap<object, Omit<Measured, "value">>();
 /** Smaller parts are walked again instead of cached, because a WeakMap with millions of keys is very slow. */
 const SMALLEST_CACHED = 64;
 const LONG_STRING = 4096;
@@ -90,7 +93,8 @@ class Walk {
         ? earlier
         : { value, bytes: this.sizeOf(value), depth: 0 };
     const { what, limit } = this.rules;
-    const known = frozen.get(value) ?? this.seen?.get(value);
+    const size = frozen.get(value);
+    const known = size ? { value, bytes: size.bytes, depth: size.depth, long: size.long } : this.seen?.get(value);
     const levelsLeft = limit.depth - this.stack.length;
     // A known part that does not fit is walked again, so that it fails in the same way as on a server without a cache.
     if (known !== undefined && known.depth <= levelsLeft && known.bytes <= limit.bytes) return known;
@@ -126,7 +130,7 @@ class Walk {
     const result = { value: freezes ? freeze(value) : value, bytes, depth, long };
     // A whole state is cached however small it is, because the next command starts from it.
     if (bytes < SMALLEST_CACHED && !(freezes && this.stack.length === 0)) return result;
-    if (freezes) frozen.set(value, result);
+    if (freezes) frozen.set(value, { bytes, depth, long });
     if (!freezes || value !== original) {
       this.seen ??= new Map();
       this.seen.set(original, result);
