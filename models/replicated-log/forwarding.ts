@@ -66,11 +66,11 @@ function routed({ routes }: Self, context: Delivery<Said, Voted>): Delivery<Mess
     ...context,
     send(client, answer) {
       const follower = routes.get(client);
-      if (follower !== undefined) context.send(follower, { type: "relay", client, answer });
       // A direct answer tells the client who leads. A refusal must arrive only once, because the client then reuses the
       // request's number.
       // synod-dismiss: the model's client reuses no number, so test/log/servers.test.ts checks this rule instead.
       if (follower === undefined || (answer.type as string) !== "refused") context.send(client, answer);
+      if (follower !== undefined) context.send(follower, { type: "relay", client, answer });
     },
   };
 }

@@ -38,7 +38,6 @@ type Self = Draft<Base & Following>;
 
 const isLeading = ({ leadership }: Server): boolean => leadership?.phase === "leading";
 const membersOf = ({ state }: Server) => (state as Membered).members;
-// synod-dismiss: no default configuration lets a non-member or a replacement stand, so served-guards.test.ts does.
 const mayStand = (self: Base, index: number): boolean =>
   memberRules.mayLead(self, index) && recoveryRules.hasRecovered(self);
 
