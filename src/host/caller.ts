@@ -47,6 +47,7 @@ interface Call {
 
 /** Manages outgoing connections to listening nodes. Replies arrive on the same connection. */
 export class Caller {
+  protected readonly network: Network;
   protected party: Party;
   protected readonly receive: (letter: Letter) => void;
   /** When each node last sent anything on an open connection from this process. */
@@ -60,6 +61,7 @@ export class Caller {
   constructor(options: NetworkOptions | Network, receive: (letter: Letter) => void, events: CallerEvents = {}) {
     const network = options instanceof Network ? options : new Network(options);
     const { onForeign } = events;
+    this.network = network;
     this.party = { network, identity: onForeign && new Identity({ nodes: network.addresses.length, onForeign }) };
     this.receive = receive;
     this.events = events;

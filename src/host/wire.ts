@@ -36,11 +36,11 @@ export class Wire extends Caller {
   }
 
   async listen(self: Address): Promise<void> {
-    this.server = await this.party.network.listen(self, (socket) => this.accept(self, socket));
+    this.server = await this.network.listen(self, (socket) => this.accept(self, socket));
   }
 
   private accept(self: Address, socket: Socket): void {
-    const { network } = this.party;
+    const { network } = this;
     // The sender of the first message. Each connection carries messages from a single sender.
     let caller: Address | undefined;
     let isAckDue = false;
@@ -82,7 +82,7 @@ export class Wire extends Caller {
   }
 
   override sendText(to: Address, letter: string): void {
-    if (this.party.network.has(to)) super.sendText(to, letter);
+    if (this.network.has(to)) super.sendText(to, letter);
     else this.clients.get(to)?.write(letter);
   }
 
