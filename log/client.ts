@@ -44,7 +44,9 @@ const MAX_QUEUED = 10_000;
 const INITIAL_RETRY_DELAY = 200;
 const ELECTION_TIME = 2000;
 /** The first timeout after the leader has closed its connection, since it may just have handed over. */
-const HANDOVER_RETRY_DELAY = 10;
+const HANDOVER_RETRY_DELAY = 2;
+/** A timeout below the usual one grows only by this factor, so the next leader is found soon after its election. */
+const HANDOVER_BACKOFF = 1.25;
 const MAX_RETRY_DELAY = 1000;
 /** Node's maximum timer delay in milliseconds. */
 const LONGEST_TIMEOUT = 2 ** 31 - 1;
@@ -219,7 +221,8 @@ class Requests {
     this.send(first as number);
     const waited = performance.now() - (this.waiting.get(first as number) as Request).sentAt;
     const longest = waited > ELECTION_TIME ? MAX_RETRY_DELAY : Math.max(this.retryDelay, INITIAL_RETRY_DELAY);
-    this.retryDelay = Math.min(2 * this.retryDelay, longest);
+    const backoff = this.retryDelay < INITIAL_RETRY_DELAY ? HANDOVER_BACKOFF : 2;
+    this.retryDelay = Math.min(backoff * this.retryDelay, longest);
     this.timer = setTimeout(() => this.callAll(), this.retryDelay);
   }
 

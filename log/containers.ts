@@ -33,8 +33,10 @@ const BUILT_IN = new Set<unknown>([null, Object.prototype, Array.prototype, Map.
 /** The methods that `freeze` overrides in a Map or Set. */
 const MUTATORS = ["add", "clear", "delete", "set"];
 
-/** On arrays this is several times faster than `Object.getOwnPropertyDescriptor`. */
-const { __lookupGetter__: getterOf } = Object.prototype as { __lookupGetter__(this: object, index: number): unknown };
+/** This is at least twice as fast as `Object.getOwnPropertyDescriptor`. */
+const { __lookupGetter__: getterOf } = Object.prototype as {
+  __lookupGetter__(this: object, key: PropertyKey): unknown;
+};
 
 /** Returns the number of bytes in the brackets and commas of a list. */
 const punctuationOf = (length: number) => 2 + Math.max(length - 1, 0);
@@ -53,18 +55,21 @@ function contentsOfArray(items: readonly unknown[]): Contents | string {
 }
 
 function contentsOfObject(value: object, lacksPrototype: boolean): Contents | string {
-  const all = Object.getOwnPropertyNames(value);
+  const all = Object.keys(value);
+  if (Object.getOwnPropertyNames(value).length > all.length) return "an object with a non-enumerable field";
   const names: string[] = [];
   const items: unknown[] = [];
   let overhead = 0;
   let isEscaped = false;
   for (const name of all) {
-    const field = Object.getOwnPropertyDescriptor(value, name);
-    if (field === undefined || !("value" in field)) return "an object with a getter or setter";
-    if (!field.enumerable) return "an object with a non-enumerable field";
-    if (field.value === undefined) continue;
+    if (getterOf.call(value, name) !== undefined) return "an object with a getter or setter";
+    const item = (value as Record<string, unknown>)[name];
+    if (item === undefined) {
+      if (Object.getOwnPropertyDescriptor(value, name)?.set) return "an object with a getter or setter";
+      continue;
+    }
     names.push(name);
-    items.push(field.value);
+    items.push(item);
     overhead += bytesOf(name) + ":".length;
     isEscaped ||= name.startsWith("#");
   }

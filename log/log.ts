@@ -75,6 +75,9 @@ const SIZES = {
   every: 100,
 };
 
+/** The maximum total length of the commands in flight. A single client cannot reach it. */
+const MAX_LENGTH_IN_FLIGHT = 25_000_000;
+
 /** The first journal format whose servers validate commands and have these features. */
 const VALIDATING_VERSION = 3;
 const LATER_FEATURES: readonly Feature[] = ["rejoining", "leadership", "forwarding"];
@@ -95,7 +98,8 @@ export function serverOf<State, All extends Commands<State>>(
   const validates = version >= VALIDATING_VERSION;
   const program = (validates ? programByMark : uncheckedProgramOf)({ initial: log.initial, commands });
   const features = ALL_FEATURES.filter((each) => validates || !LATER_FEATURES.includes(each));
-  const node = assemble(servedSizes({ servers, ...sizes }), features, { program, isKnown, membersIn }, broken);
+  const allSizes = servedSizes({ servers, ...sizes, maxLength: validates ? MAX_LENGTH_IN_FLIGHT : undefined });
+  const node = assemble(allSizes, features, { program, isKnown, membersIn }, broken);
   return validates ? marking(node) : node;
 }
 

@@ -6,6 +6,7 @@ import type { Bug } from "../models/replicated-log/bugs.ts";
 import { type Membered, memberRules } from "../models/replicated-log/members.ts";
 import { NOOP, type Slot } from "../models/replicated-log/messages.ts";
 import { type Recovering, recoveryRules } from "../models/replicated-log/recovery.ts";
+import { lengthInFlight } from "../models/replicated-log/refusals.ts";
 import type { Server } from "../models/replicated-log/server.ts";
 import type { Snapshotting } from "../models/replicated-log/snapshots.ts";
 import {
@@ -106,7 +107,7 @@ function measure(self: Server & Recovering) {
   const underWay = isLeading ? leadership.next - executed : 0;
   const members = (state as Membered).members.length;
   const ofProtocol = { leading: Number(isLeading), members, executed, underWay, unheard: unheard.size };
-  return { ...ofProtocol, clients: sessions.size, ...measureData(self) };
+  return { ...ofProtocol, underWayLength: lengthInFlight(self), clients: sessions.size, ...measureData(self) };
 }
 
 /**

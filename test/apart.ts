@@ -28,6 +28,7 @@ export const starting = [
   "ci/workflows",
   "ci/published-schemas",
   "host/lock",
+  "log/rolling-upgrade",
   "old-faults/old-faults",
 ].map(pathOf);
 

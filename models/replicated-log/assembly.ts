@@ -40,6 +40,8 @@ export interface Sizes {
   readonly servers: number;
   /** The maximum number of slots in flight. */
   readonly window: number;
+  /** The maximum total length of the commands in flight. There is no limit by default. */
+  readonly maxLength?: number | undefined;
   /** The size of a client's request window. */
   readonly outstanding: number;
   /** The maximum number of client sessions. */
@@ -90,7 +92,7 @@ export function assemble(
     acknowledgements: (node) => withAcknowledgements(node, options),
     "votes apart": (node: ServerNode) => ({ ...node, ...votesApart }),
     sessions: (node: ServerNode) => extendNode(node, sessions(sizes, rules)),
-    refusals: (node: ServerNode) => extendNode(node, refusals(sizes.window, application.isKnown)),
+    refusals: (node: ServerNode) => extendNode(node, refusals(sizes, application.isKnown)),
     "catching-up": (node: ServerNode) => extendNode(node, catchingUp),
     recovery: (node: ServerNode) => extendNode(node, recovery(addressesOf(sizes.servers), rules)),
     snapshots: (node: ServerNode) => extendNode(node, snapshots(sizes.every, rules)),

@@ -3,7 +3,7 @@
  * that was sent only once has no slot, so it will never be executed.
  */
 import type { NodeExtension } from "synod";
-import type { Message } from "./messages.ts";
+import { type Message, NOOP } from "./messages.ts";
 import type { Server, Voted } from "./server.ts";
 
 export interface Refused {
@@ -12,13 +12,29 @@ export interface Refused {
   readonly reason: "busy" | "unknown";
 }
 
+/** Returns the total length of the commands that a leader has proposed but not yet executed. */
+// synod-dismiss: the model's commands are too short to matter, so guards.test.ts checks this instead.
+export function lengthInFlight({ leadership, executed, chosen }: Server): number {
+  if (leadership?.phase !== "leading") return 0;
+  let length = 0;
+  for (let slot = executed; slot < leadership.next; slot++) {
+    const value = leadership.open.get(slot)?.value ?? chosen.get(slot) ?? NOOP;
+    if (value !== NOOP) length += value.command.length;
+  }
+  return length;
+}
+
+/** `maxLength` limits the commands in flight, because a single promise may have to carry all of them. */
 export const refusals = (
-  window: number,
+  { window, maxLength }: { readonly window: number; readonly maxLength?: number | undefined },
   isKnown: (command: string) => boolean,
 ): NodeExtension<Server, object, Message | Refused, Voted> => ({
   on: {
-    request({ leadership, executed, sessions }, { number, command }, { from, send }, plain) {
-      const isFull = leadership?.phase === "leading" && leadership.next >= executed + window;
+    request(self, { number, command }, { from, send }, plain) {
+      const { leadership, executed, sessions } = self;
+      // synod-dismiss: the model's commands are too short to matter, so guards.test.ts checks this limit instead.
+      const isTooLong = maxLength !== undefined && lengthInFlight(self) + command.length > maxLength;
+      const isFull = isTooLong || (leadership?.phase === "leading" && leadership.next >= executed + window);
       // A request that has already been executed gets its cached reply.
       // synod-dismiss: no default configuration resends an executed request to a busy leader; guards.test.ts does.
       const isBusy = isFull && !sessions.get(from)?.replies.has(number);

@@ -3,7 +3,6 @@
  * default an event is synced before its messages are sent, so a Paxos promise survives a crash. Journaling events is
  * enough, because handlers are pure and replaying them restores the same state.
  */
-import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { performance } from "node:perf_hooks";
@@ -15,28 +14,20 @@ import { detached } from "../define/purity/returned.ts";
 import type { Value } from "../define/value.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { fromJson } from "../trace/encoding.ts";
+import { type Beginning, beginningAfter, identityAfter, START_MESSAGES } from "./beginning.ts";
 import type { Letter } from "./caller.ts";
 import { CompactionPolicy, isLargeState } from "./compaction.ts";
-import { flush, IDENTIFIED, NEWEST } from "./connection.ts";
+import { flush, NEWEST } from "./connection.ts";
 import { digestOf, type HostedEvent, HostedNode, isBeginning, type Posted } from "./hosted-node.ts";
-import { Identity, RESTORED } from "./identity.ts";
+import { type Identity, RESTORED } from "./identity.ts";
 import { JOURNAL, Journal, type JournalLine, lineIn, saveSnapshot, textOf } from "./journal.ts";
 import { lock } from "./lock.ts";
 import { type HostOptions, networkIn } from "./options.ts";
 import { Peers } from "./peers.ts";
 import { Progress } from "./progress.ts";
-import { bindingIn, identityIn, replay, requireOwn, truncation } from "./replay.ts";
+import { bindingIn, replay, requireOwn, truncation } from "./replay.ts";
 import { Timers } from "./timers.ts";
 import { Wire } from "./wire.ts";
-
-const START_MESSAGES = {
-  start: () => "starts for the first time",
-  restart: () => "restarts",
-  replace: (folder: string) =>
-    `has no journal in ${resolve(folder)}. ` +
-    "If this is the first start of the system, stop all nodes, delete their folders, and set isFirstStart",
-};
-type Beginning = keyof typeof START_MESSAGES;
 
 /** How long a message marked `later` may be held, in milliseconds. */
 const MAX_DEFERRAL = 10;
@@ -109,9 +100,10 @@ class Host {
     this.journal = new Journal(join(folder, JOURNAL));
     this.progress = new Progress(folder);
     const lines = this.load();
-    const kind = this.beginningAfter(lines);
+    const kind = beginningAfter(lines, this.node, options);
     this.hasHistory = kind === "restart" && lines[0]?.event?.kind !== "replace";
-    this.identity = hasIdentity ? this.identityAfter(lines, kind) : undefined;
+    const about = { ...options, nodes: network.addresses, hasHistory: () => this.hasHistory };
+    this.identity = hasIdentity ? identityAfter(lines, kind, about, (failure) => this.fail(failure)) : undefined;
     const receiver = { receive: (letter: Letter) => this.receive(letter), wants: (offer: Letter) => this.wants(offer) };
     this.wire = new Wire({ network, identity: this.identity }, receiver);
     const others = network.addresses.filter((each) => each !== self);
@@ -157,34 +149,6 @@ class Host {
     const { folder: place, earlierVersions, binding } = this.options;
     const definitionOf = (version: number) => earlierVersions?.[version] ?? this.definition;
     replay(this.node, lines, { place, definitionOf, binding });
-  }
-
-  private beginningAfter(lines: readonly JournalLine[]): Beginning {
-    const { self, folder, isFirstStart } = this.options;
-    if (lines.length > 0) return "restart";
-    if (isFirstStart) return "start";
-    // Only the other nodes know which promises were lost with the disk.
-    if (this.definition.replace !== undefined && this.node.nodes.length > 1) return "replace";
-    throw new SynodError("badDefinition", `there is no journal of ${self} in ${folder}`, {
-      hint: "At the first start, set `isFirstStart`. A node that lost its disk can only rejoin if it defines `replace`.",
-    });
-  }
-
-  private identityAfter(lines: readonly JournalLine[], kind: Beginning): Identity {
-    const { self, folder } = this.options;
-    const { nodes } = this.node;
-    const [founder] = nodes;
-    const isUpgrade = kind === "restart" && lines.every(({ version = 0 }) => version < IDENTIFIED);
-    const creates = self === founder && (kind === "start" || isUpgrade);
-    const value = creates ? randomBytes(8).toString("hex") : identityIn(lines);
-    const onForeign = (theirs: string) => {
-      const own = this.identity?.value;
-      const reason = own
-        ? `${folder} belongs to the log ${own}, but most servers belong to the log ${theirs}`
-        : `${folder} was in use without the backup from which the log ${theirs} was restored`;
-      this.fail(new SynodError("cannotRead", reason, { hint: "Check the folder and the list of servers." }));
-    };
-    return new Identity({ value, nodes: nodes.length, founder, onForeign, hasHistory: () => this.hasHistory });
   }
 
   private async begin(kind: Beginning): Promise<void> {

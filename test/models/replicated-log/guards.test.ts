@@ -45,6 +45,19 @@ test("a busy leader refuses a new request, but repeats the reply to an executed 
   expect(answerTo(2)).toEqual([{ type: "refused", number: 2, reason: "busy" }]);
 });
 
+test("a leader refuses a command that would make the commands in flight too long", () => {
+  const requestOf = (number: number) => ({ client: "client 0", number, command: "old" });
+  // Slot 0 is open, and slot 1 is chosen but has to wait for it.
+  const answerWith = (maxLength: number) => {
+    const leadership = { phase: "leading", next: 2, open: new Map([[0, { value: requestOf(1), voters: new Set() }]]) };
+    const fields = { leadership, chosen: new Map([[1, requestOf(2)]]) };
+    const { deliver } = serverWith("refusals", fields, { window: 5, maxLength });
+    return deliver("client 0", { type: "request", number: 3, command: "old" })[0];
+  };
+  expect(answerWith(8)).toEqual({ type: "refused", number: 3, reason: "busy" });
+  expect(answerWith(9)).toMatchObject({ type: "accept", slot: 2 });
+});
+
 test("a new session evicts the least recently used one", () => {
   const { state, learn } = serverWith("sessions");
   for (const slot of [0, 1, 2]) learn(slot, 0, OPEN, `client ${slot}`);

@@ -1,14 +1,14 @@
 /** Drives a single server by hand, for the rules that no small configuration reaches. */
 import type { Address, Context, Message } from "synod";
-import { assemble, type Feature, servedSizes } from "../../../models/replicated-log/assembly.ts";
+import { assemble, type Feature, type Sizes, servedSizes } from "../../../models/replicated-log/assembly.ts";
 import type { Server } from "../../../models/replicated-log/server.ts";
 import { OPEN } from "../../../models/replicated-log/sessions.ts";
 import { list } from "../../../models/replicated-log/values.ts";
 import type { AnyNode } from "../../../src/define/nodes/actors.ts";
 
 /** Returns server 1 of three, which knows only the commands `open` and `old`. */
-export function serverWith(features: Feature | readonly Feature[], fields: object = {}) {
-  const sizes = servedSizes({ servers: 3, window: 1, outstanding: 1, sessions: 3, every: 1 });
+export function serverWith(features: Feature | readonly Feature[], fields: object = {}, more: Partial<Sizes> = {}) {
+  const sizes = servedSizes({ servers: 3, window: 1, outstanding: 1, sessions: 3, every: 1, ...more });
   const isKnown = (command: string) => command === OPEN || command === "old";
   const node: AnyNode = assemble(sizes, [features].flat(), { program: list, isKnown, membersIn: () => undefined });
   const state = { ...node.initial(1), ...fields } as Server;
