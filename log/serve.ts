@@ -71,6 +71,7 @@ const LEAVES: NonNullable<HostOptions["leaves"]> = {
   forward: "at once",
   learn: "later",
   heartbeat: "later",
+  handover: "later",
 };
 
 /** A restarted server must stand by every promise and vote that it has sent. Its other messages may change. */
