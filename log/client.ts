@@ -40,6 +40,11 @@ export type Client<All> = {
 
 /** The maximum number of queued requests. Further requests are rejected. */
 const MAX_QUEUED = 10_000;
+/**
+ * The maximum total length of the outstanding commands. With much more, replies take longer than the retransmission
+ * timeout, and the copies overload the servers.
+ */
+const MAX_OUTSTANDING_LENGTH = 1_000_000;
 /** The usual retransmission timeout in milliseconds. It doubles once no reply has arrived for a whole election. */
 const INITIAL_RETRY_DELAY = 200;
 const ELECTION_TIME = 2000;
@@ -210,6 +215,9 @@ class Requests {
   /** Only one request may be outstanding until the session is open and the leader is known. */
   private hasRoom(): boolean {
     if (this.leader === undefined || this.waiting.has(0)) return this.waiting.size === 0;
+    let length = (this.queue[0] as Request).command.length;
+    for (const { command } of this.waiting.values()) length += command.length;
+    if (length > MAX_OUTSTANDING_LENGTH) return false;
     return this.free.length > 0 || this.sent + 1 < Math.min(...this.waiting.keys()) + OUTSTANDING;
   }
 

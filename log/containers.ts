@@ -33,7 +33,7 @@ const BUILT_IN = new Set<unknown>([null, Object.prototype, Array.prototype, Map.
 /** The methods that `freeze` overrides in a Map or Set. */
 const MUTATORS = ["add", "clear", "delete", "set"];
 
-/** This is at least twice as fast as `Object.getOwnPropertyDescriptor`. */
+/** This is faster than `Object.getOwnPropertyDescriptor`. */
 const { __lookupGetter__: getterOf } = Object.prototype as {
   __lookupGetter__(this: object, key: PropertyKey): unknown;
 };

@@ -108,7 +108,7 @@ function measure(self: Server & Recovering) {
   const underWay = isLeading ? leadership.next - executed : 0;
   const members = (state as Membered).members.length;
   const ofProtocol = { leading: Number(isLeading), members, executed, underWay, unheard: unheard.size };
-  return { ...ofProtocol, underWayLength: lengthInFlight(self), clients: sessions.size, ...measureData(self) };
+  return { ...ofProtocol, inFlightLength: lengthInFlight(self), clients: sessions.size, ...measureData(self) };
 }
 
 /**

@@ -24,7 +24,7 @@ export function lengthInFlight({ leadership, executed, chosen }: Server): number
   return length;
 }
 
-/** `maxLength` limits the commands in flight, because a single promise may have to carry all of them. */
+/** `maxLength` limits new proposals, because a promise carries at least all the commands in flight. */
 export const refusals = (
   { window, maxLength }: { readonly window: number; readonly maxLength?: number | undefined },
   isKnown: (command: string) => boolean,

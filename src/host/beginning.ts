@@ -31,7 +31,7 @@ export function beginningAfter(lines: readonly JournalLine[], node: HostedNode, 
   });
 }
 
-interface Member extends Pick<HostOptions, "self" | "folder"> {
+interface StartingNode extends Pick<HostOptions, "self" | "folder"> {
   readonly nodes: readonly Address[];
   readonly hasHistory: () => boolean;
 }
@@ -40,7 +40,7 @@ interface Member extends Pick<HostOptions, "self" | "folder"> {
 export function identityAfter(
   lines: readonly JournalLine[],
   kind: Beginning,
-  { self, folder, nodes, hasHistory }: Member,
+  { self, folder, nodes, hasHistory }: StartingNode,
   fail: (failure: SynodError) => void,
 ): Identity {
   const [founder] = nodes;

@@ -219,19 +219,25 @@ export class Journal {
       return took;
     }
     const { file, size } = await writeFile(`${this.path}.new`, chunks);
-    const tail = Buffer.from(this.tail.join(""));
+    const { tail } = this;
     this.tail = undefined;
+    let end = size;
     try {
       if (!this.isOpen) return took;
       this.requireIntact();
-      write(file, tail, size);
+      // Under load, the lines together may exceed the maximum length of a string.
+      for (const text of tail) {
+        const bytes = Buffer.from(text);
+        write(file, bytes, end);
+        end += bytes.length;
+      }
       fsyncSync(file);
       renameSync(`${this.path}.new`, this.path);
       this.switchTo(file);
     } finally {
       if (this.file !== file) closeSync(file);
     }
-    this.size = this.reserved = size + tail.length;
+    this.size = this.reserved = end;
     this.mark = markAt(this.size);
     syncFolder(dirname(this.path));
     return took;

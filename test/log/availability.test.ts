@@ -85,3 +85,20 @@ test.runIf(process.env.SYNOD_FULL)("serves more clients than it keeps connection
   for (let batch = 0; batch < 110; batch++) await Promise.all(Array.from({ length: 10 }, () => log.client().all()));
   await until(() => server?.metrics().connections === 1024);
 });
+
+test("a client queues long commands instead of sending them all at once", async () => {
+  const log = await cluster("long");
+  const hosts = [0, 1].map((self) => log.start(self, { isFirstStart: true }));
+  const client = log.client();
+  await client.put("1a", "Ada");
+  // Without a majority, the leader keeps every proposal in flight.
+  await hosts[1]?.close();
+  const long = "x".repeat(190_000);
+  const calls = Array.from({ length: 8 }, () => client.put("1a", long));
+  const inFlight = () => hosts[0]?.metrics().inFlightLength ?? 0;
+  await until(() => inFlight() >= 5 * long.length);
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  expect(inFlight()).toBeLessThan(6 * long.length);
+  log.start(1);
+  expect(await Promise.all(calls)).toHaveLength(8);
+});
