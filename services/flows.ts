@@ -3,23 +3,12 @@
  * and access to the state of its own process.
  */
 import { type Address, type Draft, SynodError } from "synod";
+import type { later, Outcome } from "./outcome.ts";
 
 /** A request. Its type names the handler or flow that receives it. */
 export interface Request {
   readonly type: string;
 }
-
-/** The outcome of awaited code. `ok` holds the return value and is absent if nothing was returned. */
-export type Outcome = { readonly ok?: unknown } | { readonly failed: string };
-
-/** An error that fails a call. Handlers and flows throw it, and the caller may catch it. */
-export class Failure extends Error {}
-
-/**
- * A handler returns this if it cannot answer yet. The call stays open and is handled again after the state of the
- * process changes.
- */
-export const later: unique symbol = Symbol("later");
 
 /** Sequential code: a generator that awaits with `yield*` and returns a `T`. */
 // biome-ignore lint/suspicious/noExplicitAny: the resumed value has the awaited type, which `yield*` restores
@@ -29,6 +18,9 @@ export type Flow<T> = Generator<Awaitable<any>, T, any>;
 export interface Part<T> {
   [Symbol.iterator](): Flow<T>;
 }
+
+/** What a function returns if it waits: a generator, a promise or a single operation. */
+export type Waiting<T> = Part<T>;
 
 /** The side effects available to handlers and to `here`, in addition to changing the state. */
 export interface Doing {
@@ -42,6 +34,8 @@ export interface Doing {
   record(event: unknown): void;
   /** Reports that a model bound has been reached, in which case the step is not taken. */
   reached(bound: string): void;
+  /** Reports a likely mistake in the model. */
+  warn?(sentence: string): void;
 }
 
 /** Describes the operation that an awaitable stands for. */

@@ -7,15 +7,14 @@ import { type Address, SynodError, sameValue } from "synod";
 import {
   Awaitable,
   type Doing,
-  Failure,
   type Flow,
-  type Outcome,
   type Part,
   type Request,
   requireAwaited,
   settled,
   type Wish,
 } from "./flows.ts";
+import { copied, Failure, type Outcome, outcomeOf } from "./outcome.ts";
 
 /** What a frame is waiting for: either the answer to a call or a step of its own process. */
 export interface Wait {
@@ -279,31 +278,6 @@ function heldBy({ self, doing }: Env, run: (self: never, doing: Doing) => unknow
   }
 }
 
-/** Runs code and captures its result or its `Failure`. `what` identifies the code in error messages. */
-export function outcomeOf(run: () => unknown, what = "a flow"): Outcome {
-  try {
-    const ok = run();
-    return ok === undefined ? {} : { ok };
-  } catch (thrown) {
-    if (thrown instanceof Failure) return { failed: thrown.message };
-    if (thrown instanceof TypeError && /proxy that has been revoked/.test(thrown.message))
-      throw new SynodError("badDefinition", `${what} accesses the state of its process outside \`here\``, {
-        hint: "Other steps may change it. Return the values that the flow needs from `here`.",
-      });
-    throw thrown;
-  }
-}
-
-/** Returns a deep copy that the caller may keep and mutate. */
-export function copied<T>(value: T): T;
-export function copied(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map((each) => copied(each));
-  if (value instanceof Set) return new Set([...value].map((each) => copied(each)));
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [copied(key), copied(item)]));
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copied(item)]));
-}
-
 function noGenerator(what: string): SynodError {
   return new SynodError("badDefinition", `${what} is not a generator`, {
     hint: "Write `*` before its name, not `async`.",
@@ -313,18 +287,5 @@ function noGenerator(what: string): SynodError {
 function endless(what: string): SynodError {
   return new SynodError("badDefinition", `${what} awaits more than ${MAX_OUTCOMES} results`, {
     hint: "Every result is stored in the state. Move infinite loops to `loops`, or wrap each iteration in `scope`.",
-  });
-}
-
-/** Adds internal fields to the state of a process. Throws SYN006 if one of the names is already in use. */
-export function withFields<Local extends object, More extends object>(
-  name: string,
-  local: Local,
-  more: More,
-): Local & More {
-  const taken = Object.keys(more).find((field) => field in local);
-  if (taken === undefined) return { ...local, ...more };
-  throw new SynodError("badDefinition", `the process ${name} cannot have a field ${taken}: Synod uses it`, {
-    hint: "Give the field another name.",
   });
 }

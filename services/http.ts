@@ -1,7 +1,6 @@
 /** An HTTP service with idempotency keys. Repeating a request with the same key returns the original response. */
 import { canonicalText, type Draft } from "synod";
-import { Failure, later, type Outcome } from "./flows.ts";
-import { copied, outcomeOf, withFields } from "./frames.ts";
+import { copied, Failure, later, type Outcome, outcomeOf, withFields } from "./outcome.ts";
 import { defineProcess, type Handlers, type Handling, type Process } from "./process.ts";
 
 interface Answered {

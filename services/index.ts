@@ -8,9 +8,7 @@ export {
   call,
   connected,
   type Doing,
-  Failure,
   type Flow,
-  later,
   type Part,
   type Remote,
   race,
@@ -22,6 +20,8 @@ export {
 } from "./flows.ts";
 export { defineHttpService, type Keys } from "./http.ts";
 export { defineLock, type LockState } from "./lease.ts";
+export { Failure, later } from "./outcome.ts";
 export { defineProcess, type Handling, type Process } from "./process.ts";
 export { defineQueue, type QueueState } from "./queue.ts";
-export { type Client, defineStore, type Statements, type StoreState, storeAt, type Tables } from "./store/process.ts";
+export { type Client, type Statements, storeAt } from "./store/client.ts";
+export { defineStore, type StoreState, type Tables } from "./store/process.ts";

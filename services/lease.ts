@@ -1,6 +1,6 @@
 /** A lock with a lease. If the holder takes too long, the lock is released without the holder noticing. */
 import type { Draft } from "synod";
-import { later } from "./flows.ts";
+import { later } from "./outcome.ts";
 import { defineProcess } from "./process.ts";
 
 /** The state of a lock, as seen by properties. */

@@ -4,14 +4,13 @@ import {
   type Awaitable,
   type Doing,
   type Flow,
-  later,
   type Request,
   requestOf,
   requireAwaited,
   type Scope,
   settled,
 } from "./flows.ts";
-import { outcomeOf } from "./frames.ts";
+import { later, outcomeOf } from "./outcome.ts";
 import { ANSWER, type Codes, sequenceOf } from "./sequence.ts";
 
 /** The context passed to a request handler. */
@@ -103,14 +102,14 @@ function mapped<T, R>(record: Readonly<Record<string, T>>, change: (value: T, na
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value, name)]));
 }
 
-function doingOf({ self, index, send, record, reached }: Context<Request>): Doing {
+function doingOf({ self, index, send, record, reached, warn }: Context<Request>): Doing {
   const post = (request: Awaitable<unknown>) => {
     const { wish } = request;
     if (wish.kind !== "call") throw new SynodError("badDefinition", `${self}: \`post\` takes a call`);
     settled([request]);
     send(wish.to, wish.message);
   };
-  return { self, index, post, record, reached };
+  return { self, index, post, record, reached, ...(warn && { warn }) };
 }
 
 function handlingOf(context: Delivery<Request>): Handling {

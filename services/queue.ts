@@ -3,7 +3,7 @@
  * documentation allows, as well as that of Redis streams.
  */
 import type { Address, Draft } from "synod";
-import { later } from "./flows.ts";
+import { later } from "./outcome.ts";
 import { defineProcess, type Handling } from "./process.ts";
 
 interface Job<T> {

@@ -9,11 +9,10 @@ import {
   type Pending,
   sameValue,
 } from "synod";
-import { Awaitable, type Doing, type Flow, type Outcome, type Request, requestOf, type Scope } from "./flows.ts";
+import { Awaitable, type Doing, type Flow, type Request, requestOf, type Scope } from "./flows.ts";
 import {
   advance,
   connectionsOf,
-  copied,
   type Env,
   type Frame,
   freeName,
@@ -23,8 +22,8 @@ import {
   reopened,
   type Wait,
   waitsOf,
-  withFields,
 } from "./frames.ts";
+import { copied, type Outcome, withFields } from "./outcome.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: each flow declares its own request type
 type Code = (scope: Scope<any>, request: any) => Flow<unknown>;

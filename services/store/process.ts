@@ -1,6 +1,6 @@
-/** The store as a process, with a client for single statements and transactions. */
-import { type Address, type Draft, SynodError } from "synod";
-import { type Awaitable, call, connected, later, type Part } from "../flows.ts";
+/** The store as a process. */
+import { type Draft, SynodError } from "synod";
+import { later } from "../outcome.ts";
 import { defineProcess, type Handling } from "../process.ts";
 import type { Id, Level, Row, Statement } from "./rows.ts";
 import type { Server, Store } from "./state.ts";
@@ -105,75 +105,4 @@ function requireSound(statement: Statement): void {
     refuse(`a row of ${table} has no id`, "The primary key `id` is a number or a string.");
   if (statement.does === "update" && "id" in { ...statement.set, ...statement.add })
     refuse(`an update changes the id of a row of ${table}`, "Delete the row, and insert another.");
-}
-
-type WhereOf<R> = { readonly [C in keyof R]?: R[C] | readonly R[C][] };
-type NumbersOf<R> = { readonly [C in keyof R as R[C] extends number ? C : never]?: number };
-
-/** The statements available on a store's client and inside a transaction. */
-export interface Statements<T extends Tables<T>> {
-  /** Returns the matching rows in primary key order. */
-  select<K extends keyof T & string>(
-    table: K,
-    options?: {
-      readonly where?: WhereOf<T[K]>;
-      readonly limit?: number;
-      /** Locks the rows until the transaction ends, as `SELECT … FOR UPDATE` does. */
-      readonly lock?: "for update" | "for update skip locked";
-    },
-  ): Awaitable<readonly T[K][]>;
-  /** Returns the number of updated rows. `add` increments the latest value, like `SET stock = stock - 1`. */
-  update<K extends keyof T & string>(
-    table: K,
-    change: {
-      readonly where?: WhereOf<T[K]>;
-      readonly set?: Partial<Omit<T[K], "id">>;
-      readonly add?: NumbersOf<T[K]>;
-    },
-  ): Awaitable<number>;
-  /** Inserts a row and returns 1. If the row already exists, it fails, or returns 0 if `onConflict` is set. */
-  insert<K extends keyof T & string>(
-    table: K,
-    row: T[K],
-    options?: { readonly onConflict: "do nothing" },
-  ): Awaitable<number>;
-  /** Returns the number of deleted rows. */
-  delete<K extends keyof T & string>(table: K, options?: { readonly where?: WhereOf<T[K]> }): Awaitable<number>;
-}
-
-/** A client of a store, as returned by `storeAt`. */
-export interface Client<T extends Tables<T>> extends Statements<T> {
-  /**
-   * Runs code in a transaction and commits it. If the code fails, the transaction is rolled back and the failure is
-   * rethrown. A crash also rolls it back. The store may throw `serialization failure`, `deadlock` or `unique
-   * violation`.
-   */
-  transaction<R>(level: Level, body: (transaction: Statements<T>) => Part<R>): Awaitable<R>;
-}
-
-/** Returns a client for the store at an address, as in `storeAt<Tables>("db 0").select("orders")`. */
-export function storeAt<T extends Tables<T>>(to: Address): Client<T> {
-  const statements = (more: () => Pick<Request, "begin" | "transaction">): Statements<T> => ({
-    select: (table, options) => call(to, "select", { table, ...options, ...more() }),
-    update: (table, change) => call(to, "update", { table, ...change, ...more() }),
-    insert: (table, row, options) => call(to, "insert", { table, row, ...options, ...more() }),
-    delete: (table, options) => call(to, "delete", { table, ...options, ...more() }),
-  });
-  return {
-    ...statements(() => ({})),
-    transaction: <R>(level: Level, body: (transaction: Statements<T>) => Part<R>) =>
-      connected(call(to, "rollback"), function* () {
-        let result: R;
-        // Consumed by the first statement.
-        const begin = [{ begin: level }];
-        try {
-          result = yield* body(statements(() => ({ ...begin.pop(), transaction: level })));
-        } catch (failure) {
-          yield* call(to, "rollback");
-          throw failure;
-        }
-        yield* call(to, "commit");
-        return result;
-      }),
-  };
 }

@@ -6,7 +6,7 @@
  * PostgreSQL may track reads per page instead of per row. We therefore distinguish certain conflicts (a read and a
  * write of the same row) from possible conflicts (a read and a write of the same table).
  */
-import { Failure } from "../flows.ts";
+import { Failure } from "../outcome.ts";
 import { fits, include, type Key, tableOf } from "./rows.ts";
 import {
   type Change,

@@ -2,7 +2,7 @@
  * The core of a relational store that behaves like PostgreSQL, independent of the process layer. Each statement updates
  * the state and returns its result.
  */
-import { Failure, later } from "../flows.ts";
+import { Failure, later } from "../outcome.ts";
 import { blockerOf, isDeadlocked, lookUp } from "./locks.ts";
 import {
   type Changing,

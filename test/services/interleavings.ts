@@ -3,7 +3,7 @@
  * the store allows. Only the store states that agree with the server so far are kept.
  */
 import fc from "fast-check";
-import { Failure, later } from "../../services/flows.ts";
+import { Failure, later } from "../../services/outcome.ts";
 import type { Level, Statement } from "../../services/store/rows.ts";
 import type { Server, Store } from "../../services/store/state.ts";
 import { execute } from "../../services/store/store.ts";

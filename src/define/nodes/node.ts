@@ -61,26 +61,46 @@ export interface Spontaneous<Local, M extends Message, Recorded = unknown> {
   readonly fair?: Fair;
 }
 
+/** Where a step of sequential code comes from. Only reports use this, and it is no part of any state or event. */
+interface Provenance {
+  /** The name of the request or other run of a flow that the step belongs to. It is unique among the running ones. */
+  readonly request?: string;
+  /** Returns a stack trace of the code that is waiting, with the most relevant frame first. This is slow. */
+  stack?(): string | undefined;
+}
+
 /** An event that sequential code is waiting for: either the answer to a call or an internal step. */
-export type Pending =
-  | {
-      /** Identifies the event among those that the node is waiting for. */
-      readonly key: string;
-      /** The caller's end of the connection, as in `Call`. */
-      readonly connection: string;
-      readonly to: Address;
-      readonly message: Message;
-      /** Set if the caller has crashed or abandoned the call. The request may or may not still arrive. */
-      readonly isLate?: boolean;
-    }
-  | {
-      readonly key: string;
-      readonly kind: "act" | "timeout";
-      /** The name of the step in traces. */
-      readonly name: string;
-      /** The name of the flow that takes the step. The step is counted under this name. */
-      readonly flow: string;
-    };
+export type Pending = Provenance &
+  (
+    | {
+        /** Identifies the event among those that the node is waiting for. */
+        readonly key: string;
+        /** The caller's end of the connection, as in `Call`. */
+        readonly connection: string;
+        readonly to: Address;
+        readonly message: Message;
+        /** Set if the caller has crashed or abandoned the call. The request may or may not still arrive. */
+        readonly isLate?: boolean;
+      }
+    | {
+        readonly key: string;
+        readonly kind: "act" | "timeout";
+        /** The name of the step in traces. */
+        readonly name: string;
+        /** The name of the flow that takes the step. The step is counted under this name. */
+        readonly flow: string;
+      }
+  );
+
+/**
+ * What can happen to a call other than being answered.
+ *
+ * - `queued`: the callee has changed its state and answered `waits`. It has the request, which can no longer be lost.
+ * - `dropped`: a late request never arrives.
+ * - `disconnected`: the connection breaks, as the loss budget allows. The request may still arrive.
+ * - `crashed`: the callee crashes before or after it handles the request, and does not answer.
+ */
+export type Incident = "queued" | "dropped" | "disconnected" | "crashed";
 
 /**
  * A node's sequential code, in a form that the checker can explore. The node's state determines which events the code
@@ -92,6 +112,13 @@ export interface Sequential {
   pending(self: object): readonly Pending[];
   /** Resumes the code with the answer to a call, or with undefined for an internal step. */
   resume(self: object, key: string, answer: Answer | undefined, context: Context): Done;
+  /**
+   * Tells the code about an incident with a call. The code declines a fault by changing nothing, in which case there is
+   * no such step. Without this method, calls have no faults.
+   */
+  notify?(self: object, key: string, incident: Incident, context: Context): Done;
+  /** The model bounds that the code may reach, with their limits. The system does not have to declare them. */
+  readonly bounds?: Readonly<Record<string, number>>;
 }
 
 /** A call from the point of view of its handler. */
