@@ -108,9 +108,12 @@ export default {
     ),
     rule(
       "services-import-synod-only",
-      "may import only synod and their own directory",
+      "may import only synod, their own directory, Node's modules, and the tools that `load` needs",
       { path: "^services/" },
-      { pathNot: ["^services/", "^src/index\\.ts$"] },
+      {
+        pathNot: ["^services/", "^src/index\\.ts$", "^node_modules/(?:esbuild|@babel/(?:parser|types))/"],
+        dependencyTypesNot: ["core"],
+      },
     ),
     rule(
       "synod-by-name",

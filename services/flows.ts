@@ -1,26 +1,15 @@
 /**
- * The operations that sequential code can await with `yield*`: calls to other processes, concurrent branches, delays,
- * and access to the state of its own process.
+ * The operations that sequential code can wait for: calls to other processes, concurrent branches, delays, and access
+ * to the state of its own process.
  */
 import { type Address, type Draft, SynodError } from "synod";
-import type { later, Outcome } from "./outcome.ts";
+import { Failure, type later } from "./outcome.ts";
+import { Awaitable, bodyOf, type Part, promiseOf, type Waiting } from "./replay/awaitable.ts";
+import { callOf, DEFAULT_CONNECTION, withConnection } from "./replay/connection.ts";
+import { ReplayedPromise } from "./replay/promise.ts";
+import type { Access, Run } from "./replay/run.ts";
 
-/** A request. Its type names the handler or flow that receives it. */
-export interface Request {
-  readonly type: string;
-}
-
-/** Sequential code: a generator that awaits with `yield*` and returns a `T`. */
-// biome-ignore lint/suspicious/noExplicitAny: the resumed value has the awaited type, which `yield*` restores
-export type Flow<T> = Generator<Awaitable<any>, T, any>;
-
-/** Anything that can be awaited with `yield*`, such as a call or other sequential code. */
-export interface Part<T> {
-  [Symbol.iterator](): Flow<T>;
-}
-
-/** What a function returns if it waits: a generator, a promise or a single operation. */
-export type Waiting<T> = Part<T>;
+export type { Awaitable, Waiting };
 
 /** The side effects available to handlers and to `here`, in addition to changing the state. */
 export interface Doing {
@@ -38,116 +27,128 @@ export interface Doing {
   warn?(sentence: string): void;
 }
 
-/** Describes the operation that an awaitable stands for. */
-export type Wish =
-  | { readonly kind: "call"; readonly to: Address; readonly message: Request }
-  | { readonly kind: "here"; readonly run: (self: never, doing: Doing) => unknown }
-  | { readonly kind: "sleep" }
-  | {
-      readonly kind: "parts";
-      readonly parts: readonly Part<unknown>[];
-      /** Computes the overall outcome from those of the finished parts. Returns undefined while it is still open. */
-      readonly outcome: (ended: readonly (Outcome | undefined)[]) => Outcome | undefined;
-      /** Returns whether a finished part should be restarted from the beginning. */
-      readonly again?: (outcome: Outcome) => boolean;
-      /** The connection over which the parts make their calls. */
-      readonly connection?: { readonly to: Address; readonly hangUp: Request };
-    };
+type ResultOf<W> = W extends Part<infer T> ? T : Awaited<W>;
 
-/** Awaitables that have been created but not yet awaited. */
-const unawaited = new Set<Awaitable<unknown>>();
-
-/** An operation that sequential code can await with `yield*`, producing a `T`. */
-export class Awaitable<T> implements Part<T> {
-  readonly wish: Wish;
-
-  constructor(wish: Wish) {
-    this.wish = wish;
-    unawaited.add(this);
-    if (wish.kind === "parts") settled(wish.parts);
-  }
-
-  *[Symbol.iterator](): Flow<T> {
-    return yield this;
-  }
+/** Starts parts concurrently. An only part shares the branch of its parent. */
+function startAll(run: Run, parts: readonly Waiting<unknown>[]): ReplayedPromise<unknown>[] {
+  if (parts.length === 1) return parts.map((part) => promiseOf(run, part));
+  return parts.map((part, place) => run.inBranch(place, () => promiseOf(run, part)));
 }
 
-/** Marks awaitables as awaited. Without an argument, marks all that have been created so far. */
-export function settled(made?: readonly unknown[]): void {
-  if (made === undefined) unawaited.clear();
-  else for (const each of made) unawaited.delete(each as Awaitable<unknown>);
-}
-
-/** Throws SYN006 if the code named by `what` created an awaitable without awaiting it. */
-export function requireAwaited(what: string, remedy: string): void {
-  const [forgotten] = unawaited;
-  unawaited.clear();
-  if (forgotten === undefined) return;
-  const { wish } = forgotten;
-  const made = wish.kind === "call" ? `calls ${wish.message.type} of ${wish.to}` : "creates an awaitable";
-  throw new SynodError("badDefinition", `${what} ${made}, but does not await it`, { hint: remedy });
-}
-
-const firstFailure = (ended: readonly (Outcome | undefined)[]): Outcome | undefined =>
-  ended.find((each) => each !== undefined && "failed" in each);
-
-const okOf = (outcome: Outcome | undefined): unknown => (outcome as { readonly ok?: unknown }).ok;
-
-/** Runs parts concurrently and awaits all of them. If one fails, throws its failure and abandons the others. */
-export const all = <const P extends readonly Part<unknown>[]>(parts: P) =>
-  new Awaitable<{ -readonly [K in keyof P]: P[K] extends Part<infer T> ? T : never }>({
-    kind: "parts",
+/** Like `Promise.all`, but also accepts generators. If one part fails, the others keep running. */
+export const all = <const P extends readonly Waiting<unknown>[]>(parts: P) =>
+  new Awaitable({
     parts,
-    outcome: (ended) =>
-      firstFailure(ended) ?? (ended.includes(undefined) ? undefined : { ok: ended.map((each) => okOf(each)) }),
-  });
+    start: (run) => ({ promise: ReplayedPromise.all(startAll(run, parts)) }),
+  }) as Awaitable<{ -readonly [K in keyof P]: ResultOf<P[K]> }>;
 
-/** Awaits the first part to finish and abandons the others, whose calls may or may not take effect. */
-export const race = <P extends readonly Part<unknown>[]>(parts: P) =>
-  new Awaitable<P[number] extends Part<infer T> ? T : never>({
-    kind: "parts",
+const sleeps = new WeakSet<object>();
+
+/** Like `Promise.race`, but also accepts generators. The parts that lose keep running, except for a `sleep`. */
+export const race = <P extends readonly Waiting<unknown>[]>(parts: P) =>
+  new Awaitable({
     parts,
-    outcome: (ended) => ended.find((each) => each !== undefined),
-  });
+    start(run) {
+      const promise = ReplayedPromise.race(startAll(run, parts));
+      const wake = () => {
+        for (const part of parts) if (sleeps.has(part)) Awaitable.withdraw(part);
+      };
+      return { promise: promise.finally(wake) };
+    },
+  }) as Awaitable<ResultOf<P[number]>>;
 
 /** Waits for an unspecified time. The wait may end at any point, subject to the timeout budget. */
-export const sleep = () => new Awaitable<void>({ kind: "sleep" });
+export function sleep(): Awaitable<void> {
+  const timer = new Awaitable<void>({ start: (run, stack) => run.promiseOf({ kind: "timer" }, stack) });
+  sleeps.add(timer);
+  return timer;
+}
 
-/** Awaits a part with a timeout. On expiry it throws the failure `timeout`, but the calls may still take effect. */
-export const within = <T>(part: Part<T>) =>
+/** Awaits a part with a timeout. On expiry it throws the failure `timeout`, but the part keeps running. */
+export const within = <T>(part: Waiting<T>) =>
   new Awaitable<T>({
-    kind: "parts",
-    parts: [part, sleep()],
-    outcome: ([done, slept]) => done ?? (slept && { failed: "timeout" }),
+    parts: [part],
+    start(run, stack) {
+      const work = run.inBranch(0, () => promiseOf(run, part));
+      const promise = new ReplayedPromise<T>((resolve, reject) => {
+        const timer = run.inBranch(1, () => run.start({ kind: "timer" }, () => reject(new Failure("timeout")), stack));
+        work.finally(() => run.withdraw(timer)).then(resolve, reject);
+      });
+      return { promise };
+    },
   });
 
 /**
  * Runs code and keeps only its result. The state of a process otherwise includes every value that its flows have
  * received, so this reduces the state space.
  */
-export const scope = <T>(body: () => Part<T>) => scoped(body, {});
+export function scope<T>(body: () => Waiting<T>): Awaitable<T> {
+  const begin = bodyOf(body);
+  const start = (run: Run) => {
+    const region = run.newRegion();
+    if (run.skips(region)) return run.promiseOf<T>({ kind: "skipped" }, undefined, region);
+    const { generated } = run;
+    const isSelfContained = () => !run.isBusy(region) && run.generated === generated;
+    const promise = run.inRegion(region, begin).then(
+      (ok) => {
+        if (isSelfContained()) run.offerToForget(region, ok === undefined ? {} : { ok });
+        return ok;
+      },
+      (thrown) => {
+        // An instance of any other class cannot be rebuilt from its message.
+        if (isSelfContained() && thrown instanceof Failure && thrown.constructor === Failure)
+          run.offerToForget(region, { failed: thrown.message });
+        throw thrown;
+      },
+    );
+    return { promise };
+  };
+  return new Awaitable({ start });
+}
 
-/** Runs code and retries it for as long as it fails with one of the given reasons. */
-export const retrying = <T>(reasons: readonly string[], body: () => Part<T>) =>
-  scoped(body, { again: (outcome) => "failed" in outcome && reasons.includes(outcome.failed) });
+/** Runs code and retries it for as long as it fails with one of the given messages. Failed attempts are forgotten. */
+export function retrying<T>(reasons: readonly string[], body: () => Waiting<T>): Awaitable<T> {
+  const begin = bodyOf(body);
+  const start = (run: Run) => {
+    const region = run.newRegion();
+    const { generated } = run;
+    const promise = new ReplayedPromise<T>((resolve, reject) => {
+      const attempt = () => run.inRegion(region, begin).then(resolve, retry);
+      const retry = (thrown: unknown) => {
+        if (!(thrown instanceof Error && reasons.includes(thrown.message))) return reject(thrown);
+        if (!run.isBusy(region)) {
+          // The next attempt gets the same ids as the first, so the history reads the same without the failed ones.
+          region.started = 0;
+          if (run.generated === generated) run.offerToForget(region);
+        }
+        attempt();
+      };
+      attempt();
+    });
+    return { promise };
+  };
+  return new Awaitable({ start });
+}
 
 /**
- * Runs code that calls a process over a dedicated connection, as a transaction does. If the code is abandoned because
- * of a crash or a `race`, `hangUp` is eventually called.
+ * Runs code that calls a process over a dedicated connection, one call at a time. If the connection breaks or the
+ * caller crashes, `hangUp` is eventually called.
  */
-export function connected<T>(hangUp: Awaitable<unknown>, body: () => Part<T>): Awaitable<T> {
-  const { wish } = hangUp;
-  if (wish.kind !== "call") throw new SynodError("badDefinition", "the first argument of `connected` must be a call");
-  settled([hangUp]);
-  return scoped(body, { connection: { to: wish.to, hangUp: wish.message } });
+export function connected<T>(hangUp: Awaitable<unknown>, body: () => Waiting<T>): Awaitable<T> {
+  const last = Awaitable.withdraw(hangUp);
+  if (last === undefined) throw new SynodError("badDefinition", "the first argument of `connected` must be a call");
+  const begin = bodyOf(body);
+  const start = (run: Run) => ({
+    promise: withConnection(run, last, (connection) => run.withValue(DEFAULT_CONNECTION, connection, begin)),
+  });
+  return new Awaitable({ start });
 }
 
-function scoped<T>(body: () => Part<T>, more: Pick<Wish & { kind: "parts" }, "again" | "connection">): Awaitable<T> {
-  const part = { [Symbol.iterator]: () => body()[Symbol.iterator]() };
-  return new Awaitable<T>({ kind: "parts", parts: [part], outcome: ([ended]) => ended, ...more });
-}
+/** Reads or updates the state of the process in a step of its own. */
+export const here = <T>(access: Access) =>
+  new Awaitable<T>({ start: (run, stack) => run.promiseOf({ kind: "here", access }, stack) });
 
-type Answer<R> = R extends Generator<infer _, infer T, infer __> ? T : Exclude<R, typeof later>;
+type Answer<R> = R extends Generator<infer _, infer T, infer __> ? T : Exclude<Awaited<R>, typeof later>;
 type Method<Received, R> = unknown extends Received
   ? () => Awaitable<Answer<R>>
   : Record<never, never> extends Received
@@ -165,22 +166,23 @@ export type Remote<P> = P extends { readonly calls?: infer C }
 
 /** Returns a typed client for the process at an address, as in `at<typeof database>("database 0").read({ key })`. */
 export function at<P>(to: Address): Remote<P> {
-  const get = (_: object, type: string | symbol) => (request?: object) => call(to, String(type), request);
+  // A client must not look like a promise, or an `async` function could not return it.
+  const get = (_: object, type: string | symbol) =>
+    typeof type === "symbol" || type === "then" ? undefined : (request?: object) => call(to, type, request);
   return new Proxy({}, { get }) as Remote<P>;
 }
 
 /** Creates a call. Throws SYN006 if the request has a `type` field, which is reserved for the handler name. */
 export function call<T>(to: Address, type: string, request: object = {}): Awaitable<T> {
+  if (typeof request !== "object" || request === null)
+    throw new SynodError("badDefinition", `the request ${type} to ${to} is ${String(request)}, not an object`, {
+      hint: `Name each argument, as in \`${type}({ id })\`.`,
+    });
   if ("type" in request)
     throw new SynodError("badDefinition", `the request ${type} to ${to} cannot have a field \`type\``, {
       hint: "Give the field another name.",
     });
-  return new Awaitable<T>({ kind: "call", to, message: { type, ...request } });
-}
-
-/** Extracts the request that a handler receives from a message. */
-export function requestOf({ type: _, ...request }: Request): object {
-  return request;
+  return callOf({ to, message: { type, ...request } });
 }
 
 /** The first argument of a flow. A flow can access the state of its process only through `here`. */

@@ -2,14 +2,11 @@
 
 export { type CacheState, defineCache } from "./cache.ts";
 export {
-  type Awaitable,
   all,
   at,
   call,
   connected,
   type Doing,
-  type Flow,
-  type Part,
   type Remote,
   race,
   retrying,
@@ -20,8 +17,11 @@ export {
 } from "./flows.ts";
 export { defineHttpService, type Keys } from "./http.ts";
 export { defineLock, type LockState } from "./lease.ts";
+export { load } from "./loading/load.ts";
+export type { LoadOptions } from "./loading/options.ts";
 export { Failure, later } from "./outcome.ts";
 export { defineProcess, type Handling, type Process } from "./process.ts";
 export { defineQueue, type QueueState } from "./queue.ts";
+export type { Awaitable, Flow, Part, Waiting } from "./replay/awaitable.ts";
 export { type Client, type Statements, storeAt } from "./store/client.ts";
 export { defineStore, type StoreState, type Tables } from "./store/process.ts";

@@ -1,6 +1,19 @@
 /** How a call ends, and the plain data that handlers and flows exchange. */
 import { SynodError } from "synod";
 
+/** A request. Its type names the handler or flow that receives it. */
+export interface Request {
+  readonly type: string;
+}
+
+/** Extracts the request that a handler receives from a message. */
+export function requestOf({ type: _, ...request }: Request): object {
+  return request;
+}
+
+/** The reason with which a call fails if its connection breaks. The call may or may not have taken effect. */
+export const CONNECTION_LOST = "connection lost";
+
 /** The outcome of awaited code. `ok` holds the return value and is absent if nothing was returned. */
 export type Outcome = { readonly ok?: unknown } | { readonly failed: string };
 
@@ -20,12 +33,16 @@ export function outcomeOf(run: () => unknown, what = "a flow"): Outcome {
     return ok === undefined ? {} : { ok };
   } catch (thrown) {
     if (thrown instanceof Failure) return { failed: thrown.message };
-    if (thrown instanceof TypeError && /proxy that has been revoked/.test(thrown.message))
-      throw new SynodError("badDefinition", `${what} accesses the state of its process outside \`here\``, {
-        hint: "Other steps may change it. Return the values that the flow needs from `here`.",
-      });
-    throw thrown;
+    throw explained(what, thrown);
   }
+}
+
+/** Replaces the error that JavaScript throws when code uses the state of its process after `here` has ended. */
+export function explained(what: string, thrown: unknown): unknown {
+  if (!(thrown instanceof TypeError && /proxy that has been revoked/.test(thrown.message))) return thrown;
+  return new SynodError("badDefinition", `${what} accesses the state of its process outside \`here\``, {
+    hint: "Other steps may change it. Return the values that the flow needs from `here`.",
+  });
 }
 
 /** Returns a deep copy that the caller may keep and mutate. */

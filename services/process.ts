@@ -1,17 +1,11 @@
 /** A process is a node with request handlers that return answers, and sequential code that calls other processes. */
+import { types } from "node:util";
 import { type Context, type Delivery, type Draft, defineNode, type NodeDefinition, SynodError } from "synod";
-import {
-  type Awaitable,
-  type Doing,
-  type Flow,
-  type Request,
-  requestOf,
-  requireAwaited,
-  type Scope,
-  settled,
-} from "./flows.ts";
-import { later, outcomeOf } from "./outcome.ts";
-import { ANSWER, type Codes, sequenceOf } from "./sequence.ts";
+import type { Doing, Scope, Waiting } from "./flows.ts";
+import { ANSWER } from "./memory.ts";
+import { later, outcomeOf, type Request, requestOf } from "./outcome.ts";
+import { Awaitable, settled } from "./replay/awaitable.ts";
+import { type Codes, sequenceOf } from "./sequence.ts";
 
 /** The context passed to a request handler. */
 export interface Handling extends Doing {
@@ -25,7 +19,7 @@ export interface Handling extends Doing {
 // biome-ignore lint/suspicious/noExplicitAny: each handler declares its own request type
 export type Handlers<Local> = Record<string, (self: Draft<Local>, request: any, context: Handling) => unknown>;
 // biome-ignore lint/suspicious/noExplicitAny: as above
-export type Flows<Local> = Record<string, (scope: Scope<Local>, request: any) => Flow<unknown>>;
+export type Flows<Local> = Record<string, (scope: Scope<Local>, request: any) => Waiting<unknown>>;
 
 /** The definition of a process, as passed to `defineProcess`. */
 export interface Process<Local extends object, On extends Handlers<Local>, F extends Flows<Local>> {
@@ -40,9 +34,9 @@ export interface Process<Local extends object, On extends Handlers<Local>, F ext
   /** Handlers written as sequential code, whose return value is the answer. Several may run concurrently. */
   readonly flows?: F & Flows<Local>;
   /** Sequential code that restarts whenever it finishes. */
-  readonly loops?: Readonly<Record<string, (scope: Scope<Local>) => Flow<unknown>>>;
-  /** Sequential code that runs once. */
-  readonly once?: Readonly<Record<string, (scope: Scope<Local>) => Flow<unknown>>>;
+  readonly loops?: Readonly<Record<string, (scope: Scope<Local>) => Waiting<unknown>>>;
+  /** Sequential code that runs once each time the process starts, and therefore again after a crash. */
+  readonly once?: Readonly<Record<string, (scope: Scope<Local>) => Waiting<unknown>>>;
   /** Timers, which may fire at any point, subject to the timeout budget. */
   readonly timers?: Readonly<Record<string, Timer<Local>>>;
   /**
@@ -50,6 +44,8 @@ export interface Process<Local extends object, On extends Handlers<Local>, F ext
    * retries any call whose answer was lost. All other code restarts. A process that omits this option never crashes.
    */
   readonly durable?: readonly string[];
+  /** How often a flow may get the same result from the same call again. The search reports the bound `retries` then. */
+  readonly maxRetries?: number;
 }
 
 interface Timer<Local> {
@@ -64,7 +60,11 @@ export function defineProcess<
   F extends Flows<Local> = Record<never, never>,
 >(process: Process<Local, On, F>): NodeDefinition<Local, Request> & { readonly calls?: On & F } {
   const { name, initial = () => ({}) as Local, on = {}, flows = {}, loops = {}, once = {}, timers = {} } = process;
+  const { maxRetries } = process;
   requireNames(name, [on, flows, loops, once]);
+  requireFunctions(name, { ...flows, ...loops, ...once });
+  if (maxRetries !== undefined && !(Number.isInteger(maxRetries) && maxRetries >= 0))
+    throw new SynodError("badDefinition", `maxRetries of ${name} must be a whole number, not ${maxRetries}`);
   const node: NodeDefinition<Local, Request> = {
     name,
     initial,
@@ -75,7 +75,10 @@ export function defineProcess<
         const outcome = outcomeOf(() => {
           settled();
           const returned = handle(self, requestOf(message), handlingOf(context));
-          requireAwaited(what, "A handler cannot wait. Send the request with `post`, or make the handler a flow.");
+          Awaitable.requireAwaited(
+            what,
+            "A handler cannot wait. Send the request with `post`, or make the handler a flow.",
+          );
           return returned;
         }, what);
         context.call?.answer("ok" in outcome && outcome.ok === later ? { waits: true } : outcome);
@@ -86,7 +89,7 @@ export function defineProcess<
       run: (self: Draft<Local>, context: Context<Request>) => {
         settled();
         const returned = run(self, doingOf(context));
-        requireAwaited(`${context.self}: ${timerName}`, "A timer cannot wait. Send the request with `post`.");
+        Awaitable.requireAwaited(`${context.self}: ${timerName}`, "A timer cannot wait. Send the request with `post`.");
         return returned;
       },
     })),
@@ -95,7 +98,7 @@ export function defineProcess<
     ...(process.durable && { durable: process.durable as (keyof Local & string)[] }),
   };
   if ([flows, loops, once].every((each) => Object.keys(each).length === 0)) return defineNode(node);
-  return sequenceOf(node as never, { flows, loops, once } as Codes, doingOf) as never;
+  return sequenceOf(node as never, { codes: { flows, loops, once } as Codes, maxRetries, doingOf }) as never;
 }
 
 function mapped<T, R>(record: Readonly<Record<string, T>>, change: (value: T, name: string) => R): Record<string, R> {
@@ -104,10 +107,9 @@ function mapped<T, R>(record: Readonly<Record<string, T>>, change: (value: T, na
 
 function doingOf({ self, index, send, record, reached, warn }: Context<Request>): Doing {
   const post = (request: Awaitable<unknown>) => {
-    const { wish } = request;
-    if (wish.kind !== "call") throw new SynodError("badDefinition", `${self}: \`post\` takes a call`);
-    settled([request]);
-    send(wish.to, wish.message);
+    const call = Awaitable.withdraw(request);
+    if (call === undefined) throw new SynodError("badDefinition", `${self}: \`post\` takes a call`);
+    send(call.to, call.message);
   };
   return { self, index, post, record, reached, ...(warn && { warn }) };
 }
@@ -136,4 +138,16 @@ function requireNames(process: string, parts: readonly object[]): void {
   throw new SynodError("badDefinition", `the process ${process} has ${twice} ${why}`, {
     hint: "Give it another name.",
   });
+}
+
+/** Throws SYN006 for sequential code that cannot be replayed. */
+function requireFunctions(process: string, codes: Readonly<Record<string, unknown>>): void {
+  for (const [name, code] of Object.entries(codes)) {
+    if (typeof code !== "function")
+      throw new SynodError("badDefinition", `${name} of the process ${process} is ${typeof code}, not a function`);
+    if (types.isAsyncFunction(code))
+      throw new SynodError("badDefinition", `${name} of the process ${process} is a native \`async\` function`, {
+        hint: "Export it from another module, and read that module with `load` instead of importing it.",
+      });
+  }
 }

@@ -1,61 +1,54 @@
-/** Embeds sequential code in a node: lists its pending steps, resumes it, and restarts it after a crash. */
+/** Embeds sequential code in a node: starts its flows, resumes them, and restarts them after a crash. */
+import { types } from "node:util";
+import { type Answer, type Context, canonicalText, type Delivery, type Incident, type NodeDefinition } from "synod";
+import { type Doing, here, type Scope, type Waiting } from "./flows.ts";
+import { accessed, effectOf } from "./here.ts";
 import {
-  type Address,
-  type Answer,
-  type Context,
-  canonicalText,
-  type Delivery,
-  type NodeDefinition,
-  type Pending,
-  sameValue,
-} from "synod";
-import { Awaitable, type Doing, type Flow, type Request, requestOf, type Scope } from "./flows.ts";
-import {
-  advance,
+  ANSWER,
+  addLost,
   connectionsOf,
-  type Env,
-  type Frame,
   freeName,
-  giveUp,
   type Lost,
-  PART,
-  reopened,
-  type Wait,
-  waitsOf,
-} from "./frames.ts";
-import { copied, type Outcome, withFields } from "./outcome.ts";
+  type Memory,
+  movedTo,
+  type Progress,
+  type Root,
+  Roots,
+  type Running,
+  remainsOf,
+  type Step,
+} from "./memory.ts";
+import { CONNECTION_LOST, copied, type Outcome, type Request, requestOf, withFields } from "./outcome.ts";
+import { type Entry, isInside, SERIAL } from "./replay/history.ts";
+import { cutOf, type Origin, Positions, type Vertex } from "./replay/positions.ts";
+import type { Access, Wait } from "./replay/run.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: each flow declares its own request type
-type Code = (scope: Scope<any>, request: any) => Flow<unknown>;
+type Code = (scope: Scope<any>, request: any) => Waiting<unknown>;
 
 /** The sequential code of a process, keyed by name. */
 export type Codes = Readonly<Record<"flows" | "loops" | "once", Readonly<Record<string, Code>>>>;
 
-/** The type of the message in which a flow answers its caller. */
-export const ANSWER = "answer";
-
-/** A running flow, with the request that started it. */
-interface Root extends Frame {
-  flow: string;
-  request?: object;
-  /** The caller waiting for the flow's answer. */
-  caller?: { to: Address; connection: string };
-  /** Set while a loop has awaited nothing but `here`. If it finishes that way, it rests until the state changes. */
-  isIdle?: boolean;
-  rests?: boolean;
-}
-
-interface Memory {
-  flows: Record<string, Root>;
-  lost: Lost[];
+export interface Settings {
+  readonly codes: Codes;
+  /** How often a flow may get the same outcome again before it reaches the bound `retries`. */
+  readonly maxRetries: number | undefined;
+  doingOf(context: Context<Request>): Doing;
 }
 
 type Node = NodeDefinition<object, Request>;
 
+const RETRIES = "retries";
+/** The default of `maxRetries`. A generator could always await 50 results, so it keeps that allowance. */
+const MAX_RETRIES = { async: 10, generator: 50 };
+/** The fields of `Memory`. */
+const FIELDS = ["flows", "lost", "flows with ids"];
+
 /** Extends a node with sequential code. */
-export function sequenceOf(node: Node, codes: Codes, doingOf: (context: Context<Request>) => Doing): Node {
-  const sequence = new Sequence(node.durable ?? [], codes, doingOf);
+export function sequenceOf(node: Node, settings: Settings): Node {
   const { durable, on } = node;
+  const { codes } = settings;
+  const sequence = new Sequence(durable ?? [], settings);
   const isField = (name: string) => !Object.values(codes).some((code) => name in code);
   const flows = Object.keys(codes.flows).map((flow) => [
     flow,
@@ -64,8 +57,8 @@ export function sequenceOf(node: Node, codes: Codes, doingOf: (context: Context<
   ]);
   return {
     ...node,
-    initial: (index) => withFields(node.name, node.initial(index), { flows: {}, lost: [] }),
-    start: (self, context) => sequence.begin(self as Memory, context, []),
+    initial: (index) => withFields(node.name, node.initial(index), { flows: {}, lost: [], "flows with ids": 0 }),
+    start: (self, context) => sequence.start(self as Memory, context),
     on: {
       ...on,
       ...Object.fromEntries(flows),
@@ -73,87 +66,84 @@ export function sequenceOf(node: Node, codes: Codes, doingOf: (context: Context<
         sequence.answered(self as Memory, requestOf(message) as Outcome, context),
     },
     optional: [...(node.optional ?? []), ANSWER],
-    hidden: [...(node.hidden ?? []), "flows", "lost"],
+    hidden: [...(node.hidden ?? []), ...FIELDS],
     sequential: {
-      pending: (self) => pendingIn(self as Memory),
+      pending: (self) => sequence.roots.stepsIn(self as Memory).map(({ pending }) => pending),
       resume: (self, key, answer, context) => sequence.resume(self as Memory, key, answer, context),
+      notify: (self, key, incident, context) => sequence.notify(self as Memory, key, incident, context),
+      bounds: { [RETRIES]: sequence.maxRetries },
     },
     ...(durable && {
-      durable: [...durable.filter(isField), "flows", "lost"] as never,
+      durable: [...durable.filter(isField), ...FIELDS] as never,
       restart: (self, context) => sequence.restart(self as Memory, context),
     }),
   };
 }
 
-const LATE = "late ";
-const LAST = "last ";
-
-/** Returns the pending steps of a process's flows and of its abandoned connections. */
-function pendingIn({ flows, lost }: Memory): Pending[] {
-  return [
-    ...Object.entries(flows).flatMap(([key, root]): Pending[] => {
-      const { flow, caller, rests, ended } = root;
-      if (rests) return [{ key, kind: "act", name: key, flow }];
-      if (ended && caller) return [{ key, ...caller, message: { type: ANSWER, ...ended } }];
-      return waitsOf(root, key).flatMap(([path, wait]) => stepOf(wait, path, flow));
-    }),
-    ...lost.flatMap(({ name, late, last }): Pending[] => [
-      ...(late ? [{ key: `${LATE}${name}`, connection: name, ...late, isLate: true }] : []),
-      ...(last ? [{ key: `${LAST}${name}`, connection: name, ...last }] : []),
-    ]),
-  ];
-}
-
-function stepOf(wait: Wait, key: string, flow: string): Pending[] {
-  const { connection, to, message, isBegun, sleeps, received } = wait;
-  if (isBegun && !received) return [];
-  if (sleeps) return [{ key, kind: "timeout", name: `time passes [${key}]`, flow }];
-  if (received || !connection || !to || !message) return [{ key, kind: "act", name: key, flow }];
-  return [{ key, connection, to, message }];
-}
-
-const begunAnew = (flow: string): Root => ({ flow, done: [], isIdle: true });
-
-/** Describes how a flow is being resumed. */
-type Going = Pick<Env, "isOwn" | "isAnew" | "path" | "outcome">;
+const newRoot = (flow: string, caller?: Root["caller"]): Root => ({ flow, calls: {}, connections: {}, caller });
 
 class Sequence {
+  readonly roots = new Roots((flow) => this.positions.get(flow) as Positions);
+  readonly maxRetries: number;
   private readonly durable: readonly string[];
   private readonly codes: Codes;
-  private readonly doingOf: (context: Context<Request>) => Doing;
+  private readonly doingOf: Settings["doingOf"];
+  private readonly positions = new Map<string, Positions>();
 
-  constructor(durable: readonly string[], codes: Codes, doingOf: (context: Context<Request>) => Doing) {
+  constructor(durable: readonly string[], { codes, maxRetries, doingOf }: Settings) {
     this.durable = durable;
     this.codes = codes;
     this.doingOf = doingOf;
+    const all = Object.values(codes).flatMap((each) => Object.entries(each));
+    for (const [flow, code] of all) {
+      const beginningOf = ({ self, index, request }: Origin) => ({
+        self,
+        what: `${self}: ${flow}`,
+        start: () => code({ index, here }, copied(request)),
+      });
+      this.positions.set(flow, new Positions(beginningOf, types.isGeneratorFunction(code)));
+    }
+    const hasGenerator = all.some(([, code]) => types.isGeneratorFunction(code));
+    this.maxRetries = maxRetries ?? MAX_RETRIES[hasGenerator ? "generator" : "async"];
+  }
+
+  start(self: Memory, context: Context<Request>): void {
+    // Something that the code reads may have changed since an earlier search.
+    for (const positions of this.positions.values()) positions.forget();
+    this.beginAll(self, context, []);
   }
 
   /** Starts the `loops` and `once` code. */
-  begin(self: Memory, context: Context<Request>, survivors: readonly string[]): void {
+  private beginAll(self: Memory, context: Context<Request>, survivors: readonly string[]): void {
     for (const flow of [...Object.keys(this.codes.loops), ...Object.keys(this.codes.once)])
-      if (!survivors.includes(flow)) this.run(self, context, flow, begunAnew(flow), { isOwn: true });
+      if (!survivors.includes(flow)) this.begin(self, context, flow, newRoot(flow));
+  }
+
+  private begin(self: Memory, context: Context<Request>, key: string, root: Root, request: object = {}): Root {
+    const vertex = this.roots.positionsOf(root.flow).of({ self: context.self, index: context.index, request }, []);
+    return this.moveTo(self, context, key, root, vertex);
   }
 
   /** Starts a flow for a request, and answers immediately if the flow finishes without waiting. */
   serve(self: Memory, flow: string, request: object, context: Delivery<Request>): void {
     const { from, call } = context;
     const values = Object.values(request).map((each) => (typeof each === "string" ? each : canonicalText(each)));
-    const name = [...(call ? [from] : []), flow, ...values].join(" ").replaceAll(PART, ":");
+    // A slash in a name would read as a branch.
+    const name = [...(call ? [from] : []), flow, ...values].join(" ").replaceAll("/", ":");
     const key = freeName((each) => each in self.flows, name);
     const caller = call && { to: from, connection: call.connection };
-    this.run(self, context, key, { flow, request, done: [], ...(caller && { caller }) }, { isOwn: true });
-    const ended = self.flows[key]?.ended;
-    if (ended) delete self.flows[key];
-    call?.answer(ended ? copied(ended) : { follows: true });
+    const root = this.begin(self, context, key, newRoot(flow, caller), request);
+    if (root.answer) this.roots.write(self, key, { ...root, caller: undefined, answer: undefined });
+    call?.answer(root.answer ?? { follows: true });
   }
 
   /** Receives the answer from a flow in another process. */
   answered(self: Memory, outcome: Outcome, context: Delivery<Request>): void {
     const connection = context.call?.connection;
-    for (const [key, root] of Object.entries(self.flows))
-      for (const [path, wait] of waitsOf(root, key))
-        if (wait.isBegun && wait.connection === connection) {
-          this.receive(self, context, key, path, outcome);
+    for (const running of this.roots.runningIn(self))
+      for (const [id, progress] of Object.entries(running.root.calls))
+        if (progress.isBegun && progress.connection === connection) {
+          this.receive(self, context, running, id, outcome);
           return;
         }
     const left = self.lost.findIndex(({ name }) => name === connection);
@@ -161,80 +151,159 @@ class Sequence {
   }
 
   /** Takes one of the pending steps. */
-  resume(self: Memory, path: string, answer: Answer | undefined, context: Context<Request>): void {
-    const left = self.lost.findIndex(({ name }) => path === `${LATE}${name}` || path === `${LAST}${name}`);
-    if (left >= 0) {
-      const { last } = self.lost[left] as Lost;
-      const isWanted = path.startsWith(LATE) && (last !== undefined || "follows" in (answer ?? {}));
-      if (isWanted) delete self.lost[left]?.late;
-      else self.lost.splice(left, 1);
-      return;
-    }
-    const key = Object.keys(self.flows).find((each) => path === each || path.startsWith(`${each}${PART}`)) ?? path;
-    const root = self.flows[key] as Root;
-    const wait = waitsOf(root, key).find(([each]) => each === path)?.[1];
-    if (root.ended) delete self.flows[key];
-    else if (answer === undefined) {
-      // A call abandoned by the timeout may still take effect first, so the state is read in a separate step.
-      this.run(self, context, key, root, { isOwn: !wait?.sleeps, path, outcome: wait?.received });
-    } else if (wait !== undefined && "follows" in answer) wait.isBegun = true;
-    else this.receive(self, context, key, path, answer as Outcome);
+  resume(self: Memory, key: string, answer: Answer | undefined, context: Context<Request>): void {
+    const step = this.stepAt(self, key, answer !== undefined);
+    if (step.kind === "answer") {
+      const { running } = step;
+      this.roots.write(self, running.key, { ...running.root, caller: undefined, answer: undefined });
+    } else if (step.kind !== "wait") {
+      const lost = self.lost[step.place] as Lost;
+      const isWanted = step.kind === "late" && (lost.last !== undefined || "follows" in (answer ?? {}));
+      if (!isWanted) self.lost.splice(step.place, 1);
+      else self.lost[step.place] = { name: lost.name, ...(lost.last && { last: lost.last }) };
+    } else if (answer === undefined) this.takeOwnStep(self, context, step.running, step.wait);
+    else if ("follows" in answer) this.note(self, step.running, step.wait.id, { isBegun: true });
+    else this.receive(self, context, step.running, step.wait.id, answer as Outcome);
   }
 
-  /** Recovers from a crash. Durable flows retry their pending calls, and all other code restarts. */
+  /** Reacts to something other than an answer happening to a call. Changing nothing declines a fault. */
+  notify(self: Memory, key: string, incident: Incident, context: Context<Request>): void {
+    const step = this.stepAt(self, key, true);
+    if (step.kind === "late") {
+      const lost = self.lost[step.place] as Lost;
+      if (lost.last === undefined && incident === "queued") lost.isQueued = true;
+      if (lost.last === undefined && incident === "dropped") self.lost.splice(step.place, 1);
+    }
+    if (step.kind !== "wait" || step.wait.kind !== "call") return;
+    const { running, wait } = step;
+    const { root, vertex } = running;
+    if (incident === "queued") {
+      this.note(self, running, wait.id, { isQueued: true });
+      return;
+    }
+    const positions = this.roots.positionsOf(root.flow);
+    if (incident === "crashed" && (root.calls[wait.id]?.isQueued || !positions.handlesLoss(vertex as Vertex, wait.id)))
+      return;
+    const broken = wait.connection ?? wait.id;
+    addLost(
+      self,
+      remainsOf(running, (id) => id === broken, incident === "disconnected"),
+    );
+    const { [broken]: _, ...connections } = root.connections;
+    this.advance(self, context, { ...running, root: { ...root, connections } }, cutOf(wait.id));
+  }
+
+  /** Recovers from a crash. Durable flows repeat their open calls and transactions, and all other code restarts. */
   restart(self: Memory, context: Context<Request>): void {
-    const roots = Object.entries(copied(self.flows)).sort(([one], [other]) => (one < other ? -1 : 1));
+    const interrupted = this.roots.runningIn(self);
     self.flows = {};
-    for (const [, root] of roots) giveUp(self.lost, root);
-    for (const [key, root] of roots) {
-      const { flow, caller, ended, rests } = root;
+    addLost(
+      self,
+      interrupted.flatMap((running) => remainsOf(running, () => true, true)),
+    );
+    for (const { key, root, vertex } of interrupted) {
+      const { flow, caller, answer } = root;
       if (!this.durable.includes(flow)) {
-        const message = { type: ANSWER, failed: "connection lost" };
+        const message = { type: ANSWER, failed: CONNECTION_LOST };
         const name = freeName((each) => self.lost.some((other) => other.name === each), `end of ${key}`);
         if (caller) self.lost.push({ name, last: { ...caller, message } });
-      } else if (ended || rests) self.flows[key] = root;
-      else this.run(self, context, key, reopened(root), { isOwn: false, isAnew: true });
+      } else if (vertex === undefined || root.hasEnded)
+        this.roots.write(self, key, { ...newRoot(flow, caller), answer, hasEnded: true });
+      else this.moveTo(self, context, key, newRoot(flow, caller), this.reopened(flow, vertex));
     }
-    this.begin(self, context, this.durable);
+    this.beginAll(self, context, this.durable);
+  }
+
+  /** Returns the position from which a durable flow goes on. It does not repeat the calls that it had abandoned. */
+  private reopened(flow: string, crashed: Vertex): Vertex {
+    const positions = this.roots.positionsOf(flow);
+    const [abandoned] = crashed.abandoned;
+    if (abandoned !== undefined) return this.reopened(flow, positions.after(crashed, cutOf(abandoned)));
+    const { origin, history, connections } = crashed;
+    const kept = history.filter(([id]) => !connections.some((connection) => isInside(id, connection.id)));
+    return positions.of(origin, kept);
+  }
+
+  private stepAt(self: Memory, key: string, isCall: boolean): Step {
+    return this.roots.stepsIn(self).find(({ pending }) => pending.key === key && "to" in pending === isCall) as Step;
+  }
+
+  private note(self: Memory, { key, root }: Running, id: string, news: Partial<Progress>): void {
+    const progress = { ...(root.calls[id] as Progress), ...news };
+    this.roots.write(self, key, { ...root, calls: { ...root.calls, [id]: progress } });
   }
 
   /** Delivers an answer to a flow. A durable flow resumes in a later step, so a crash in between loses the answer. */
-  private receive(self: Memory, context: Context<Request>, key: string, path: string, outcome: Outcome): void {
-    const root = self.flows[key] as Root;
-    const wait = waitsOf(root, key).find(([each]) => each === path)?.[1];
-    if (wait && this.durable.includes(root.flow)) wait.received = outcome;
-    else this.run(self, context, key, root, { isOwn: false, path, outcome });
+  private receive(self: Memory, context: Context<Request>, running: Running, id: string, outcome: Outcome): void {
+    const isRecorded = this.durable.includes(running.root.flow) && !running.vertex?.abandoned.has(id);
+    if (isRecorded) this.note(self, running, id, { received: outcome });
+    else this.advance(self, context, running, [id, outcome]);
   }
 
-  /** Runs a flow until it waits again or finishes. */
-  private run(self: Memory, context: Context<Request>, key: string, from: Root, going: Going): void {
-    const root = copied(from);
-    const { flow, request = {}, caller } = root;
-    const wait = waitsOf(root, key).find(([path]) => path === going.path)?.[1];
-    if (wait?.to || wait?.sleeps) delete root.isIdle;
-    delete root.rests;
+  /** Fires a timer, records the answer to a durable flow's call, or runs a callback of `here`. */
+  private takeOwnStep(self: Memory, context: Context<Request>, running: Running, wait: Wait): void {
+    const { root, vertex } = running;
+    if (wait.kind !== "here") {
+      this.advance(self, context, running, [wait.id, root.calls[wait.id]?.received ?? {}]);
+      return;
+    }
+    const what = `${context.self}: ${root.flow}`;
+    const doing = this.doingOf(context);
+    const state = copied(Object.fromEntries(Object.entries(self).filter(([name]) => !FIELDS.includes(name))));
+    const entry: Entry = [wait.id, accessed(what, wait.access, self, doing)];
+    const rehearse = (access: Access) => effectOf(what, access, state, doing);
+    this.roots.positionsOf(root.flow).rehearse(vertex as Vertex, entry, canonicalText(state), rehearse);
+    this.advance(self, context, running, entry);
+  }
+
+  /** Gives a flow the outcome of something that it waits for, and restarts it if it is a loop that ends. */
+  private advance(self: Memory, context: Context<Request>, { key, root, vertex }: Running, entry: Entry): void {
+    const { flow } = root;
+    const { [entry[0]]: _, ...calls } = root.calls;
+    const next = this.roots.positionsOf(flow).after(vertex as Vertex, entry);
+    const moved = this.moveTo(self, context, key, { ...root, calls }, next);
+    if (root.hasEnded || !moved.hasEnded || !(flow in this.codes.loops)) return;
+    // Code that the finished iteration has left running gives up its name.
     delete self.flows[key];
-    const { lost, flows } = self;
-    const isTaken = (name: string) =>
-      lost.some((each) => each.name === name) ||
-      [root, ...Object.values(flows)].some((each) => connectionsOf(each).includes(name));
-    const env: Env = { self, doing: this.doingOf(context), lost, isTaken, ...going };
-    const { flows: served, loops, once } = this.codes;
-    const code = (served[flow] ?? loops[flow] ?? once[flow]) as Code;
-    const scope: Scope<object> = {
-      index: context.index,
-      here: (run) => new Awaitable({ kind: "here", run: run as never }),
-    };
-    advance(env, key, root, () => code(scope, request));
-    const { ended } = root;
-    // Do not warn about failures that the code throws itself, or about loops, which simply restart.
-    if (!caller && !loops[flow] && ended && "failed" in ended && sameValue(root.done.at(-1), ended))
-      context.warn?.(
-        `${context.self.replace(/ \d+$/, "")}: ${flow} ends with the failure "${ended.failed}", which it does not catch`,
-      );
-    if (root.ended === undefined) flows[key] = root;
-    else if (caller) flows[key] = { flow, done: [], ended: root.ended, caller };
-    else if (loops[flow] && root.isIdle) flows[key] = { ...begunAnew(flow), rests: true };
-    else if (loops[flow]) this.run(self, context, key, begunAnew(flow), { isOwn: going.isOwn });
+    this.roots.write(
+      self,
+      freeName((each) => each in self.flows, `rest of ${key}`),
+      moved,
+    );
+    this.begin(self, context, key, newRoot(flow));
+  }
+
+  /** Stores a flow at a new position, and returns it. */
+  private moveTo(self: Memory, context: Context<Request>, key: string, root: Root, reached: Vertex): Root {
+    const vertex = this.withSerial(self, root.flow, reached);
+    if (vertex.repeats > this.maxRetries) context.reached(RETRIES);
+    const others = this.roots.runningIn(self).filter((running) => running.key !== key);
+    const taken = [...self.lost.map(({ name }) => name), ...others.flatMap((running) => connectionsOf(running.root))];
+    let moved = movedTo(key, root, vertex, taken);
+    const { ended } = vertex;
+    if (ended !== undefined && !root.hasEnded) {
+      if (root.caller === undefined) this.warnOfFailure(context, root.flow, vertex);
+      else canonicalText(ended, { up: null, key: `${context.self}: ${root.flow}: answer`, depth: 0 });
+      moved = { ...moved, hasEnded: true, answer: root.caller && copied(ended) };
+    }
+    this.roots.write(self, key, moved);
+    return moved;
+  }
+
+  /** Gives a flow a number of its own when it first generates an id. */
+  private withSerial(self: Memory, flow: string, vertex: Vertex): Vertex {
+    if (!vertex.usesIds || vertex.history.some(([id]) => id === SERIAL)) return vertex;
+    self["flows with ids"] += 1;
+    return this.roots.positionsOf(flow).after(vertex, [SERIAL, { ok: self["flows with ids"] }]);
+  }
+
+  /** Warns of an error that nobody sees. A `Failure` that the code throws itself, or that restarts a loop, is none. */
+  private warnOfFailure(context: Context<Request>, flow: string, { ended, history, hasThrownError }: Vertex): void {
+    if (ended === undefined || !("failed" in ended)) return;
+    const { failed } = ended;
+    const isReceived = failed === "timeout" || history.some(([, each]) => "failed" in each && each.failed === failed);
+    const role = context.self.replace(/ \d+$/, "");
+    if (hasThrownError || (isReceived && !(flow in this.codes.loops)))
+      context.warn?.(`${role}: ${flow} ends with the failure "${failed}", which it does not catch`);
   }
 }

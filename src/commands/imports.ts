@@ -2,6 +2,7 @@
  * Records the import graph as Node and tsx resolve it. The `onImport` hook of tsx is not sufficient, because it reports
  * neither the importer nor `require` calls.
  */
+import { subscribe } from "node:diagnostics_channel";
 import Module, { createRequire, type ResolveFnOutput, type ResolveHookContext } from "node:module";
 import { fileURLToPath } from "node:url";
 import { isModuleNamespaceObject } from "node:util/types";
@@ -40,6 +41,10 @@ export function recordImports(): () => Imports {
     add(importer, imported);
     // An ES module that is loaded by `require` bypasses the hooks of the loader thread.
     if (registerHooks === undefined && isModuleNamespaceObject(exports)) opaque.add(imported);
+  });
+  // Some files are read by a bundler, as in `load` of `synod/services`, which announces them here.
+  subscribe("synod:loaded files", (files) => {
+    for (const file of files as readonly string[]) add(undefined, file);
   });
   return () => {
     flush();

@@ -43,7 +43,9 @@ const PROTOCOL = {
 const SERVICE = {
   models: "./services/tickets.ts",
   files: {
-    "services/tickets.ts": "a service: an API, workers, a queue and a database",
+    "services/shop.ts": "the code of a service, which does not know Synod",
+    "services/flows.ts": "its dependencies, modelled by a queue and a database",
+    "services/tickets.ts": "the model: processes, faults and properties",
     "services/tickets.test.ts": "the same check as a Vitest test",
     ...SETTINGS,
   },

@@ -1,58 +1,23 @@
-/** A ticket service with one bug for you to find. Use this as a starting point for your own service. */
+/** A model of the ticket shop in shop.ts, which has one bug for you to find. Start your own model from this one. */
 import { actorSystem, always, bag, defineModel, eventually, integer, sometimes, violation } from "synod";
-import { at, defineProcess, defineQueue, defineStore, storeAt } from "synod/services";
+import { defineProcess, defineQueue, defineStore, load } from "synod/services";
+import type { Tables } from "./flows.js";
+
+// `load` takes the place of `import` for a module that has `async` functions.
+const flows = load<typeof import("./flows.js")>(new URL("./flows.ts", import.meta.url));
 
 const SEATS = 1;
-
-interface Tables {
-  readonly concerts: { readonly id: number; readonly left: number };
-  /** A ticket's id is its order number. */
-  readonly tickets: { readonly id: number };
-}
 
 const store = defineStore<Tables>({ rows: { concerts: [{ id: 0, left: SEATS }] } });
 const jobs = defineQueue<{ order: number }>();
 
-// Typed clients for the other processes. A call such as `queue.receive()` takes its types from the handler.
-const db = storeAt<Tables>("db 0");
-const queue = at<typeof jobs>("queue 0");
+/** The API handles several requests at once. */
+const api = defineProcess({ name: "api", flows: { buy: flows.buy } });
 
-/** The API enqueues orders for the workers. */
-const api = defineProcess({
-  name: "api",
-  flows: {
-    *buy(_, { order }: { order: number }) {
-      yield* queue.send({ body: { order } });
-      return "thank you";
-    },
-  },
-});
+/** A worker takes one job after another. It may crash, and no field survives that. */
+const worker = defineProcess({ name: "worker", durable: [], loops: { work: flows.work } });
 
-const worker = defineProcess({
-  name: "worker",
-  // No field survives a crash.
-  durable: [],
-  loops: {
-    *work() {
-      const { id, body } = yield* queue.receive();
-      const [concert] = yield* db.select("concerts");
-      if (concert && concert.left > 0) {
-        yield* db.update("concerts", { set: { left: concert.left - 1 } });
-        yield* db.insert("tickets", { id: body.order });
-      }
-      yield* queue.delete({ id });
-    },
-  },
-});
-
-const customer = defineProcess({
-  name: "customer",
-  once: {
-    *visit({ index }) {
-      yield* at<typeof api>("api 0").buy({ order: index });
-    },
-  },
-});
+const customer = defineProcess({ name: "customer", once: { visit: flows.visit } });
 
 const systemOf = (crashes: number) =>
   actorSystem({

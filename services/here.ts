@@ -1,0 +1,41 @@
+/** The step in which a flow reads or updates the state of its process. */
+import { canonicalText, SynodError } from "synod";
+import type { Doing } from "./flows.ts";
+import { copied, type Outcome, outcomeOf } from "./outcome.ts";
+import { Awaitable, settled } from "./replay/awaitable.ts";
+import { withLoop } from "./replay/event-loop.ts";
+import type { Access } from "./replay/run.ts";
+import { withSourceStack } from "./replay/stack.ts";
+
+/** Runs a callback of `here` on a state, through a proxy that is revoked afterwards. */
+export function accessed(what: string, access: Access, self: object, doing: Doing): Outcome {
+  const { proxy, revoke } = Proxy.revocable(self, {});
+  const run = () => {
+    settled();
+    const returned = access(proxy as never, doing as never);
+    if (typeof (returned as Partial<PromiseLike<unknown>> | undefined)?.then === "function")
+      throw new SynodError("badDefinition", `${what} waits inside \`here\``, { hint: CANNOT_WAIT });
+    Awaitable.requireAwaited(what, CANNOT_WAIT);
+    return copied(returned);
+  };
+  try {
+    const outcome = withLoop(undefined, () => outcomeOf(run, what));
+    canonicalText(outcome, { up: null, key: `${what}: result of \`here\``, depth: 0 });
+    return outcome;
+  } catch (thrown) {
+    throw withSourceStack(thrown);
+  } finally {
+    revoke();
+  }
+}
+
+const CANNOT_WAIT = "The callback is one atomic step. Send the request with `post`, or make the call after `here`.";
+
+/** Runs a callback of `here` on a copy of a state, and returns a string that stands for all that it did. */
+export function effectOf(what: string, access: Access, state: object, { self, index }: Doing): string {
+  const deeds: unknown[] = [];
+  const note = (deed: unknown) => void deeds.push(copied(deed));
+  const doing = { self, index, post: (call: unknown) => note(Awaitable.withdraw(call)), record: note, reached: note };
+  const copy = copied(state);
+  return canonicalText([accessed(what, access, copy, doing), copy, deeds]);
+}

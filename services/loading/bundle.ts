@@ -1,0 +1,104 @@
+/** Bundles a module and all that it imports into one function, in which `async` functions are generators. */
+import { createRequire, SourceMap } from "node:module";
+import { dirname, resolve } from "node:path";
+import { compileFunction } from "node:vm";
+import type * as Esbuild from "esbuild";
+import { SynodError } from "synod";
+import { bundles, type Mapped, placeText } from "../replay/stack.ts";
+import { instrumented } from "./instrument.ts";
+
+export interface Bundle extends Mapped {
+  /** Runs the modules. `globals` must have a value for each name that the bundle was compiled with. */
+  evaluate(globals: Readonly<Record<string, unknown>>): void;
+  /** The paths of the bundled files. */
+  readonly files: readonly string[];
+  /** The modules that were left out and that some file imports. Files have absolute paths. */
+  readonly externals: readonly string[];
+}
+
+export const SYNOD = /^synod(?:\/|$)/;
+
+/** Returns the name of a package as it is, and a relative path as an absolute one. */
+export const moduleAt = (folder: string, specifier: string): string =>
+  specifier.startsWith(".") ? resolve(folder, specifier) : specifier;
+
+/** The syntax that would use native promises, or that gives an error no name by which it could be examined. */
+const UNSUPPORTED = [
+  "async-await",
+  "async-generator",
+  "for-await",
+  "dynamic-import",
+  "using",
+  "optional-catch-binding",
+];
+
+/** Bundles the module at `path`, except for the `replaced` modules. `globals` are the global names that it shadows. */
+export function bundleOf(path: string, replaced: readonly string[], globals: readonly string[]): Bundle {
+  const folder = dirname(path);
+  const { outputFiles, metafile } = built(path, replaced);
+  const [map = "", code = ""] = [".map", ".cjs"].map(
+    (end) => outputFiles.find((file) => file.path.endsWith(end))?.text,
+  );
+  const inputs = Object.entries(metafile.inputs).map(([file, { imports }]) => ({
+    file: resolve(folder, file),
+    imports,
+  }));
+  const models = inputs.filter(({ imports }) => imports.some((each) => SYNOD.test(each.path))).map(({ file }) => file);
+  const mapped: Mapped = { sourceOf: sourcesIn(map, folder), isModel: (file) => models.includes(file) };
+  const filename = `${path}.bundle`;
+  bundles.set(filename, mapped);
+  const run = compileFunction(instrumented(code, mapped), [...globals], { filename });
+  const imports = Object.values(metafile.outputs).flatMap((output) => output.imports);
+  return {
+    ...mapped,
+    evaluate: (values) => run(...globals.map((name) => values[name])),
+    files: inputs.map(({ file }) => file),
+    externals: imports.map((each) => moduleAt(folder, each.path)),
+  };
+}
+
+function built(path: string, replaced: readonly string[]) {
+  // Loaded on demand, so that programs that load no module do not pay for it.
+  const { buildSync } = createRequire(import.meta.url)("esbuild") as typeof Esbuild;
+  try {
+    return buildSync({
+      entryPoints: [path],
+      absWorkingDir: dirname(path),
+      outfile: `${path}.cjs`,
+      write: false,
+      metafile: true,
+      bundle: true,
+      platform: "node",
+      format: "cjs",
+      target: `node${process.versions.node}`,
+      supported: Object.fromEntries(UNSUPPORTED.map((feature) => [feature, false])),
+      external: ["synod", ...replaced],
+      define: { "import.meta": "$importMeta" },
+      keepNames: true,
+      sourcemap: "external",
+      sourcesContent: false,
+      logLevel: "silent",
+    });
+  } catch (failure) {
+    const [first] = (failure as Partial<Esbuild.BuildFailure>).errors ?? [];
+    if (first === undefined) throw failure;
+    const { text, location } = first;
+    const where = location && placeText({ ...location, file: resolve(dirname(path), location.file) });
+    throw new SynodError("badDefinition", `cannot load ${where ?? path}: ${text}`, {
+      hint: "A loaded module cannot use top-level `await`. To leave out a module that it imports, use `replace`.",
+    });
+  }
+}
+
+/** Returns a function that looks up a one-based position in a source map. */
+function sourcesIn(text: string, folder: string): Mapped["sourceOf"] {
+  let map: SourceMap | undefined;
+  return (line, column) => {
+    map ??= new SourceMap(JSON.parse(text));
+    const entry = map.findEntry(line - 1, column - 1);
+    if (!("originalSource" in entry)) return undefined;
+    const { originalSource, originalLine, originalColumn } = entry;
+    const file = resolve(folder, decodeURIComponent(originalSource));
+    return { file, line: originalLine + 1, column: originalColumn + 1 };
+  };
+}

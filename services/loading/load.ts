@@ -1,0 +1,161 @@
+/** Loads code that does not know Synod, so that its `async` functions can be flows. */
+import { channel } from "node:diagnostics_channel";
+import { isBuiltin } from "node:module";
+import { basename, dirname, isAbsolute } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { canonicalText, SynodError, sameValue } from "synod";
+import { all, at, call, connected, race, retrying, scope, sleep, within } from "../flows.ts";
+import { Failure, later } from "../outcome.ts";
+import { EventLoop, type Instance, refuse, runningLoop } from "../replay/event-loop.ts";
+import { storeAt } from "../store/client.ts";
+import { type Bundle, bundleOf, moduleAt, SYNOD } from "./bundle.ts";
+import { forwarded } from "./exports.ts";
+import type { Variable } from "./instrument.ts";
+import { type LoadOptions, validOptions } from "./options.ts";
+import { globalObjectOf, type Platform, platformOf } from "./platform.ts";
+import { areSame, contentsOf } from "./variables.ts";
+
+/**
+ * Returns the exports of a module, as in `load<typeof import("./shop.ts")>(new URL("./shop.ts", import.meta.url))`.
+ * Its functions can be called only by flows. The module is evaluated anew for each replay, with everything it imports.
+ */
+export function load<Module extends object>(location: URL | string, options: LoadOptions = {}): Module {
+  const module = new LoadedModule(pathOf(location), validOptions(options));
+  const resolve = () => {
+    const loop = runningLoop();
+    return loop && ([module.instanceIn(loop).exports] as const);
+  };
+  return forwarded(module.name, module.sample.exports, resolve) as Module;
+}
+
+function pathOf(location: URL | string): string {
+  const text = String(location);
+  if (text.startsWith("file:")) return fileURLToPath(text);
+  if (isAbsolute(text)) return text;
+  throw new SynodError("badDefinition", `load takes a file URL or an absolute path, not ${text}`, {
+    hint: `Write \`new URL(${JSON.stringify(text)}, import.meta.url)\`.`,
+  });
+}
+
+/** What a loaded module may import from Synod. Processes and properties are defined once, so they belong elsewhere. */
+const FOR_FLOWS = { all, at, call, connected, Failure, later, race, retrying, scope, sleep, storeAt, within };
+const SYNOD_EXPORTS = { ...FOR_FLOWS, canonicalText, sameValue };
+
+const synodForFlows = new Proxy(SYNOD_EXPORTS, {
+  get: (known, name) =>
+    typeof name === "symbol" || name in known || name === "__esModule"
+      ? Reflect.get(known, name)
+      : refuse(`imports ${name} from Synod`, "Define processes and properties in the file that calls `load`."),
+});
+
+/** Tells `synod check --watch` which files have been read. */
+const loadedFiles = channel("synod:loaded files");
+
+/** The names that a bundle gets besides those of the platform. */
+const OWN_GLOBALS = [
+  ...["module", "exports", "require", "__filename", "__dirname", "$importMeta"],
+  ...["globalThis", "global", "$caught", "$variables"],
+];
+
+const SHARED =
+  "Other flows would not see the change. If they must, keep it in the process with `here`; if not, list it in `perFlow`.";
+
+interface ModuleInstance extends Instance {
+  readonly exports: object;
+}
+
+class LoadedModule {
+  readonly name: string;
+  /** An instance that no flow uses. */
+  readonly sample: ModuleInstance;
+  private readonly path: string;
+  private readonly perFlow: readonly string[];
+  private readonly platform: Platform;
+  private readonly bundle: Bundle;
+  /** The modules that are not bundled, by name or absolute path. */
+  private readonly modules: Map<string, unknown>;
+
+  constructor(path: string, { replace, perFlow, ...fixed }: ReturnType<typeof validOptions>) {
+    this.path = path;
+    this.name = basename(path);
+    this.perFlow = perFlow;
+    this.platform = platformOf(fixed);
+    this.modules = new Map(Object.entries(replace).map(([name, module]) => [this.nameOf(name), asModule(module)]));
+    const replaced = [...this.modules.keys()];
+    this.bundle = bundleOf(path, replaced, [...Object.keys(this.platform.globals), ...OWN_GLOBALS]);
+    loadedFiles.publish(this.bundle.files);
+    const imported = this.bundle.externals.map((each) => this.nameOf(each));
+    const unused = replaced.find((each) => !imported.includes(each));
+    if (unused !== undefined)
+      throw new SynodError("badDefinition", `\`replace\` names ${unused}, which ${this.name} does not import`, {
+        hint: "Give a package its name, and a file its path from the loaded module, with the real file extension.",
+      });
+    this.sample = this.evaluated(new Map());
+  }
+
+  private nameOf(specifier: string): string {
+    return isBuiltin(specifier) ? specifier.replace(/^node:/, "") : moduleAt(dirname(this.path), specifier);
+  }
+
+  /** Returns the instance that belongs to a replay. */
+  instanceIn({ instances }: EventLoop): ModuleInstance {
+    if (!instances.has(this)) instances.set(this, this.evaluated(instances));
+    return instances.get(this) as ModuleInstance;
+  }
+
+  private required(specifier: string): unknown {
+    if (SYNOD.test(specifier)) return synodForFlows;
+    const name = this.nameOf(specifier);
+    if (!this.modules.has(name) && !isBuiltin(specifier))
+      refuse(`requires ${specifier}, which could not be bundled`, "Import it by a constant name, or use `replace`.");
+    if (!this.modules.has(name)) this.modules.set(name, this.platform.builtIn(specifier));
+    return this.modules.get(name);
+  }
+
+  private evaluated(instances: EventLoop["instances"]): ModuleInstance {
+    const { path, perFlow } = this;
+    const module = { exports: {} };
+    const { global, added } = globalObjectOf(this.platform);
+    const variables: Variable[] = [["globalThis", this.name, () => added]];
+    const globals = {
+      ...this.platform.globals,
+      module,
+      exports: module.exports,
+      require: (specifier: string) => this.required(specifier),
+      __filename: path,
+      __dirname: dirname(path),
+      $importMeta: { url: pathToFileURL(path).href, filename: path, dirname: dirname(path) },
+      globalThis: global,
+      global,
+      $caught(thrown: unknown) {
+        const running = runningLoop();
+        if (running === undefined && thrown instanceof SynodError) throw thrown;
+        running?.examine(thrown);
+        running?.rethrowFatal();
+      },
+      $variables: (more: readonly Variable[]) => variables.push(...more),
+    };
+    // The import has an event loop of its own, so that its callbacks have run before any flow uses the module.
+    new EventLoop(this.name, instances).turn(() => this.bundle.evaluate(globals));
+    // The bundler adds a number to a name that several modules use.
+    const isPerFlow = (name: string) => perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, ""));
+    const watched = variables
+      .filter(([name]) => !isPerFlow(name))
+      .map(([name, place, read]) => ({ name, place, read, contents: contentsOf(read()) }));
+    return {
+      exports: module.exports,
+      isReusable: perFlow.length === 0,
+      verify(loop) {
+        const changed = watched.find(({ read, contents }) => !areSame(contents, contentsOf(read())));
+        if (changed === undefined) return;
+        loop.refuse(`changes the module variable ${changed.name}`, SHARED, ` (${changed.place})`);
+      },
+    };
+  }
+}
+
+/** Marks a replacement that has a default export as an ES module, so that `import name from` finds that export. */
+function asModule(replacement: object): object {
+  if (typeof replacement === "function" || !("default" in replacement)) return replacement;
+  return new Proxy(replacement, { get: (target, key) => key === "__esModule" || Reflect.get(target, key) });
+}

@@ -1,0 +1,174 @@
+/**
+ * The globals and built-in modules that loaded code sees. Whatever a replay could not repeat is either modelled or
+ * refused. This guards against oversights; it is not a security boundary.
+ */
+import { createRequire } from "node:module";
+import { types } from "node:util";
+import { currentLoop, refuse, runningLoop } from "../replay/event-loop.ts";
+import { ReplayedPromise } from "../replay/promise.ts";
+import { Run } from "../replay/run.ts";
+import { nextTick, queueMicrotask, timeoutSignal, timerPromises, timers } from "./timers.ts";
+
+/** The values that the user has chosen for the clock and for random numbers. */
+export interface Fixed {
+  readonly now?: number | undefined;
+  readonly random?: number | undefined;
+}
+
+type Members = Readonly<Record<PropertyKey, unknown>>;
+
+const HINTS = {
+  io: "Pass it in as a dependency that calls another process, or leave its module out with `replace`.",
+  clock: "If no decision depends on elapsed time, give `load` a fixed `now`. Otherwise get the time from a call.",
+  random: "If any value will do, give `load` a fixed `random`. Otherwise get the value from a call that uses `choose`.",
+  bytes: "Use `randomUUID` inside a flow, get the value from a call, or leave its module out with `replace`.",
+};
+
+/** Returns a stand-in for an object or function, which refuses to be called, as do all the functions in it. */
+function refused(name: string, real: unknown, hint = HINTS.io, allowed: Members = {}): unknown {
+  if (Object(real) !== real) return real;
+  const stop = () => refuse(`uses ${name}`, hint);
+  return new Proxy(real as object, {
+    apply: stop,
+    construct: stop,
+    get(target, key) {
+      if (Object.hasOwn(allowed, key)) return allowed[key];
+      const member: unknown = Reflect.get(target, key);
+      const { writable, configurable = true } = Object.getOwnPropertyDescriptor(target, key) ?? {};
+      const isInherent = typeof key === "symbol" || key === "prototype" || key in Object.prototype;
+      // A proxy must report a constant property as it is.
+      return isInherent || !(writable || configurable) ? member : refused(`${name}.${key}`, member, hint);
+    },
+    getOwnPropertyDescriptor: (target, key) => Object.getOwnPropertyDescriptor(target, key),
+  });
+}
+
+/** Returns a view of an object or function with some members replaced. */
+function withMembers<T extends object>(real: T, members: Members, handler: ProxyHandler<T> = {}): T {
+  const get = (target: T, key: PropertyKey) => (Object.hasOwn(members, key) ? members[key] : Reflect.get(target, key));
+  return new Proxy(real, { get, ...handler });
+}
+
+const pick = (real: object, names: readonly string[]) =>
+  Object.fromEntries(names.map((name) => [name, Reflect.get(real, name)]));
+
+function randomUUID(): string {
+  const run = runningLoop();
+  if (run instanceof Run) return run.generateId();
+  return refuse("generates an id outside a flow", "Generate it in a flow, or pass it in.");
+}
+
+/** Stands in for the class of `node:async_hooks`. */
+class AsyncLocalStorage {
+  getStore(): unknown {
+    return runningLoop()?.context.get(this);
+  }
+
+  run(store: unknown, callback: (...given: unknown[]) => unknown, ...given: unknown[]): unknown {
+    return currentLoop().withValue(this, store, () => callback(...given));
+  }
+
+  exit(callback: (...given: unknown[]) => unknown, ...given: unknown[]): unknown {
+    return this.run(undefined, callback, ...given);
+  }
+
+  enterWith(store: unknown): void {
+    const loop = currentLoop();
+    loop.context = new Map(loop.context).set(this, store);
+  }
+}
+
+/** Stands in for the function of `node:util`, whose promises are native. */
+const promisify = Object.assign(
+  (original: (...given: unknown[]) => void): unknown =>
+    (types.isProxy(original) ? undefined : Reflect.get(original, promisify.custom)) ??
+    function (this: unknown, ...given: unknown[]) {
+      return new ReplayedPromise((resolve, reject) =>
+        original.call(this, ...given, (error: unknown, value: unknown) => (error ? reject(error) : resolve(value))),
+      );
+    },
+  { custom: Symbol.for("nodejs.util.promisify.custom") },
+);
+
+/** Code runs many times, so its output would be useless. */
+const silentConsole = new Proxy({}, { get: () => () => undefined });
+const silentStream = { write: () => true, isTTY: false };
+
+/** The built-in modules whose functions depend only on their arguments. */
+const PURE = /^(?:assert|buffer|events|path|punycode|querystring|string_decoder|url|util\/types)(?:\/|$)/;
+const PURE_CRYPTO = ["createHash", "createHmac", "createSecretKey", "hash", "KeyObject", "timingSafeEqual"];
+const PURE_PROCESS = ["env", "argv", "versions", "cwd"];
+const IO_GLOBALS = ["fetch", "WebSocket", "EventSource", "BroadcastChannel", "MessageChannel"];
+
+export interface Platform {
+  readonly globals: Members;
+  /** Returns the stand-in for a built-in module. */
+  builtIn(specifier: string): unknown;
+}
+
+export function platformOf({ now, random }: Fixed): Platform {
+  const clock = (name: string, convert = (milliseconds: number): unknown => milliseconds) => {
+    return () => (now === undefined ? refuse(`reads the clock with ${name}`, HINTS.clock) : convert(now));
+  };
+  const hrtime = Object.assign(
+    clock("process.hrtime", () => [0, 0]),
+    { bigint: clock("process.hrtime.bigint", () => 0n) },
+  );
+  const processOfModel = refused("process", process, HINTS.io, {
+    ...pick(process, PURE_PROCESS),
+    nextTick,
+    hrtime,
+    uptime: clock("process.uptime", () => 0),
+    stdout: silentStream,
+    stderr: silentStream,
+  });
+  const performanceOfModel = refused("performance", performance, HINTS.clock, {
+    now: clock("performance.now", () => 0),
+  });
+  const webcrypto = refused("crypto", crypto, HINTS.bytes, { randomUUID });
+  const dateHandler: ProxyHandler<DateConstructor> = {
+    construct: (date, parts, made) => Reflect.construct(date, parts.length > 0 ? parts : [clock("new Date")()], made),
+    apply: clock("Date", (time) => new Date(time).toString()),
+  };
+  const globals: Record<string, unknown> = {
+    ...timers,
+    ...Object.fromEntries(IO_GLOBALS.map((name) => [name, refused(name, () => undefined)])),
+    Promise: ReplayedPromise,
+    queueMicrotask,
+    AbortSignal: withMembers(AbortSignal, { timeout: timeoutSignal }),
+    Date: withMembers(Date, { now: clock("Date.now") }, dateHandler),
+    Math: withMembers(Math, { random: () => random ?? refuse("uses Math.random", HINTS.random) }),
+    Temporal: undefined,
+    console: silentConsole,
+    crypto: webcrypto,
+    performance: performanceOfModel,
+    process: processOfModel,
+  };
+  const modules: Readonly<Record<string, (real: object) => unknown>> = {
+    async_hooks: (real) => refused("async_hooks", real, HINTS.io, { AsyncLocalStorage }),
+    console: () => silentConsole,
+    crypto: (real) => refused("crypto", real, HINTS.bytes, { ...pick(real, PURE_CRYPTO), randomUUID, webcrypto }),
+    perf_hooks: (real) => refused("perf_hooks", real, HINTS.clock, { performance: performanceOfModel }),
+    process: () => processOfModel,
+    timers: () => ({ ...timers, promises: timerPromises }),
+    "timers/promises": () => timerPromises,
+    util: (real) => withMembers(real, { promisify }),
+  };
+  const builtIn = (specifier: string) => {
+    const name = specifier.replace(/^node:/, "");
+    const real = createRequire(import.meta.url)(specifier) as object;
+    return PURE.test(name) ? real : (modules[name]?.(real) ?? refused(name, real));
+  };
+  return { globals, builtIn };
+}
+
+/** Returns the global object for one instance of a bundle, and the object that holds what the code adds to it. */
+export function globalObjectOf({ globals }: Platform): { readonly global: object; readonly added: object } {
+  const added = {};
+  const ownerOf = (key: PropertyKey) => [added, globals].find((each) => Object.hasOwn(each, key)) ?? globalThis;
+  const global = new Proxy(added, {
+    get: (_, key) => Reflect.get(ownerOf(key), key),
+    has: (_, key) => key in ownerOf(key),
+  });
+  return { global, added };
+}

@@ -1,0 +1,64 @@
+/** The history of a flow, which is all that a state stores of it, and its encoding as a string. */
+import { canonicalText } from "synod";
+import type { Outcome } from "../outcome.ts";
+
+/**
+ * The outcome of one thing that a flow has waited for. Ids count what the code has started, and `2.1` is the second
+ * thing started inside the third. `isCut` is set if the connection of a call broke.
+ */
+export type Entry = readonly [id: string, outcome: Outcome & { readonly isCut?: true }];
+
+/** The entries in the order in which they happened. */
+export type History = readonly Entry[];
+
+/** The id of the entry that holds the number from which a flow derives its generated ids. */
+export const SERIAL = "serial";
+
+export const isInside = (id: string, outer: string): boolean => id.startsWith(`${outer}.`);
+
+/**
+ * Encodes plain data so that equal values have equal strings. A string is much cheaper to copy, compare and audit
+ * than a tree of objects. An array's first item tells what kind of value it stands for.
+ */
+export function encoded(value: unknown): string {
+  return JSON.stringify(tagged(value));
+}
+
+function tagged(value: unknown): unknown {
+  if (value === undefined) return [];
+  if (typeof value === "bigint") return ["bigint", String(value)];
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return [0, ...Array.from(value, tagged)];
+  if (value instanceof Set) return ["set", ...sorted(value).map(tagged)];
+  if (value instanceof Map) return ["map", ...sorted(value).map(tagged)];
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+  fields.sort(([one], [other]) => (one < other ? -1 : 1));
+  return Object.fromEntries(fields.map(([name, field]) => [name, tagged(field)]));
+}
+
+const sorted = (items: Iterable<unknown>) =>
+  [...items].sort((one, other) => (canonicalText(one) < canonicalText(other) ? -1 : 1));
+
+export function decoded(text: string): unknown {
+  return untagged(JSON.parse(text));
+}
+
+function untagged(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (!Array.isArray(value))
+    return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, untagged(field)]));
+  const [kind, ...items] = value.map(untagged);
+  if (kind === "bigint") return BigInt(items[0] as string);
+  if (kind === "set") return new Set(items);
+  if (kind === "map") return new Map(items as [unknown, unknown][]);
+  return kind === undefined ? undefined : items;
+}
+
+/** Returns the canonical string of a value, or undefined if it is not plain data. */
+export function plainText(value: unknown): string | undefined {
+  try {
+    return canonicalText(value);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,101 @@
+/** Where a flow stands after a history: what it waits for, and how it has ended. */
+import { promiseHooks } from "node:v8";
+import { canonicalText, SynodError } from "synod";
+import { Failure, type Outcome } from "../outcome.ts";
+import { bodyOf, isGenerator, settled, type Waiting } from "./awaitable.ts";
+import { type Instance, runningLoop } from "./event-loop.ts";
+import { type Entry, plainText } from "./history.ts";
+import { nativePromise } from "./promise.ts";
+import { type Access, type Connection, type Forgettable, Run, type Wait } from "./run.ts";
+
+/** The start of one flow. */
+export interface Beginning {
+  /** The address of the process. */
+  readonly self: string;
+  /** Identifies the flow in error messages. */
+  readonly what: string;
+  start(): Waiting<unknown>;
+}
+
+/** An entry of a history. For a `here`, `rehearse` runs the callback as well, which a replay normally skips. */
+export interface Step {
+  readonly entry: Entry;
+  readonly rehearse?: (access: Access) => void;
+}
+
+export interface Position {
+  /** Everything that is open, oldest first. */
+  readonly waits: readonly Wait[];
+  readonly connections: readonly Connection[];
+  /** Set once the flow has returned or thrown. Code that it started may still be running. */
+  readonly ended: Outcome | undefined;
+  /** Whether it threw something other than a `Failure`. */
+  readonly hasThrownError: boolean;
+  /** Equal for two positions if the flow does the same next. */
+  readonly signature: string;
+  readonly forgettable: readonly Forgettable[];
+  readonly overtaken: ReadonlySet<string>;
+  readonly usesIds: boolean;
+  readonly repeats: number;
+}
+
+export interface ReplayOptions {
+  readonly instances: Map<object, Instance>;
+  readonly capturesStacks?: boolean;
+}
+
+/** Runs a flow from its start, and gives it the steps one at a time. */
+export function replay({ self, what, start }: Beginning, steps: readonly Step[], options: ReplayOptions): Position {
+  const run = new Run(what, { ...options, self, history: steps.map(({ entry }) => entry) });
+  let ended: Outcome | undefined;
+  let hasThrownError = false;
+  const succeed = (ok: unknown) => {
+    if (isGenerator(ok)) run.abortLater(new SynodError("badDefinition", `${what} returns a generator that never runs`));
+    ended = ok === undefined ? {} : { ok };
+  };
+  const fail = (thrown: unknown) => {
+    if (isMistake(thrown)) run.abortLater(thrown);
+    ended = { failed: thrown instanceof Error ? thrown.message : String(thrown) };
+    hasThrownError = !(thrown instanceof Failure);
+  };
+  settled();
+  run.turn(() => bodyOf(start)().then(succeed, fail));
+  for (const { entry, rehearse } of steps) {
+    const wait = rehearse && run.waits.find(({ id }) => id === entry[0]);
+    if (wait?.kind === "here") rehearse?.(wait.access);
+    run.feed(entry);
+  }
+  run.turn(() => {
+    for (const instance of options.instances.values()) instance.verify(run);
+  });
+  const { waits, forgettable, overtaken, repeats } = run;
+  const connections = [...run.connections.values()];
+  const signature = signatureOf(waits, connections, ended);
+  const usesIds = run.generated > 0;
+  return { waits, connections, ended, hasThrownError, signature, forgettable, overtaken, usesIds, repeats };
+}
+
+/** Returns whether an exception is a programming error or a failed assertion, and not a way to refuse a request. */
+function isMistake(thrown: unknown): boolean {
+  const kinds: readonly unknown[] = [TypeError, ReferenceError, RangeError, SyntaxError];
+  return thrown instanceof Error && (kinds.includes(thrown.constructor) || thrown.name === "AssertionError");
+}
+
+export function signatureOf(waits: readonly Wait[], connections: readonly Connection[], ended?: Outcome): string {
+  const open = waits.map((wait) => (wait.kind === "call" ? [wait.id, wait.to, wait.message] : [wait.id, wait.kind]));
+  const result = plainText(ended) ?? "an object";
+  return canonicalText([new Set(open), new Set(connections.map(({ id }) => id)), result]);
+}
+
+/** Runs a replay, and ends the search if its code creates a native promise, even one that it never awaits. */
+export function withoutNativePromises<T>(run: () => T): T {
+  const stop = promiseHooks.onInit(() => {
+    const loop = runningLoop();
+    loop?.abortLater(nativePromise(loop.what));
+  });
+  try {
+    return run();
+  } finally {
+    stop();
+  }
+}

@@ -1,0 +1,252 @@
+/**
+ * The graph of a flow's positions, built as the search asks for it. Each position is replayed when it is first seen,
+ * however many states it occurs in.
+ *
+ * A replay skips some code: the callbacks of `here`, finished scopes, and failed attempts. That is wrong if this code
+ * assigns to an outer variable. So a position keeps its twins, which are the histories that lead to it with nothing
+ * skipped, and every step from the position must have the same result for its twins.
+ */
+import { SynodError, withShiftedClocks } from "synod";
+import { CONNECTION_LOST, type Outcome } from "../outcome.ts";
+import type { Instance } from "./event-loop.ts";
+import { decoded, type Entry, encoded, type History, isInside } from "./history.ts";
+import { type Beginning, type Position, replay, type Step, signatureOf, withoutNativePromises } from "./position.ts";
+import { type Access, type Forgettable, notRepeatable, type Wait } from "./run.ts";
+import { relevantStack } from "./stack.ts";
+
+/** The maximum length of a history. Code that awaits more is assumed not to terminate. */
+const MAX_ENTRIES = 200;
+/** The maximum number of positions and rehearsed states that a flow remembers. It starts afresh after that. */
+const MAX_REMEMBERED = 100_000;
+/** A position takes another twin while the number of its twins, times the weight of the new one, is below this. */
+const TWIN_BUDGET = 128;
+/** What a skipped scope or attempt, and a skipped `here`, add to the weight of a twin. The latter are far more common. */
+const WEIGHTS = { region: 1, here: 8 };
+/** The maximum number of replays spent on showing that the timers left by a flow do nothing. */
+const MAX_TIMER_PROBES = 32;
+
+/** The entry for a call whose connection breaks. */
+export const cutOf = (id: string): Entry => [id, { failed: CONNECTION_LOST, isCut: true }];
+
+/** What distinguishes the runs of one flow. */
+export interface Origin {
+  readonly self: string;
+  readonly index: number;
+  readonly request: object;
+}
+
+export interface Vertex extends Position {
+  /** The origin and the history, as a state stores them. */
+  readonly text: string;
+  readonly origin: Origin;
+  readonly history: History;
+  /** The waits that can end next. */
+  readonly ready: readonly Wait[];
+  /** The calls whose answer the flow no longer needs, because a timer fired first. */
+  readonly abandoned: ReadonlySet<string>;
+  readonly edges: Map<string, { readonly entry: Entry; readonly to: Vertex }>;
+  readonly twins: Twin[];
+  /** The callbacks of `here` that have been rehearsed, each with the state that it had. */
+  readonly rehearsed: Set<string>;
+}
+
+interface Twin {
+  readonly steps: readonly Step[];
+  readonly weight: number;
+  readonly waits: readonly Wait[];
+}
+
+const stepsOf = (history: History): Step[] => history.map((entry) => ({ entry }));
+
+export class Positions {
+  private readonly beginningOf: (origin: Origin) => Beginning;
+  /** Whether the flow may create native promises that it does not wait for, as generators always could. */
+  private readonly isLenient: boolean;
+  private readonly vertices = new Map<string, Vertex>();
+  private remembered = 0;
+  /** The module instances of the latest replay. */
+  private instances = new Map<object, Instance>();
+
+  constructor(beginningOf: (origin: Origin) => Beginning, isLenient: boolean) {
+    this.beginningOf = beginningOf;
+    this.isLenient = isLenient;
+  }
+
+  forget(): void {
+    this.vertices.clear();
+    this.remembered = 0;
+  }
+
+  of(origin: Origin, history: History): Vertex {
+    return this.at(encoded([origin, history]));
+  }
+
+  at(text: string): Vertex {
+    const known = this.vertices.get(text);
+    if (known !== undefined) return known;
+    const vertex = this.newVertex(text);
+    if (++this.remembered > MAX_REMEMBERED) this.forget();
+    this.vertices.set(text, vertex);
+    return vertex;
+  }
+
+  /** Returns the position after one more entry. */
+  after(from: Vertex, entry: Entry): Vertex {
+    const label = encoded(entry);
+    const known = from.edges.get(label);
+    if (known !== undefined) return known.to;
+    const stored = decoded(label) as Entry;
+    const full = this.of(from.origin, [...from.history, stored]);
+    const to = full.forgettable.reduce((vertex, region) => this.shortened(vertex, region), full);
+    from.edges.set(label, { entry: stored, to });
+    const weight = to === full ? 0 : WEIGHTS.region;
+    try {
+      for (const twin of [...from.twins]) this.addTwin(to, [...twin.steps, { entry: stored }], twin.weight + weight);
+      if (to !== full) this.addTwin(to, stepsOf(full.history), weight);
+    } catch (thrown) {
+      from.edges.delete(label);
+      throw thrown;
+    }
+    return to;
+  }
+
+  /**
+   * Checks that skipping a callback of `here` changes nothing. `effectOf` runs a callback on a copy of the state that
+   * `state` describes, and returns a string that stands for all that it did.
+   */
+  rehearse(from: Vertex, entry: Entry, state: string, effectOf: (access: Access) => string): void {
+    const [id] = entry;
+    const label = `${id} ${state}`;
+    if (from.rehearsed.has(label)) return;
+    const effects = [from, ...from.twins].map(({ waits }) => {
+      const wait = waits.find((each) => each.id === id);
+      return wait?.kind === "here" && effectOf(wait.access);
+    });
+    if (new Set(effects).size > 1) throw notRepeatable(this.beginningOf(from.origin).what);
+    this.addTwin(this.after(from, entry), [...stepsOf(from.history), { entry, rehearse: effectOf }], WEIGHTS.here);
+    from.rehearsed.add(label);
+    this.remembered++;
+  }
+
+  /** Returns whether a flow does anything about a lost connection other than ending with that failure. */
+  handlesLoss(vertex: Vertex, id: string): boolean {
+    const { ended } = this.tried(vertex.origin, [...vertex.history, cutOf(id)]) ?? {};
+    return vertex.ended !== undefined || !(ended && "failed" in ended && ended.failed === CONNECTION_LOST);
+  }
+
+  /** Returns the stack trace of the code that started a wait. */
+  stackOf({ origin, history }: Vertex, id: string): string | undefined {
+    const { waits } = replay(this.beginningOf(origin), stepsOf(history), {
+      instances: new Map(),
+      capturesStacks: true,
+    });
+    const stack = waits.find((wait) => wait.id === id)?.stack;
+    return stack && relevantStack(stack);
+  }
+
+  private newVertex(text: string): Vertex {
+    const [origin, history] = decoded(text) as [Origin, History];
+    const { what } = this.beginningOf(origin);
+    if (history.length > MAX_ENTRIES) throw endless(what);
+    const position = this.replayedTwice(origin, history);
+    if (position.ended === undefined && position.waits.length === 0) throw stuck(what);
+    const waits = this.isFinished(origin, history, position, { left: MAX_TIMER_PROBES }) ? [] : position.waits;
+    const ready = readyAmong(waits);
+    const abandoned = ready.filter((wait) => this.isAbandoned(origin, history, position, wait)).map(({ id }) => id);
+    const links = { edges: new Map(), twins: [], rehearsed: new Set<string>() };
+    return { ...position, text, origin, history, ready, abandoned: new Set(abandoned), ...links };
+  }
+
+  /** The second replay sees other clocks, and whatever the first one has left in the variables of its modules. */
+  private replayedTwice(origin: Origin, history: History): Position {
+    this.instances = new Map();
+    const run = () => this.replayed(origin, stepsOf(history));
+    const first = this.isLenient ? run() : withoutNativePromises(run);
+    if (withShiftedClocks(() => this.tried(origin, history))?.signature === first.signature) return first;
+    const { what } = this.beginningOf(origin);
+    throw new SynodError("impure", `${what} is not deterministic: it behaves differently when it runs again`, {
+      hint: "It must depend only on what it awaits, not on clocks, random numbers or variables that outlive it.",
+    });
+  }
+
+  private replayed(origin: Origin, steps: readonly Step[]): Position {
+    for (const [key, { isReusable }] of this.instances) if (!isReusable) this.instances.delete(key);
+    return replay(this.beginningOf(origin), steps, { instances: this.instances });
+  }
+
+  /** Replays a history that the search has not reached, and whose errors therefore do not count. */
+  private tried(origin: Origin, history: History): Position | undefined {
+    try {
+      return this.replayed(origin, stepsOf(history));
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Returns whether a flow has ended and left at most timers that do nothing, such as that of a won race. */
+  private isFinished(origin: Origin, history: History, at: Position | undefined, probes: { left: number }): boolean {
+    if (at?.ended === undefined || at.waits.some(({ kind }) => kind !== "timer")) return false;
+    return readyAmong(at.waits).every(({ id }) => {
+      const longer: History = [...history, [id, {}]];
+      return probes.left-- > 0 && this.isFinished(origin, longer, this.tried(origin, longer), probes);
+    });
+  }
+
+  /** A call is abandoned if a timer has overtaken it, and the flow has ended or would not notice if the call failed. */
+  private isAbandoned(origin: Origin, history: History, position: Position, wait: Wait): boolean {
+    if (wait.kind !== "call" || !position.overtaken.has(wait.id)) return false;
+    const failed = this.tried(origin, [...history, cutOf(wait.id)]);
+    if (failed === undefined || position.ended !== undefined) return failed !== undefined;
+    const { id, connection = id } = wait;
+    const waits = position.waits.filter((each) => each.id !== id && connectionOf(each) !== connection);
+    const connections = position.connections.filter((each) => each.id !== connection);
+    return failed.signature === signatureOf(waits, connections);
+  }
+
+  /** Returns the position without the contents of a region, unless the flow would notice that at once. */
+  private shortened(vertex: Vertex, { id, outcome }: Forgettable): Vertex {
+    const { origin, history, signature } = vertex;
+    const rest = history.filter(([each]) => !isInside(each, id));
+    if (rest.length === history.length) return vertex;
+    const shorter: History = outcome === undefined ? rest : [...rest, [id, outcome satisfies Outcome]];
+    return this.tried(origin, shorter)?.signature === signature ? this.of(origin, shorter) : vertex;
+  }
+
+  /** Throws SYN006 if a history that should lead to a position does not, or if they part ways at a known step. */
+  private addTwin(vertex: Vertex, steps: readonly Step[], weight: number): void {
+    const { waits, signature } = this.replayed(vertex.origin, steps);
+    if (signature !== vertex.signature) throw notRepeatable(this.beginningOf(vertex.origin).what);
+    if (vertex.twins.length * weight >= TWIN_BUDGET) return;
+    vertex.twins.push({ steps, weight, waits });
+    vertex.rehearsed.clear();
+    for (const { entry, to } of vertex.edges.values()) {
+      const isShortened = to.history.length <= vertex.history.length;
+      this.addTwin(to, [...steps, { entry }], weight + (isShortened ? WEIGHTS.region : 0));
+    }
+  }
+}
+
+const connectionOf = (wait: Wait) => (wait.kind === "call" ? wait.connection : undefined);
+
+/** A connection carries its calls in order, and a timer cannot overtake an older one whose delay is no longer. */
+function readyAmong(waits: readonly Wait[]): Wait[] {
+  const blocks = (older: Wait, wait: Wait) => {
+    if (older.kind === "timer" && wait.kind === "timer")
+      return older.delay !== undefined && wait.delay !== undefined && older.delay <= wait.delay;
+    if (older.kind === "immediate") return wait.kind === "immediate";
+    return connectionOf(older) !== undefined && connectionOf(older) === connectionOf(wait);
+  };
+  return waits.filter((wait, place) => !waits.slice(0, place).some((older) => blocks(older, wait)));
+}
+
+function endless(what: string): SynodError {
+  return new SynodError("badDefinition", `${what} awaits more than ${MAX_ENTRIES} results`, {
+    hint: "Every result is stored in the state. Move infinite loops to `loops`, or wrap several calls in `scope`.",
+  });
+}
+
+function stuck(what: string): SynodError {
+  return new SynodError("badDefinition", `${what} waits for a promise that nothing can settle`, {
+    hint: "No call or timer of this flow is open. A flow cannot wait for a promise of another flow.",
+  });
+}

@@ -1,0 +1,195 @@
+/**
+ * Promises as ECMAScript specifies them, on the event loop of the running flow. Each operation takes as many
+ * microtasks as the native one, so that concurrent code makes its calls in the same order.
+ */
+import { types } from "node:util";
+import { SynodError } from "synod";
+import { currentLoop } from "./event-loop.ts";
+import { whereIn } from "./stack.ts";
+
+type Resolve<T> = (value: T | PromiseLike<T>) => void;
+type Reject = (reason?: unknown) => void;
+type Callback<A, R> = ((given: A) => R | PromiseLike<R>) | null | undefined;
+
+/** The error for a promise that is settled by the event loop of Node.js, which a replay cannot wait for. */
+export function nativePromise(what: string, where = whereIn()): SynodError {
+  return new SynodError("badDefinition", `${what} uses a native promise${where}`, {
+    hint: "Move code that uses `async` or `Promise` into a module that `load` reads, and replace real I/O with calls.",
+  });
+}
+
+export class ReplayedPromise<T> implements Promise<T> {
+  #state: "pending" | "fulfilled" | "rejected" = "pending";
+  #value: unknown;
+  readonly #reactions: (() => void)[] = [];
+
+  constructor(executor: (resolve: Resolve<T>, reject: Reject) => void) {
+    // The bundler starts every `async` function in an executor, so this is where a generator's code ends.
+    currentLoop().inMode(false, () => this.#resolveWith(executor));
+  }
+
+  get [Symbol.toStringTag](): string {
+    return "Promise";
+  }
+
+  /** Calls `executor` with a pair of functions, of which only the first call counts. */
+  #resolveWith(executor: (resolve: (value: unknown) => void, reject: Reject) => void): void {
+    let isResolved = false;
+    const once = (settle: (value: unknown) => void) => (value: unknown) => {
+      if (isResolved) return;
+      isResolved = true;
+      settle(value);
+    };
+    const resolve = once((value) => this.#resolve(value));
+    const reject = once((reason) => this.#settle("rejected", reason));
+    try {
+      executor(resolve, reject);
+    } catch (reason) {
+      reject(reason);
+    }
+  }
+
+  #resolve(value: unknown): void {
+    const loop = currentLoop();
+    try {
+      if (value === this) throw new TypeError("Chaining cycle detected for promise #<Promise>");
+      if (types.isPromise(value)) {
+        // The mistake is reported here, so a later rejection must not crash the process.
+        loop.abortLater(nativePromise(loop.what));
+        value.catch(() => undefined);
+        return;
+      }
+      const then: unknown = Object(value) === value ? (value as PromiseLike<T>).then : undefined;
+      if (typeof then !== "function") this.#settle("fulfilled", value);
+      else loop.queueMicrotask(loop.bound(() => this.#resolveWith((...both) => then.apply(value, both))));
+    } catch (reason) {
+      this.#settle("rejected", reason);
+    }
+  }
+
+  #settle(state: "fulfilled" | "rejected", value: unknown): void {
+    const loop = currentLoop();
+    this.#state = state;
+    this.#value = value;
+    if (state === "rejected") {
+      loop.examine(value);
+      if (this.#reactions.length === 0) loop.unhandled.set(this, value);
+    }
+    for (const reaction of this.#reactions.splice(0)) loop.queueMicrotask(reaction);
+  }
+
+  // biome-ignore lint/suspicious/noThenProperty: it is a promise
+  then<A = T, B = never>(onFulfilled?: Callback<T, A>, onRejected?: Callback<unknown, B>): ReplayedPromise<A | B> {
+    const loop = currentLoop();
+    loop.unhandled.delete(this);
+    return new ReplayedPromise<A | B>((resolve, reject) => {
+      const reaction = loop.bound(() => {
+        const [callback, pass] = this.#state === "fulfilled" ? [onFulfilled, resolve] : [onRejected, reject];
+        try {
+          if (typeof callback === "function") resolve(callback(this.#value as T));
+          else pass(this.#value as A);
+        } catch (reason) {
+          reject(reason);
+        }
+      });
+      if (this.#state === "pending") this.#reactions.push(reaction);
+      else loop.queueMicrotask(reaction);
+    });
+  }
+
+  catch<B = never>(onRejected?: Callback<unknown, B>): ReplayedPromise<T | B> {
+    return this.then(undefined, onRejected);
+  }
+
+  finally(onSettled?: (() => unknown) | null): ReplayedPromise<T> {
+    if (typeof onSettled !== "function") return this.then();
+    return this.then(
+      (value) => ReplayedPromise.resolve(onSettled()).then(() => value),
+      (reason) =>
+        ReplayedPromise.resolve(onSettled()).then(() => {
+          throw reason;
+        }),
+    );
+  }
+
+  static resolve<T>(value?: T | PromiseLike<T>): ReplayedPromise<T> {
+    const promise = (value as Partial<Promising<T>> | undefined)?.[PROMISE]?.() ?? value;
+    if (promise instanceof ReplayedPromise) return promise;
+    return new ReplayedPromise((resolve) => resolve(value as T));
+  }
+
+  static reject<T = never>(reason?: unknown): ReplayedPromise<T> {
+    return new ReplayedPromise((_, reject) => reject(reason));
+  }
+
+  static withResolvers<T>(): { promise: ReplayedPromise<T>; resolve: Resolve<T>; reject: Reject } {
+    let resolvers: { resolve: Resolve<T>; reject: Reject } | undefined;
+    const promise = new ReplayedPromise<T>((resolve, reject) => {
+      resolvers = { resolve, reject };
+    });
+    return { promise, ...(resolvers as NonNullable<typeof resolvers>) };
+  }
+
+  static try<T>(run: (...given: unknown[]) => T, ...given: unknown[]): ReplayedPromise<T> {
+    return new ReplayedPromise((resolve) => resolve(run(...given)));
+  }
+
+  static race(values: Iterable<unknown>): ReplayedPromise<unknown> {
+    return new ReplayedPromise((resolve, reject) => {
+      for (const value of values) ReplayedPromise.resolve(value).then(resolve, reject);
+    });
+  }
+
+  static all(values: Iterable<unknown>): ReplayedPromise<unknown[]> {
+    return new ReplayedPromise((resolve, reject) => collect(values, resolve, (each, keep) => each.then(keep, reject)));
+  }
+
+  static allSettled(values: Iterable<unknown>): ReplayedPromise<unknown[]> {
+    return new ReplayedPromise((resolve) =>
+      collect(values, resolve, (each, keep) =>
+        each.then(
+          (value) => keep({ status: "fulfilled", value }),
+          (reason) => keep({ status: "rejected", reason }),
+        ),
+      ),
+    );
+  }
+
+  static any(values: Iterable<unknown>): ReplayedPromise<unknown> {
+    return new ReplayedPromise((resolve, reject) => {
+      const fail = (reasons: unknown[]) => reject(new AggregateError(reasons, "All promises were rejected"));
+      collect(values, fail, (each, keep) => each.then(resolve, keep));
+    });
+  }
+}
+
+/** The key of the method by which an operation, such as a call, gives its promise. */
+export const PROMISE: unique symbol = Symbol("promise");
+
+/** Something that stands for a promise, and takes no extra microtasks to await as other thenables do. */
+export interface Promising<T> {
+  [PROMISE](): ReplayedPromise<T>;
+}
+
+/** Subscribes to each value, and calls `finish` as soon as every subscription has kept a result. */
+function collect(
+  values: Iterable<unknown>,
+  finish: (kept: unknown[]) => void,
+  subscribe: (promise: ReplayedPromise<unknown>, keep: (result: unknown) => void) => unknown,
+): void {
+  const kept: unknown[] = [];
+  // The iteration itself counts as one.
+  let open = 1;
+  const close = () => {
+    if (--open === 0) finish(kept);
+  };
+  for (const value of values) {
+    const place = kept.push(undefined) - 1;
+    open++;
+    subscribe(ReplayedPromise.resolve(value), (result) => {
+      kept[place] = result;
+      close();
+    });
+  }
+  close();
+}

@@ -1,0 +1,200 @@
+/** One replay of a flow: the code runs from its start, receives its history, and is left with what it waits for. */
+import { createHash } from "node:crypto";
+import { type Address, canonicalText, SynodError } from "synod";
+import { CONNECTION_LOST, copied, Failure, type Outcome, type Request } from "../outcome.ts";
+import { currentLoop, EventLoop, type Instance } from "./event-loop.ts";
+import { type Entry, type History, isInside, plainText, SERIAL } from "./history.ts";
+import { ReplayedPromise } from "./promise.ts";
+import { currentStack } from "./stack.ts";
+
+/** A callback of `here`. */
+export type Access = (self: never, doing: never) => unknown;
+
+/** Something that a flow can wait for. */
+export type Operation =
+  | { readonly kind: "call"; readonly to: Address; readonly message: Request; readonly connection?: string }
+  | { readonly kind: "here"; readonly access: Access }
+  /** Without a delay, a timer may fire before or after any other. */
+  | { readonly kind: "timer"; readonly delay?: number }
+  | { readonly kind: "immediate" }
+  /** A scope whose outcome is in the history in place of what happened inside it. */
+  | { readonly kind: "skipped" };
+
+interface Placed {
+  readonly id: string;
+  /** The position among the concurrent parts of `all`, `race` and `within`, such as `/0/1`. It is used in names. */
+  readonly branch: string;
+}
+
+export type Wait = Placed & Operation & { readonly stack?: string | undefined };
+
+/** A connection that carries one call at a time. `hangUp` is sent if it breaks. */
+export interface Connection extends Placed {
+  readonly to: Address;
+  readonly hangUp: Request;
+}
+
+/** A part of the code that numbers what it starts, so that ids outside it do not depend on how much that is. */
+export interface Region {
+  readonly id: string;
+  started: number;
+}
+
+/** A region that the history could do without. `outcome` replaces it, unless it is a failed attempt. */
+export interface Forgettable {
+  readonly id: string;
+  readonly outcome?: Outcome;
+}
+
+export interface RunOptions {
+  /** The address of the process. */
+  readonly self: string;
+  readonly history: History;
+  readonly instances: Map<object, Instance>;
+  readonly capturesStacks?: boolean;
+}
+
+/** The keys of the values that follow code across `await`. */
+const BRANCH = {};
+const REGION = {};
+
+export class Run extends EventLoop {
+  readonly options: RunOptions;
+  readonly connections = new Map<string, Connection>();
+  /** The regions that became forgettable in the last turn, innermost first. */
+  forgettable: Forgettable[] = [];
+  /** The number of ids that the code has generated. */
+  generated = 0;
+  /** The greatest number of times that the code has had the same outcome. */
+  repeats = 0;
+  /** The calls that were open when a timer fired. */
+  readonly overtaken = new Set<string>();
+  private readonly open = new Map<string, { readonly wait: Wait; readonly settle: (entry: Entry[1]) => void }>();
+  private readonly outermost: Region = { id: "", started: 0 };
+  private readonly counts = new Map<string, number>();
+
+  constructor(what: string, options: RunOptions) {
+    super(what, options.instances);
+    this.options = options;
+  }
+
+  /** Everything that is open, oldest first. */
+  get waits(): Wait[] {
+    return [...this.open.values()].map(({ wait }) => wait);
+  }
+
+  /** Returns the stack trace of the running code if this replay is for a report. */
+  stack(): string | undefined {
+    return this.options.capturesStacks ? currentStack() : undefined;
+  }
+
+  private place(): Placed {
+    const region = (this.context.get(REGION) as Region | undefined) ?? this.outermost;
+    const number = region.started++;
+    const branch = (this.context.get(BRANCH) as string | undefined) ?? "";
+    return { id: region.id === "" ? `${number}` : `${region.id}.${number}`, branch };
+  }
+
+  /** Starts an operation, and returns its id. `settle` is called when the history has its outcome. */
+  start(operation: Operation, settle: (outcome: Entry[1]) => void, stack = this.stack(), at = this.place()): string {
+    this.open.set(at.id, { wait: { ...operation, ...at, stack }, settle: this.bound(settle) });
+    return at.id;
+  }
+
+  /** Starts an operation, and returns its result as a promise. */
+  promiseOf<T>(operation: Operation, stack?: string, at?: Placed): { id: string; promise: ReplayedPromise<T> } {
+    const { promise, resolve, reject } = ReplayedPromise.withResolvers<T>();
+    const settle = (outcome: Outcome) =>
+      "failed" in outcome ? reject(new Failure(outcome.failed)) : resolve(copied(outcome.ok) as T);
+    return { id: this.start(operation, settle, stack, at), promise };
+  }
+
+  /** Forgets an operation that has not ended. */
+  withdraw(id: string): void {
+    this.open.delete(id);
+  }
+
+  /** Gives the code the next entry of its history. */
+  feed([id, outcome]: Entry): void {
+    this.forgettable = [];
+    if (id === SERIAL) return;
+    const { wait, settle } = this.open.get(id) ?? {};
+    if (wait === undefined || settle === undefined) throw notRepeatable(this.what);
+    this.open.delete(id);
+    this.count(wait, outcome);
+    if (wait.kind === "timer") for (const other of this.open.keys()) this.overtaken.add(other);
+    this.turn(() => {
+      settle(outcome);
+      if (outcome.isCut && wait.kind === "call" && wait.connection !== undefined) this.cut(wait.connection);
+    });
+  }
+
+  /** A failed call counts whatever its arguments are, since a retry often carries a new number or id. */
+  private count(wait: Wait, outcome: Outcome): void {
+    const request =
+      wait.kind === "call" ? [wait.to, "failed" in outcome ? wait.message.type : wait.message] : wait.kind;
+    const key = canonicalText([request, outcome]);
+    const count = (this.counts.get(key) ?? 0) + 1;
+    this.counts.set(key, count);
+    this.repeats = Math.max(this.repeats, count - 1);
+  }
+
+  /** Closes a broken connection, and fails the calls that were queued on it. */
+  private cut(connection: string): void {
+    this.connections.delete(connection);
+    for (const [id, { wait, settle }] of this.open)
+      if (wait.kind === "call" && wait.connection === connection) {
+        this.open.delete(id);
+        settle({ failed: CONNECTION_LOST });
+      }
+  }
+
+  inBranch<T>(number: number, run: () => T): T {
+    return this.withValue(BRANCH, `${this.context.get(BRANCH) ?? ""}/${number}`, run);
+  }
+
+  newRegion(): Region & Placed {
+    return { ...this.place(), started: 0 };
+  }
+
+  inRegion<T>(region: Region, run: () => T): T {
+    return this.withValue(REGION, region, run);
+  }
+
+  /** Returns whether the history has the outcome of a region in place of its contents. */
+  skips({ id }: Region): boolean {
+    return this.options.history.some(([each]) => each === id);
+  }
+
+  /** Returns whether something that was started in a region is still open. */
+  isBusy({ id }: Region): boolean {
+    return [...this.open.keys(), ...this.connections.keys()].some((each) => isInside(each, id));
+  }
+
+  /** Offers to replace the contents of a region with its outcome, if that is plain data. */
+  offerToForget(region: Region, outcome?: Outcome): void {
+    if (plainText(outcome) !== undefined) this.forgettable.push({ id: region.id, ...(outcome && copied({ outcome })) });
+  }
+
+  /** Returns a UUID that is the same in every replay, and that no other flow gets. */
+  generateId(): string {
+    const { self, history } = this.options;
+    const serial = history.find(([id]) => id === SERIAL)?.[1];
+    const seed = canonicalText([self, serial, this.generated++]);
+    const hex = createHash("sha256").update(seed).digest("hex");
+    return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
+  }
+}
+
+/** Returns the replay that is running. Throws SYN006 if there is none. */
+export function currentRun(): Run {
+  const loop = currentLoop();
+  if (loop instanceof Run) return loop;
+  return loop.refuse("starts a call or a timer while it is being imported", "Move that into a function.");
+}
+
+export function notRepeatable(what: string): SynodError {
+  return new SynodError("badDefinition", `${what} is not deterministic: it behaves differently when replayed`, {
+    hint: "It must depend only on what it awaits. Code in `here`, `scope` or `retrying` must return its result, not assign it to an outer variable.",
+  });
+}

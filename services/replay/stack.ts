@@ -1,0 +1,91 @@
+/** Translates stack traces of loaded bundles back to their source files. */
+import { relative, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+/** A bundle that can appear in a stack trace. */
+export interface Mapped {
+  /** Returns the source of a position in the bundle, or undefined for code that the bundler added. */
+  sourceOf(line: number, column: number): Place | undefined;
+  /** Returns whether a source file imports Synod, and is therefore part of the model rather than of the service. */
+  isModel(file: string): boolean;
+}
+
+/** The bundles by the file name under which they were compiled. Loading a module again replaces its entry. */
+export const bundles = new Map<string, Mapped>();
+
+/** Enough frames to get from a built-in function through a library to the code that called it. */
+const FRAMES = 40;
+
+/** Returns the stack trace of the running code. */
+export function currentStack(): string {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = FRAMES;
+  const { stack = "" } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return stack;
+}
+
+const FRAME = /^\s+at (?:.*? \()?((?:file:|\/|[A-Za-z]:\\).*?):(\d+):(\d+)\)?$/;
+
+interface Frame extends Place {
+  readonly isDeployed: boolean;
+}
+
+/** Returns the frames of a stack trace that have a file, innermost first. */
+function framesOf(stack: string): Frame[] {
+  return stack.split("\n").flatMap((text): Frame[] => {
+    const [, where, line, column] = FRAME.exec(text) ?? [];
+    if (where === undefined) return [];
+    const file = where.startsWith("file:") ? fileURLToPath(where) : where;
+    const bundle = bundles.get(file);
+    if (bundle === undefined) return [{ file, line: Number(line), column: Number(column), isDeployed: false }];
+    const source = bundle.sourceOf(Number(line), Number(column));
+    return source ? [{ ...source, isDeployed: !bundle.isModel(source.file) }] : [];
+  });
+}
+
+export const isInPackage = (file: string): boolean => file.split(sep).includes("node_modules");
+
+/** Returns the frames of a stack trace, with those in the service's own files first. */
+function byRelevance(stack: string): Frame[] {
+  const frames = framesOf(stack);
+  const isOwn = ({ isDeployed, file }: Frame) => isDeployed && !isInPackage(file);
+  return [...frames.filter(isOwn), ...frames.filter((frame) => !isOwn(frame))];
+}
+
+const textOf = (frames: readonly Place[]) =>
+  frames.map(({ file, line, column }) => `    at ${file}:${line}:${column}`).join("\n");
+
+/** Rewrites a stack trace so that it starts with the line that a reader of a trace wants to see. */
+export const relevantStack = (stack: string): string => textOf(byRelevance(stack));
+
+/** Rewrites the stack trace of an error to refer to source files. */
+export function withSourceStack(thrown: unknown): unknown {
+  if (!(thrown instanceof Error) || thrown.stack === undefined) return thrown;
+  const { stack } = thrown;
+  if ([...bundles.keys()].some((name) => stack.includes(name)))
+    thrown.stack = `${thrown.name}: ${thrown.message}\n${textOf(framesOf(stack))}`;
+  return thrown;
+}
+
+/** Returns whether the innermost frame of a stack trace is in a package. */
+export const startsInPackage = (stack: string): boolean => isInPackage(framesOf(stack)[0]?.file ?? "");
+
+/** The folders of this module's own code, before and after it is built. */
+const OWN = (import.meta.url.endsWith(".ts") ? ["./", "../loading/", "../store/", "../flows.ts"] : ["./"]).map((path) =>
+  fileURLToPath(new URL(path, import.meta.url)),
+);
+
+export const placeText = ({ file, line }: Place): string => `${relative(process.cwd(), file)}:${line}`;
+
+/** Returns ` at service.ts:14` for the innermost line of user code in a stack trace, or an empty string. */
+export function whereIn(stack: string = currentStack()): string {
+  const place = framesOf(stack).find(({ file }) => !isInPackage(file) && !OWN.some((own) => file.startsWith(own)));
+  return place ? ` at ${placeText(place)}` : "";
+}
