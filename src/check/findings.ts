@@ -164,11 +164,12 @@ export function uselessBounds<State>(
   open: readonly string[],
 ): string[] {
   const { bounds, reported } = space.system;
-  const declared = bounds.filter(({ isFault }) => !isFault).map(({ name }) => name);
+  const declared = bounds.filter(({ isFault, isImplicit }) => !isFault && !isImplicit).map(({ name }) => name);
+  const implicit = bounds.filter(({ isImplicit }) => isImplicit).map(({ name }) => name);
   const known = [...new Set([...declared, ...(reported?.() ?? [])])];
   if (known.length === 0) return [];
   return properties.flatMap(({ name, upTo }) =>
-    (open.includes(name) ? upTo.filter((bound) => !known.includes(bound)) : []).map(
+    (open.includes(name) ? upTo.filter((bound) => !known.includes(bound) && !implicit.includes(bound)) : []).map(
       (bound) =>
         `\`upTo\` of ${name} names ${bound}, which never cuts off a run; these bounds can: ${known.join(", ")}`,
     ),

@@ -152,8 +152,8 @@ function boundsText(
   isMeant: (isBudget: boolean, limit: Bound["limit"]) => boolean,
 ): string | undefined {
   const budgets = components.filter(({ isBudget }) => isBudget).map(({ name }) => name);
-  const texts = bounds.flatMap(({ name, limit }) =>
-    isMeant(budgets.includes(name), limit) ? [`${name} is ${limit}`] : [],
+  const texts = bounds.flatMap(({ name, limit, isImplicit }) =>
+    !isImplicit && isMeant(budgets.includes(name), limit) ? [`${name} is ${limit}`] : [],
   );
   return texts.length === 0 ? undefined : `${what}: ${texts.join(", ")}`;
 }

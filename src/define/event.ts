@@ -38,6 +38,13 @@ export type Answer =
   | { readonly waits: true }
   | { readonly follows: true };
 
+/** A call of sequential code, as an event identifies it. */
+interface CallInFlight {
+  readonly from: Address;
+  readonly connection: string;
+  readonly message: Message;
+}
+
 /** The label of a step: a delivery, a timeout, a node's action, a fault, or an action of a transition system. */
 export type Event =
   | {
@@ -51,11 +58,25 @@ export type Event =
       /** Set if the caller has stopped waiting for the answer. */
       readonly isLate?: true;
     }
-  | { readonly kind: "lose"; readonly node: Address; readonly from: Address; readonly message: Message }
+  | {
+      readonly kind: "lose";
+      readonly node: Address;
+      readonly from: Address;
+      readonly message: Message;
+      /** Set only for calls. Unless `isDisconnected` is set, the call is late and never arrives. */
+      readonly connection?: string;
+      /** Set if the connection breaks while the caller is waiting. The request may still arrive. */
+      readonly isDisconnected?: true;
+    }
   | { readonly kind: "duplicate"; readonly node: Address; readonly from: Address; readonly message: Message }
   | { readonly kind: "timeout"; readonly node: Address; readonly timer: string }
   | { readonly kind: "act"; readonly node: Address; readonly action: string }
-  | { readonly kind: "restart"; readonly node: Address }
+  | {
+      readonly kind: "restart";
+      readonly node: Address;
+      /** The call that the crash leaves unanswered, and whether the node has handled it first. */
+      readonly during?: CallInFlight & { readonly isHandled: boolean };
+    }
   | { readonly kind: "destroy"; readonly node: Address }
   | {
       readonly kind: "action";
@@ -64,6 +85,17 @@ export type Event =
       /** The name of the chosen alternative, if the action names its alternatives. */
       readonly alternative?: string;
     };
+
+/** Returns the call that an event delivers, loses or interrupts, if any. */
+export function callIn(event: Event): CallInFlight | undefined {
+  if (event.kind === "restart") return event.during;
+  return "connection" in event ? (event as CallInFlight) : undefined;
+}
+
+/** Returns the sender of the message or call that an event is about, if any. */
+export function senderOf(event: Event): Address | undefined {
+  return "from" in event ? event.from : callIn(event)?.from;
+}
 
 /** Returns whether two events denote the same step of a trace. */
 export function sameEvent(a: Event, b: Event): boolean {

@@ -5,7 +5,7 @@
  */
 import { type InspectOptions, inspect, types } from "node:util";
 import { current } from "immer";
-import type { Address, Answer, Event } from "./event.ts";
+import type { Address, Answer, Event, Message } from "./event.ts";
 import { mapParts, pathFrom, shapeOf, type Value } from "./value.ts";
 
 /** Returns a substitute to display for a value, or undefined to keep it. It is applied recursively to the result. */
@@ -26,6 +26,8 @@ export function shownEvent(event: Event, shown: (value: Value, to?: Address) => 
     const answer = "answer" in event && { answer: shown(event.answer) as Answer };
     return { ...event, message: shown(event.message, event.node) as typeof event.message, ...answer };
   }
+  if (event.kind === "restart" && event.during !== undefined)
+    return { ...event, during: { ...event.during, message: shown(event.during.message, event.node) as Message } };
   return "args" in event ? { ...event, args: shown(event.args) as typeof event.args } : event;
 }
 

@@ -97,6 +97,8 @@ const EVENT_FIELDS = [
   "connection",
   "answer",
   "isLate",
+  "isDisconnected",
+  "during",
 ];
 
 /** Throws SYN017 unless the value returned by `tells` is a valid step description. */

@@ -164,7 +164,7 @@ class TimedRun<State> {
 
   /** Injects a fault. Throws SYN006 if the fault is not enabled. */
   strike(fault: "restart" | "destroy", node: Address): void {
-    const struck = this.enabled(fault).find(({ event }) => "node" in event && event.node === node);
+    const struck = this.enabled(fault).find(({ event }) => sameEvent(event, { kind: fault, node }));
     if (struck === undefined)
       throw new SynodError("badDefinition", `${fault} of ${node} is not enabled in the state where counting starts`, {
         hint: "`faults` must allow it, and the node must have state to lose.",

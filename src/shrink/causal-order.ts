@@ -3,7 +3,7 @@
  * of its communication partner. Runs that differ only in the order of independent events end up identical, which gives
  * failures a canonical form.
  */
-import type { Event } from "../define/event.ts";
+import { type Event, senderOf } from "../define/event.ts";
 import type { Runs, Step } from "./runs.ts";
 
 /** Longer runs are not reordered, because the number of orders to try is quadratic in the length. */
@@ -47,5 +47,3 @@ function distance(before: Event, after: Event): number {
   if (before.node === after.node) return 1;
   return senderOf(after) === before.node || senderOf(before) === after.node ? 2 : 3;
 }
-
-const senderOf = (event: Event): string | undefined => ("from" in event ? event.from : undefined);

@@ -2,7 +2,7 @@
  * Shrinks the numbers in a failing run. Permuting the nodes of a role also lowers numbers derived from nodes, such as
  * the epochs they own. Fields are not interpreted: any failing run with smaller numbers is accepted.
  */
-import { type Address, type Event, numberOf, roleOf } from "../define/event.ts";
+import { type Address, type Event, numberOf, roleOf, senderOf } from "../define/event.ts";
 import { nodesByComponent } from "../define/system.ts";
 import type { Runs, Step } from "./runs.ts";
 
@@ -69,7 +69,8 @@ function rotations(nodes: readonly Address[]): Map<Address, Address>[] {
 
 function addressesIn(event: Event): Address[] {
   if (event.kind === "action") return [];
-  return "from" in event ? [event.node, event.from] : [event.node];
+  const from = senderOf(event);
+  return from === undefined ? [event.node] : [event.node, from];
 }
 
 /** Applies a node renaming to a step. */
@@ -77,6 +78,8 @@ function renamed({ event, choice }: Step, names: ReadonlyMap<Address, Address>):
   const other = (address: Address) => names.get(address) ?? address;
   if (event.kind === "action") return { event, choice };
   const moved = { ...event, node: other(event.node) };
+  if (moved.kind === "restart" && moved.during !== undefined)
+    return { event: { ...moved, during: { ...moved.during, from: other(moved.during.from) } }, choice };
   return { event: "from" in moved ? { ...moved, from: other(moved.from) } : moved, choice };
 }
 

@@ -199,6 +199,10 @@ export class Runs<State> {
  * (a different epoch, the next free slot). It includes an action's arguments, which identify the action.
  */
 function kindOf(event: Event): string {
+  if (event.kind === "restart" && event.during !== undefined) {
+    const { from, message, isHandled } = event.during;
+    return `restart ${event.node} ${from} ${message.type} ${isHandled}`;
+  }
   return "message" in event ? `${event.kind} ${event.node} ${event.from} ${event.message.type}` : canonicalText(event);
 }
 

@@ -1,35 +1,33 @@
 /** Formats events and values as text, such as `proposer 0 → acceptor 1  prepare  epoch 2`. */
-import type { Answer, Event } from "../define/event.ts";
+import { type Answer, callIn, type Event } from "../define/event.ts";
 import { canonicalText, type Value } from "../define/value.ts";
 import { isRecord } from "../define/views.ts";
 
 /** The table columns that describe an event. */
 export type EventWords = { readonly who: string; readonly what: string; readonly details: string };
 
-const MESSAGES = {
-  deliver: { arrow: "→", ending: "" },
-  lose: { arrow: "↛", ending: " is lost" },
-  duplicate: { arrow: "⇉", ending: " is duplicated" },
-};
+const ARROWS = { deliver: "→", lose: "↛", duplicate: "⇉" };
 
 export function eventWords(event: Event): EventWords {
   switch (event.kind) {
     case "deliver":
     case "lose":
     case "duplicate": {
-      const { arrow, ending } = MESSAGES[event.kind];
-      const { type, ...rest } = event.message;
-      const late = "isLate" in event ? " (late)" : "";
+      const { type: _, ...rest } = event.message;
       const details = [fields(rest), "answer" in event ? answerWords(event.answer) : ""].filter((part) => part !== "");
-      const who = `${event.from} ${arrow} ${event.node}`;
-      return { who, what: `${type}${ending}${late}`, details: details.join(" ") };
+      const who = `${event.from} ${ARROWS[event.kind]} ${event.node}`;
+      return { who, what: fateOf(event), details: details.join(" ") };
     }
     case "timeout":
       return { who: event.node, what: event.timer, details: "" };
     case "act":
       return { who: event.node, what: event.action, details: "" };
-    case "restart":
-      return { who: event.node, what: "crashes and restarts", details: "" };
+    case "restart": {
+      if (event.during === undefined) return { who: event.node, what: "crashes and restarts", details: "" };
+      const { from, message, isHandled } = event.during;
+      const what = `crashes ${isHandled ? "after" : "before"} handling ${message.type} from ${from}`;
+      return { who: event.node, what, details: detailsOf(event).join(", ") };
+    }
     case "destroy":
       return { who: event.node, what: "is destroyed and replaced", details: "" };
     case "action":
@@ -37,11 +35,21 @@ export function eventWords(event: Event): EventWords {
   }
 }
 
+/** Describes what happens to a message or a call. */
+function fateOf(event: Extract<Event, { readonly message: unknown }>): string {
+  const { type } = event.message;
+  if (event.kind === "deliver") return event.isLate ? `${type} (late)` : type;
+  if (event.kind === "duplicate") return `${type} is duplicated`;
+  if (event.connection === undefined) return `${type} is lost`;
+  return event.isDisconnected ? `connection lost: ${type}` : `${type} never arrives`;
+}
+
 /** Returns an event's fields and answer, each formatted as in `details`. */
 export function detailsOf(event: Event): string[] {
   if (event.kind === "action") return fieldTexts(event.args);
-  if (!("message" in event)) return [];
-  const { type: _, ...rest } = event.message;
+  const message = "message" in event ? event.message : callIn(event)?.message;
+  if (message === undefined) return [];
+  const { type: _, ...rest } = message;
   const answer = "answer" in event ? answerWords(event.answer) : "";
   return answer === "" ? fieldTexts(rest) : [...fieldTexts(rest), answer];
 }

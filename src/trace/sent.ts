@@ -52,8 +52,8 @@ export class Flights {
   step(event: Event, after: Values): { readonly copy: Copy | undefined; readonly sent: readonly Copy[] } {
     this.steps++;
     const before = this.all.length;
-    const copy =
-      "from" in event ? this.inFlight.get(event.node)?.find((each) => keyOf(each) === keyOf(event)) : undefined;
+    const isInInbox = "from" in event && !("connection" in event);
+    const copy = isInInbox ? this.inFlight.get(event.node)?.find((each) => keyOf(each) === keyOf(event)) : undefined;
     if (copy !== undefined && event.kind === "deliver") copy.isReceived = true;
     // System-level actions send nothing, so a message that looks new is an existing one whose clock has ticked.
     this.follow(after, event.kind === "action");
@@ -61,9 +61,9 @@ export class Flights {
     return { copy: "connection" in event ? this.addCall(event) : copy, sent };
   }
 
-  /** Records a call's request as both sent and received in this step, since it never enters an inbox. */
-  private addCall({ node: to, from, message }: Extract<Event, { kind: "deliver" }>): Copy {
-    const copy = { from, to, message, sentIn: this.steps, isReceived: true, goneIn: this.steps };
+  /** Records a call's request as both sent and received (or lost) in this step, since it never enters an inbox. */
+  private addCall({ kind, node: to, from, message }: Extract<Event, { kind: "deliver" | "lose" }>): Copy {
+    const copy = { from, to, message, sentIn: this.steps, isReceived: kind === "deliver", goneIn: this.steps };
     this.all.push(copy);
     return copy;
   }

@@ -23,11 +23,11 @@ import {
   type PlacedObserver,
   type Roles,
 } from "./actors.ts";
-import { callsAmong } from "./calls.ts";
-import { type Budget, budgetComponents } from "./faults.ts";
+import { callsAmong } from "./call-groups.ts";
+import { type Budget, budgetComponents, mayStrike } from "./faults.ts";
 import { type Inbox, isBuiltIn, type Network } from "./network.ts";
-import { type Findings, groupOf, NodeSteps, type Result, STEPS, stepNames } from "./node-steps.ts";
-import { overlookedIn, unknownAmong, unknownInFaults, unknownTypes } from "./oversights.ts";
+import { type Findings, groupOf, NodeSteps, type Result, STEPS, spending, stepNames } from "./node-steps.ts";
+import { overlookedIn, unknownAmong, unknownInFaults, unknownTypes, unusedOnCalls } from "./oversights.ts";
 import { beginningOf, initialStateOf } from "./reaction.ts";
 import { validateActorSystem } from "./validation.ts";
 
@@ -52,6 +52,7 @@ function compiled<R extends Roles, O extends Observers>(
     ([name, each], at): PlacedObserver => ({ name, definition: each, component: 2 * nodes.length + at, received: [] }),
   );
   const budgets = budgetComponents(faults, network, 2 * nodes.length + observers.length);
+  const allBounds = { ...sequentialBounds(nodes), ...bounds };
   const findings: Findings = { reached: new Set(), warnings: new Map() };
   const typesRead = new Set<string>();
   const nameOf = stepNames(nodes);
@@ -66,7 +67,7 @@ function compiled<R extends Roles, O extends Observers>(
   const started = start(steps, values);
   const groups = [
     ...steps.flatMap((each) => [...freeSteps(each, budgets), ...faultySteps(each, budgets)]),
-    ...callsAmong(steps),
+    ...callsAmong(steps, budgets),
     ...started,
   ];
   return {
@@ -102,11 +103,12 @@ function compiled<R extends Roles, O extends Observers>(
         reached: (valuesOf: ValuesOf) => valuesOf(component).includes(0),
         isFault: fault !== "timeout",
       })),
-      ...Object.entries(bounds).map(([name, limit]) => ({
+      ...Object.entries(allBounds).map(([name, limit]) => ({
         name,
         limit,
         reached: () => findings.reached.has(name),
         forget: () => void findings.reached.delete(name),
+        ...(!Object.hasOwn(bounds, name) && { isImplicit: true }),
       })),
     ],
     reported: () => findings.reached,
@@ -115,7 +117,8 @@ function compiled<R extends Roles, O extends Observers>(
       ...overlookedIn(nodes, observers, valuesOf, hasSeenAll),
       ...unknownTypes(typesRead, nodes, valuesOf, hasSeenAll),
       ...findings.warnings.values(),
-      ...unknownAmong([...findings.reached], definition.bounds && Object.keys(bounds)),
+      ...unknownAmong([...findings.reached], definition.bounds && Object.keys(allBounds)),
+      ...(hasSeenAll ? unusedOnCalls(nodes, budgets, valuesOf) : []),
     ],
     fairness: (event) => fairnessIn(nodes, network, event),
     hasStrongFairness: nodes.some(({ definition }) => ownStepsOf(definition).some(([, { fair }]) => fair === "strong")),
@@ -124,6 +127,11 @@ function compiled<R extends Roles, O extends Observers>(
       compiled(noop ? { ...definition, network: { ...network, noop } } : definition, mode, warnings),
     state: (read) => actorView(Object.keys(definition.nodes), nodes, observers, read, typesRead),
   };
+}
+
+/** Returns the bounds that the sequential code of the nodes declares. */
+function sequentialBounds(nodes: readonly Node[]): Record<string, number> {
+  return Object.fromEntries(nodes.flatMap(({ definition }) => Object.entries(definition.sequential?.bounds ?? {})));
 }
 
 /** Nothing is known about a network that a model has defined, so its inboxes stay whole. */
@@ -235,22 +243,10 @@ function faultySteps(steps: NodeSteps, budgets: readonly Budget[]): Group[] {
     });
 }
 
-function spending(result: Result, component: number, left: Value): Result {
-  if (result.effect === undefined) return result;
-  const { event, action, writes, updates } = result.effect;
-  const spend = [component, (left as number) - 1] as const;
-  return { ...result, effect: { event, action, writes: [...writes, spend], updates } };
-}
-
 function struckBy(steps: NodeSteps, { fault, messages }: Budget, value: Value, asked?: Asked): Result[] {
   if (fault === "timeout") return steps.own([fault], value, asked);
   if (fault === "restart" || fault === "destroy") return steps.nodeFaults(fault, value, asked);
   return steps.messageFaults(fault, value as Inbox, messages, asked);
-}
-
-/** Returns whether a fault can hit a node. The budget must allow it, and the node must define the required field. */
-function mayStrike({ allows, needs }: Budget, { identity, definition }: Node): boolean {
-  return allows(identity.address) && (needs === undefined || definition[needs] !== undefined);
 }
 
 /** Returns a warning for each budget that no node can spend. */

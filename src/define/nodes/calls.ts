@@ -7,79 +7,102 @@ import { SynodError } from "../../errors.ts";
 import type { Answer, Event } from "../event.ts";
 import { memoised } from "../memo.ts";
 import { suggestion } from "../names.ts";
-import type { Asked, Effect, Group } from "../system.ts";
-import { canonicalText, type Value } from "../value.ts";
-import type { Call } from "./node.ts";
-import { groupOf, type NodeSteps, type Request, type Response, type Result } from "./node-steps.ts";
+import type { Asked } from "../system.ts";
+import { canonicalText, sameValue, type Value } from "../value.ts";
+import type { Call, Incident } from "./node.ts";
+import type { NodeSteps, Request, Response, Result } from "./node-steps.ts";
 import { deliveryTo, type Stimulus } from "./reaction.ts";
 
-/** Returns one group of steps for each pair of a node with sequential code and a node that it might call. */
-export function callsAmong(steps: readonly NodeSteps[]): Group[] {
-  const calling = steps.filter(({ node }) => node.definition.sequential !== undefined);
-  return calling.flatMap((caller) => steps.map((server) => callsOf(caller, server)));
-}
+/** One of the reducers that run in a step, given by its node and its response. */
+export type Turn = readonly [steps: NodeSteps, response: Response];
 
-function callsOf(caller: NodeSteps, server: NodeSteps): Group {
-  const from = caller.node.identity.address;
-  const { sequential } = caller.node.definition;
-  const { definition, identity, role } = server.node;
-  const node = identity.address;
+/** The calls from one node to another, which may be the same node. */
+export class Calls {
+  readonly caller: NodeSteps;
+  readonly server: NodeSteps;
   /** Caches the callee's responses by its state and the request. There is one response per sequence of choices. */
-  const served = new WeakMap<object, Map<string, readonly Response[]>>();
-  /** Caches the caller's responses by its state, the request and the answer. */
-  const resumed = new WeakMap<object, Map<string, Response>>();
+  private readonly served = new WeakMap<object, Map<string, readonly Response[]>>();
+  /** Caches the caller's responses by its state, the request, and the answer or incident. */
+  private readonly resumed = new WeakMap<object, Map<string, Response>>();
+
+  constructor(caller: NodeSteps, server: NodeSteps) {
+    this.caller = caller;
+    this.server = server;
+  }
+
+  /** Returns the requests to the callee that are pending in a state of the caller. */
+  pendingIn(self: Value): Request[] {
+    return this.caller.waitingIn(self).calls.filter(({ to }) => to === this.server.node.identity.address);
+  }
+
+  /** Returns the results of delivering a request, one for each sequence of the handler's choices. */
+  deliveries(self: Value, other: Value, request: Request, asked?: Asked): Result[] {
+    const { caller, server } = this;
+    const { key, to: node, message, connection, isLate = false } = request;
+    const from = caller.node.identity.address;
+    const call = { kind: "deliver", node, from, message, connection, ...(isLate && { isLate }) } as const;
+    if (asked?.(call) === false) return [];
+    return this.serve(other, request).map((response) => {
+      const { local, answer = {}, reached: bounds, isNoop } = response.reaction;
+      const event: Event = Object.freeze({ ...call, answer });
+      if (bounds.length > 0 || ("waits" in answer && isNoop)) return { event, bounds };
+      const turns: Turn[] = [[server, response]];
+      const before = caller === server ? local : self;
+      if (!("waits" in answer)) turns.push([caller, this.resume(before, key, answer)]);
+      else if (this.hasFaults && !sameValue(local, other)) turns.push([caller, this.notify(before, key, "queued")]);
+      return jointResult(event, `${server.node.role}: ${message.type}`, turns);
+    });
+  }
+
+  /** Whether the caller can be told about incidents. */
+  get hasFaults(): boolean {
+    return this.caller.node.definition.sequential?.notify !== undefined;
+  }
 
   /** Returns the callee's responses, one for each sequence of choices. */
-  function serve(other: Value, { connection, message }: Request): readonly Response[] {
+  serve(other: Value, { to: node, connection, message }: Request): readonly Response[] {
+    const { caller, server } = this;
+    const { definition } = server.node;
+    const from = caller.node.identity.address;
     if (definition.on[message.type] === undefined)
       throw new SynodError("badDefinition", `${from} calls ${message.type} of ${node}, which has no such handler`, {
         hint: suggestion(message.type, Object.keys(definition.on)),
       });
     const respond = (choose: () => Call["choose"]) =>
       server.respond(other, { ...deliveryTo(node, definition, { from, message }), call: { connection, choose } });
-    const known = memoised(served, other as object, () => new Map());
+    const known = memoised(this.served, other as object, () => new Map());
     return memoised(known, canonicalText([connection, message]), () => forAllChoices(respond));
   }
 
+  /** Tells the caller's sequential code about an incident. */
+  notify(self: Value, key: string, incident: Incident): Response {
+    const { sequential } = this.caller.node.definition;
+    return this.runCaller(self, key, incident, (draft, context) => sequential?.notify?.(draft, key, incident, context));
+  }
+
   /** Resumes the caller's sequential code. */
-  function resume(self: Value, key: string, answer: Answer): Response {
-    const run: Stimulus["run"] = (draft, context) => sequential?.resume(draft, key, answer, context);
-    const known = memoised(resumed, self as object, () => new Map());
-    const respond = () => caller.respond(self, { what: `${from}: ${key}`, hasOtherInput: true, run });
-    return memoised(known, canonicalText([key, answer]), respond);
+  private resume(self: Value, key: string, answer: Answer): Response {
+    const { sequential } = this.caller.node.definition;
+    return this.runCaller(self, key, answer, (draft, context) => sequential?.resume(draft, key, answer, context));
   }
 
-  function resultOf(call: Event, self: Value, { key, message }: Request, response: Response): Result {
-    const { reaction, updates } = response;
-    const { local, answer = {}, reached: bounds, isNoop } = reaction;
-    const event: Event = Object.freeze({ ...call, answer });
-    if (bounds.length > 0) return { event, bounds };
-    const handled = [server.node.local, local] as const;
-    const effect: Effect = { event, action: `${role}: ${message.type}`, writes: [handled], updates };
-    const alsoEnabled = server.handlersWithin(response);
-    if ("waits" in answer) return isNoop ? { event, bounds } : { event, effect, bounds, alsoEnabled };
-    const before = caller === server ? local : self;
-    const next = resume(before, key, answer);
-    const own = [caller.node.local, next.reaction.local] as const;
-    const writes = caller === server ? [own] : [handled, own];
-    return {
-      event,
-      effect: { ...effect, writes, updates: [...updates, ...next.updates] },
-      bounds: next.reaction.reached,
-      alsoEnabled: [...alsoEnabled, ...caller.handlersWithin(next)],
-    };
+  private runCaller(self: Value, key: string, input: Answer | Incident, run: Stimulus["run"]): Response {
+    const { caller } = this;
+    const known = memoised(this.resumed, self as object, () => new Map());
+    const what = `${caller.node.identity.address}: ${key}`;
+    return memoised(known, canonicalText([key, input]), () => caller.respond(self, { what, hasOtherInput: true, run }));
   }
+}
 
-  const reads = caller === server ? [caller.node.local] : [caller.node.local, server.node.local];
-  const resultsIn = ([self, other = self]: readonly Value[], asked?: Asked) =>
-    caller.waitingIn(self).calls.flatMap((request) => {
-      if (request.to !== node) return [];
-      const { message, connection, isLate = false } = request;
-      const event = { kind: "deliver", node, from, message, connection, ...(isLate && { isLate }) } as const;
-      if (asked?.(event) === false) return [];
-      return serve(other, request).map((response) => resultOf(event, self, request, response));
-    });
-  return groupOf(`calls of ${from} to ${node}`, reads, resultsIn, caller.handlesAtOnce || server.handlesAtOnce);
+/** Returns the result of a step in which several reducers run in turn. It is cut off if any of them reaches a bound. */
+export function jointResult(event: Event, action: string, turns: readonly Turn[]): Result {
+  const bounds = turns.flatMap(([, { reaction }]) => reaction.reached);
+  if (bounds.length > 0) return { event, bounds };
+  // A node that has several turns is left in the state after the last one.
+  const writes = [...new Map(turns.map(([{ node }, { reaction }]) => [node.local, reaction.local]))];
+  const updates = turns.flatMap(([, response]) => response.updates);
+  const alsoEnabled = turns.flatMap(([steps, response]) => steps.handlersWithin(response));
+  return { event, effect: { event, action, writes, updates }, bounds, alsoEnabled };
 }
 
 /** Calls `run` once per sequence of choices. If it runs a reducer several times, each run gets the same choices. */

@@ -18,20 +18,29 @@ const KINDS = {
 export type FaultKind = keyof typeof KINDS;
 
 /** How many times a fault may occur, optionally restricted to certain nodes and message types. */
-type CheckedAllowance =
-  | number
-  | { readonly times: number; readonly only?: readonly Address[]; readonly messages?: readonly string[] };
+interface Restricted {
+  readonly times: number;
+  readonly only?: readonly Address[];
+  readonly messages?: readonly string[];
+}
+
+interface Loss extends Restricted {
+  /** Whether the budget may also break the connection of a call made by sequential code. */
+  readonly calls?: boolean;
+}
 
 /**
  * The budget for one kind of fault in `Faults`. `only` is typed as `any` for compatibility: some existing code reads it
  * unconditionally and other code omits it, and no other type lets both compile. `Faults` and `actorSystem` still check
  * its type.
  */
-// biome-ignore lint/suspicious/noExplicitAny: see above
-export type Allowance = number | { readonly times: number; readonly only?: any; readonly messages?: readonly string[] };
+export type Allowance =
+  | number
+  // biome-ignore lint/suspicious/noExplicitAny: see above
+  | { readonly times: number; readonly only?: any; readonly messages?: readonly string[]; readonly calls?: boolean };
 
 /** The budget for each kind of fault. A fault with no budget never occurs, but timers with no budget are unlimited. */
-export type Faults = { readonly [Kind in FaultKind]?: CheckedAllowance };
+export type Faults = { readonly [Kind in FaultKind]?: number | (Kind extends "loss" ? Loss : Restricted) };
 
 export interface Budget {
   readonly fault: FaultKind;
@@ -43,27 +52,41 @@ export interface Budget {
   readonly allows: (node: Address) => boolean;
   /** The message types that the fault may affect, or undefined for all types. */
   readonly messages: readonly string[] | undefined;
+  /** Whether the fault may break the connection of a call. */
+  readonly calls: boolean;
+}
+
+/** The parts of a node that decide whether a fault can hit it. */
+interface Target {
+  readonly identity: { readonly address: Address };
+  readonly definition: { readonly [Field in NonNullable<Budget["needs"]>]?: unknown };
 }
 
 export const FAULTS = Object.keys(KINDS) as readonly FaultKind[];
+
+/** Returns whether a fault can hit a node. The budget must allow it, and the node must define the required field. */
+export function mayStrike({ allows, needs }: Budget, { identity, definition }: Target): boolean {
+  return allows(identity.address) && (needs === undefined || definition[needs] !== undefined);
+}
 
 /** Returns a component for each fault that can occur. A timeout budget of 0 also gets one, since it disables timers. */
 export function budgetComponents(faults: Faults, network: { readonly kind: string }, firstComponent: number): Budget[] {
   return FAULTS.flatMap((fault) => {
     const allowance = faults[fault];
     if (allowance === undefined) return [];
-    const { times, only, messages }: Exclude<CheckedAllowance, number> =
-      typeof allowance === "number" ? { times: allowance } : allowance;
+    const { times, only, messages, calls }: Loss = typeof allowance === "number" ? { times: allowance } : allowance;
     if (!Number.isInteger(times) || times < 0)
       throw new SynodError("badDefinition", `the ${fault} budget must be a whole number, not ${times}`);
     if (messages !== undefined && KINDS[fault].target !== "message")
       throw new SynodError("badDefinition", `the ${fault} budget cannot have \`messages\`: it affects nodes`);
+    if (calls !== undefined && fault !== "loss")
+      throw new SynodError("badDefinition", `the ${fault} budget cannot have \`calls\`: only the loss budget can`);
     if (times === 0 && fault !== "timeout") return [];
     if (network.kind === "set" && KINDS[fault].target === "message")
       throw new SynodError("badDefinition", "a set network has no loss or duplication budget", {
         hint: "It can already lose or duplicate any message without a budget.",
       });
     const allows = (node: Address) => only?.includes(node) ?? true;
-    return [{ fault, name: `${fault} budget`, ...KINDS[fault], limit: times, allows, messages }];
+    return [{ fault, name: `${fault} budget`, ...KINDS[fault], limit: times, allows, messages, calls: calls === true }];
   }).map((budget, position) => ({ ...budget, component: firstComponent + position }));
 }

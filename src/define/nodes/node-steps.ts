@@ -92,6 +92,14 @@ export function groupOf(
   };
 }
 
+/** Makes a result spend one unit of the budget in `component`, of which `left` remains. */
+export function spending(result: Result, component: number, left: Value): Result {
+  if (result.effect === undefined) return result;
+  const { event, action, writes, updates } = result.effect;
+  const spend = [component, (left as number) - 1] as const;
+  return { ...result, effect: { event, action, writes: [...writes, spend], updates } };
+}
+
 function alsoEnabledBy(results: readonly Result[]): string[] {
   const actions: string[] = [];
   for (const { alsoEnabled } of results) if (alsoEnabled !== undefined) actions.push(...alsoEnabled);
@@ -197,7 +205,7 @@ export class NodeSteps {
     const strike = () => {
       const response =
         kind === "restart"
-          ? this.respond(survivorOf(initial, before, definition.durable), beginningOf(address, definition, "restart"))
+          ? this.restarted(before)
           : this.respond(initial, beginningOf(address, definition, "replace", before));
       const { local, sent, recorded } = response.reaction;
       const hasChanged = sent.length > 0 || recorded.length > 0 || !sameValue(local, before);
@@ -208,6 +216,18 @@ export class NodeSteps {
       return isReplaced ? { ...result, alsoEnabled: [action, ...this.handlersWithin(response)] } : result;
     };
     return [this.resultOnce(before, event, strike)];
+  }
+
+  /** Returns the response of the node when it crashes in a state and restarts. */
+  restarted(before: Value): Response {
+    const { definition, identity, initial } = this.node;
+    const survivor = survivorOf(initial, before, definition.durable);
+    return this.respond(survivor, beginningOf(identity.address, definition, "restart"));
+  }
+
+  /** The name under which the node's crashes are counted. */
+  get restartAction(): string {
+    return this.shared.nameOf(this.node.role, "fault", "restart");
   }
 
   /** Returns the results of losing or duplicating each message in the inbox. */
@@ -361,13 +381,14 @@ export class NodeSteps {
   private resultOf(event: Event, action: Effect["action"], response: Response, hasEffect: boolean): Result {
     const { reaction, updates } = response;
     const { local, reached, isNoop } = reaction;
-    const [bound] = reached;
+    // Sequential code finds out that it has reached one of its own bounds only after it has changed the state.
+    const bound = reached.find((each) => this.node.definition.sequential?.bounds?.[each] === undefined);
     if (bound !== undefined && !isNoop && action !== null)
       this.shared.findings.warnings.set(
         action,
         `${action} reaches the bound ${bound}, which discards its other changes`,
       );
-    if (bound !== undefined || !hasEffect) return { event, bounds: reached };
+    if (reached.length > 0 || !hasEffect) return { event, bounds: reached };
     const effect: Effect = { event, action, writes: [[this.node.local, local]], updates };
     if (action === null || reaction.handledAtOnce === undefined) return { event, effect, bounds: reached };
     return { event, effect, bounds: reached, alsoEnabled: this.handlersWithin(response) };

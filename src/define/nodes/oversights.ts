@@ -6,7 +6,7 @@ import { insteadOf, nearest } from "../names.ts";
 import type { ValuesOf } from "../system.ts";
 import { sameValue, shortText } from "../value.ts";
 import type { Node, PlacedObserver } from "./actors.ts";
-import { FAULTS, type Faults } from "./faults.ts";
+import { type Budget, FAULTS, type Faults } from "./faults.ts";
 import type { Inbox } from "./network.ts";
 
 type Nodes = readonly Node[];
@@ -44,6 +44,14 @@ export function unknownInFaults(faults: Faults, nodes: Nodes): string[] {
         .map((type) => `the ${fault} budget names ${type}, which no node handles${insteadOf(type, types)}`),
     ];
   });
+}
+
+/** Returns a warning if an exhaustive search never spent a loss budget that could have applied to calls. */
+export function unusedOnCalls(nodes: Nodes, budgets: readonly Budget[], valuesOf: ValuesOf): string[] {
+  const loss = budgets.find(({ fault }) => fault === "loss");
+  if (loss === undefined || loss.calls || valuesOf(loss.component).some((left) => left !== loss.limit)) return [];
+  if (nodes.every(({ definition }) => definition.sequential?.notify === undefined)) return [];
+  return [`the loss budget applies to calls only with \`loss: { times: ${loss.limit}, calls: true }\``];
 }
 
 /** Returns a warning for each reported bound that is undeclared, provided that the system declares its bounds. */

@@ -31,7 +31,10 @@ const STEP: Fields = { required: { run: "a function" }, optional: { enabled: "a 
 
 const OBSERVER: Fields = { required: { observe: "a function" }, optional: { initial: "a value", of: "a string" } };
 
-const BUDGET: Fields = { required: { times: "a value" }, optional: { only: "a list", messages: "a list" } };
+const BUDGET: Fields = {
+  required: { times: "a value" },
+  optional: { only: "a list", messages: "a list", calls: "a boolean" },
+};
 
 /** Returns any warnings, and throws SYN006 if the definition is invalid. */
 export function validateActorSystem(definition: ActorSystem<Roles, Observers>): string[] {

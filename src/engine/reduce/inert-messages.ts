@@ -46,7 +46,9 @@ export class InertMessages {
     this.onDoubt = onDoubt;
     const budgetsOf = (group: number) => groups[group]!.reads.filter((component) => components[component]!.isBudget);
     this.nodes = mailboxes.map((mailbox) => {
-      const budgets = [...new Set(mailbox.others.flatMap(budgetsOf))];
+      // The crash of a callee changes the caller too, so every group that reads the node counts.
+      const readers = [...groups.keys()].filter((group) => groups[group]!.reads.includes(mailbox.local));
+      const budgets = [...new Set(readers.flatMap(budgetsOf))];
       const others = mailbox.others.filter((group) => budgetsOf(group).length === 0);
       const ignores = ignoringAt(mailbox, reactions);
       const withFaults = localGraph(mailbox, ignores, this);

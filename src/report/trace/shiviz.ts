@@ -4,7 +4,7 @@
  */
 
 import { printable } from "../../base/printable.ts";
-import type { Event } from "../../define/event.ts";
+import { callIn, type Event } from "../../define/event.ts";
 import type { System } from "../../define/system.ts";
 import { describeEvent, distinctNames } from "../../trace/describe.ts";
 import type { Replay } from "../../trace/replay.ts";
@@ -48,15 +48,19 @@ export function shivizOf({ components, states, steps }: Replay & Pick<System<unk
   for (const [index, { event }] of steps.entries()) {
     const copy = copies[index];
     const sentIn = copy?.sentIn ?? 0;
-    const isCall = "connection" in event;
-    const before = isCall ? clocks.get(event.from) : clockOfStep[sentIn - 1];
-    const received = copy && (sentIn === 0 ? initial.get(copy.from) : before);
-    const clock = happen(hostOf(event), describeEvent(event), received);
+    const call = callIn(event);
+    const sent = copy && (sentIn === 0 ? initial.get(copy.from) : clockOfStep[sentIn - 1]);
+    const clock = happen(hostOf(event), describeEvent(event), call ? clocks.get(call.from) : sent);
     clockOfStep.push(clock);
-    if (isCall && !event.isLate && event.from !== event.node)
-      happen(event.from, `${event.message.type} is answered`, clock);
+    if (call && isAwaited(event) && call.from !== hostOf(event))
+      happen(call.from, `${call.message.type} ${event.kind === "deliver" ? "is answered" : "fails"}`, clock);
   }
   return `${HEADER}${lines.join("\n")}\n`;
+}
+
+/** Returns whether the caller is still waiting when something happens to its call. */
+function isAwaited(event: Event): boolean {
+  return event.kind === "lose" ? event.isDisconnected === true : !("isLate" in event);
 }
 
 function hostOf(event: Event): string {

@@ -8,7 +8,7 @@
  */
 
 import { combined } from "../../base/hash.ts";
-import { type Event, sameEvent } from "../../define/event.ts";
+import { callIn, type Event, sameEvent } from "../../define/event.ts";
 import type { Fairness } from "../../define/liveness.ts";
 import type { Evaluable } from "../../define/property.ts";
 import type { Asked, Effect, System } from "../../define/system.ts";
@@ -41,9 +41,9 @@ export interface WalkEvaluator<State> {
 
 /**
  * Returns whether an event is known only once its function has run. An action of a transition system has no separate
- * guard, and the event of a call includes its answer.
+ * guard, the event of a call includes its answer, and a crash during a call has a step for each of the handler's choices.
  */
-const isKnownByEffect = (event: Event) => event.kind === "action" || "connection" in event;
+const isKnownByEffect = (event: Event) => event.kind === "action" || callIn(event) !== undefined;
 
 const NO_EVENTS: Block<never> = { events: [], steps: [] };
 
