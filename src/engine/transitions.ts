@@ -137,7 +137,8 @@ export function composed(updates: Effect["updates"]): Effect["updates"] {
   return [...components].map((component) => {
     const parts = updates.filter(([each]) => each === component).map(([, update]) => update);
     const apply = (old: Value) => parts.reduce((value, update) => update.apply(value), old);
-    return [component, { key: ["then", ...parts.map(({ key }) => key)], apply }];
+    const sends = parts.flatMap((update) => update.sends ?? []);
+    return [component, { key: ["then", ...parts.map(({ key }) => key)], apply, sends }];
   });
 }
 

@@ -9,6 +9,7 @@
 import type { Envelope, Inbox } from "../../define/nodes/network.ts";
 import type { Effect } from "../../define/system.ts";
 import { shortText, type Value } from "../../define/value.ts";
+import { composed } from "../transitions.ts";
 import type { Reaction, Reactions, Result } from "./reactions.ts";
 import type { Transposition } from "./transpositions.ts";
 
@@ -110,7 +111,7 @@ export class Automorphism {
   private compareEffects(one: Effect, other: Effect): void {
     if (one.action !== other.action) this.fail("they do different things");
     this.compareWrites(one.writes, other.writes);
-    this.compareUpdates(one.updates, other.updates);
+    this.compareUpdates(composed(one.updates), composed(other.updates));
   }
 
   private compareWrites(ones: Effect["writes"], others: Effect["writes"]): void {
