@@ -229,7 +229,7 @@ export const oldFaults: readonly OldFault[] = [
   {
     what: "a run was blamed for steps beyond a bound, where reaching the bound had consumed a message or step",
     file: "src/define/nodes/node-steps.ts",
-    right: "if (bound !== undefined || !hasEffect)",
+    right: "if (reached.length > 0 || !hasEffect)",
     wrong: "if (!hasEffect)",
     test: "test/check/beyond-bounds.test.ts",
   },

@@ -41,7 +41,8 @@ export interface WalkEvaluator<State> {
 
 /**
  * Returns whether an event is known only once its function has run. An action of a transition system has no separate
- * guard, the event of a call includes its answer, and a crash during a call has a step for each of the handler's choices.
+ * guard, the event of a call includes its answer, and a crash during a call has a step for each choice of the handler
+ * that leaves a different result.
  */
 const isKnownByEffect = (event: Event) => event.kind === "action" || callIn(event) !== undefined;
 
