@@ -1,6 +1,6 @@
 /** A process is a node with request handlers that return answers, and sequential code that calls other processes. */
 import { types } from "node:util";
-import { type Context, type Delivery, type Draft, defineNode, type NodeDefinition, SynodError } from "synod";
+import { type Context, type Delivery, type Draft, defineNode, type NodeDefinition, SynodError, trusted } from "synod";
 import type { Doing, Scope, Waiting } from "./flows.ts";
 import { ANSWER } from "./memory.ts";
 import { later, outcomeOf, type Request, requestOf } from "./outcome.ts";
@@ -68,9 +68,8 @@ export function defineProcess<
   const node: NodeDefinition<Local, Request> = {
     name,
     initial,
-    on: mapped(
-      on as Handlers<Local>,
-      (handle) => (self: Draft<Local>, message: Request, context: Delivery<Request>) => {
+    on: mapped(on as Handlers<Local>, (handle) =>
+      trusted((self: Draft<Local>, message: Request, context: Delivery<Request>) => {
         const what = `${context.self}: ${message.type}`;
         const outcome = outcomeOf(() => {
           settled();
@@ -82,7 +81,7 @@ export function defineProcess<
           return returned;
         }, what);
         context.call?.answer("ok" in outcome && outcome.ok === later ? { waits: true } : outcome);
-      },
+      }, handle),
     ),
     timers: mapped(timers, ({ run, ...timer }, timerName) => ({
       ...timer,

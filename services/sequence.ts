@@ -1,6 +1,14 @@
 /** Embeds sequential code in a node: starts its flows, resumes them, and restarts them after a crash. */
 import { types } from "node:util";
-import { type Answer, type Context, canonicalText, type Delivery, type Incident, type NodeDefinition } from "synod";
+import {
+  type Answer,
+  type Context,
+  canonicalText,
+  type Delivery,
+  type Incident,
+  type NodeDefinition,
+  trusted,
+} from "synod";
 import { type Doing, here, type Scope, type Waiting } from "./flows.ts";
 import { accessed, effectOf } from "./here.ts";
 import {
@@ -52,8 +60,9 @@ export function sequenceOf(node: Node, settings: Settings): Node {
   const isField = (name: string) => !Object.values(codes).some((code) => name in code);
   const flows = Object.keys(codes.flows).map((flow) => [
     flow,
-    (self: object, message: Request, context: Delivery<Request>) =>
+    trusted((self: object, message: Request, context: Delivery<Request>) =>
       sequence.serve(self as Memory, flow, requestOf(message), context),
+    ),
   ]);
   return {
     ...node,
@@ -62,17 +71,19 @@ export function sequenceOf(node: Node, settings: Settings): Node {
     on: {
       ...on,
       ...Object.fromEntries(flows),
-      [ANSWER]: (self: object, message: Request, context: Delivery<Request>) =>
+      [ANSWER]: trusted((self: object, message: Request, context: Delivery<Request>) =>
         sequence.answered(self as Memory, requestOf(message) as Outcome, context),
+      ),
     },
     optional: [...(node.optional ?? []), ANSWER],
     hidden: [...(node.hidden ?? []), ...FIELDS],
-    sequential: {
+    // Answers reach user code only through a replay, which has its own checks. Steps of `here` are always audited.
+    sequential: trusted({
       pending: (self) => sequence.roots.stepsIn(self as Memory).map(({ pending }) => pending),
       resume: (self, key, answer, context) => sequence.resume(self as Memory, key, answer, context),
       notify: (self, key, incident, context) => sequence.notify(self as Memory, key, incident, context),
       bounds: { [RETRIES]: sequence.maxRetries },
-    },
+    }),
     ...(durable && {
       durable: [...durable.filter(isField), ...FIELDS] as never,
       restart: (self, context) => sequence.restart(self as Memory, context),

@@ -1,5 +1,5 @@
 /** The store as a process. */
-import { type Draft, SynodError } from "synod";
+import { type Draft, SynodError, trusted } from "synod";
 import { later } from "../outcome.ts";
 import { defineProcess, type Handling } from "../process.ts";
 import type { Id, Level, Row, Statement } from "./rows.ts";
@@ -77,7 +77,7 @@ export function defineStore<T extends Tables<T>>({ rows = {}, unique }: StoreOpt
   return defineProcess({
     name: "store",
     initial: () => ({ tables, open: {}, failed: [], past: [] }) as unknown as StoreState<T>,
-    on: Object.fromEntries(STATEMENTS.map((does) => [does, handle(does)])),
+    on: Object.fromEntries(STATEMENTS.map((does) => [does, trusted(handle(does))])),
     optional: [...STATEMENTS],
     hidden: ["open", "failed", "past", "transaction"],
   });

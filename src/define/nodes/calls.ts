@@ -7,6 +7,7 @@ import { SynodError } from "../../errors.ts";
 import type { Answer, Event } from "../event.ts";
 import { memoised } from "../memo.ts";
 import { suggestion } from "../names.ts";
+import { isTrusted } from "../purity/trusted.ts";
 import type { Asked } from "../system.ts";
 import { canonicalText, sameValue, type Value } from "../value.ts";
 import type { Call, Incident } from "./node.ts";
@@ -90,7 +91,8 @@ export class Calls {
     const { caller } = this;
     const known = memoised(this.resumed, self as object, () => new Map());
     const what = `${caller.node.identity.address}: ${key}`;
-    return memoised(known, canonicalText([key, input]), () => caller.respond(self, { what, hasOtherInput: true, run }));
+    const stimulus = { what, hasOtherInput: true, run, isTrusted: isTrusted(caller.node.definition.sequential) };
+    return memoised(known, canonicalText([key, input]), () => caller.respond(self, stimulus));
   }
 }
 

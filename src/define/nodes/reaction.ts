@@ -9,6 +9,7 @@ import { type Order, UNCHANGED } from "../purity/orders.ts";
 import { PlainAudit } from "../purity/plain-audit.ts";
 import { messageCopy, type PlainCopy } from "../purity/plain-copy.ts";
 import { detached, isAsyncNothing, type Returned, returnedBy, stateLeft } from "../purity/returned.ts";
+import { changed, isTrusted } from "../purity/trusted.ts";
 import { printable } from "../shown.ts";
 import { asKept, isObject, pathFrom, requireValue, sameValue, type Value } from "../value.ts";
 import { isRecord } from "../views.ts";
@@ -52,6 +53,8 @@ export interface Stimulus {
   readonly heard?: Message;
   /** Whether the reducer receives another stored value, namely an answer or the state of a destroyed node. */
   readonly hasOtherInput?: boolean;
+  /** Whether the reducer is one of Synod's own. */
+  readonly isTrusted?: boolean;
   /** Set if the sender is waiting for an answer. `choose` creates the choice function for one run. */
   readonly call?: { readonly connection: string; choose(): Call["choose"] };
   run(draft: Draft<object>, context: Delivery): unknown;
@@ -65,7 +68,8 @@ type Beginning = "start" | "restart" | "replace";
 export function deliveryTo(node: Address, { on }: AnyNode, { from, message }: Envelope): Stimulus {
   const what = `${node}: ${message.type} from ${from}`;
   const runWith = (draft: object, context: Delivery, given: Message) => on[message.type]?.(draft, given, context);
-  return { what, from, heard: message, run: (draft, context) => runWith(draft, context, message), runWith };
+  const run: Stimulus["run"] = (draft, context) => runWith(draft, context, message);
+  return { what, from, heard: message, run, runWith, isTrusted: isTrusted(on[message.type]) };
 }
 
 /** Returns the stimulus for starting, restarting or replacing a node. Only `replace` receives `destroyed`. */
@@ -104,6 +108,17 @@ function reactionOf(identity: Identity, local: Value, stimulus: Stimulus, audit:
     leaves: ({ local }) => [local],
     differenceBetween,
   });
+  return reactionFrom(base, outcome);
+}
+
+/** Returns the reaction of a trusted reducer, which needs neither a draft nor an audit. */
+export function trustedReaction(identity: Identity, local: Value, stimulus: Stimulus): Reaction {
+  const { context, outcomeWith } = recorderOf(identity, stimulus);
+  const after = changed(local as object, (copy) => callUserCode(stimulus.what, () => stimulus.run(copy, context)));
+  return reactionFrom(local, outcomeWith(freeze(after, true)));
+}
+
+function reactionFrom(base: Value, outcome: Outcome): Reaction {
   const isNoop = outcome.sent.length === 0 && outcome.recorded.length === 0 && sameValue(outcome.local, base);
   // Adding a field to a spread object takes longer than a small reducer.
   const { sent, recorded, reached, warnings, answer } = outcome;

@@ -1,0 +1,49 @@
+/**
+ * Reducers that ship with Synod and run no user code on the state. A draft and the purity audit cost many times as much
+ * as such a reducer, and have nothing to tell a user about it. After its first calls, it runs once, on a plain copy.
+ */
+import { isObject, mapParts, type Value } from "../value.ts";
+
+/** A registered symbol, because a model may import another copy of Synod than the one that runs it. */
+const TRUSTED = Symbol.for("synod.trusted");
+
+/** The number of calls of trusted reducers that each node treats like any others. */
+export const AUDITED_CALLS = 200;
+
+/** Marks a reducer as trusted, and returns it. With `like`, it is marked only if that function is. */
+export function trusted<Reducer extends object>(reducer: Reducer, like?: object): Reducer {
+  return like === undefined || isTrusted(like) ? Object.assign(reducer, { [TRUSTED]: true }) : reducer;
+}
+
+export const isTrusted = (reducer: object | undefined): boolean => reducer !== undefined && TRUSTED in reducer;
+
+/** Returns the state that results from changing a copy of `base`. Unchanged parts keep their identity. */
+export function changed(base: object, change: (copy: object) => void): Value {
+  const copy = copyOf(base) as object;
+  change(copy);
+  return sharedWith(base, copy);
+}
+
+function copyOf(value: Value): Value {
+  return typeof value === "object" && value !== null ? mapParts(value, copyOf) : value;
+}
+
+/** Returns `before` if `after` is equal to it, and otherwise `after` with as many of the parts of `before` as fit. */
+function sharedWith(before: Value, after: Value): Value {
+  const isComparable = Array.isArray(after) ? Array.isArray(before) : isRecord(before) && isRecord(after);
+  // A frozen part was not copied. It comes from a message.
+  if (!isComparable || Object.isFrozen(after)) return after;
+  const [old, fresh] = [before, after] as [Record<string, Value>, Record<string, Value>];
+  const names = Object.keys(fresh);
+  let isSame = names.length === Object.keys(old).length;
+  for (const name of names) {
+    if (!Object.hasOwn(old, name)) isSame = false;
+    else if (old[name] !== fresh[name]) {
+      fresh[name] = sharedWith(old[name], fresh[name]);
+      isSame &&= fresh[name] === old[name];
+    }
+  }
+  return isSame ? before : after;
+}
+
+const isRecord = (value: Value) => isObject(value) && Object.getPrototypeOf(value) === Object.prototype;
