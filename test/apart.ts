@@ -23,6 +23,7 @@ export const starting = [
   "commands/workers",
   "services/store",
   "services/redis",
+  "services/native",
   "host/faults",
   "host/network",
   "ci/workflows",
