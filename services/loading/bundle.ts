@@ -84,8 +84,9 @@ function built(path: string, replaced: readonly string[]) {
     if (first === undefined) throw failure;
     const { text, location } = first;
     const where = location && placeText({ ...location, file: resolve(dirname(path), location.file) });
-    throw new SynodError("badDefinition", `cannot load ${where ?? path}: ${text}`, {
-      hint: "A loaded module cannot use top-level `await`. To leave out a module that it imports, use `replace`.",
+    const reason = text.startsWith("Top-level await") ? "a loaded module cannot use top-level `await`" : text;
+    throw new SynodError("badDefinition", `cannot load ${where ?? path}: ${reason}`, {
+      hint: "To leave out a module that it imports, use `replace`.",
     });
   }
 }

@@ -8,6 +8,7 @@ import { all, at, call, connected, race, retrying, scope, sleep, within } from "
 import { Failure, later } from "../outcome.ts";
 import { EventLoop, type Instance, refuse, runningLoop } from "../replay/event-loop.ts";
 import { storeAt } from "../store/client.ts";
+import { HELPERS } from "./async-generators.ts";
 import { type Bundle, bundleOf, moduleAt, SYNOD } from "./bundle.ts";
 import { forwarded } from "./exports.ts";
 import type { Variable } from "./instrument.ts";
@@ -54,7 +55,7 @@ const loadedFiles = channel("synod:loaded files");
 /** The names that a bundle gets besides those of the platform. */
 const OWN_GLOBALS = [
   ...["module", "exports", "require", "__filename", "__dirname", "$importMeta"],
-  ...["globalThis", "global", "$caught", "$variables"],
+  ...["globalThis", "global", "$caught", "$variables", "$helpers"],
 ];
 
 const SHARED =
@@ -133,6 +134,7 @@ class LoadedModule {
         running?.examine(thrown);
         running?.rethrowFatal();
       },
+      $helpers: HELPERS,
       $variables: (more: readonly Variable[]) => variables.push(...more),
     };
     // The import has an event loop of its own, so that its callbacks have run before any flow uses the module.

@@ -7,7 +7,7 @@ import fc from "fast-check";
 const failure = fc.constantFrom('new Refused("no")', 'new Error("bad")');
 const kind = (name: string, source: fc.Arbitrary<string>) => source.map((text) => `/* ${name} */ ${text}`);
 
-const { block } = fc.letrec<{ promise: string; statement: string; block: string }>((tie) => {
+const { block } = fc.letrec<Record<"promise" | "statement" | "block" | "generator" | "iterable", string>>((tie) => {
   const depthIdentifier = fc.createDepthIdentifier();
   const promise = tie("promise");
   const body = tie("block");
@@ -78,13 +78,32 @@ const { block } = fc.letrec<{ promise: string; statement: string; block: string 
       kind(
         "generator",
         fc
-          .tuple(body, promise, body, fc.constantFrom("", "break;"))
+          .tuple(tie("iterable"), body, fc.constantFrom("", "break;"))
+          .map(([iterable, each, end]) => `for await (const item of ${iterable}) { note(item); ${each} ${end} }`),
+      ),
+      kind(
+        "generator",
+        fc
+          .tuple(tie("generator"), fc.constantFrom("next", "return", "throw"))
           .map(
-            ([before, item, each, end]) =>
-              `for await (const item of (async function* () { try { ${before} yield ${item}; yield 1; } ` +
-              `finally { tick++; } })()) { note(item); ${each} ${end} }`,
+            ([generator, method]) =>
+              `{ const it = ${generator}; note(await Promise.allSettled([it.next(), it.${method}(1), it.next()])); }`,
           ),
       ),
+    ),
+    generator: fc
+      .tuple(
+        body,
+        fc.oneof(
+          promise.map((item) => `yield ${item}`),
+          tie("iterable").map((inner) => `yield* ${inner}`),
+        ),
+      )
+      .map(([first, next]) => `(async function* () { try { ${first} ${next}; yield 1; } finally { tick++; } })()`),
+    iterable: nested(
+      parts.map((all) => `[${all.join(", ")}].values()`),
+      tie("generator"),
+      tie("generator"),
     ),
     block: fc.array(tie("statement"), { minLength: 1, maxLength: 3 }).map((statements) => statements.join(" ")),
   };

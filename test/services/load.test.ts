@@ -1,0 +1,137 @@
+// Whatever a replay cannot repeat is modelled or refused, and no `catch` hides a refusal.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { actorSystem, bag, check } from "synod";
+import { call, defineProcess, load } from "synod/services";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../folder.ts";
+import { shopIn } from "./shop.ts";
+
+const folder = temporaryFolder("load");
+const checked = shopIn(folder);
+
+/** A flow that swallows every error. `code` is on line 5 of the file. */
+const swallowing = (code: string, top = "") => `${top}
+export async function main() {
+  try { await server.ping();
+    ${code};
+  } catch {}
+  await Promise.resolve().then(() => say("end")).catch(() => {});
+}`;
+
+test.each<[code: string, sentence: string, top?: string]>([
+  ["Date.now()", "reads the clock with Date.now"],
+  ["new Date()", "reads the clock with new Date"],
+  ["globalThis.Date.now()", "reads the clock with Date.now"],
+  ["performance.now()", "reads the clock with performance.now"],
+  ["process.hrtime.bigint()", "reads the clock with process.hrtime.bigint"],
+  ["Math.random()", "uses Math.random"],
+  ["randomBytes(4)", "uses crypto.randomBytes", 'import { randomBytes } from "node:crypto";'],
+  ["crypto.getRandomValues(new Uint8Array(1))", "uses crypto.getRandomValues"],
+  ['await fetch("data:,")', "uses fetch"],
+  ['await readFile("missing")', "uses fs/promises.readFile", 'import { readFile } from "node:fs/promises";'],
+  ['await fs.promises.stat("missing")', "uses fs.promises.stat", 'import fs from "fs";'],
+  ["new Socket()", "uses net.Socket", 'import { Socket } from "node:net";'],
+  ["process.exit(0)", "uses process.exit"],
+  ['once(new EventEmitter(), "end")', "uses a native promise", 'import { EventEmitter, once } from "node:events";'],
+])("refuses %s, and names the line", async (code, sentence, top) => {
+  const failure = await checked(swallowing(code, top)).catch((thrown) => thrown);
+  expect(failure).toMatchObject({ code: "SYN006", message: expect.stringMatching(/main\.js:5$/) });
+  expect(failure.message).toContain(`client 0: main ${sentence} at `);
+});
+
+test("a stand-in that lacks a method is an error at the line that calls it", async () => {
+  const failure = await checked(swallowing("await mailer.send()", "const mailer = {};")).catch((thrown) => thrown);
+  expect(failure.message).toBe("client 0: main threw: mailer.send is not a function");
+  expect(failure.cause.stack).toMatch(/main\.js:5:/);
+});
+
+test("an unhandled rejection is an error", async () => {
+  await expect(checked(swallowing("void server.refuse()"))).rejects.toThrow('does not handle the rejection "busy"');
+});
+
+test.each<[what: string, code: string, sentence: string]>([
+  ["a promise that never settles", "await new Promise(() => {})", "waits for a promise that nothing can settle"],
+  ["a loop that never waits", "for (;;) await null", "keeps running without waiting"],
+  ["a request that is not plain data", "await say(new Date(0))", "request say.word is an instance of Date"],
+  ["a request that is not an object", 'await server.say("a")', "the request say to server 0 is a, not an object"],
+  [
+    "a statement after the end of its transaction",
+    'const late = await db.transaction("read committed", async (tx) => tx); await late.select("items")',
+    "uses a transaction that has ended",
+  ],
+])("refuses %s", async (_, code, sentence) => {
+  await expect(checked(swallowing(code))).rejects.toThrow(sentence);
+});
+
+test.each<[top: string, code: string, name: string]>([
+  ["let isPaused = false;", "isPaused = true", "isPaused"],
+  ["const seen = new Set();", "seen.add(1)", "seen"],
+  ["const service = new (class { cache = new Map(); })();", "service.cache.set(1, 2)", "service"],
+  ["class Counter { static count = 0; }", "Counter.count++", "Counter"],
+  ["", "globalThis.cache = {}", "globalThis"],
+  ['import state from "./state.cjs";', "state.close()", "isOpen"],
+])("refuses a flow that changes a module variable: %s %s", async (top, code, name) => {
+  const files = { "state.cjs": "let isOpen = true; module.exports = { close() { isOpen = false; } };" };
+  await expect(checked(swallowing(code, top), { files })).rejects.toThrow(`changes the module variable ${name} (`);
+});
+
+test("refuses hidden module state that changes what a flow does", async () => {
+  const top = "const next = ((count) => () => count++)(0);";
+  await expect(checked(swallowing("await say(next())", top))).rejects.toThrow("behaves differently when it runs again");
+});
+
+test("a variable in `perFlow` is fresh for each flow", async () => {
+  const source = swallowing("await say(++count)", "let count = 0;");
+  const { heard } = await checked(source, { clients: 2, options: { perFlow: ["count"] } });
+  expect(heard).toEqual(["1 1 end end", "1 end 1 end"]);
+});
+
+test("the clock and random numbers can be fixed", async () => {
+  const source = swallowing("await say([new Date().toISOString(), Math.random()])");
+  const { heard } = await checked(source, { options: { now: "2026-01-02", random: 0.25 } });
+  expect(heard).toEqual(["2026-01-02T00:00:00.000Z,0.25 end"]);
+});
+
+test("packages and files can be replaced, also by loaded code", async () => {
+  const files = { "mail.js": 'import net from "node:net"; export const send = net.connect(0);' };
+  writeFileSync(join(folder, "fake.js"), "export async function send(run) { await run(); await run(); }");
+  const replace = { "./mail.js": load(join(folder, "fake.js")), logger: { default: { prefix: "hello" } } };
+  const top = 'import logger from "logger"; import { send } from "./mail.js";';
+  const { heard } = await checked(swallowing("await send(() => say(logger.prefix))", top), {
+    files,
+    options: { replace },
+  });
+  expect(heard).toEqual(["hello hello end"]);
+});
+
+test.each<[source: string, options: object, sentence: string]>([
+  ["await 1;", {}, "main.js:2: a loaded module cannot use top-level `await`"],
+  ['import "./missing.js";', {}, 'Could not resolve "./missing.js"'],
+  ["const id = crypto.randomUUID();", {}, "main.js generates an id outside a flow"],
+  ['say("a");', {}, "main.js starts a call or a timer while it is being imported"],
+  ['import { defineProcess } from "synod/services"; defineProcess({});', {}, "imports defineProcess from Synod"],
+  ["", { replace: { "./typo.js": {} } }, "typo.js, which main.js does not import"],
+  ["", { clock: 0 }, "load has no option clock"],
+  ["", { now: "soon" }, "the option now of load must be a date"],
+  ["", { random: 1 }, "the option random of load must be"],
+])("refuses to load %s %j", async (source, options, sentence) => {
+  await expect(checked(source, { options })).rejects.toThrow(sentence);
+});
+
+test("a loaded function cannot be called outside a flow", () => {
+  writeFileSync(join(folder, "factory.js"), "export const create = () => ({});");
+  const { create } = load<{ create(): object }>(join(folder, "factory.js"));
+  expect(create).toThrow("the loaded function create is called outside a flow");
+});
+
+test("a native `async` function is refused, even if nothing awaits it", async () => {
+  const native = async () => {
+    await call("client 0", "answer");
+  };
+  expect(() => defineProcess({ name: "client", once: { native } })).toThrow("is a native `async` function");
+  const client = defineProcess({ name: "client", once: { main: () => void native() as never } });
+  const system = () => actorSystem({ nodes: { client: [client] }, network: bag({ noop: "leave" }) });
+  const checking = async () => check({ name: "native", parameters: {}, system: system(), properties: [] });
+  await expect(checking()).rejects.toThrow(/client 0: main uses a native promise at .*load\.test\.ts:\d+/);
+});
