@@ -1,6 +1,6 @@
 /** Computes the coloured bands that show how one field of each node changes during the run. */
 import { roleOf } from "../src/define/event.ts";
-import type { Picture } from "../src/report/page/picture.ts";
+import { isLane, type Picture } from "../src/report/page/picture.ts";
 import { fieldsOf } from "./fields.ts";
 import { FEW } from "./layout.ts";
 import type { Values } from "./values.ts";
@@ -22,10 +22,10 @@ export type Chosen = Readonly<Record<string, readonly string[]>>;
  * Picks the default field for each role: one with string values, such as a phase, or else the first one that changes.
  * In a short run, a field whose value differs from the expected one takes priority.
  */
-export function chosenAtFirst({ lanes, parts, states, explanation }: Picture, values: Values): Chosen {
+export function chosenAtFirst({ parts, states, explanation }: Picture, values: Values): Chosen {
   const { happened = [] } = explanation?.cause ?? {};
   const wrong = states.length > FEW ? [] : happened.map((change) => change.split(":")[0]);
-  const roles = [...new Set(lanes.map(roleOf))];
+  const roles = [...new Set(parts.filter(isLane).map(({ name }) => roleOf(name)))];
   return Object.fromEntries(
     roles.flatMap((role) => {
       const places = [...parts.keys()].filter((place) => roleOf(parts[place]?.name ?? "") === role);

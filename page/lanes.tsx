@@ -1,6 +1,6 @@
 /**
- * The sequence diagram next to the step list. It has a lane per node showing the values of one field, a symbol per
- * step, an arrow per message, and a bar per violated property.
+ * The sequence diagram next to the step list. It has a lane per node showing the values of one field, a lane per
+ * concurrent request, a symbol per step, an arrow per message, and a bar per violated property.
  */
 import { useMemo } from "preact/hooks";
 import { printable } from "../src/base/printable.ts";
@@ -51,14 +51,14 @@ export function Lanes(drawn: Drawn) {
 /** Renders the part of the diagram that does not depend on the selected step. */
 function still({ picture, places, bands, arrows, window }: Drawn) {
   const { first, last } = window;
-  const { lanes, steps } = picture;
+  const { lanes, requestLanes, steps } = picture;
   const rows = steps.slice(Math.max(0, first - 1), last).map((step, at) => ({ step, row: Math.max(1, first) + at }));
   const seen = arrows.filter((arrow) => arrow.last >= first && arrow.first <= last);
-  const withBand = new Set(bands.map(({ lane }) => lane));
+  const withoutLine = new Set([...bands, ...requestLanes].map(({ lane }) => lane));
   return (
     <>
       {lanes.map((name, lane) =>
-        withBand.has(lane) ? null : (
+        withoutLine.has(lane) ? null : (
           <line
             key={name}
             class="lane"
@@ -69,6 +69,7 @@ function still({ picture, places, bands, arrows, window }: Drawn) {
           />
         ),
       )}
+      <Requests picture={picture} places={places} window={window} />
       <Bands bands={bands} places={places} window={window} />
       <Broken picture={picture} places={places} window={window} />
       {rows.flatMap(({ step, row }) =>
@@ -115,6 +116,25 @@ const FAR = 12;
 const END = 34;
 
 interface InSight extends Pick<Drawn, "places" | "window"> {}
+
+/** Renders the lanes of requests, each with a bar from its first step to its last. */
+function Requests({ picture, places, window }: InSight & Pick<Drawn, "picture">) {
+  return (
+    <>
+      {picture.requestLanes.map(({ lane, first, last }) => {
+        const x = places.x(lane);
+        const top = Math.max(first, window.first);
+        const end = Math.min(last, window.last);
+        return (
+          <g key={lane} class="request">
+            <line x1={x} x2={x} y1={places.y(window.first)} y2={places.y(window.last)} />
+            {top < end && <line class="running" x1={x} x2={x} y1={places.y(top)} y2={places.y(end)} />}
+          </g>
+        );
+      })}
+    </>
+  );
+}
 
 /** Renders the value bands. A new value starts at the symbol of the step that set it. */
 function Bands({ bands, places, window: { first, last } }: InSight & Pick<Drawn, "bands">) {

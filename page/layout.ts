@@ -116,7 +116,7 @@ export class Places {
       if (flight === undefined || step.flight === undefined) return [];
       const row = at + 1;
       const kind = step.kind === "lose" ? "is lost" : step.kind === "duplicate" ? "is duplicated" : "arrives";
-      const to = kind === "arrives" ? { x: this.x(flight.to), y: this.y(row) } : this.between(flight, row);
+      const to = kind === "arrives" ? { x: this.x(step.lane ?? flight.to), y: this.y(row) } : this.between(flight, row);
       return [{ from: this.origin(flight), to, kind, first: flight.sentIn, last: row, flight: step.flight }];
     });
     return [...ended, ...this.travelling()];

@@ -99,15 +99,23 @@ export function Run({ picture, beside, shown, onShow }: RunOf) {
 }
 
 function legendOf(picture: Picture, chosen: Chosen) {
-  const { steps, flights, verdict, loop, lanes } = picture;
+  const { steps, flights, verdict, loop, lanes, requestLanes } = picture;
   const signs = new Set<Sign>(steps.map(({ kind }) => kind));
   if (["violated", "threw"].includes(verdict) && loop === undefined) signs.add("violation");
   const cause = steps.findIndex(({ isCause }) => isCause) + 1;
   const isAnyBroken = brokenIn(picture).length > 0;
   const roles = [...new Set(lanes.map(roleOf))].filter((role) => chosen[role] !== undefined);
   const fields = roles.map((role) => [role, ...(chosen[role] ?? [])].join(" "));
+  const requests = requestLanes.map(({ lane, about }) => `${lanes[lane]} = ${about}`);
   return (
-    <Legend fields={fields} signs={signs} isAnyLeft={flights.some(isLeft)} isAnyBroken={isAnyBroken} cause={cause} />
+    <Legend
+      fields={fields}
+      requests={requests}
+      signs={signs}
+      isAnyLeft={flights.some(isLeft)}
+      isAnyBroken={isAnyBroken}
+      cause={cause}
+    />
   );
 }
 
@@ -134,6 +142,7 @@ function Afterwards({ steps }: { readonly steps: readonly string[] }) {
 /** Describes the selected step. */
 function Now({ picture: { steps, start }, at }: { readonly picture: Picture; readonly at: number }) {
   const step = steps[at - 1];
+  const origin = [step?.request && `in ${step.request}`, step?.source && `at ${step.source}`].filter(Boolean).join(" ");
   return (
     <div class="now" aria-live="polite">
       <h2>{at === 0 ? "Before the first step" : `After step ${at} of ${steps.length}`}</h2>
@@ -146,6 +155,11 @@ function Now({ picture: { steps, start }, at }: { readonly picture: Picture; rea
             <Text text={step.what} />
           </b>{" "}
           <Text text={step.details} limit={400} />
+          {origin !== "" && (
+            <small class="origin">
+              <Text text={origin} limit={200} />
+            </small>
+          )}
           {step.throws !== undefined && (
             <span class="throws">
               throws: <Text text={step.throws} limit={400} />

@@ -143,7 +143,8 @@ function Frame({ label, at, children }: FrameOf) {
 }
 
 function Names({ picture, at, columns }: Pick<NodesOf, "picture" | "at" | "columns">) {
-  const actor = picture.lanes[picture.steps[at - 1]?.lane ?? -1];
+  const lane = picture.steps[at - 1]?.lane ?? -1;
+  const actor = picture.requestLanes.find((each) => each.lane === lane)?.node ?? picture.lanes[lane];
   return (
     <thead>
       <tr>

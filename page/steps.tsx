@@ -167,10 +167,10 @@ function Words({ picture, row, tags }: WordsOf) {
   );
 }
 
-/** Returns the message fields and the state changes of a step. Either may be empty. */
+/** Returns the source line and message fields of a step, and its state changes. Either text may be empty. */
 function textsOf({ steps, start = "" }: Picture, row: number): readonly [string, string] {
-  const { details, changes } = steps[row - 1] ?? { details: start, changes: [] };
-  return [details, changes.join("; ")];
+  const { source, details, changes } = steps[row - 1] ?? { details: start, changes: [] };
+  return [[source, details].filter(Boolean).join(" · "), changes.join("; ")];
 }
 
 /** Returns the tags that appear between the event and the details of a row, one per line. */

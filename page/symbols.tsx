@@ -61,6 +61,8 @@ const FORMS = {
 interface Explained {
   /** The fields that the lanes show. */
   readonly fields: readonly string[];
+  /** Says which requests each of their lanes shows. */
+  readonly requests: readonly string[];
   readonly signs: ReadonlySet<Sign>;
   /** Whether any message is never delivered. */
   readonly isAnyLeft: boolean;
@@ -70,7 +72,7 @@ interface Explained {
   readonly cause: number;
 }
 
-export function Legend({ fields, signs, isAnyLeft, isAnyBroken, cause }: Explained) {
+export function Legend({ fields, requests, signs, isAnyLeft, isAnyBroken, cause }: Explained) {
   return (
     <ul class="legend">
       {fields.map((field) => (
@@ -79,6 +81,11 @@ export function Legend({ fields, signs, isAnyLeft, isAnyBroken, cause }: Explain
             <rect width="12" height="14" fill-opacity="0.6" />
           </svg>
           <Brief text={field} limit={60} />
+        </li>
+      ))}
+      {requests.map((text) => (
+        <li key={text}>
+          <Brief text={text} limit={60} />
         </li>
       ))}
       {SIGNS.filter(([sign]) => signs.has(sign)).map(([sign, about]) => (

@@ -83,8 +83,8 @@ function savedText(terminal: Terminal, options: Options, { trace, subject }: Nam
   if (format !== "text") return "";
   const { subject: about, verb } = wordsOf(verdict, property);
   const ending = `${verb}${lengthText(trace)} when it was saved`;
-  const steps = trace.steps.map(({ event, choice, changed = [] }) => {
-    return { event, choice, changed, changes: [], shown: shownEvent(event, show) };
+  const steps = trace.steps.map(({ event, choice, changed = [], lanes = {} }) => {
+    return { event, choice, changed, lanes, changes: [], shown: shownEvent(event, show) };
   });
   const notes = ["shown as saved: the current model cannot reproduce this trace", briefSettings(trace)];
   const layout = layoutOf(terminal, options);

@@ -26,7 +26,7 @@ export async function replayCommand(terminal: Terminal, options: Options): Promi
   if (options.isText) {
     const shown = await compared(replayed, terminal, options, named, reevaluated);
     terminal.stdout.write(`${replayText(shown, layoutOf(terminal, options))}\n`);
-  } else terminal.stdout.write(replayJson("replay", exitCode, replayed));
+  } else terminal.stdout.write(replayJson("replay", exitCode, replayed, terminal.folder));
   return exitCode;
 }
 

@@ -39,7 +39,7 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
     const gone = trace.wasFine ? "this trace has no failure" : "this trace no longer fails";
     const run = { steps: [], model, parameters, property, evidence: undefined };
     const line = layout.style.green(`✓ ${printable(property)}  ${printable(model)}  ${gone}`);
-    stdout.write(options.isText ? `${line}\n` : replayJson("shrink", EXIT.held, run));
+    stdout.write(options.isText ? `${line}\n` : replayJson("shrink", EXIT.held, run, terminal.folder));
     return EXIT.held;
   }
   const shorter = shorterTrace(named, shrunk);
@@ -55,7 +55,7 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   const picture = drawn && isNew ? savePage(folder, path, { ...drawn, replay }) : undefined;
   if (!options.isText) {
     const run = { ...shrunk, model, parameters, property, evidence: shorter.evidence };
-    stdout.write(replayJson("shrink", exitCode, run, shrunk, isNew ? path : undefined));
+    stdout.write(replayJson("shrink", exitCode, run, terminal.folder, shrunk, isNew ? path : undefined));
     return exitCode;
   }
   const { subject: about, verb } = wordsOf(verdict, shrunk.property);

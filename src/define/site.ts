@@ -58,16 +58,30 @@ export function placeless<Result extends { readonly definedAt: unknown }>(result
 
 /** Parses the locations in a stack trace, which may not be a string if the application formats stacks itself. */
 export function sitesIn(stack: unknown): Site[] {
+  return framesIn(stack).map(originOf);
+}
+
+/** Returns the locations as the stack trace gives them, without applying source maps. */
+function framesIn(stack: unknown): Site[] {
   return typeof stack === "string" ? stack.split("\n").flatMap((line) => siteOf(line) ?? []) : [];
 }
 
 /** The package root. This file is at a different depth in the source tree than in the compiled output. */
 export const PACKAGE = fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? "../.." : "..", import.meta.url));
-const OWN = ["src", "dist"].map((folder) => join(PACKAGE, folder) + sep);
+const OWN = ["src", "dist", "services"].map((folder) => join(PACKAGE, folder) + sep);
+/** The examples stand for user code, even where Synod is installed. */
+const EXAMPLES = join(PACKAGE, "services", "examples") + sep;
 
 /** Returns whether a file is user code, as opposed to a dependency or Synod itself. */
 export const isAuthored = (file: string): boolean =>
-  !file.split(sep).includes("node_modules") && !OWN.some((folder) => file.startsWith(folder));
+  file.startsWith(EXAMPLES) ||
+  (!file.split(sep).includes("node_modules") && !OWN.some((folder) => file.startsWith(folder)));
+
+/** Returns the first user-code location in a stack trace. It avoids loading the source maps of other code. */
+export function authorIn(stack: unknown): Site | undefined {
+  const isUsers = ({ file }: Site) => isAuthored(file);
+  return framesIn(stack).filter(isUsers).map(originOf).find(isUsers);
+}
 
 /** Returns the user-code locations in an exception's stack, innermost first. */
 export function authorsOf(thrown: unknown): Site[] {
@@ -80,7 +94,7 @@ function siteOf(frame: string): Site | undefined {
   const place = called.endsWith(")") ? called.slice(called.indexOf(" (") + 2, -1) : called;
   const [, where = "", line, column] = /^(.+?):(\d+):(\d+)$/.exec(place) ?? [];
   const file = pathOf(where);
-  return file === undefined ? undefined : originOf({ file, line: Number(line), column: Number(column) });
+  return file === undefined ? undefined : { file, line: Number(line), column: Number(column) };
 }
 
 /** Converts an absolute path or file URL to a path, dropping any query. Returns undefined for anything else. */

@@ -8,7 +8,7 @@ import { type SimulatedProperty, typicalOf } from "../simulate/result.ts";
 import { decoded, replacer, withTypes } from "../trace/encoding.ts";
 import type { Replayed } from "./parts/failure.ts";
 import type { AnyOutcome, CommandRun, Report, Setting, ShownResult, ShrunkFailure } from "./run.ts";
-import { goneIn, isFound, isOfRuns, TOOL, verdictOn } from "./run.ts";
+import { goneIn, isFound, isOfRuns, placeIn, TOOL, verdictOn } from "./run.ts";
 
 const REPORT_VERSION = 1;
 
@@ -89,6 +89,7 @@ export function replayJson(
   command: "replay" | "shrink",
   exitCode: number,
   { model, parameters, property, start, loop, evidence, steps }: Replayed,
+  folder: string,
   shrunk?: Shrunk,
   trace?: string,
 ): string {
@@ -103,7 +104,9 @@ export function replayJson(
     start,
     loop,
     evidence: evidence && writable(evidence),
-    steps: steps.map(({ event, changes, throws }) => ({ event, changes, throws })),
+    steps: steps.map(({ event, changes, throws, request, calledAt }) => {
+      return { event, changes, throws, request, calledAt: calledAt && placeIn([calledAt], folder) };
+    }),
     ...(shrunk && { before, isShortest, stoppedBy, trace, tries, timings: { seconds } }),
   });
 }

@@ -119,8 +119,10 @@ export function readShard(path: string, folder: string): ShardFile | MutantsShar
 
 /** Rewrites the paths in a field that contains source locations. Other fields are returned unchanged. */
 function moved(key: string, value: unknown, move: (file: string) => string): unknown {
-  if (!["definedAt", "thrownAt"].includes(key) || !Array.isArray(value)) return value;
-  return value.map((site) => (typeof site?.file === "string" ? { ...site, file: move(site.file) } : site));
+  const movedSite = (site: unknown) =>
+    isObject(site) && typeof site.file === "string" ? { ...site, file: move(site.file) } : site;
+  if (key === "calledAt") return movedSite(value);
+  return ["definedAt", "thrownAt"].includes(key) && Array.isArray(value) ? value.map(movedSite) : value;
 }
 
 /** Reconstructs the error that a configuration originally threw. */

@@ -16,6 +16,7 @@ import { describeEvent, detailsOf, eventWords } from "./describe.ts";
 import { differences } from "./difference.ts";
 import { choicesIn, type Enabled, startOf, stateOf, stepsWith, type Values } from "./interpret.ts";
 import { enabledHint, type ReplayedStep, replay, type TraceStep } from "./replay.ts";
+import { lanesOfLast } from "./requests.ts";
 import { textOfEvents } from "./retrace.ts";
 import { baseOf } from "./saved.ts";
 
@@ -38,8 +39,8 @@ export interface Scenario<State> {
  *     server 1             timeout
  *
  * Any field may be omitted. If an event has several outcomes, add its changes to select one, as in
- * `toss side: none → heads`. `initial` is the index of the initial state. Throws SYN022 if a step is not enabled or
- * is ambiguous.
+ * `toss side: none → heads`. A lane, as in `api 0·b`, selects one of a node's requests. `initial` is the index of the
+ * initial state. Throws SYN022 if a step is not enabled or is ambiguous.
  */
 export function scenario<State>(system: System<State>, text: string, initial = 0): Scenario<State> {
   const { states, steps } = replay(system.fresh(), initial, stepsIn(system, text, initial));
@@ -47,13 +48,26 @@ export function scenario<State>(system: System<State>, text: string, initial = 0
   return { steps, states: seen, end: seen.at(-1) as State, onwards: begunAt(system, states.at(-1) ?? []) };
 }
 
+/** Matches the end of an address with a lane, as in `api 0·a` or `api 0··b`. */
+const LANE = /( \d+)·+([a-z]+)(?= |$)/g;
+
 function stepsIn(system: System<unknown>, text: string, initial: number): TraceStep[] {
-  let values = startOf(system, initial);
-  return stepTexts(text).map((wanted, index) => {
-    const { event, choice, after } = outcomeFor(wanted, index + 1, outcomesIn(system, values));
-    values = after;
-    return { event, choice };
-  });
+  const states = [startOf(system, initial)];
+  const steps: TraceStep[] = [];
+  for (const line of stepTexts(text)) {
+    const lanes = system.pendingIn === undefined ? [] : [...line.matchAll(LANE)];
+    const isInLanes = (outcome: Outcome) => {
+      if (lanes.length === 0) return true;
+      const names = lanesOfLast(system, [...states, outcome.after], [...steps, outcome]);
+      return lanes.every(([, number, letter]) => names.some((name) => name.endsWith(`${number}·${letter}`)));
+    };
+    const outcomes = outcomesIn(system, states.at(-1) ?? []);
+    const wanted = lanes.length === 0 ? line : line.replaceAll(LANE, "$1");
+    const { event, choice, after } = outcomeFor(wanted, steps.length + 1, outcomes, isInLanes);
+    states.push(after);
+    steps.push({ event, choice });
+  }
+  return steps;
 }
 
 interface Outcome extends Enabled, TraceStep {
@@ -77,15 +91,20 @@ function outcomesIn(system: System<unknown>, values: Values): Outcome[] {
   });
 }
 
-function outcomeFor(wanted: string, step: number, outcomes: readonly Outcome[]): Outcome {
-  const matching = matchesOf(wanted, outcomes);
+function outcomeFor(
+  wanted: string,
+  step: number,
+  outcomes: readonly Outcome[],
+  isInLanes: (outcome: Outcome) => boolean,
+): Outcome {
+  const matching = matchesOf(wanted, outcomes).filter(isInLanes);
   // Different outcomes of the same event are distinguished by their changes.
   const withChanges = (much: "all" | "some") =>
     matching.filter((each) => matching.length > 1 && changesIn(wanted, each) === much);
   // A prefix match takes precedence, even if the line's fields also occur in another step.
   const [one, ...others] =
     [withChanges("all"), withChanges("some"), matching].find(({ length }) => length > 0) ??
-    matchesByFields(wanted, outcomes);
+    matchesByFields(wanted, outcomes).filter(isInLanes);
   if (one === undefined) {
     const nearestFirst = outcomes.toSorted((a, b) => sharedLength(wanted, b.words) - sharedLength(wanted, a.words));
     const problem = `step ${step} of the scenario is not possible: ${wanted}`;
@@ -101,6 +120,8 @@ function outcomeFor(wanted: string, step: number, outcomes: readonly Outcome[]):
 }
 
 const NUMBER = /^ *\d+ {2}(?=\S)/;
+/** Matches the source location that reports add at the right margin, such as `service.ts:14` or `:14`. */
+const SOURCE = /(?<= {2})(?:\S+(?: \S+)*\.[cm]?[jt]sx?)?:\d+ *$/;
 
 /**
  * Splits a scenario into steps and strips their numbers. In a numbered scenario, a line that is indented further than
@@ -113,6 +134,7 @@ export function stepTexts(text: string): string[] {
     .replaceAll("\t", "    ")
     .replaceAll("\u00a0", " ")
     .split(/\r\n?|\n/)
+    .map((line) => line.replace(SOURCE, ""))
     .filter((line) => line.trim() !== "" && !line.trimStart().startsWith("#"));
   const numbered = lines.find((line) => NUMBER.test(line));
   const column = NUMBER.exec(numbered ?? "")?.[0].length ?? Number.POSITIVE_INFINITY;

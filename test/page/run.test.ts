@@ -5,6 +5,7 @@ import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
 import { raft } from "../../models/raft/index.ts";
 import { pageOf } from "../../src/report/page/page.ts";
+import { adders } from "../commands/fixtures/adders.ts";
 import { hostile } from "../commands/fixtures/hostile.ts";
 import { run } from "../commands/run.ts";
 import { temporaryFolder } from "../folder.ts";
@@ -54,6 +55,22 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(await page.locator("h1").innerText()).toContain("agreement");
     expect(requests).toHaveLength(1);
     expect(complaints).toEqual([]);
+  });
+
+  test("draws concurrent requests in lanes of their own, and shows source lines", async () => {
+    const { page, says } = await opened(await brokenBy(adders(), "all-are-counted"), { at: "#2" });
+    const lanes = ["client 0", "client 1", "api 0", "api 0·a", "api 0·b", "db 0"];
+    expect(await page.locator(".names > span").allInnerTexts()).toEqual(lanes);
+    expect(await page.locator(".request .running").count()).toBe(2);
+    expect(await page.locator(".legend .band").count()).toBe(1);
+    expect(await page.locator(".legend").innerText()).toContain("api 0·b = add for client 1");
+    expect(await page.locator("#step-3").innerText()).toContain("adders.ts:19 · returns 0");
+    expect(await page.locator(".now").innerText()).toContain("in main at adders.ts:18");
+    // The arrow of the selected step ends just before the request's lane.
+    const end = Number(await page.locator(".way.current line").getAttribute("x2"));
+    expect(Number(await page.locator(".request .running").last().getAttribute("x1")) - end).toBeCloseTo(7);
+    await page.locator(".finder input").fill("adders.ts:21");
+    await says("2 found");
   });
 
   test("can be navigated with the keyboard and mouse", async () => {

@@ -123,6 +123,12 @@ function compiled<R extends Roles, O extends Observers>(
     fairness: (event) => fairnessIn(nodes, network, event),
     hasStrongFairness: nodes.some(({ definition }) => ownStepsOf(definition).some(([, { fair }]) => fair === "strong")),
     show: (value, to) => without(nodes.find(({ identity }) => identity.address === to)?.definition.hidden, show)(value),
+    ...(nodes.some(({ definition }) => definition.sequential !== undefined) && {
+      pendingIn(values, address) {
+        const node = nodes.find(({ identity }) => identity.address === address);
+        return node?.definition.sequential?.pending(values[node.local] as object) ?? [];
+      },
+    }),
     fresh: (mode = "checked", noop) =>
       compiled(noop ? { ...definition, network: { ...network, noop } } : definition, mode, warnings),
     state: (read) => actorView(Object.keys(definition.nodes), nodes, observers, read, typesRead),

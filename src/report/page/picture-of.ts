@@ -10,12 +10,22 @@ import { definedKeys, type Value } from "../../define/value.ts";
 import { Interner } from "../../engine/interner.ts";
 import { changesBy } from "../../trace/change-text.ts";
 import { eventWords } from "../../trace/describe.ts";
-import type { Replay } from "../../trace/replay.ts";
-import { flightsOf, messageWords } from "../../trace/sent.ts";
+import { inLanes, type Lane, laneName, lanesIn, type UsedLane } from "../../trace/lanes.ts";
+import type { Replay, ReplayedStep } from "../../trace/replay.ts";
+import { type Copy, flightsOf, messageWords } from "../../trace/sent.ts";
 import { explanationOf } from "../explanation.ts";
+import { sourceTexts } from "../parts/source-lines.ts";
 import { TOOL } from "../run.ts";
 import { causesOf, evaluationsOf } from "./evaluations.ts";
-import { type Evaluation, isLane, type Part, type Phrase, type Picture, type PooledValue } from "./picture.ts";
+import {
+  type Evaluation,
+  isLane,
+  type Part,
+  type Phrase,
+  type Picture,
+  type PooledValue,
+  type RequestLane,
+} from "./picture.ts";
 
 interface Drawing<State> extends Partial<Pick<Picture, "notes" | "stages" | "replay">> {
   readonly model: Checkable<State>;
@@ -30,10 +40,13 @@ export function pictureOf<State>(drawing: Drawing<State>): Picture {
   const { model, run, property, verdict, evidence, notes = [], stages = [], replay } = drawing;
   const { system, properties, name, parameters } = model;
   const parts = partsOf(system.components);
-  const lanes = parts.filter(isLane).map((each) => each.name);
+  const requests = lanesIn(run.steps);
+  const lanes = parts
+    .filter(isLane)
+    .flatMap((part) => [part.name, ...requests.filter(({ node }) => node === part.name).map((lane) => lane.name)]);
   const defined = properties.find((each) => each.name === property.name);
   const causes = evidence !== undefined && defined !== undefined ? causesOf(system, defined, run.states) : [];
-  const { steps, flights } = stepsOf(system, run, new Set(causes.map(({ step }) => step)));
+  const { steps, flights } = stepsOf(system, run, lanes, new Set(causes.map(({ step }) => step)));
   const interner = new Interner();
   const numberOf = (value: Value) => interner.intern(value);
   const states = run.states.map((values) =>
@@ -62,6 +75,7 @@ export function pictureOf<State>(drawing: Drawing<State>): Picture {
     stages,
     loop: run.loop,
     lanes,
+    requestLanes: requests.map((each) => requestLaneOf(each, lanes)).sort((a, b) => a.lane - b.lane),
     parts,
     pool: interner.values.map((value) => pooled(value, numberOf)),
     states,
@@ -71,6 +85,10 @@ export function pictureOf<State>(drawing: Drawing<State>): Picture {
     afterwards: afterwardsIn(evidence?.details),
     explanation: evidence && explanationOf(model, run, property.name, evidence),
   };
+}
+
+function requestLaneOf({ name, node, requests, first, last }: UsedLane, lanes: readonly string[]): RequestLane {
+  return { lane: lanes.indexOf(name), node, about: requests.join(", "), first, last };
 }
 
 /** Returns the components shown on the page, which is all of them except the inboxes. */
@@ -83,30 +101,50 @@ export function partsOf(components: readonly Component[]): (Part & { readonly co
 }
 
 /** `causes` contains the numbers of the steps that changed something the evidence refers to. */
-function stepsOf(system: System<unknown>, run: Replay, causes: ReadonlySet<number>) {
+function stepsOf(system: System<unknown>, run: Replay, lanes: readonly string[], causes: ReadonlySet<number>) {
   const columns = partsOf(system.components).filter(isLane);
-  const lanes = columns.map(({ name }) => name);
+  const sources = sourceTexts(run.steps.map(({ calledAt }) => calledAt));
   const { all, copies } = flightsOf(system.components, run);
   const numbers = new Map(all.map((copy, at) => [copy, at]));
-  const steps = run.steps.map(({ shown, changes, throws }, at) => {
+  const steps = run.steps.map(({ shown, changes, throws, request, lanes: own }, at) => {
     const [before = [], after = []] = run.states.slice(at, at + 2);
     return {
       kind: shown.kind,
-      lane: shown.kind === "action" ? undefined : lanes.indexOf(shown.node),
-      ...eventWords(shown),
+      lane: shown.kind === "action" ? undefined : lanes.indexOf(laneName(shown.node, own?.node)),
+      ...eventWords(inLanes(shown, own)),
       changes: changesBy(shown, changes),
-      touches: columns.flatMap(({ component }, lane) => (before[component] === after[component] ? [] : lane)),
+      touches: columns.flatMap(({ component, name }) =>
+        before[component] === after[component] ? [] : lanes.indexOf(name),
+      ),
       flight: copies[at] && numbers.get(copies[at]),
       throws,
+      request,
+      source: sources[at],
       isCause: causes.has(at + 1),
     };
   });
   const flights = all.map((copy) => {
     const { from, to, sentIn, goneIn, isReceived } = copy;
     const { what, details } = messageWords(system, copy);
-    return { from: lanes.indexOf(from), to: lanes.indexOf(to), what, details, sentIn, goneIn, isReceived };
+    const sender = senderLane(run.steps[sentIn - 1], copy, copies[sentIn - 1] === copy);
+    return {
+      from: lanes.indexOf(laneName(from, sender)),
+      to: lanes.indexOf(to),
+      what,
+      details,
+      sentIn,
+      goneIn,
+      isReceived,
+    };
   });
   return { steps, flights };
+}
+
+/** Returns the lane of the request that sent a message in a step. `isCall` means that the step also delivers it. */
+function senderLane(step: ReplayedStep | undefined, { from }: Copy, isCall: boolean): Lane | undefined {
+  if (step === undefined || step.event.kind === "action") return undefined;
+  if (!isCall && from === step.event.node) return step.lanes?.node;
+  return step.lanes?.from;
 }
 
 /** Returns a component as reports display it, or its full value if reports normally hide it. */

@@ -21,8 +21,12 @@ export interface Picture {
   readonly notes: readonly string[];
   /** The URL of the overview page of the check that found this run. */
   readonly check?: string;
-  /** The diagram's columns: the nodes or, in a system without nodes, the variables. */
+  /**
+   * The diagram's columns: the nodes, each followed by its concurrent requests. A system without nodes has a column for
+   * each variable.
+   */
   readonly lanes: readonly string[];
+  readonly requestLanes: readonly RequestLane[];
   readonly parts: readonly Part[];
   /** The interned values. Equal values share an index and are stored once. */
   readonly pool: readonly PooledValue[];
@@ -44,6 +48,18 @@ export interface Picture {
   readonly loop?: number | undefined;
 }
 
+/** A column that belongs to requests of a node, and not to the node as a whole. */
+export interface RequestLane {
+  /** Its index in `lanes`. */
+  readonly lane: number;
+  readonly node: string;
+  /** The names of its requests. */
+  readonly about: string;
+  /** Its first and last steps. */
+  readonly first: number;
+  readonly last: number;
+}
+
 /** A fragment of a sentence, and the step it refers to. */
 export type Phrase = { readonly text: string; readonly step?: number };
 
@@ -54,7 +70,7 @@ export const isLane = ({ kind }: Part): boolean => kind === "node" || kind === "
 
 export interface PictureStep {
   readonly kind: Event["kind"];
-  /** The lane of the acting node. Absent for a system-level action. */
+  /** The lane of the acting node or request. Absent for a system-level action. */
   readonly lane?: number | undefined;
   readonly who: string;
   readonly what: string;
@@ -67,11 +83,16 @@ export interface PictureStep {
   /** Whether the step changes something that the evidence refers to. */
   readonly isCause: boolean;
   readonly throws?: string | undefined;
+  /** For a step of sequential code, the request that takes it and its source line, such as `service.ts:14`. */
+  readonly request?: string | undefined;
+  readonly source?: string | undefined;
 }
 
 /** One copy of a message. */
 export interface Flight {
+  /** The lane of the node or request that sent it. */
   readonly from: number;
+  /** The lane of the receiving node. The step that delivers it may be in the lane of one of that node's requests. */
   readonly to: number;
   readonly what: string;
   readonly details: string;

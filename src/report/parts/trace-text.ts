@@ -4,16 +4,17 @@
  */
 
 import { plural } from "../../base/numbers.ts";
-import type { Event } from "../../define/event.ts";
 import { afterwardsIn, type Evidence } from "../../define/evidence.ts";
 import type { ParameterValue, SetTo } from "../../define/parameters.ts";
 import { outcomeTexts, sentText } from "../../trace/change-text.ts";
 import { eventWords } from "../../trace/describe.ts";
+import { type Lane, laneName, lanesIn, letterOf } from "../../trace/lanes.ts";
 import type { Replay, ReplayedStep } from "../../trace/replay.ts";
 import { breakTexts, causeTexts } from "../explanation.ts";
 import type { Explanation } from "../page/picture.ts";
 import type { Layout, Paint, Style } from "./layout.ts";
 import { columnsOf, fitted, flowed, indented, PAGE, padded, present, printable, widest, wrapped } from "./layout.ts";
+import { type Listed, sourceTexts, withSources } from "./source-lines.ts";
 
 const COLOURS = { "✓": "green", "◆": "green", "✗": "red", "?": "yellow", "◇": "yellow", "·": "reset" } as const;
 
@@ -172,22 +173,30 @@ function stepLines(steps: readonly ReplayedStep[], layout: Layout, marked?: read
   const rows = rowsOf(steps, Math.floor(width * WHO_SHARE));
   const texts = rows.filter((_, at) => isShown[at]).map(({ start, what }) => start + what);
   const column = Math.min(widest(texts) + 3, Math.floor(width * EVENT_SHARE));
-  const lines: string[] = [];
+  const listed: Listed[] = [];
+  const listedSteps: ReplayedStep[] = [];
   for (let at = 0; at < rows.length; ) {
     const next = isShown.indexOf(true, at);
     const isGap = next - at >= FEWEST;
-    if (isGap) lines.push(`${"…".padStart(NUMBER)}${GAP}${next - at} steps (replay --verbose shows them)`);
-    else for (const row of rows.slice(at, next + 1)) lines.push(...linesOf(row, column, layout));
+    if (isGap)
+      listed.push({ lines: [`${"…".padStart(NUMBER)}${GAP}${next - at} steps (replay --verbose shows them)`] });
+    else
+      for (const row of rows.slice(at, next + 1)) {
+        listed.push({ lines: linesOf(row, column, layout), source: row.source });
+        listedSteps.push(row.step);
+      }
     at = isGap ? next : next + 1;
   }
-  return lines;
+  return [...legendLines(listedSteps, layout), ...withSources(listed, layout)];
 }
 
 interface Row {
+  readonly step: ReplayedStep;
   /** The step number and actor, padded to the column width. */
   readonly start: string;
   readonly what: string;
   readonly changes: readonly string[];
+  readonly source: string | undefined;
 }
 
 function linesOf({ start, what, changes }: Row, column: number, { style, width }: Layout): string[] {
@@ -208,42 +217,50 @@ function linesOf({ start, what, changes }: Row, column: number, { style, width }
 }
 
 function rowsOf(steps: readonly ReplayedStep[], most: number): Row[] {
-  const actors = actorsOf(steps.map(({ shown }) => shown)).map((actor) => fitted(actor, most));
+  const actors = actorsOf(steps).map((actor) => fitted(actor, most));
   const column = widest(actors);
-  const flows = flowsOf(steps.map(({ event }) => event));
+  const sources = sourceTexts(steps.map(({ calledAt }) => calledAt));
   return steps.map((step, index) => {
     const { what, details } = eventWords(step.shown);
     return {
+      step,
       start: `${String(index + 1).padStart(NUMBER)}${GAP}${padded(actors[index] ?? "", column)}${GAP}`,
-      what: `${printable(`${what} ${details}`.trim(), 160)}${sentText(step)}${printable(flows[index] ?? "", NAME)}`,
+      what: `${printable(`${what} ${details}`.trim(), 160)}${sentText(step)}`,
       changes: outcomeTexts(step),
+      source: sources[index],
     };
   });
 }
 
-/** Labels each call with its flow, if the node has several flows and its previous call belonged to a different one. */
-function flowsOf(events: readonly Event[]): string[] {
-  const flowOf = (event: Event) =>
-    "connection" in event
-      ? { node: event.from, flow: event.connection?.replace(/(?:\/\d+)*(?: #\d+)?$/, "") }
-      : undefined;
-  const calls = events.map(flowOf);
-  return calls.map((call, at) => {
-    if (call === undefined) return "";
-    const others = calls.filter((each) => each?.node === call.node && each.flow !== call.flow);
-    const last = calls.slice(0, at).findLast((each) => each?.node === call.node);
-    return others.length === 0 || last?.flow === call.flow ? "" : ` [${call.flow}]`;
+/** Pads the senders so that the arrows line up. */
+function actorsOf(steps: readonly ReplayedStep[]): string[] {
+  const actors = steps.map(({ shown, lanes = {} }) => {
+    const { who } = eventWords(shown);
+    if (!("from" in shown)) return { sender: "", rest: printable(who, NAME) + laneMark(lanes.node) };
+    const rest = laneName(printable(who.slice(shown.from.length), NAME), lanes.node);
+    return { sender: printable(shown.from, NAME) + laneMark(lanes.from), rest };
   });
+  const column = widest(actors.map(({ sender }) => sender));
+  return actors.map(({ sender, rest }) => (sender === "" ? rest : padded(sender, column) + rest));
 }
 
-/** Pads the senders so that the arrows line up. */
-function actorsOf(events: readonly Event[]): string[] {
-  const senders = events.map((event) => ("from" in event ? event.from : ""));
-  const column = widest(senders.map((sender) => printable(sender, NAME)));
-  return events.map((event, index) => {
-    const sender = senders[index] ?? "";
-    const rest = printable(eventWords(event).who.slice(sender.length), NAME);
-    return sender === "" ? rest : padded(printable(sender, NAME), column) + rest;
+/** The maximum number of dots before the letter of a lane. */
+const DOTS = 6;
+
+/** Returns `·a`, `··b` and so on, so that the letters of each lane form a column of their own. */
+function laneMark(lane: Lane | undefined): string {
+  return lane === undefined ? "" : "·".repeat(Math.min(lane.index + 1, DOTS)) + letterOf(lane.index);
+}
+
+/** Names the request in each lane, with one entry per node. The lines are comments, so a scenario may include them. */
+function legendLines(steps: readonly ReplayedStep[], { style, width }: Layout): string[] {
+  const lanes = lanesIn(steps);
+  const start = `${"#".padStart(NUMBER)}${GAP}`;
+  return [...new Set(lanes.map(({ node }) => node))].flatMap((node) => {
+    const entries = lanes
+      .filter((lane) => lane.node === node)
+      .map(({ name, requests }) => `${printable(name, NAME)} = ${printable(requests.join(", "), NAME)}`);
+    return flowed(entries, ";", width - start.length).map((line) => style.dim(start + line));
   });
 }
 

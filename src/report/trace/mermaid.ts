@@ -6,10 +6,11 @@
 import { printable } from "../../base/printable.ts";
 import { type Event, numberOf, roleOf } from "../../define/event.ts";
 import { eventWords } from "../../trace/describe.ts";
-import type { Replay, TraceStep } from "../../trace/replay.ts";
+import { inLanes, lanesIn, type StepInLanes } from "../../trace/lanes.ts";
+import type { Replay } from "../../trace/replay.ts";
 
 export interface Diagram extends Pick<Replay, "start" | "loop"> {
-  readonly steps: readonly Pick<TraceStep, "event">[];
+  readonly steps: readonly StepInLanes[];
   /** A note to show below the last step. */
   readonly ending: string | undefined;
 }
@@ -26,21 +27,22 @@ const LABEL = 160;
  * Returns a `sequenceDiagram`. If the run is too long, its first steps are replaced with a note giving their number.
  */
 export function mermaidOf({ start: beginning, steps, loop = steps.length, ending }: Diagram): string {
-  const lanes = lanesOf(steps.map(({ event }) => event));
+  const lanes = lanesOf(steps);
+  const titles = new Map(lanesIn(steps).map(({ name, requests }) => [name, `${name} (${requests.join(", ")})`]));
   const all = [...lanes.values()];
   const over = all.length < 2 ? (all[0] ?? "p0") : `${all[0]},${all.at(-1)}`;
   const note = (text: string) => `  Note over ${over}: ${label(text, 2 * LABEL)}`;
   const leftOut = (count: number) => note(count === 1 ? "step 1 is omitted" : `steps 1 to ${count} are omitted`);
   const start = [
     "sequenceDiagram",
-    ...[...lanes].map(([name, lane]) => `  participant ${lane} as ${label(name, NAME)}`),
+    ...[...lanes].map(([name, lane]) => `  participant ${lane} as ${label(titles.get(name) ?? name, NAME)}`),
     ...(beginning === undefined ? [] : [note(`begins with ${beginning}`)]),
   ];
   const hasLoop = loop < steps.length;
   const again = hasLoop ? [`  loop forever, from step ${loop + 1}`] : [];
   const close = hasLoop ? ["  end"] : [];
   const end = [...close, ...(ending === undefined ? [] : [note(ending)])];
-  const lines = steps.map(({ event }, index) => lineOf(`${index + 1} `, event, lanes));
+  const lines = steps.map((step, index) => lineOf(`${index + 1} `, inLanes(step.event, step.lanes), lanes));
   const frame = [...start, leftOut(steps.length), ...again, ...end, ""].join("\n").length + 1;
   const first = firstShown(lines, CHARACTERS - frame);
   const before = lines.slice(first, Math.max(first, loop));
@@ -52,15 +54,23 @@ export function mermaidOf({ start: beginning, steps, loop = steps.length, ending
 const SYSTEM = "system";
 const OTHERS = "others";
 
-/** Orders participants by role, in order of appearance, and then by number. Those beyond the limit share one lane. */
-function lanesOf(events: readonly Event[]): ReadonlyMap<string, string> {
+/**
+ * Orders participants by role, in order of appearance, and then by number. A node is followed by its concurrent
+ * requests. Participants beyond the limit share one lane.
+ */
+function lanesOf(steps: readonly StepInLanes[]): ReadonlyMap<string, string> {
   const namesIn = (event: Event) => {
     if (event.kind === "action") return [SYSTEM];
     return "from" in event ? [event.from, event.node] : [event.node];
   };
-  const names = [...new Set(events.flatMap(namesIn))];
+  const names = [...new Set(steps.flatMap(({ event }) => namesIn(event)))];
   const roles = [...new Set(names.map(roleOf))];
-  const sorted = names.sort((a, b) => roles.indexOf(roleOf(a)) - roles.indexOf(roleOf(b)) || numberOf(a) - numberOf(b));
+  const nodes = names.sort((a, b) => roles.indexOf(roleOf(a)) - roles.indexOf(roleOf(b)) || numberOf(a) - numberOf(b));
+  const requests = lanesIn(steps);
+  const used = new Set(steps.flatMap(({ event, lanes }) => namesIn(inLanes(event, lanes))));
+  const sorted = nodes
+    .flatMap((node) => [node, ...requests.filter((lane) => lane.node === node).map(({ name }) => name)])
+    .filter((name) => used.has(name));
   const shown = sorted.length <= PARTICIPANTS ? sorted : [...sorted.slice(0, PARTICIPANTS - 1), OTHERS];
   return new Map((shown.length === 0 ? [SYSTEM] : shown).map((name, index) => [name, `p${index}`]));
 }

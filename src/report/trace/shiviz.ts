@@ -7,6 +7,7 @@ import { printable } from "../../base/printable.ts";
 import { callIn, type Event } from "../../define/event.ts";
 import type { System } from "../../define/system.ts";
 import { describeEvent, distinctNames } from "../../trace/describe.ts";
+import { inLanes, laneName, lanesIn } from "../../trace/lanes.ts";
 import type { Replay } from "../../trace/replay.ts";
 import { flightsOf } from "../../trace/sent.ts";
 
@@ -27,35 +28,60 @@ const HEADER = "\n\n";
 
 export function shivizOf({ components, states, steps }: Replay & Pick<System<unknown>, "components">): string {
   const nodes = components.flatMap(({ inboxOf }) => (inboxOf === undefined ? [] : [inboxOf]));
-  const names = nodes.length === 0 ? [SYSTEM] : [...nodes, NETWORK];
-  const labels = distinctNames(names.map((name) => printable(name, NAME).replace(/[^\p{L}\p{N}._-]/gu, "_")));
-  const hosts = new Map(names.map((name, index) => [name, labels[index] ?? name]));
-  const clocks = new Map<string, Clock>();
-  const lines: string[] = [];
-  const happen = (name: string, what: string, received: Clock | undefined): Clock => {
-    const host = hosts.get(name) ?? name;
-    const clock = new Map(clocks.get(name));
-    for (const [other, count] of received ?? []) clock.set(other, Math.max(count, clock.get(other) ?? 0));
-    clock.set(host, (clocks.get(name)?.get(host) ?? 0) + 1);
-    clocks.set(name, clock);
-    lines.push(printable(what, EVENT), `${host} ${JSON.stringify(Object.fromEntries(clock))}`);
-    return clock;
-  };
-  for (const name of names) if (name !== NETWORK) happen(name, "initial state", undefined);
-  const initial = new Map(clocks);
+  const requests = lanesIn(steps);
+  const names = nodes.length === 0 ? [SYSTEM] : nodes;
+  const log = new Log([...names, NETWORK, ...requests.map(({ name }) => name)]);
+  const initial = new Map(names.map((name) => [name, log.add(name, "initial state")]));
+  for (const lane of requests) log.add(lane.name, `runs ${lane.requests.join(", ")}`);
+  /** The requests of a node share its state, so the steps that may access it are ordered across their lanes. */
+  const lastAccess = new Map(initial);
   const { copies } = flightsOf(components, { states, steps });
   const clockOfStep: Clock[] = [];
-  for (const [index, { event }] of steps.entries()) {
+  for (const [index, { event, lanes }] of steps.entries()) {
     const copy = copies[index];
-    const sentIn = copy?.sentIn ?? 0;
     const call = callIn(event);
-    const sent = copy && (sentIn === 0 ? initial.get(copy.from) : clockOfStep[sentIn - 1]);
-    const clock = happen(hostOf(event), describeEvent(event), call ? clocks.get(call.from) : sent);
+    const caller = call ? laneName(call.from, lanes?.from) : "";
+    const sent = copy && (copy.sentIn === 0 ? initial.get(copy.from) : clockOfStep[copy.sentIn - 1]);
+    // A request's call also follows the steps of its node as a whole, such as the restart that started the request.
+    const received = call ? [log.clockOf(caller), log.clockOf(call.from)] : [sent];
+    const host = hostOf(event);
+    const shown = inLanes(event, lanes);
+    const clock = log.add(hostOf(shown), describeEvent(shown), [...received, lastAccess.get(host)]);
+    lastAccess.set(host, clock);
     clockOfStep.push(clock);
-    if (call && isAwaited(event) && call.from !== hostOf(event))
-      happen(call.from, `${call.message.type} ${event.kind === "deliver" ? "is answered" : "fails"}`, clock);
+    if (call && isAwaited(event) && caller !== hostOf(shown))
+      log.add(caller, `${call.message.type} ${event.kind === "deliver" ? "is answered" : "fails"}`, [clock]);
   }
-  return `${HEADER}${lines.join("\n")}\n`;
+  return `${HEADER}${log.lines.join("\n")}\n`;
+}
+
+class Log {
+  readonly lines: string[] = [];
+  /** Maps each name to one that ShiViz accepts. */
+  private readonly hosts: ReadonlyMap<string, string>;
+  private readonly clocks = new Map<string, Clock>();
+
+  constructor(names: readonly string[]) {
+    const labels = distinctNames(names.map((name) => printable(name, NAME).replace(/[^\p{L}\p{N}._-]/gu, "_")));
+    this.hosts = new Map(names.map((name, index) => [name, labels[index] ?? name]));
+  }
+
+  /** Returns the clock of a host's latest event. */
+  clockOf(name: string): Clock | undefined {
+    return this.clocks.get(name);
+  }
+
+  /** Adds an event that follows the events with the given clocks, and returns its own clock. */
+  add(name: string, what: string, after: readonly (Clock | undefined)[] = []): Clock {
+    const host = this.hosts.get(name) ?? name;
+    const clock = new Map(this.clockOf(name));
+    for (const known of after)
+      for (const [other, count] of known ?? []) clock.set(other, Math.max(count, clock.get(other) ?? 0));
+    clock.set(host, (this.clockOf(name)?.get(host) ?? 0) + 1);
+    this.clocks.set(name, clock);
+    this.lines.push(printable(what, EVENT), `${host} ${JSON.stringify(Object.fromEntries(clock))}`);
+    return clock;
+  }
 }
 
 /** Returns whether the caller is still waiting when something happens to its call. */

@@ -1,0 +1,64 @@
+/** A node that runs several requests concurrently has a lane for each of them, named like `api 0·b`. */
+import type { Address, Event } from "../define/event.ts";
+
+export interface Lane {
+  /** The lane's position among those of its node, from 0. */
+  readonly index: number;
+  /** The name of the request that occupies the lane during this step. */
+  readonly request: string;
+}
+
+/** The lanes of an event's `from` and `node`. Each is absent if the step belongs to that node as a whole. */
+export type Lanes = { readonly from?: Lane; readonly node?: Lane };
+
+export interface StepInLanes {
+  readonly event: Event;
+  readonly lanes?: Lanes;
+}
+
+const LETTERS = "abcdefghijklmnopqrstuvwxyz";
+
+/** Returns a, b, …, z, aa, ab and so on. */
+export function letterOf(index: number): string {
+  const before = Math.floor(index / LETTERS.length);
+  return (before === 0 ? "" : letterOf(before - 1)) + LETTERS.charAt(index % LETTERS.length);
+}
+
+export const laneName = (node: string, lane: Pick<Lane, "index"> | undefined): string =>
+  lane === undefined ? node : `${node}·${letterOf(lane.index)}`;
+
+/** Returns an event whose addresses are replaced by the names of its lanes. Use it only for display. */
+export function inLanes(event: Event, lanes: Lanes | undefined): Event {
+  if (lanes === undefined || event.kind === "action") return event;
+  const from = "from" in event && { from: laneName(event.from, lanes.from) as Address };
+  return { ...event, node: laneName(event.node, lanes.node) as Address, ...from };
+}
+
+/** A lane over the course of a run. */
+export interface UsedLane {
+  readonly name: string;
+  readonly node: Address;
+  readonly index: number;
+  /** The requests that occupy it, one after another. */
+  readonly requests: readonly string[];
+  /** The numbers of its first and last steps. */
+  readonly first: number;
+  readonly last: number;
+}
+
+/** Returns the lanes that the steps use. Those of each node are in order. */
+export function lanesIn(steps: readonly StepInLanes[]): UsedLane[] {
+  const used = new Map<string, UsedLane>();
+  const note = (node: Address, lane: Lane | undefined, step: number) => {
+    if (lane === undefined) return;
+    const name = laneName(node, lane);
+    const { requests = [], first = step } = used.get(name) ?? {};
+    const all = requests.includes(lane.request) ? requests : [...requests, lane.request];
+    used.set(name, { name, node, index: lane.index, requests: all, first, last: step });
+  };
+  for (const [at, { event, lanes }] of steps.entries()) {
+    if ("from" in event) note(event.from, lanes?.from, at + 1);
+    if ("node" in event) note(event.node, lanes?.node, at + 1);
+  }
+  return [...used.values()].sort((a, b) => a.index - b.index);
+}
