@@ -206,6 +206,10 @@ describe("source lines", () => {
     expect(scenario(system, text).steps).toHaveLength(3);
   });
 
+  test("stay beside their step if its changes can move to the next line instead", () => {
+    expect(stepsText(lostUpdate.steps, 56)).toMatch(/ 7 .*write count 1 +adders\.ts:21\n +count: 0 → 1\n/);
+  });
+
   test("are left out if the stack trace cannot be had", () => {
     const broken = () => {
       throw new Error("no stack");

@@ -25,6 +25,10 @@ export interface Listed {
 
 const GAP = 2;
 
+/** Returns the number of columns that a source takes up at the end of a line if its file is left out. */
+export const leastRoomFor = (source: string | undefined): number =>
+  source === undefined ? 0 : GAP + source.length - source.lastIndexOf(":");
+
 const widthOf = (line: string): number => columnsOf(stripVTControlCharacters(line));
 
 /**

@@ -14,7 +14,7 @@ import { breakTexts, causeTexts } from "../explanation.ts";
 import type { Explanation } from "../page/picture.ts";
 import type { Layout, Paint, Style } from "./layout.ts";
 import { columnsOf, fitted, flowed, indented, PAGE, padded, present, printable, widest, wrapped } from "./layout.ts";
-import { type Listed, sourceTexts, withSources } from "./source-lines.ts";
+import { type Listed, leastRoomFor, sourceTexts, withSources } from "./source-lines.ts";
 
 const COLOURS = { "✓": "green", "◆": "green", "✗": "red", "?": "yellow", "◇": "yellow", "·": "reset" } as const;
 
@@ -199,18 +199,19 @@ interface Row {
   readonly source: string | undefined;
 }
 
-function linesOf({ start, what, changes }: Row, column: number, { style, width }: Layout): string[] {
+function linesOf({ start, what, changes, source }: Row, column: number, { style, width }: Layout): string[] {
   const indent = " ".repeat(columnsOf(start));
   const event = wrapped(what, width - indent.length).map((line, at) => `${at === 0 ? start : indent}${line}`.trimEnd());
   const [text = "", ...more] = event;
   const oneLine = changes.join("; ");
+  const end = width - leastRoomFor(source);
   // A short change may follow a long event on the same line, even though it is then out of alignment.
   const place = Math.max(column, columnsOf(text) + GAP.length);
-  if (more.length === 0 && place + columnsOf(oneLine) <= width)
+  if (more.length === 0 && place + columnsOf(oneLine) <= end)
     return [`${padded(text, place)}${style.cyan(oneLine)}`.trimEnd()];
-  const beside = flowed(changes, ";", width - column);
+  const beside = flowed(changes, ";", end - column);
   const below = flowed(changes, ";", width - BELOW.length);
-  const breaks = changes.some((change) => columnsOf(change) >= width - column);
+  const breaks = changes.some((change) => columnsOf(change) >= end - column);
   if (place > column || breaks || beside.length > below.length + 1)
     return [...event, ...below.map((line) => BELOW + style.cyan(line))];
   return beside.map((line, index) => `${padded(index === 0 ? text : "", column)}${style.cyan(line)}`);
