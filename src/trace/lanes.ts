@@ -1,5 +1,5 @@
 /** A node that runs several requests concurrently has a lane for each of them, named like `api 0·b`. */
-import type { Address, Event } from "../define/event.ts";
+import { type Address, type Event, senderOf } from "../define/event.ts";
 
 export interface Lane {
   /** The lane's position among those of its node, from 0. */
@@ -8,7 +8,7 @@ export interface Lane {
   readonly request: string;
 }
 
-/** The lanes of an event's `from` and `node`. Each is absent if the step belongs to that node as a whole. */
+/** The lanes of an event's sender and `node`. Each is absent if the step belongs to that node as a whole. */
 export type Lanes = { readonly from?: Lane; readonly node?: Lane };
 
 export interface StepInLanes {
@@ -30,6 +30,8 @@ export const laneName = (node: string, lane: Pick<Lane, "index"> | undefined): s
 /** Returns an event whose addresses are replaced by the names of its lanes. Use it only for display. */
 export function inLanes(event: Event, lanes: Lanes | undefined): Event {
   if (lanes === undefined || event.kind === "action") return event;
+  if (event.kind === "restart" && event.during !== undefined)
+    return { ...event, during: { ...event.during, from: laneName(event.during.from, lanes.from) as Address } };
   const from = "from" in event && { from: laneName(event.from, lanes.from) as Address };
   return { ...event, node: laneName(event.node, lanes.node) as Address, ...from };
 }
@@ -57,7 +59,8 @@ export function lanesIn(steps: readonly StepInLanes[]): UsedLane[] {
     used.set(name, { name, node, index: lane.index, requests: all, first, last: step });
   };
   for (const [at, { event, lanes }] of steps.entries()) {
-    if ("from" in event) note(event.from, lanes?.from, at + 1);
+    const sender = senderOf(event);
+    if (sender !== undefined) note(sender, lanes?.from, at + 1);
     if ("node" in event) note(event.node, lanes?.node, at + 1);
   }
   return [...used.values()].sort((a, b) => a.index - b.index);

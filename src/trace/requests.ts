@@ -2,7 +2,7 @@
  * Attributes the steps of a run to the requests of sequential code and to their source lines. States and events record
  * neither, so both are derived from what each node is waiting for before and after a step.
  */
-import type { Address, Event } from "../define/event.ts";
+import { type Address, callIn, type Event, senderOf } from "../define/event.ts";
 import { memoised } from "../define/memo.ts";
 import type { Pending } from "../define/nodes/node.ts";
 import { authorIn, type Site } from "../define/site.ts";
@@ -76,7 +76,7 @@ interface Turn {
   readonly running: ReadonlySet<string>;
 }
 
-/** The pending step that an event stands for, and the requests at the event's `from` and `node`. */
+/** The pending step that an event stands for, and the requests at the event's sender and `node`. */
 interface Followed {
   readonly pending?: Pending | undefined;
   readonly from?: Turn | undefined;
@@ -109,12 +109,13 @@ class Requests {
       this.open = this.open.filter(({ caller }) => caller.node !== event.node);
     const turnOf = (node: Address, request: string | undefined) =>
       request === undefined ? undefined : { node, request, running: this.runningIn(before, node) };
-    const actor = "from" in event ? event.from : event.node;
+    const sender = senderOf(event);
+    const actor = sender ?? event.node;
     const matching = this.pendingIn(before, actor).filter((each) => isTakenBy(event, each));
     // The choice tells equal steps of different requests apart. For a call, it is a choice of the callee instead.
     const pending = matching[choice] ?? matching[0];
     const own = turnOf(actor, pending?.request);
-    if (!("from" in event)) return { pending, node: own };
+    if (sender === undefined) return { pending, node: own };
     if (event.kind !== "deliver") return { pending, from: own };
     const request = this.answeredBy(event, own, before) ?? this.startedIn(before, after, event.node);
     const { node: callee, connection, answer = {} } = event;
@@ -153,8 +154,9 @@ class Requests {
 
 function isTakenBy(event: Event, pending: Pending): boolean {
   if ("to" in pending) {
-    if (!("connection" in event) || event.connection !== pending.connection) return false;
-    return event.node === pending.to && sameValue(event.message, pending.message);
+    const call = callIn(event);
+    if (event.kind === "action" || call?.connection !== pending.connection) return false;
+    return event.node === pending.to && sameValue(call.message, pending.message);
   }
   if (event.kind === "act") return pending.kind === "act" && pending.name === event.action;
   return event.kind === "timeout" && pending.kind === "timeout" && pending.name === event.timer;

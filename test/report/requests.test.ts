@@ -11,6 +11,7 @@ import { mermaidOf } from "../../src/report/trace/mermaid.ts";
 import { shivizOf } from "../../src/report/trace/shiviz.ts";
 import { adders } from "../commands/fixtures/adders.ts";
 import { run } from "../commands/run.ts";
+import { bankWith } from "../define/paying.ts";
 import { temporaryFolder } from "../folder.ts";
 import { drawn as pictured } from "../page/runs.ts";
 import { replay } from "../steps.ts";
@@ -119,6 +120,47 @@ describe("lanes", () => {
     const text = "front 0 → back 0 left\nfront 0 → back 0 right\nback 0 → front 0 right\nback 0 → front 0 left";
     const { steps } = scenario(system, text);
     expect(steps.map(({ lanes }) => lanes?.node?.request)).toEqual(["left", "right", "right", "left"]);
+  });
+
+  test("show which request a lost connection or a crash during a call hits", () => {
+    type Calls = { open: string[] };
+    const close = (self: object, key: string) => {
+      (self as Calls).open = (self as Calls).open.filter((each) => each !== key);
+    };
+    const charge = (key: string): Pending => {
+      const stack = stackAt("/app/pay.ts:4");
+      return { key, request: key, stack, connection: key, to: "bank 0", message: { type: "charge" } };
+    };
+    const shop = defineNode<Calls, never>({
+      name: "shop",
+      initial: () => ({ open: ["one", "two"] }),
+      on: {},
+      hidden: ["open"],
+      sequential: { pending: (self) => (self as Calls).open.map(charge), resume: close, notify: close },
+    });
+    const faults = { loss: { times: 1, calls: true }, restart: 1 };
+    const system = actorSystem({
+      nodes: { shop: [shop], bank: [bankWith()] },
+      network: bag({ noop: "leave" }),
+      faults,
+    });
+    const call = { from: "shop 0", message: { type: "charge" } } as const;
+    const events = [
+      { kind: "lose", node: "bank 0", ...call, connection: "two", isDisconnected: true },
+      { kind: "restart", node: "bank 0", during: { ...call, connection: "one", isHandled: false } },
+    ] as const;
+    const faulty = replay(
+      system,
+      0,
+      events.map((event) => ({ event, choice: 0 })),
+    );
+    expect(stepsText(faulty.steps).split("\n")).toEqual([
+      "   #  shop 0·a = two; shop 0·b = one",
+      "   1  shop 0·a ↛ bank 0  connection lost: charge                       pay.ts:4",
+      "   2  bank 0             crashes before handling charge from shop 0·b  pay.ts:4",
+    ]);
+    const log = readShiviz(shivizOf({ components: system.components, ...faulty }));
+    expect(log.filter(({ text }) => text === "charge fails").map(({ host }) => host)).toEqual(["shop_0_a", "shop_0_b"]);
   });
 
   test("are participants in Mermaid", async () => {

@@ -8,7 +8,7 @@ import { afterwardsIn, type Evidence } from "../../define/evidence.ts";
 import type { ParameterValue, SetTo } from "../../define/parameters.ts";
 import { outcomeTexts, sentText } from "../../trace/change-text.ts";
 import { eventWords } from "../../trace/describe.ts";
-import { type Lane, laneName, lanesIn, letterOf } from "../../trace/lanes.ts";
+import { inLanes, type Lane, laneName, lanesIn, letterOf } from "../../trace/lanes.ts";
 import type { Replay, ReplayedStep } from "../../trace/replay.ts";
 import { breakTexts, causeTexts } from "../explanation.ts";
 import type { Explanation } from "../page/picture.ts";
@@ -222,7 +222,7 @@ function rowsOf(steps: readonly ReplayedStep[], most: number): Row[] {
   const column = widest(actors);
   const sources = sourceTexts(steps.map(({ calledAt }) => calledAt));
   return steps.map((step, index) => {
-    const { what, details } = eventWords(step.shown);
+    const { what, details } = eventWords(inLanes(step.shown, step.lanes));
     return {
       step,
       start: `${String(index + 1).padStart(NUMBER)}${GAP}${padded(actors[index] ?? "", column)}${GAP}`,
