@@ -125,19 +125,28 @@ function asyncIteratorOf(iterable: AsyncIterable<unknown> | Iterable<unknown>): 
   if (Symbol.asyncIterator in Object(iterable)) return (iterable as AsyncIterable<unknown>)[Symbol.asyncIterator]();
   const iterator = (iterable as Iterable<unknown>)[Symbol.iterator]();
   const forwarding = (method: Method) => (given: unknown) => {
-    const { done, value } = iterator[method]?.(given) ?? { done: true, value: given };
-    return ReplayedPromise.resolve(value).then((item) => ({ value: item, done }));
+    const { promise, resolve, reject } = ReplayedPromise.withResolvers();
+    try {
+      const result = iterator[method]?.(given);
+      if (result === undefined && method === "throw") reject(given);
+      else if (result === undefined) resolve({ value: given, done: true });
+      else ReplayedPromise.resolve(result.value).then((value) => resolve({ value, done: result.done }), reject);
+    } catch (thrown) {
+      reject(thrown);
+    }
+    return promise;
   };
   return {
     next: forwarding("next"),
     return: forwarding("return"),
-    ...(iterator.throw && { throw: forwarding("throw") }),
+    throw: forwarding("throw"),
   };
 }
 
 /** The replacements, under the names of the bundler's helpers. */
 export const HELPERS = {
   __await: Await,
+  __forAwait: asyncIteratorOf,
   __asyncGenerator: (self: unknown, given: unknown[] | null, body: (...given: unknown[]) => Generator) =>
     new ReplayedGenerator(body.apply(self, given ?? [])),
   *__yieldStar(iterable: AsyncIterable<unknown> | Iterable<unknown>): Generator<unknown, unknown> {
