@@ -2,11 +2,13 @@
  * Operations that code can wait for with either `await` or `yield*`. Each one stands for a promise, and a generator
  * runs as an `async` function does, so there is no difference between the two once an operation has started.
  */
+
 import { type Address, SynodError } from "synod";
 import { Failure, type Request } from "../outcome.ts";
 import { runningLoop } from "./event-loop.ts";
 import { PROMISE, type Promising, ReplayedPromise } from "./promise.ts";
 import { currentRun, Run } from "./run.ts";
+import type { Stack } from "./stack.ts";
 
 /** Sequential code: a generator that awaits with `yield*` and returns a `T`. */
 // biome-ignore lint/suspicious/noExplicitAny: the resumed value has the awaited type, which `yield*` restores
@@ -34,7 +36,7 @@ interface Started<T> {
 
 export interface Recipe<T> {
   /** Starts the operation. `stack` tells where it was created. */
-  start(run: Run, stack: string | undefined): Started<T>;
+  start(run: Run, stack: Stack | undefined): Started<T>;
   /** Set if the operation is a call. */
   readonly call?: Sending;
   /** The operations that it will start. */
@@ -50,7 +52,7 @@ const unawaited = new Set<Awaitable<unknown>>();
  */
 export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
   readonly #recipe: Recipe<T>;
-  readonly #stack: string | undefined;
+  readonly #stack: Stack | undefined;
   readonly #isEager: boolean;
   #started: (Started<T> & { readonly run: Run }) | undefined;
 

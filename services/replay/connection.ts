@@ -1,16 +1,18 @@
 /** Calls, and the dedicated connections that transactions make them on. */
+
 import { canonicalText } from "synod";
 import { CONNECTION_LOST, copied, Failure } from "../outcome.ts";
 import { Awaitable, type Sending } from "./awaitable.ts";
 import { ReplayedPromise } from "./promise.ts";
 import type { Connection, Run } from "./run.ts";
+import type { Stack } from "./stack.ts";
 
 /** The key of the connection that calls use if they are given none. */
 export const DEFAULT_CONNECTION = {};
 
 /** Creates a call, on a dedicated connection if one is given. `origin` is the stack trace of a call made by Synod. */
-export function callOf<T>(call: Sending, dedicated?: Connection, origin?: string): Awaitable<T> {
-  const start = (run: Run, created: string | undefined) => {
+export function callOf<T>(call: Sending, dedicated?: Connection, origin?: Stack): Awaitable<T> {
+  const start = (run: Run, created: Stack | undefined) => {
     const stack = origin ?? created;
     const { to } = call;
     const message = plainCopy(run, call);

@@ -110,7 +110,7 @@ export class EventLoop {
 
   private unhandledRejection(reason: unknown): SynodError {
     const text = reason instanceof Error ? reason.message : String(reason);
-    const where = reason instanceof Error ? whereIn(reason.stack) : "";
+    const where = reason instanceof Error ? whereIn(reason) : "";
     return new SynodError("reducerThrew", `${this.what} does not handle the rejection "${text}"${where}`, {
       hint: "In Node.js, an unhandled rejection ends the process. Await the promise, or add `.catch(…)`.",
     });

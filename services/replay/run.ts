@@ -5,7 +5,7 @@ import { CONNECTION_LOST, copied, Failure, type Outcome, type Request } from "..
 import { currentLoop, EventLoop, type Instance } from "./event-loop.ts";
 import { type Entry, type History, isInside, plainText, SERIAL } from "./history.ts";
 import { ReplayedPromise } from "./promise.ts";
-import { currentStack } from "./stack.ts";
+import { currentStack, type Stack } from "./stack.ts";
 
 /** A callback of `here`. */
 export type Access = (self: never, doing: never) => unknown;
@@ -26,7 +26,7 @@ interface Placed {
   readonly branch: string;
 }
 
-export type Wait = Placed & Operation & { readonly stack?: string | undefined };
+export type Wait = Placed & Operation & { readonly stack?: Stack | undefined };
 
 /** A connection that carries one call at a time. `hangUp` is sent if it breaks. */
 export interface Connection extends Placed {
@@ -84,7 +84,7 @@ export class Run extends EventLoop {
   }
 
   /** Returns the stack trace of the running code if this replay is for a report. */
-  stack(): string | undefined {
+  stack(): Stack | undefined {
     return this.options.capturesStacks ? currentStack() : undefined;
   }
 
@@ -102,7 +102,7 @@ export class Run extends EventLoop {
   }
 
   /** Starts an operation, and returns its result as a promise. */
-  promiseOf<T>(operation: Operation, stack?: string, at?: Placed): { id: string; promise: ReplayedPromise<T> } {
+  promiseOf<T>(operation: Operation, stack?: Stack, at?: Placed): { id: string; promise: ReplayedPromise<T> } {
     const { promise, resolve, reject } = ReplayedPromise.withResolvers<T>();
     const settle = (outcome: Outcome) =>
       "failed" in outcome ? reject(new Failure(outcome.failed)) : resolve(copied(outcome.ok) as T);

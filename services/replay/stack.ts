@@ -22,11 +22,16 @@ export const bundles = new Map<string, Mapped>();
 /** Enough frames to get from a built-in function through a library to the code that called it. */
 const FRAMES = 40;
 
+/** A stack trace. It is formatted when `stack` is read, which takes longer than capturing it. */
+export interface Stack {
+  readonly stack?: string | undefined;
+}
+
 /** Returns the stack trace of the running code. */
-export function currentStack(): string {
+export function currentStack(): Stack {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = FRAMES;
-  const { stack = "" } = new Error();
+  const stack = new Error();
   Error.stackTraceLimit = stackTraceLimit;
   return stack;
 }
@@ -63,7 +68,7 @@ const textOf = (frames: readonly Place[]) =>
   frames.map(({ file, line, column }) => `    at ${file}:${line}:${column}`).join("\n");
 
 /** Rewrites a stack trace so that it starts with the line that a reader of a trace wants to see. */
-export const relevantStack = (stack: string): string => textOf(byRelevance(stack));
+export const relevantStack = ({ stack = "" }: Stack): string => textOf(byRelevance(stack));
 
 /** Rewrites the stack trace of an error to refer to source files. */
 export function withSourceStack(thrown: unknown): unknown {
@@ -85,7 +90,7 @@ const OWN = (import.meta.url.endsWith(".ts") ? ["./", "../loading/", "../store/"
 export const placeText = ({ file, line }: Place): string => `${relative(process.cwd(), file)}:${line}`;
 
 /** Returns ` at service.ts:14` for the innermost line of user code in a stack trace, or an empty string. */
-export function whereIn(stack: string = currentStack()): string {
+export function whereIn({ stack = "" }: Stack = currentStack()): string {
   const place = framesOf(stack).find(({ file }) => !isInPackage(file) && !OWN.some((own) => file.startsWith(own)));
   return place ? ` at ${placeText(place)}` : "";
 }

@@ -1,9 +1,11 @@
 /** The client's side of a transaction: one connection, which ends with a commit or a rollback. */
+
 import type { Address } from "synod";
 import { Awaitable, bodyOf, type Waiting } from "../replay/awaitable.ts";
 import { callOf, withConnection } from "../replay/connection.ts";
 import { refuse } from "../replay/event-loop.ts";
 import type { Connection, Run } from "../replay/run.ts";
+import type { Stack } from "../replay/stack.ts";
 import type { Level } from "./rows.ts";
 
 /** Sends a statement to the store. */
@@ -12,7 +14,7 @@ export type Send = <T>(type: string, request: object) => Awaitable<T>;
 /** Runs code in a transaction. Every statement carries the isolation level, and the first one also has `begin`. */
 export function transactionAt<R>(to: Address, level: Level, body: (send: Send) => Waiting<R>): Awaitable<R> {
   const begin = bodyOf(body);
-  const transact = (connection: Connection, stack: string | undefined) => {
+  const transact = (connection: Connection, stack: Stack | undefined) => {
     let phase: "new" | "open" | "ended" = "new";
     const send: Send = (type, request) => {
       if (phase === "ended")
@@ -35,7 +37,7 @@ export function transactionAt<R>(to: Address, level: Level, body: (send: Send) =
       },
     );
   };
-  const start = (run: Run, stack: string | undefined) => ({
+  const start = (run: Run, stack: Stack | undefined) => ({
     promise: withConnection(run, { to, message: { type: "rollback" } }, (connection) => transact(connection, stack)),
   });
   return new Awaitable({ start });

@@ -3,6 +3,8 @@ import { actorSystem, bag, type Checkable, check, eventually, type Faults, somet
 import {
   all,
   at,
+  call,
+  connected,
   defineProcess,
   Failure,
   type Flow,
@@ -264,7 +266,7 @@ test.each<[mistake: string, code: Code, sentence: RegExp]>([
       const kept = yield* here((self) => ({ count: () => self.count }));
       return kept.count();
     },
-    /client 0: main accesses the state of its process outside `here`/,
+    /client 0: main: result of `here`.ok.count is a function, which cannot be part of a state/,
   ],
   [
     "a flow that retains part of the memory of its process",
@@ -291,9 +293,9 @@ test.each<[mistake: string, code: Code, sentence: RegExp]>([
   [
     "an endless loop around a call",
     function* () {
-      for (;;) yield* remote.open();
+      for (let turn = 0; ; turn++) yield* call("server 0", "open", { turn });
     },
-    /client 0: main awaits more than 50 results/,
+    /client 0: main awaits more than 200 results/,
   ],
   [
     "something that cannot be awaited",
@@ -319,6 +321,61 @@ test.each<[mistake: string, code: Code, sentence: RegExp]>([
 ])("reports %s in one sentence", async (_, code, sentence) => {
   const checked = async () => check({ name: "mistake", parameters: {}, ...serviceOf(code), properties: [] });
   await expect(checked()).rejects.toThrow(sentence);
+});
+
+test("a loop that gets the same answer forever reaches the bound `retries`", async () => {
+  function* code() {
+    for (;;) yield* remote.open();
+  }
+  const { bounds } = await check({ name: "endless", parameters: {}, ...serviceOf(code), properties: [] });
+  expect(bounds).toContainEqual(expect.objectContaining({ name: "retries", limit: 50, reached: true }));
+});
+
+test("a generator that loses a race keeps running", async () => {
+  function* code(): Flow<unknown> {
+    function* work() {
+      yield* remote.wait();
+      yield* remote.fail();
+    }
+    yield* race([work(), remote.say({ word: "a" })]);
+    yield* remote.open();
+  }
+  const goesOn = sometimes<Seen>("goes on", ({ nodes }) => nodes.server[0]?.failures === 1);
+  const { verdict } = await check({ name: "loser", parameters: {}, ...serviceOf(code), properties: [goesOn] });
+  expect(verdict).toBe("held");
+});
+
+test("`connected` keeps the variables that a generator sets and the errors that it throws", async () => {
+  class SoldOut extends Failure {}
+  function* code(): Flow<unknown> {
+    let word = "";
+    try {
+      yield* connected(remote.open(), function* () {
+        word = yield* remote.say({ word: "a" });
+        throw new SoldOut();
+      });
+    } catch (failure) {
+      yield* remote.say({ word: "b" });
+      return [word, failure instanceof SoldOut];
+    }
+    return "committed";
+  }
+  expect((await resultsOf(code)).found).toEqual([["a", true]]);
+});
+
+test("a sender that retries delivers a webhook although its receiver crashes", async () => {
+  const api = defineProcess({ name: "api", durable: [], flows: { webhook: () => remote.say({ word: "paid" }) } });
+  const statusOf = async (reasons: string[]) => {
+    const pay = () => retrying(reasons, () => at<typeof api>("api 0").webhook());
+    const nodes = { server: [server], api: [api], provider: [defineProcess({ name: "provider", once: { pay } })] };
+    const system = actorSystem({ nodes, network: bag({ noop: "leave" }), faults: { restart: 1 } });
+    const paid = eventually<ReturnType<typeof system.state>>(
+      "paid",
+      (seen) => seen.nodes.server[0]?.said[0] === "paid",
+    );
+    return (await check({ name: "webhook", parameters: {}, system, properties: [paid] })).properties[0]?.status;
+  };
+  expect([await statusOf([]), await statusOf(["connection lost"])]).toEqual(["violated", "held"]);
 });
 
 test("parts can be nested", async () => {

@@ -27,11 +27,9 @@ interface Flow {
   readonly number: number;
   at: number;
   value: number;
-  /** The flow waits for an in-flight request, an in-flight reply, or a memory change if its loop is idle. */
-  waits?: "request" | "answer" | "change" | undefined;
+  /** The flow waits for an in-flight request, an in-flight reply, or its turn to access the memory. */
+  waits?: "request" | "answer" | "turn" | undefined;
   answer?: number | undefined;
-  /** Whether a loop has made a call in this iteration. */
-  hasCalled: boolean;
 }
 
 interface Request {
@@ -99,7 +97,7 @@ export class PlainCalls {
       crashes,
       timeouts,
     };
-    for (const flow of flows) this.goOn(world, flow);
+    for (const flow of flows) this.goOn(flow);
     return world;
   }
 
@@ -111,27 +109,12 @@ export class PlainCalls {
     return this.plan.callers[caller]?.flows[number]?.isLoop === true;
   }
 
-  /** Runs a flow until it blocks or ends. */
-  private goOn(world: World, flow: Flow): void {
-    for (;;) {
-      const op = this.opsOf(flow)[flow.at];
-      if (op === undefined) {
-        if (!this.isLoop(flow)) return;
-        if (!flow.hasCalled) {
-          Object.assign(flow, begun(flow.caller, flow.number), { waits: "change" });
-          return;
-        }
-        Object.assign(flow, begun(flow.caller, flow.number));
-        continue;
-      }
-      if (op.kind === "call") {
-        flow.waits = "request";
-        return;
-      }
-      flow.at += 1;
-      if (op.kind === "skip") flow.at += flow.value === 1 ? 1 : 0;
-      else [world.callers[flow.caller], flow.value] = done(world.callers[flow.caller] as number, op.does, flow.value);
-    }
+  /** Runs a flow until it blocks or ends. A loop that ends without ever blocking does not start again. */
+  private goOn(flow: Flow, mayRestart = false): void {
+    let op = this.opsOf(flow)[flow.at];
+    for (; op?.kind === "skip"; op = this.opsOf(flow)[flow.at]) flow.at += flow.value === 1 ? 2 : 1;
+    if (op !== undefined) flow.waits = op.kind === "call" ? "request" : "turn";
+    else if (mayRestart && this.isLoop(flow)) this.goOn(Object.assign(flow, begun(flow.caller, flow.number)));
   }
 
   private requestOf(flow: Flow): Request {
@@ -156,18 +139,19 @@ export class PlainCalls {
         });
       if (flow.waits === "answer")
         take(`answer to ${place}`, true, (next) => {
-          this.receive(next, at(next), flow.answer as number);
+          this.receive(at(next), flow.answer as number);
         });
-      if (flow.waits === "change")
-        take(`change for ${place}`, true, (next) => {
-          at(next).waits = undefined;
-          this.goOn(next, at(next));
+      if (flow.waits === "turn" && op?.kind === "here")
+        take(`turn of ${place}`, true, (next) => {
+          const [memory, value] = done(next.callers[flow.caller] as number, op.does, flow.value);
+          next.callers[flow.caller] = memory;
+          this.receive(at(next), value);
         });
       if (world.timeouts > 0 && op?.kind === "call" && op.isWithin && flow.waits)
         take(`timeout of ${place}`, true, (next) => {
           next.timeouts -= 1;
           if (flow.waits === "request") next.late.push(this.requestOf(flow));
-          this.receive(next, at(next), 0);
+          this.receive(at(next), 0);
         });
     });
     world.late.forEach((request, place) => {
@@ -175,6 +159,7 @@ export class PlainCalls {
         next.late.splice(place, 1);
         return this.serve(next, request) !== undefined;
       });
+      take(`drop ${place}`, false, (next) => next.late.splice(place, 1));
     });
     if (world.crashes > 0)
       this.plan.callers.forEach((_, caller) => {
@@ -189,9 +174,9 @@ export class PlainCalls {
     return answer;
   }
 
-  private receive(world: World, flow: Flow, answer: number): void {
-    Object.assign(flow, { at: flow.at + 1, value: answer, waits: undefined, answer: undefined, hasCalled: true });
-    this.goOn(world, flow);
+  private receive(flow: Flow, answer: number): void {
+    Object.assign(flow, { at: flow.at + 1, value: answer, waits: undefined, answer: undefined });
+    this.goOn(flow, true);
   }
 
   private crash(world: World, caller: number): void {
@@ -204,7 +189,7 @@ export class PlainCalls {
       if (!flows[flow.number]?.isDurable) Object.assign(flow, begun(caller, flow.number));
       else if (flow.waits === "answer") Object.assign(flow, { waits: "request", answer: undefined });
     }
-    for (const flow of own) if (!flows[flow.number]?.isDurable) this.goOn(world, flow);
+    for (const flow of own) if (!flows[flow.number]?.isDurable) this.goOn(flow);
   }
 
   textOf({ late, ...world }: World): string {
@@ -238,5 +223,4 @@ const begun = (caller: number, number: number): Flow => ({
   value: 0,
   waits: undefined,
   answer: undefined,
-  hasCalled: false,
 });
