@@ -2,6 +2,7 @@
 import { canonicalText, type Draft } from "synod";
 import { copied, Failure, later, type Outcome, outcomeOf, withFields } from "./outcome.ts";
 import { defineProcess, type Handlers, type Handling, type Process } from "./process.ts";
+import { requireOptions } from "./words.ts";
 
 interface Answered {
   readonly key: string;
@@ -9,10 +10,29 @@ interface Answered {
   readonly outcome: Outcome;
 }
 
-/** The stored response for each idempotency key, oldest first. */
-export interface Keys {
-  readonly answered: readonly Answered[];
+/** A request that has begun but has not been answered yet. */
+interface Running {
+  readonly connection: string;
+  /** Present once the request has taken effect. */
+  readonly outcome?: Outcome;
 }
+
+/** The state that a service keeps about idempotency keys. */
+export interface Keys {
+  /** The stored response for each key, oldest first. */
+  readonly answered: readonly Answered[];
+  /** The request that is being handled for each key. */
+  readonly keysInUse?: Readonly<Record<string, Running>>;
+}
+
+interface KeyOptions {
+  /** Whether keys expire, oldest first. A request that is repeated after that is handled again. */
+  readonly keysExpire?: boolean;
+  /** Whether a request fails with `idempotency key in use` while another one with its key is being handled. */
+  readonly keysConflict?: boolean;
+}
+
+const OF_A_PROCESS = ["name", "initial", "on", "optional", "hidden", "flows", "loops", "once", "timers", "durable"];
 
 type Keyed<On> = {
   readonly [K in keyof On]: On[K] extends (self: infer S, request: infer R, ...more: infer M) => infer A
@@ -22,34 +42,31 @@ type Keyed<On> = {
 
 /**
  * Defines a process whose requests may carry an `idempotencyKey`. Reusing a key for a different request is rejected.
- * Keys are kept forever unless `keysExpire` is set. In that case they expire oldest first, and a request that is
- * repeated after its key has expired is handled again.
+ * By default, keys are kept forever, and a request is refused while another one with its key is being handled.
  */
-export function defineHttpService<Local extends object, On extends Handlers<Local>>({
-  initial = () => ({}) as Local,
-  on,
-  timers,
-  keysExpire = false,
-  ...process
-}: Omit<Process<Local, On, Record<never, never>>, "flows" | "loops" | "once"> & { readonly keysExpire?: boolean }) {
+export function defineHttpService<Local extends object, On extends Handlers<Local>>(
+  definition: Omit<Process<Local, On, Record<never, never>>, "flows" | "loops" | "once"> & KeyOptions,
+) {
+  requireOptions("defineHttpService", definition, [...OF_A_PROCESS, "keysExpire", "keysConflict"]);
+  const { initial = () => ({}) as Local, on, timers, keysExpire = false, keysConflict = true, ...process } = definition;
   const handlers = Object.entries<Handlers<Local>[string]>(on ?? {}).map(([type, handle]) => [
     type,
     (self: Draft<Local & Keys>, { idempotencyKey: key, ...rest }: { idempotencyKey?: string }, context: Handling) => {
-      if (key === undefined) return handle(self as Draft<Local>, rest, context);
-      const { answered } = self as Keys;
-      const request = canonicalText({ type, ...rest });
-      const earlier = answered.find((each) => each.key === key);
-      if (earlier && earlier.request !== request) throw new Failure("idempotency key of another request");
-      const outcome = earlier ? copied(earlier.outcome) : outcomeOf(() => handle(self as Draft<Local>, rest, context));
-      if ("ok" in outcome && outcome.ok === later) return later;
-      if (!earlier) Object.assign(self, { answered: [...answered, { key, request, outcome: copied(outcome) }] });
+      const run = () => handle(self as Draft<Local>, rest, context);
+      if (key === undefined) return run();
+      const keyed = { self: self as Keys, key, request: canonicalText({ type, ...rest }), run };
+      const outcome = keysConflict ? handleInPhases(keyed, context) : handleOnce(keyed);
+      if (outcome === later) return later;
       if ("failed" in outcome) throw new Failure(outcome.failed);
       return outcome.ok;
     },
   ]);
+  const keys: Keys = { answered: [], ...(keysConflict && { keysInUse: {} }) };
   return defineProcess({
     ...process,
-    initial: (index: number) => withFields(process.name, initial(index), { answered: [] }) as Local & Keys,
+    // A call outlasts a crash of its callee, and must not take effect a second time.
+    ...(process.durable && keysConflict && { durable: [...process.durable, "keysInUse"] }),
+    initial: (index: number) => withFields(process.name, initial(index), keys),
     on: Object.fromEntries(handlers) as Keyed<On> & Handlers<Local & Keys>,
     timers: {
       ...timers,
@@ -63,4 +80,44 @@ export function defineHttpService<Local extends object, On extends Handlers<Loca
       }),
     },
   } as Process<Local & Keys, Keyed<On> & Handlers<Local & Keys>, Record<never, never>>);
+}
+
+interface KeyedRequest {
+  readonly self: Keys;
+  readonly key: string;
+  readonly request: string;
+  run(): unknown;
+}
+
+/** Returns the stored outcome for the key, or else runs the handler and stores its outcome. */
+function handleOnce({ self, key, request, run }: KeyedRequest): Outcome | typeof later {
+  const earlier = self.answered.find((each) => each.key === key);
+  if (earlier && earlier.request !== request) return { failed: "idempotency key of another request" };
+  if (earlier) return copied(earlier.outcome);
+  const outcome = outcomeOf(run);
+  if ("ok" in outcome && outcome.ok === later) return later;
+  Object.assign(self, { answered: [...self.answered, { key, request, outcome: copied(outcome) }] });
+  return outcome;
+}
+
+/** Lets the first request with a key pause once before and once after its effect, and refuses others meanwhile. */
+function handleInPhases(keyed: KeyedRequest, { connection, choose }: Handling): Outcome | typeof later {
+  const { self, key } = keyed;
+  const running = Object.entries(self.keysInUse ?? {}).find(([each]) => each === key)?.[1];
+  if (running && running.connection !== connection) return { failed: "idempotency key in use" };
+  const isRepeated = !running && self.answered.some((each) => each.key === key);
+  // A posted request cannot wait.
+  if (connection === undefined || isRepeated) return handleOnce(keyed);
+  const others = Object.fromEntries(Object.entries(self.keysInUse ?? {}).filter(([each]) => each !== key));
+  const pauses = () => choose(["goes on", "pauses"]) === "pauses";
+  const hold = (outcome?: Outcome): typeof later => {
+    Object.assign(self, { keysInUse: { ...others, [key]: { connection, ...(outcome && { outcome }) } } });
+    return later;
+  };
+  if (!running && pauses()) return hold();
+  const outcome = copied(running?.outcome ?? handleOnce(keyed));
+  if (outcome === later) return hold();
+  if (!running?.outcome && pauses()) return hold(outcome);
+  Object.assign(self, { keysInUse: others });
+  return outcome;
 }

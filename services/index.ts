@@ -23,5 +23,5 @@ export { defineLock, type LockState } from "./lease.ts";
 export { Failure, later } from "./outcome.ts";
 export { defineProcess, type Handling, type Process } from "./process.ts";
 export { defineQueue, type QueueState } from "./queue.ts";
-export { type Client, type Statements, storeAt } from "./store/client.ts";
+export { type Client, type Statements, storeAt, type WhereOf } from "./store/client.ts";
 export { defineStore, type StoreState, type Tables } from "./store/process.ts";

@@ -2,41 +2,80 @@
 import type { Address } from "synod";
 import { type Awaitable, call, type Waiting } from "../flows.ts";
 import type { Tables } from "./process.ts";
-import type { Level } from "./rows.ts";
+import type { Level, Select } from "./rows.ts";
 import { type Send, transactionAt } from "./transaction.ts";
+import { requestFor } from "./validation.ts";
 
-type WhereOf<R> = { readonly [C in keyof R]?: R[C] | readonly R[C][] };
-type NumbersOf<R> = { readonly [C in keyof R as R[C] extends number ? C : never]?: number };
+type ColumnOf<R> = keyof R & string;
+type Comparison<V> = { readonly [O in "<" | "<=" | ">" | ">=" | "<>"]?: NonNullable<V> } & { readonly "is not"?: null };
+
+/** Conditions on the columns of a row: a value, an array of values, or comparisons such as `{ ">": 0 }`. */
+export type WhereOf<R> = { readonly [C in keyof R]?: R[C] | readonly R[C][] | Comparison<R[C]> };
+
+interface Assignments<R> {
+  readonly set?: Partial<Omit<R, "id">>;
+  /** Increments the latest value, like `SET stock = stock - 1`. */
+  readonly add?: { readonly [C in keyof R as NonNullable<R[C]> extends number ? C : never]?: number };
+}
+
+interface OnConflict<R> extends Assignments<R> {
+  /** The columns of the unique index whose conflicts are handled. The default is the primary key. */
+  readonly target?: readonly ColumnOf<R>[];
+  /** The existing row is updated only if it matches. It is locked either way. */
+  readonly where?: WhereOf<R>;
+}
+
+type Term<R> = ColumnOf<R> | `${ColumnOf<R>} ${"asc" | "desc"}`;
+
+interface Returning<R, C extends ColumnOf<R>> {
+  /** Returns the affected rows instead of their number: all their columns, or the listed ones. */
+  readonly returning: true | readonly C[];
+}
+
+interface Filter<R> {
+  readonly where?: WhereOf<R>;
+}
+
+interface Inserting<R> {
+  /** What to do if a unique index already has the row. Without `set` or `add`, nothing is done. */
+  readonly onConflict?: "do nothing" | OnConflict<R>;
+}
 
 /** The statements available on a store's client and inside a transaction. */
 export interface Statements<T extends Tables<T>> {
-  /** Returns the matching rows in primary key order. */
+  /** Returns the matching rows, by default in primary key order. */
   select<K extends keyof T & string>(
     table: K,
-    options?: {
-      readonly where?: WhereOf<T[K]>;
+    options?: Filter<T[K]> & {
+      /** For example `["priority desc", "id"]`. Ties are returned in any order. */
+      readonly orderBy?: Term<T[K]> | readonly Term<T[K]>[];
       readonly limit?: number;
       /** Locks the rows until the transaction ends, as `SELECT … FOR UPDATE` does. */
-      readonly lock?: "for update" | "for update skip locked";
+      readonly lock?: NonNullable<Select["lock"]>;
     },
   ): Awaitable<readonly T[K][]>;
-  /** Returns the number of updated rows. `add` increments the latest value, like `SET stock = stock - 1`. */
-  update<K extends keyof T & string>(
+  /** Returns the updated rows with their new values. */
+  update<K extends keyof T & string, C extends ColumnOf<T[K]> = ColumnOf<T[K]>>(
     table: K,
-    change: {
-      readonly where?: WhereOf<T[K]>;
-      readonly set?: Partial<Omit<T[K], "id">>;
-      readonly add?: NumbersOf<T[K]>;
-    },
-  ): Awaitable<number>;
-  /** Inserts a row and returns 1. If the row already exists, it fails, or returns 0 if `onConflict` is set. */
-  insert<K extends keyof T & string>(
+    change: Filter<T[K]> & Assignments<T[K]> & Returning<T[K], C>,
+  ): Awaitable<readonly Pick<T[K], C>[]>;
+  /** Returns the number of updated rows. */
+  update<K extends keyof T & string>(table: K, change: Filter<T[K]> & Assignments<T[K]>): Awaitable<number>;
+  /** Returns the row that was inserted or updated, or no row if nothing was done. */
+  insert<K extends keyof T & string, C extends ColumnOf<T[K]> = ColumnOf<T[K]>>(
     table: K,
     row: T[K],
-    options?: { readonly onConflict: "do nothing" },
-  ): Awaitable<number>;
+    options: Inserting<T[K]> & Returning<T[K], C>,
+  ): Awaitable<readonly Pick<T[K], C>[]>;
+  /** Returns 1 if a row was inserted or updated, and otherwise 0. A conflict fails unless `onConflict` handles it. */
+  insert<K extends keyof T & string>(table: K, row: T[K], options?: Inserting<T[K]>): Awaitable<number>;
+  /** Returns the deleted rows. */
+  delete<K extends keyof T & string, C extends ColumnOf<T[K]> = ColumnOf<T[K]>>(
+    table: K,
+    options: Filter<T[K]> & Returning<T[K], C>,
+  ): Awaitable<readonly Pick<T[K], C>[]>;
   /** Returns the number of deleted rows. */
-  delete<K extends keyof T & string>(table: K, options?: { readonly where?: WhereOf<T[K]> }): Awaitable<number>;
+  delete<K extends keyof T & string>(table: K, options?: Filter<T[K]>): Awaitable<number>;
 }
 
 /** A client of a store, as returned by `storeAt`. */
@@ -52,13 +91,18 @@ export interface Client<T extends Tables<T>> extends Statements<T> {
 /** Returns a client for the store at an address, as in `storeAt<Tables>("db 0").select("orders")`. */
 export function storeAt<T extends Tables<T>>(to: Address): Client<T> {
   const statements = (send: Send): Statements<T> => ({
-    select: (table, options) => send("select", { table, ...options }),
-    update: (table, change) => send("update", { table, ...change }),
-    insert: (table, row, options) => send("insert", { table, row, ...options }),
-    delete: (table, options) => send("delete", { table, ...options }),
+    select: (table, options) => send("select", requestFor("select", { table }, options)),
+    update: (table: string, change: object) => send<never>("update", requestFor("update", { table }, change)),
+    insert: (table: string, row: object, options?: object) =>
+      send<never>("insert", requestFor("insert", { table, row }, options)),
+    delete: (table: string, options?: object) => send<never>("delete", requestFor("delete", { table }, options)),
   });
   return {
     ...statements((type, request) => call(to, type, request)),
-    transaction: (level, body) => transactionAt(to, level, (send) => body(statements(send))),
+    transaction: (level, body) =>
+      // Without a level, the store could not tell the statements from standalone ones.
+      typeof level === "string"
+        ? transactionAt(to, level, (send) => body(statements(send)))
+        : call(to, "commit", { transaction: typeof level }),
   };
 }

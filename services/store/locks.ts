@@ -1,6 +1,16 @@
 /** Determines when transactions block each other on row locks and on new unique index entries. */
+import { Failure } from "../outcome.ts";
 import { type Key, keyOf, type Row, tableOf } from "./rows.ts";
-import type { Progress, Server, Store, Transaction } from "./state.ts";
+import type { Progress, Server, Store, Transaction, Work } from "./state.ts";
+
+/** Returns whether the current statement has to wait. It may throw a Failure if the wait is part of a deadlock. */
+export function isBlocked({ store, connection, server }: Work): boolean {
+  if (blockerOf(store, connection, server) === undefined) return false;
+  // In a deadlock, the transaction whose timeout expires first is aborted.
+  if (isDeadlocked(store, connection, server) && server.choose(["waits", "fails"]) === "fails")
+    throw new Failure("deadlock");
+  return true;
+}
 
 /** Returns the connection whose transaction is blocking the given one, if any. */
 export function blockerOf(store: Store, connection: string, server: Server): string | undefined {
@@ -8,8 +18,8 @@ export function blockerOf(store: Store, connection: string, server: Server): str
   const key = statement?.rest[0];
   if (key === undefined) return undefined;
   if (statement?.indexed !== undefined) return lookUp(store, connection, server).holder;
-  // The row has changed since the snapshot, so the statement fails immediately instead of waiting.
-  if (old?.[key]) return undefined;
+  // The row has changed since the snapshot, so a scan fails immediately. An upsert first locks the latest version.
+  if (old?.[key] && statement?.stage === undefined) return undefined;
   return othersIn(store, connection).find(([, { locks, writes }]) => locks.includes(key) || key in writes)?.[0];
 }
 
@@ -17,7 +27,7 @@ const othersIn = ({ open }: Store, connection: string): [string, Transaction][] 
   Object.entries(open).filter(([other]) => other !== connection);
 
 /** Returns whether the chain of blockers leads back to this transaction, or to one queued for the same row. */
-export function isDeadlocked(store: Store, connection: string, server: Server): boolean {
+function isDeadlocked(store: Store, connection: string, server: Server): boolean {
   const wantedBy = (each: string): Key | undefined => {
     const { rest, indexed } = store.open[each]?.statement ?? {};
     return indexed === undefined ? rest?.[0] : undefined;
@@ -38,9 +48,8 @@ interface Place {
   readonly entry?: string;
   /** The connection whose outcome determines whether the entry is free. */
   readonly holder?: string | undefined;
-  readonly isTaken?: boolean;
-  /** The committed row that already has this entry. */
-  readonly rival?: Row | undefined;
+  /** The row that already has this entry, which is either committed or the transaction's own. */
+  readonly owner?: Row | undefined;
 }
 
 /** Looks up the unique index entry that the current statement is about to add. */
@@ -59,11 +68,15 @@ export function lookUp(store: Store, connection: string, { unique }: Server): Pl
     (each) => entryOf(each) === entry && !(keyOf(table, each) in writes),
   );
   const holder = othersIn(store, connection).find(
-    ([, other]) => other.entries.includes(entry) || (rival && keyOf(table, rival) in other.writes),
+    ([, other]) =>
+      other.entries.includes(entry) ||
+      other.statement?.entries?.includes(entry) ||
+      (rival && keyOf(table, rival) in other.writes),
   )?.[0];
-  const isOwn = Object.entries(writes).some(
-    ([each, own]) =>
-      own && tableOf(each as Key) === table && entryOf(own) === entry && (columns === undefined || each !== key),
-  );
-  return { entry, holder, rival, isTaken: rival !== undefined || isOwn };
+  // Once the row has been written, it must not conflict with itself.
+  const written = columns && statement?.row === undefined ? key : undefined;
+  const own = Object.entries(writes).find(
+    ([each, other]) => other && each !== written && tableOf(each as Key) === table && entryOf(other) === entry,
+  )?.[1];
+  return { entry, holder, owner: rival ?? own ?? undefined };
 }

@@ -7,7 +7,7 @@
  * write of the same row) from possible conflicts (a read and a write of the same table).
  */
 import { Failure } from "../outcome.ts";
-import { fits, include, type Key, tableOf } from "./rows.ts";
+import { compare, fits, include, type Key, type Row, tableOf, termsOf } from "./rows.ts";
 import {
   type Change,
   committed,
@@ -23,6 +23,13 @@ interface Side extends Past {
   readonly name: string;
   /** The position in commit order. */
   readonly at: number;
+  readonly rejected?: Rejected;
+}
+
+/** A row that a unique index has rejected, with the columns of that index. */
+interface Rejected {
+  readonly key: Key;
+  readonly columns: readonly string[];
 }
 
 /** Records the reads of a statement. */
@@ -33,16 +40,20 @@ export function read(work: Work, what: Read, how?: "finds nothing"): void {
   check(work, how);
 }
 
+/** Checks a write that violates a unique index. PostgreSQL reports a serialization failure in preference. */
+export function checkDuplicate(work: Work, key: Key, columns: readonly string[]): void {
+  check(work, undefined, { key, columns });
+}
+
 /** If the transaction has just completed a dangerous structure, throws a Failure or dooms other transactions. */
-export function check(work: Work, how?: "commits" | "finds nothing" | "in vain"): void {
+export function check(work: Work, how?: "commits" | "finds nothing", rejected?: Rejected): void {
   const { store, connection, me, server } = work;
   if (!me.reading) return;
   // A doomed transaction fails as soon as it reads or writes a row.
   if (me.reading.isDoomed && (how !== "finds nothing" || server.choose([false, true])))
     throw new Failure("serialization failure");
-  const sights: readonly Sight[] = how === "in vain" ? ["possible"] : ["certain", "possible"];
-  for (const sight of sights)
-    for (const victim of victims(store, connection, sight, how === "commits")) {
+  for (const sight of ["certain", "possible"] as const)
+    for (const victim of victims(store, connection, sight, how === "commits", rejected)) {
       if (sight === "possible" && !server.choose([false, true])) continue;
       if (victim === connection) throw new Failure("serialization failure");
       const other = store.open[victim]?.reading;
@@ -51,8 +62,9 @@ export function check(work: Work, how?: "commits" | "finds nothing" | "in vain")
 }
 
 /** Returns the transactions to abort, current one first: the pivots, or their substitutes if they have committed. */
-function victims(store: Store, name: string, sight: Sight, commits: boolean): string[] {
-  const all = sides(store).map((side) => (commits && side.name === name ? { ...side, at: store.past.length } : side));
+function victims(store: Store, name: string, sight: Sight, commits: boolean, rejected?: Rejected): string[] {
+  const own = { ...(commits && { at: store.past.length }), ...(rejected && { rejected }) };
+  const all = sides(store).map((side): Side => (side.name === name ? { ...side, ...own } : side));
   const found = new Set<string>();
   for (const pivot of all)
     for (const first of all) {
@@ -87,12 +99,28 @@ function conflicts({ past, open }: Store, reader: Side, writer: Side, sight: Sig
       ? !reader.old.includes(key)
       : open[reader.name]?.old[key]?.by === "serializable" &&
         past.findIndex(({ wrote }, at) => at >= reader.since && key in wrote) === writer.at;
-  return changes.some(
-    ([key, { before, after }]) =>
-      isFirst(key) &&
-      reader.reads.some(({ table, where }) => table === tableOf(key) && (fits(before, where) || fits(after, where))),
-  );
+  return changes.some(([key, { before, after }]) => {
+    const reads = reader.reads.filter(({ table }) => table === tableOf(key));
+    if (key !== writer.rejected?.key)
+      return isFirst(key) && reads.some((each) => hasRead(each, before) || hasRead(each, after));
+    // A rejected row reaches no further index, so only a scan that needs no other index is certain to conflict.
+    const { columns } = writer.rejected;
+    return reads.some((each) => isInRange(each, after) && columnsOf(each).every((name) => columns.includes(name)));
+  });
 }
+
+const hasRead = (scan: Read, row: Row | null): boolean =>
+  row !== null && (isInRange(scan, row) || scan.end?.ids.includes(row.id) === true);
+
+/** Returns whether a scan would have come across a row before it stopped. */
+const isInRange = ({ where, orderBy, end }: Read, row: Row | null): boolean =>
+  row !== null && fits(row, where) && (end === undefined || compare(row, end.last, orderBy) < 0);
+
+/** Returns the columns by which a scan looks up its rows. */
+const columnsOf = ({ where = {}, orderBy, end }: Read): string[] => [
+  ...Object.keys(where),
+  ...(orderBy || end ? termsOf(orderBy).map(({ column }) => column) : []),
+];
 
 function sides(store: Store): Side[] {
   const open = Object.entries(store.open).flatMap(([name, transaction]) =>

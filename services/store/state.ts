@@ -2,7 +2,7 @@
  * The state of a relational store. Rows have no version numbers. Instead, each transaction keeps the old versions of
  * the rows that others have changed since its snapshot, so the state does not grow with the history.
  */
-import { type Id, inOrder, type Key, keyOf, type Level, type Row, tableOf, type Where } from "./rows.ts";
+import { type Id, inOrder, type Key, keyOf, type Level, type OrderBy, type Row, tableOf, type Where } from "./rows.ts";
 
 export interface Store {
   tables: Record<string, Record<Id, Row>>;
@@ -26,18 +26,31 @@ export interface Transaction {
   old: Record<Key, { row: Row | null; by: Level }>;
   /** The progress of a blocked statement. */
   statement?: Progress;
+  /** The result of a standalone statement that has paused before its commit. */
+  result?: Result;
   /** Present only for serializable transactions. */
   reading?: Reading;
 }
+
+/** The rows that a statement returns, or the number of rows that it has changed. */
+export type Result = readonly Partial<Row>[] | number;
 
 export interface Progress {
   /** The rows still to be locked, in order, and those already locked. */
   rest: Key[];
   found: Key[];
+  /** The rows that follow `rest` in a sort order, in groups of ties. */
+  ties?: Key[][];
+  /** The deleted rows, if the statement returns them. */
+  deleted?: Row[];
   /** If the first row of `rest` is new or changed, how many unique indexes (primary key first) already contain it. */
   indexed?: number;
   /** A row to insert unless it conflicts with a unique index. Nothing is written until that is known. */
   row?: Row;
+  /** The stage of an insert with `onConflict` (upsert.ts). */
+  stage?: "probes" | "inserts" | "withdraws" | "locks" | "updates";
+  /** The unique index entries of `row`, which disappear if it is withdrawn. */
+  entries?: string[];
 }
 
 /** The reads of a serializable transaction. */
@@ -52,6 +65,9 @@ export interface Reading {
 export interface Read {
   readonly table: string;
   readonly where?: Where;
+  readonly orderBy?: OrderBy;
+  /** Set if the scan stopped at its limit: the last row that it returned, and the committed rows among them all. */
+  readonly end?: { readonly last: Row; readonly ids: readonly Id[] };
 }
 
 export interface Past {
@@ -86,6 +102,18 @@ export interface Work {
   readonly me: Transaction;
   readonly server: Server;
 }
+
+/** Returns the columns of a table's unique indexes, primary key first. */
+export const indexesOf = ({ unique }: Pick<Server, "unique">, table: string): (readonly string[])[] => [
+  ["id"],
+  ...(unique?.[table] ?? []),
+];
+
+/** Returns the place of the unique index on exactly these columns, or -1 if there is none. */
+export const placeOfIndex = (server: Pick<Server, "unique">, table: string, columns: readonly string[] = ["id"]) =>
+  indexesOf(server, table).findIndex(
+    (index) => index.every((each) => columns.includes(each)) && columns.every((each) => index.includes(each)),
+  );
 
 export function committed({ tables }: Store, key: Key): Row | null {
   const table = tableOf(key);

@@ -2,22 +2,38 @@
  * The core of a relational store that behaves like PostgreSQL, independent of the process layer. Each statement updates
  * the state and returns its result.
  */
-import { Failure, later } from "../outcome.ts";
-import { blockerOf, isDeadlocked, lookUp } from "./locks.ts";
+import { copied, Failure, later } from "../outcome.ts";
+import { blockerOf, isBlocked } from "./locks.ts";
 import {
   type Changing,
+  changed,
   fits,
   include,
   type Key,
   keyOf,
   type Level,
   type Row,
+  type Scan,
+  type Select,
   type Statement,
   tableOf,
-  type Value,
+  tiesOf,
 } from "./rows.ts";
 import { check, forget, keep, read } from "./serializable.ts";
-import { committed, newest, type Progress, type Read, type Server, type Store, visible, type Work } from "./state.ts";
+import {
+  committed,
+  newest,
+  type Progress,
+  type Read,
+  type Result,
+  type Server,
+  type Store,
+  type Transaction,
+  visible,
+  type Work,
+} from "./state.ts";
+import { upsert } from "./upsert.ts";
+import { index, type Step, write } from "./writes.ts";
 
 export interface Request {
   /** A connection's transaction starts with its first statement, which also sets the isolation level. */
@@ -26,7 +42,7 @@ export interface Request {
   readonly statement: Statement;
 }
 
-type Answer = readonly Row[] | number | undefined | typeof later;
+type Answer = Result | undefined | typeof later;
 
 /**
  * Executes a statement and returns its rows or the number of rows it changed. Returns `later` if the statement is
@@ -49,7 +65,7 @@ export function execute(store: Store, { connection, level, statement }: Request,
     if (statement.does === "select" && !statement.lock) return select(work, statement);
     if (!work.me.statement) {
       work.me.statement = begin(work, statement);
-      if (statement.does !== "insert") check(work, work.me.statement.rest.length > 0 ? undefined : "finds nothing");
+      if (statement.does !== "insert") check(work, nextKey(work, work.me.statement) ? undefined : "finds nothing");
     }
     return proceed(work, work.me.statement, statement);
   } catch (failure) {
@@ -60,52 +76,111 @@ export function execute(store: Store, { connection, level, statement }: Request,
   }
 }
 
-type Scan = Exclude<Changing, { does: "insert" }>;
+/**
+ * Executes a standalone statement in a transaction of its own. If it holds locks, it may pause once before its commit,
+ * so that other statements can meet those locks.
+ */
+export function executeAlone(store: Store, connection: string, statement: Changing, server: Server): Answer {
+  const run = (each: Statement) => execute(store, { connection, level: "read committed", statement: each }, server);
+  try {
+    const paused = store.open[connection]?.result;
+    const answer = paused ?? run(statement);
+    if (answer === later) return later;
+    const me = store.open[connection] as Transaction;
+    const holdsLocks = me.locks.length > 0 || Object.keys(me.writes).length > 0;
+    if (paused === undefined && holdsLocks && server.choose(["commits", "pauses"]) === "pauses") {
+      me.result = copied(answer as Result);
+      return later;
+    }
+    run({ does: "commit" });
+    return answer;
+  } catch (failure) {
+    run({ does: "rollback" });
+    throw failure;
+  }
+}
 
-function select(work: Work, statement: Extract<Statement, { does: "select" }>): Row[] {
+function select(work: Work, statement: Select): Row[] {
+  const { orderBy, limit = Number.POSITIVE_INFINITY } = statement;
   const rows = found(work, statement);
-  const seen = rows.slice(0, statement.limit);
+  const ties = orderBy ? tiesOf(rows, orderBy) : rows.map((row) => [row]);
+  const seen = rows.slice(0, limit).flatMap(() => takeNext(work, ties));
   read(work, scanOf(work, statement, seen), rows.length > 0 ? undefined : "finds nothing");
   return seen;
 }
 
 const found = (work: Work, { table, where }: Scan) => visible(work, table).filter((row) => fits(row, where));
 
+/** Removes the next row of a sort order, if there is one. A server may return ties in any order. */
+function takeNext<T>({ server }: Work, ties: T[][]): T[] {
+  const group = ties.find(({ length }) => length > 0) ?? [];
+  return group.splice(group.length > 1 ? server.choose([...group.keys()]) : 0, 1);
+}
+
 /** Returns the read set of a statement that found these rows. A scan stops when it reaches its limit. */
 function scanOf({ me }: Work, statement: Scan, rows: readonly Row[]): Read {
-  const { table, where } = statement;
-  if (statement.does !== "select" || rows.length !== statement.limit) return { table, ...(where && { where }) };
-  return { table, where: { id: rows.flatMap((row) => (me.writes[keyOf(table, row)] === row ? [] : [row.id])) } };
+  const { table, where, orderBy, limit } = statement as Omit<Select, "does">;
+  const scan = { table, ...(where && { where }), ...(orderBy && { orderBy }) };
+  if (rows.length !== limit) return scan;
+  const last = rows.at(-1);
+  if (last === undefined) return { table, where: { id: [] } };
+  const ids = rows.flatMap((row) => (me.writes[keyOf(table, row)] === row ? [] : [row.id]));
+  return { ...scan, end: { last: copied(last), ids } };
 }
 
 function begin(work: Work, statement: Changing): Progress {
-  const { table } = statement;
-  if (statement.does === "insert") return { rest: [keyOf(table, statement.row)], found: [], indexed: 0 };
-  return { rest: found(work, statement).map((row) => keyOf(table, row)), found: [] };
+  const keysOf = (rows: readonly Row[]) => rows.map((row) => keyOf(statement.table, row));
+  if (statement.does === "insert") return { rest: keysOf([statement.row]), found: [], indexed: 0 };
+  const rows = found(work, statement);
+  // The order is that of the snapshot, even if a row changes while the statement waits.
+  if (statement.does === "select" && statement.orderBy)
+    return { rest: [], found: [], ties: tiesOf(rows, statement.orderBy).map(keysOf) };
+  return { rest: keysOf(rows), found: [] };
 }
 
-/** Locks and updates rows one at a time until the statement blocks or completes. */
+/** Returns the row that a statement is working on, or else the one that it turns to next. */
+function nextKey(work: Work, at: Progress): Key | undefined {
+  if (at.rest.length === 0 && at.ties) at.rest = takeNext(work, at.ties);
+  return at.rest[0];
+}
+
+/** Runs a statement until it blocks or completes. */
 function proceed(work: Work, at: Progress, statement: Changing): Answer {
   const { store, me } = work;
-  for (const [done, key] of [...at.rest].entries()) {
-    if (statement.does === "select" && at.found.length === statement.limit) break;
+  if (statement.does === "insert") {
+    const { table, row, onConflict } = statement;
+    const isWritten = onConflict ? upsert(work, at, statement) : index(work, at, keyOf(table, row), row);
+    if (isWritten === later) return later;
+    if (isWritten) at.found = [...at.rest];
+  } else if (scan(work, at, statement) === later) return later;
+  delete me.statement;
+  const rows = at.deleted ?? at.found.flatMap((key) => newest(store, me, key) ?? []);
+  if (statement.does !== "insert") read(work, scanOf(work, statement, rows), "finds nothing");
+  if (statement.does === "select" || statement.returning === true) return rows;
+  const { returning } = statement;
+  if (returning === undefined) return at.found.length;
+  return rows.map((row) => Object.fromEntries(Object.entries(row).filter(([column]) => returning.includes(column))));
+}
+
+/** Locks and changes the rows that a statement has found, one at a time. */
+function scan(work: Work, at: Progress, statement: Scan): typeof later | undefined {
+  for (let done = 0; statement.does !== "select" || at.found.length !== statement.limit; done++) {
+    const key = nextKey(work, at);
+    if (key === undefined) break;
     if (done > 0 && isOvertaken(work, statement)) return later;
     const isFound = step(work, at, key, statement);
     if (isFound === later) return later;
     if (isFound) at.found.push(key);
     at.rest.shift();
   }
-  delete me.statement;
-  const rows = at.found.flatMap((key) => newest(store, me, key) ?? []);
-  if (statement.does !== "insert") read(work, scanOf(work, statement, rows), "finds nothing");
-  return statement.does === "select" ? rows : at.found.length;
+  return undefined;
 }
 
 /**
  * Returns whether a statement pauses between two rows. Statements that stop waiting at the same time run concurrently,
  * so they can lock their rows in turns, and deadlock.
  */
-function isOvertaken({ store, connection, server }: Work, statement: Changing): boolean {
+function isOvertaken({ store, connection, server }: Work, statement: Scan): boolean {
   // A paused statement counts as waiting for its next row, which this one never does.
   if (statement.does === "select" && statement.lock === "for update skip locked") return false;
   const canResume = (other: string) =>
@@ -113,26 +188,26 @@ function isOvertaken({ store, connection, server }: Work, statement: Changing): 
   return Object.keys(store.open).some(canResume) && server.choose(["goes on", "pauses"]) === "pauses";
 }
 
-type Step = boolean | typeof later;
-
-function step(work: Work, at: Progress, key: Key, statement: Changing): Step {
-  if (at.indexed === undefined && statement.does !== "insert") {
+function step(work: Work, at: Progress, key: Key, statement: Scan): Step {
+  if (at.indexed === undefined) {
     const isLocked = lock(work, key, statement);
     if (isLocked !== true || statement.does === "select") return isLocked;
     const row = newest(work.store, work.me, key) as Row;
     write(work, key, statement.does === "update" ? changed(row, statement) : null);
     check(work);
-    if (statement.does === "delete") return true;
+    if (statement.does === "delete") {
+      if (statement.returning) at.deleted = [...(at.deleted ?? []), copied(row)];
+      return true;
+    }
     at.indexed = 1;
   }
-  if (statement.does === "insert" && statement.onConflict) return insertNew(work, at, key, statement.row);
-  return index(work, at, key, statement);
+  return index(work, at, key);
 }
 
 /** Locks a row and returns whether it matches the condition. */
 function lock(work: Work, key: Key, statement: Scan): Step {
   const { store, connection, me, server } = work;
-  if (fits(me.old[key]?.row, statement.where) && !isLastOwn(work, key, statement))
+  if (fits(me.old[key]?.row, statement.where) && !isOwnFirst(work, key, statement))
     throw new Failure("serialization failure");
   if (statement.does === "select" && statement.lock === "for update skip locked") {
     if (blockerOf(store, connection, server) !== undefined) return false;
@@ -143,70 +218,12 @@ function lock(work: Work, key: Key, statement: Scan): Step {
   return fits(row, statement.where);
 }
 
-/** Inserts a row unless it conflicts with a unique index. */
-function insertNew(work: Work, at: Progress, key: Key, row: Row): Step {
-  const { store, connection, me, server } = work;
-  const { length } = server.unique?.[tableOf(key)] ?? [];
-  const entries: string[] = [];
-  at.row = row;
-  for (at.indexed = 0; at.indexed <= length; at.indexed++) {
-    if (isBlocked(work)) return later;
-    const { entry, isTaken, rival } = lookUp(store, connection, server);
-    // Skipping the insert would reveal a row that is not in the snapshot.
-    if (rival && keyOf(tableOf(key), rival) in me.old) throw new Failure("serialization failure");
-    if (isTaken) {
-      delete at.indexed;
-      return false;
-    }
-    if (entry !== undefined) entries.push(entry);
-  }
-  for (const entry of entries) include(me.entries, entry);
-  write(work, key, row);
-  check(work);
-  return true;
-}
-
-/** Returns whether a scan hits its limit on the transaction's own row, before the deleted row with the same key. */
-function isLastOwn({ me, server }: Work, key: Key, statement: Scan): boolean {
-  const isLast = statement.does === "select" && Number(me.statement?.found.length) + 1 === statement.limit;
-  return isLast && fits(me.writes[key], statement.where) && server.choose([false, true]);
-}
-
-/** Adds a row to each unique index in turn. Other transactions can already see it in the earlier indexes. */
-function index(work: Work, at: Progress, key: Key, statement: Changing): Step {
-  const { store, connection, me, server } = work;
-  const { length } = server.unique?.[tableOf(key)] ?? [];
-  for (; at.indexed !== undefined && at.indexed <= length; at.indexed++) {
-    if (isBlocked(work)) return later;
-    const { entry, isTaken } = lookUp(store, connection, server);
-    if (entry !== undefined) include(me.entries, entry);
-    if (at.indexed === 0 && statement.does === "insert") write(work, key, statement.row);
-    if (!isTaken) continue;
-    check(work, "in vain");
-    throw new Failure("unique violation");
-  }
-  delete at.indexed;
-  check(work);
-  return true;
-}
-
-function isBlocked({ store, connection, server }: Work): boolean {
-  if (blockerOf(store, connection, server) === undefined) return false;
-  // In a deadlock, the transaction whose timeout expires first is aborted.
-  if (isDeadlocked(store, connection, server) && server.choose(["waits", "fails"]) === "fails")
-    throw new Failure("deadlock");
-  return true;
-}
-
-function write({ me }: Work, key: Key, row: Row | null): void {
-  me.writes[key] = row;
-  me.locks = me.locks.filter((each) => each !== key);
-}
-
-function changed(row: Row, { set, add = {} }: Extract<Statement, { does: "update" }>): Row {
-  const sum = (value: Value, more: number) => (value === null ? null : Number(value) + more);
-  const sums = Object.entries(add).map(([column, more]) => [column, sum(row[column] ?? null, more)]);
-  return { ...row, ...set, ...Object.fromEntries(sums) };
+/** Returns whether a scan locks the transaction's own row, and may stop before the deleted row with the same key. */
+function isOwnFirst({ me, server }: Work, key: Key, statement: Scan): boolean {
+  if (statement.does !== "select" || !fits(me.writes[key], statement.where)) return false;
+  const { found: locked, ties } = me.statement as Progress;
+  const mayStop = ties ? ties.flat().includes(key) : locked.length + 1 === statement.limit;
+  return mayStop && server.choose([false, true]);
 }
 
 function commit(work: Work): undefined {
@@ -218,15 +235,22 @@ function commit(work: Work): undefined {
     for (const [other, { level, old, statement }] of Object.entries(store.open)) {
       if (other === connection) continue;
       if (level !== "read committed") old[key] ??= { row: before, by: me.level };
-      // A row that was deleted and reinserted is not the same row that the statement found.
-      else if (statement && statement.indexed !== 0 && (!row || me.entries.includes(key)))
-        statement.rest = statement.rest.filter((each) => each !== key);
+      // A row that was deleted and reinserted is not the same row that a scan found.
+      const isGone = level === "read committed" && (!row || me.entries.includes(key));
+      const isScan = statement?.stage === undefined && statement?.indexed !== 0;
+      if (statement && (isScan ? isGone : statement.stage === "locks")) leaveOut(statement, key);
     }
     const table = tableOf(key);
     if (row) store.tables[table] = { ...store.tables[table], [row.id]: row };
     else if (before) delete store.tables[table]?.[before.id];
   }
   return end(store, connection);
+}
+
+function leaveOut(at: Progress, key: Key): void {
+  const without = (keys: readonly Key[]) => keys.filter((each) => each !== key);
+  at.rest = without(at.rest);
+  if (at.ties) at.ties = at.ties.map(without);
 }
 
 function end(store: Store, connection: string): undefined {

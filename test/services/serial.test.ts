@@ -3,7 +3,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Key, type Statement, tableOf } from "../../services/store/rows.ts";
 import type { Store } from "../../services/store/state.ts";
-import { type Answers, firstState, type Interleaving, interleavings, textOf, waysOf } from "./interleavings.ts";
+import { type Answers, firstState, type Interleaving, textOf, waysOf } from "./interleavings.ts";
+import { transactions } from "./random-statements.ts";
 import { rare } from "./rare.ts";
 
 interface Run {
@@ -77,7 +78,7 @@ function serializing(statement: Statement): Statement {
 const cases = process.env.SYNOD_FULL ? 20_000 : 300;
 
 test("committed serializable transactions are equivalent to some serial order", { timeout: 3_600_000 }, () => {
-  const property = fc.property(interleavings("serializable"), fc.infiniteStream(fc.nat()), (interleaving, chance) => {
+  const property = fc.property(transactions("serializable"), fc.infiniteStream(fc.nat()), (interleaving, chance) => {
     const { levels, turns } = interleaving;
     const programs = interleaving.programs.map((program) => program.map(serializing));
     const pick = (ways: number) => Number(chance.next().value) % ways;

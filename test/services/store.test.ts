@@ -2,8 +2,9 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Level, Statement } from "../../services/store/rows.ts";
-import { differenceIn, firstState, type Interleaving, interleavings, textOf, waysOf } from "./interleavings.ts";
+import { differenceIn, firstState, type Interleaving, textOf, waysOf } from "./interleavings.ts";
 import { isInstalled, type Postgres, startPostgres } from "./postgres.ts";
+import { interleavings } from "./random-statements.ts";
 import { rare } from "./rare.ts";
 import { RealStore } from "./real-store.ts";
 
