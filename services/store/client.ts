@@ -8,9 +8,11 @@ import { requestFor } from "./validation.ts";
 
 type ColumnOf<R> = keyof R & string;
 type Comparison<V> = { readonly [O in "<" | "<=" | ">" | ">=" | "<>"]?: NonNullable<V> } & { readonly "is not"?: null };
+/** An optional column is null in the rows that omit it. */
+type Condition<V> = V | readonly V[] | Comparison<V> | (undefined extends V ? null : never);
 
 /** Conditions on the columns of a row: a value, an array of values, or comparisons such as `{ ">": 0 }`. */
-export type WhereOf<R> = { readonly [C in keyof R]?: R[C] | readonly R[C][] | Comparison<R[C]> };
+export type WhereOf<R> = { readonly [C in keyof R]?: Condition<R[C]> };
 
 interface Assignments<R> {
   readonly set?: Partial<Omit<R, "id">>;

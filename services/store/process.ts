@@ -18,6 +18,8 @@ export interface StoreOptions<T extends Tables<T>> {
   readonly rows?: { readonly [K in keyof T]?: readonly T[K][] };
   /** The columns of each table's unique indexes, for example `{ users: [["email"]] }`. */
   readonly unique?: { readonly [K in keyof T]?: readonly (readonly (keyof T[K] & string)[])[] };
+  /** Reduces the state space by leaving out the runs in which a standalone statement pauses before its commit. */
+  readonly commitsAtOnce?: boolean;
 }
 
 /** The state of a store, as seen by properties. For example, `tables.orders[7]` is a committed row. */
@@ -33,7 +35,7 @@ const STATEMENTS = ["select", "update", "insert", "delete", "commit", "rollback"
  * transactions may fail.
  */
 export function defineStore<T extends Tables<T>>(options: StoreOptions<T> = {}) {
-  requireOptions("defineStore", options, ["columns", "rows", "unique"]);
+  requireOptions("defineStore", options, ["columns", "rows", "unique", "commitsAtOnce"]);
   const schema = options as Schema;
   requireSchema(schema);
   const { columns, rows } = schema;

@@ -4,7 +4,7 @@ import { type Changing, type Key, type OnConflict, type Row, type Select, tableO
 import { placeOfIndex, type Server, type Store } from "./state.ts";
 
 /** The options of a store, without the types of its tables. */
-export interface Schema extends Pick<Server, "unique"> {
+export interface Schema extends Pick<Server, "unique" | "commitsAtOnce"> {
   readonly columns?: { readonly [table: string]: readonly string[] };
   readonly rows?: { readonly [table: string]: readonly Row[] };
 }

@@ -47,6 +47,8 @@ export interface Progress {
   indexed?: number;
   /** A row to insert unless it conflicts with a unique index. Nothing is written until that is known. */
   row?: Row;
+  /** How many standalone statements have paused when this one was free to resume. */
+  overtaken?: number;
   /** The stage of an insert with `onConflict` (upsert.ts). */
   stage?: "probes" | "inserts" | "withdraws" | "locks" | "updates";
   /** The unique index entries of `row`, which disappear if it is withdrawn. */
@@ -91,6 +93,8 @@ export type Sight = "certain" | "possible";
 export interface Server {
   /** The columns of each table's unique indexes, excluding the primary key. */
   readonly unique?: { readonly [table: string]: readonly (readonly string[])[] };
+  /** Whether a standalone statement always commits in the step in which it completes. */
+  readonly commitsAtOnce?: boolean;
   /** Chooses nondeterministically among the behaviors that a real server may show. */
   choose<T>(options: readonly T[]): T;
 }

@@ -87,8 +87,7 @@ export function executeAlone(store: Store, connection: string, statement: Changi
     const answer = paused ?? run(statement);
     if (answer === later) return later;
     const me = store.open[connection] as Transaction;
-    const holdsLocks = me.locks.length > 0 || Object.keys(me.writes).length > 0;
-    if (paused === undefined && holdsLocks && server.choose(["commits", "pauses"]) === "pauses") {
+    if (paused === undefined && pausesBeforeCommit({ store, connection, me, server })) {
       me.result = copied(answer as Result);
       return later;
     }
@@ -98,6 +97,23 @@ export function executeAlone(store: Store, connection: string, statement: Changi
     run({ does: "rollback" });
     throw failure;
   }
+}
+
+/**
+ * How often pauses may hold up one waiting statement. Without a limit, a loop of standalone statements would starve it,
+ * since a step that is blocked again and again is not weakly fair.
+ */
+const MOST_OVERTAKEN = 2;
+
+function pausesBeforeCommit({ store, connection, me, server }: Work): boolean {
+  if (server.commitsAtOnce || (me.locks.length === 0 && Object.keys(me.writes).length === 0)) return false;
+  const waiting = Object.entries(store.open).flatMap(([other, { statement }]) =>
+    statement && (blockerOf(store, other, server) ?? connection) === connection ? [statement] : [],
+  );
+  if (waiting.some(({ overtaken }) => overtaken === MOST_OVERTAKEN)) return false;
+  if (server.choose(["commits", "pauses"]) === "commits") return false;
+  for (const each of waiting) each.overtaken = (each.overtaken ?? 0) + 1;
+  return true;
 }
 
 function select(work: Work, statement: Select): Row[] {

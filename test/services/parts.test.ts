@@ -20,10 +20,13 @@ import {
   defineProcess,
   defineQueue,
   defineStore,
+  Failure,
   type Part,
+  retrying,
   type StoreState,
   storeAt,
 } from "../../services/index.ts";
+import { resultsOf } from "./results.ts";
 
 const queue = defineQueue([{ order: 7 }]);
 const jobs = at<typeof queue>("queue 0");
@@ -113,6 +116,70 @@ test("parts whose timers never expire do not make a check inconclusive", async (
 
 test("a request is handled again when its idempotency key has expired", async () => {
   expect(await statusesOf(worksFirst(true), { restart: 0 }, true)).toContain("violated");
+});
+
+test.each([
+  [0, ["[1]"]],
+  [1, ["[1]", "[2]"]],
+  [2, ["[1]", "[2]", "[3]"]],
+])("a deleted job is delivered again at most as often as survivingCopies allows: %s", async (survivingCopies, all) => {
+  const drain = function* () {
+    yield* jobs.delete({ id: (yield* jobs.receive()).id });
+    yield* jobs.send({ body: { order: 8 } });
+    for (let deliveries = 1; ; deliveries++) {
+      const { id, body } = yield* jobs.receive();
+      if (body.order === 8) return deliveries;
+      yield* jobs.delete({ id });
+    }
+  };
+  expect(await resultsOf({ queue: [defineQueue([{ order: 7 }], { survivingCopies })] }, drain)).toEqual(all);
+});
+
+const counting = (more: { keysConflict?: boolean; durable?: string[] } = {}) =>
+  defineHttpService({
+    name: "provider",
+    initial: () => ({ charges: 0 }),
+    on: { charge: (self) => ++self.charges, count: (self) => self.charges },
+    optional: ["count"],
+    ...more,
+  });
+const counter = at<ReturnType<typeof counting>>("provider 0");
+const keyed = () => counter.charge({ idempotencyKey: "order 7" });
+
+test("a request is refused while its key is in use, unless keysConflict is off", async () => {
+  const refused = ["[!idempotency key in use,1]", "[1,!idempotency key in use]", "[1,1]"];
+  expect(await resultsOf({ provider: [counting()] }, keyed, keyed)).toEqual(refused);
+  expect(await resultsOf({ provider: [counting({ keysConflict: false })] }, keyed, keyed)).toEqual(["[1,1]"]);
+});
+
+test("the refusal is not stored, so a retry gets the first response", async () => {
+  const retries = () => retrying(["idempotency key in use"], keyed);
+  expect(await resultsOf({ provider: [counting()] }, retries, retries)).toEqual(["[1,1]"]);
+});
+
+test("the refusal does not reveal whether the first request has taken effect", async () => {
+  const looks = function* () {
+    try {
+      yield* keyed();
+      return "answered";
+    } catch (failure) {
+      if (!(failure instanceof Failure)) throw failure;
+      return yield* counter.count();
+    }
+  };
+  expect(await resultsOf({ provider: [counting()] }, keyed, looks)).toEqual(expect.arrayContaining(["[1,0]", "[1,1]"]));
+});
+
+test("a paused request does not take effect twice if the service crashes", async () => {
+  const provider = counting({ durable: ["charges"] });
+  expect(await resultsOf({ provider: [provider] }, keyed)).toEqual(["[1]"]);
+});
+
+test("rejects unknown options of a queue and of an HTTP service", () => {
+  expect(() => defineQueue([], { copies: 1 } as never)).toThrow('defineQueue has the unknown option "copies"');
+  expect(() => defineQueue({ survivingCopies: 1 } as never)).toThrow("is not an array");
+  expect(() => defineQueue([], { survivingCopies: true as never })).toThrow("is not a whole number");
+  expect(() => counting({ keyExpires: true } as never)).toThrow('has the unknown option "keyExpires"');
 });
 
 test.each([

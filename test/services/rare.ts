@@ -1,13 +1,21 @@
 /** Interleavings that random generation rarely produces. Each covers a rule of the store that could go untested. */
-import type { Level, Statement } from "../../services/store/rows.ts";
-import type { Interleaving } from "./interleavings.ts";
+import type { Insert, Statement } from "../../services/store/rows.ts";
+import type { Interleaving, Mode } from "./interleavings.ts";
 
 const table = "t";
 const commit: Statement = { does: "commit" };
 const read = (id: number): Statement => ({ does: "select", table, where: { id } });
 const add = (id: number): Statement => ({ does: "update", table, where: { id }, add: { v: 1 } });
 
-function interleaved(levels: readonly Level[], ...steps: readonly (readonly [number, Statement])[]): Interleaving {
+const insert = (id: number, u: number | null, onConflict?: Insert["onConflict"]): Statement => ({
+  does: "insert",
+  table,
+  row: { id, v: 0, u },
+  returning: true,
+  ...(onConflict && { onConflict }),
+});
+
+function interleaved(levels: readonly Mode[], ...steps: readonly (readonly [number, Statement])[]): Interleaving {
   const programs = levels.map((_, tx) => steps.flatMap(([who, statement]) => (who === tx ? [statement] : [])));
   return { levels, programs, turns: steps.map(([who]) => who) };
 }
@@ -16,6 +24,71 @@ const committed = "read committed";
 const serializable = "serializable";
 
 export const rare: readonly Interleaving[] = [
+  // A standalone statement holds its locks until it commits.
+  interleaved(["held", committed], [0, add(0)], [1, { does: "select", table, lock: "for update skip locked" }]),
+  // A locking select keeps the order of its snapshot, and replaces a row that stops matching while it waits.
+  ...[{}, { v: { "<": 1 } }].map((where) =>
+    interleaved(
+      [committed, committed],
+      [0, add(0)],
+      [1, { does: "select", table, where, orderBy: ["v", "id"], limit: 2, lock: "for update" }],
+      [0, commit],
+      [1, commit],
+    ),
+  ),
+  // An upsert locks the existing row even if its condition fails.
+  interleaved(
+    [committed, committed],
+    [0, insert(0, null, { set: { v: 2 }, where: { v: { ">": 0 } } })],
+    [1, add(0)],
+    [0, commit],
+    [1, commit],
+  ),
+  // An upsert that waits for a row lock starts over if the row is deleted, or fails if it has a snapshot.
+  ...([committed, "repeatable read"] as const).map((level) =>
+    interleaved(
+      [committed, level],
+      [0, { does: "select", table, where: { id: 0 }, lock: "for update" }],
+      [1, insert(0, null, { add: { v: 1 } })],
+      [0, { does: "delete", table, where: { id: 0 } }],
+      [0, commit],
+      [1, commit],
+    ),
+  ),
+  // An upsert that waits in another index withdraws its row if its target has been taken in the meantime.
+  interleaved(
+    [committed, committed, committed],
+    [0, insert(3, null)],
+    [1, insert(3, 7, { target: ["u"], add: { v: 1 } })],
+    [2, { does: "update", table, where: { id: 0 }, set: { u: 7 } }],
+    [2, commit],
+    [0, { does: "rollback" }],
+    [1, commit],
+  ),
+  // A duplicate is a serialization failure if both transactions have looked for it, but not if only one has.
+  ...[{ id: 3 }, { u: 7 }].flatMap((where) =>
+    [table, "s"].map((first) =>
+      interleaved(
+        [serializable, serializable],
+        [0, { does: "select", table: first, where }],
+        [1, { does: "select", table, where }],
+        [0, insert(3, 7)],
+        [1, insert(where.id ?? 4, 7)],
+        [0, commit],
+        [1, commit],
+      ),
+    ),
+  ),
+  // Write skew through rows that sort before the last one that a limited scan has returned.
+  interleaved(
+    [serializable, serializable],
+    [0, { does: "select", table, orderBy: "id desc", limit: 1 }],
+    [1, { does: "select", table, orderBy: "id desc", limit: 1 }],
+    [0, insert(3, null)],
+    [1, insert(4, null)],
+    [0, commit],
+    [1, commit],
+  ),
   // An update that waited for a row keeps it locked even if the row no longer matches.
   interleaved(
     [committed, committed, committed],

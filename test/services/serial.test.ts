@@ -66,13 +66,19 @@ function* always(choice: number): Generator<number> {
 
 /**
  * Replaces the statements that can see results that no serial order produces, in PostgreSQL too: those that skip locked
- * rows, and inserts that do nothing on a conflict, whose read of the conflicting row is not tracked.
+ * rows, and inserts that leave a conflicting row unchanged, whose read of that row is not always tracked. It also
+ * breaks ties, so that a serial run has only one result.
  */
 function serializing(statement: Statement): Statement {
-  if (statement.does === "select" && statement.lock) return { ...statement, lock: "for update" };
-  if (statement.does !== "insert" || statement.onConflict !== "do nothing") return statement;
-  const { onConflict: _, ...plain } = statement;
-  return plain;
+  if (statement.does === "select") {
+    const { lock, orderBy } = statement;
+    return { ...statement, ...(lock && { lock: "for update" }), ...(orderBy && { orderBy: [orderBy, "id"].flat() }) };
+  }
+  if (statement.does !== "insert") return statement;
+  const { onConflict, ...plain } = statement;
+  if (typeof onConflict !== "object" || !(onConflict.set ?? onConflict.add)) return plain;
+  const { where: _, ...unconditional } = onConflict;
+  return { ...plain, onConflict: unconditional };
 }
 
 const cases = process.env.SYNOD_FULL ? 20_000 : 300;

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Level, Statement } from "../../services/store/rows.ts";
-import { differenceIn, firstState, type Interleaving, textOf, waysOf } from "./interleavings.ts";
+import { type Comparing, differenceIn, firstState, type Interleaving, textOf, waysOf } from "./interleavings.ts";
 import { isInstalled, type Postgres, startPostgres } from "./postgres.ts";
 import { interleavings } from "./random-statements.ts";
 import { rare } from "./rare.ts";
@@ -40,6 +40,27 @@ compare.each(LEVELS)(
   },
 );
 
+type Distort = NonNullable<Comparing["distort"]>;
+const replacing =
+  (text: RegExp, by: string): Distort =>
+  (statement, choose) => [JSON.parse(JSON.stringify(statement).replace(text, by)), choose];
+
+const WRONG: Record<string, Distort> = {
+  "takes < for <=": replacing(/"<":/, '"<=":'),
+  "ignores desc": replacing(/ desc/, ""),
+  "returns other columns": replacing(/"returning":true/, '"returning":["id"]'),
+  "ignores the condition of DO UPDATE": replacing(/("onConflict".*),"where":.*?}}/, "$1"),
+  "commits a standalone statement at once": (statement, choose) => [
+    statement,
+    (options) => choose(options.includes("commits" as never) ? options.slice(0, 1) : options),
+  ],
+};
+
+compare.each(Object.entries(WRONG))("the comparison notices a store that %s", async (_, distort) => {
+  for (const each of rare) if ((await differenceIn(each, real, { distort })) !== undefined) return;
+  expect.unreachable("no difference");
+});
+
 // PostgreSQL aborts the inserting transaction only if the deleting one happened to read the index page of the new row.
 compare("a serializable transaction may commit after it saw a deleted row and its own row with that key", async () => {
   const [deleting, inserting] = [await (postgres as Postgres).connect(), await (postgres as Postgres).connect()];
@@ -74,6 +95,15 @@ compare("a serializable transaction may commit after it saw a deleted row and it
     states = ways.filter(({ answers }) => answers[tx] === textOf(answer)).map(({ state }) => state);
   }
   expect(states).not.toEqual([]);
+});
+
+// The window for this is too short to hit in a test against a server.
+test("concurrent upserts of one row can violate a unique index that is not their target", () => {
+  const upsert: Statement = { does: "insert", table: "t", row: { id: 3, v: 0, u: 3 }, onConflict: { add: { v: 1 } } };
+  const ways = waysOf(firstState(), new Map([0, 1].map((tx) => [tx, upsert])), ["standalone", "standalone"]);
+  expect(new Set(ways.map(({ answers }) => textOf(answers)))).toEqual(
+    new Set(["{0:1,1:1}", "{0:1,1:!unique violation}", "{0:!unique violation,1:1}"]),
+  );
 });
 
 // PostgreSQL 15 shows both deadlocks in about 1 of 150 attempts under load, which is too rare to compare in a test.
