@@ -34,6 +34,11 @@ interface Returning<R, C extends ColumnOf<R>> {
   readonly returning: true | readonly C[];
 }
 
+/** Keeps options with a `returning` of the wrong type from being typed as returning a number. */
+interface Counting {
+  readonly returning?: never;
+}
+
 interface Filter<R> {
   readonly where?: WhereOf<R>;
 }
@@ -62,7 +67,7 @@ export interface Statements<T extends Tables<T>> {
     change: Filter<T[K]> & Assignments<T[K]> & Returning<T[K], C>,
   ): Awaitable<readonly Pick<T[K], C>[]>;
   /** Returns the number of updated rows. */
-  update<K extends keyof T & string>(table: K, change: Filter<T[K]> & Assignments<T[K]>): Awaitable<number>;
+  update<K extends keyof T & string>(table: K, change: Filter<T[K]> & Assignments<T[K]> & Counting): Awaitable<number>;
   /** Returns the row that was inserted or updated, or no row if nothing was done. */
   insert<K extends keyof T & string, C extends ColumnOf<T[K]> = ColumnOf<T[K]>>(
     table: K,
@@ -70,14 +75,14 @@ export interface Statements<T extends Tables<T>> {
     options: Inserting<T[K]> & Returning<T[K], C>,
   ): Awaitable<readonly Pick<T[K], C>[]>;
   /** Returns 1 if a row was inserted or updated, and otherwise 0. A conflict fails unless `onConflict` handles it. */
-  insert<K extends keyof T & string>(table: K, row: T[K], options?: Inserting<T[K]>): Awaitable<number>;
+  insert<K extends keyof T & string>(table: K, row: T[K], options?: Inserting<T[K]> & Counting): Awaitable<number>;
   /** Returns the deleted rows. */
   delete<K extends keyof T & string, C extends ColumnOf<T[K]> = ColumnOf<T[K]>>(
     table: K,
     options: Filter<T[K]> & Returning<T[K], C>,
   ): Awaitable<readonly Pick<T[K], C>[]>;
   /** Returns the number of deleted rows. */
-  delete<K extends keyof T & string>(table: K, options?: Filter<T[K]>): Awaitable<number>;
+  delete<K extends keyof T & string>(table: K, options?: Filter<T[K]> & Counting): Awaitable<number>;
 }
 
 /** A client of a store, as returned by `storeAt`. */

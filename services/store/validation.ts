@@ -80,6 +80,8 @@ function requireWhere(what: string, where: unknown = {}): void {
   if (!isRecord(where)) refuse(`the condition of ${what} is not an object`, "Write `where: { id: 1 }`.");
   for (const [column, condition] of Object.entries(where)) {
     if (isRecord(condition)) for (const operator of Object.keys(condition)) requireOperator(what, column, operator);
+    if (isRecord(condition) && (condition["is not"] ?? null) !== null)
+      refuse(`${what} tests ${column} with "is not" for a value other than null`, 'Did you mean "<>"?');
     const operands = isRecord(condition) ? Object.values(condition) : [condition].flat();
     if (!operands.every(isValue) || (isRecord(condition) && operands.length === 0))
       refuse(

@@ -191,6 +191,7 @@ describe("unknown words", () => {
   test.each<[string, string, () => Part<unknown>]>([
     ['unknown operator "gte"', 'Did you mean ">="?', () => select("jobs", { where: { rank: { gte: 0 } } })],
     ['unknown operator "in"', "for IN an array", () => select("jobs", { where: { rank: { in: [0] } } })],
+    ["a value other than null", '"<>"', () => select("jobs", { where: { rank: { "is not": 1 } } })],
     ["invalid condition on rank", "a comparison", () => select("jobs", { where: { rank: {} } })],
     ["compares id with undefined", "null", () => remove("jobs", { where: { id: undefined } })],
     ["compares rank with undefined", "null", () => remove("jobs", { where: { rank: { ">": 0, "<": undefined } } })],
