@@ -1,6 +1,17 @@
 /** A process is a node with request handlers that return answers, and sequential code that calls other processes. */
 import { types } from "node:util";
-import { type Context, type Delivery, type Draft, defineNode, type NodeDefinition, SynodError, trusted } from "synod";
+import {
+  type Context,
+  type Delivery,
+  type Draft,
+  defineNode,
+  emitWarnings,
+  type Fields,
+  type NodeDefinition,
+  SynodError,
+  trusted,
+  validateFields,
+} from "synod";
 import type { Doing, Scope, Waiting } from "./flows.ts";
 import { ANSWER } from "./memory.ts";
 import { later, outcomeOf, type Request, requestOf } from "./outcome.ts";
@@ -53,6 +64,22 @@ interface Timer<Local> {
   run(self: Draft<Local>, doing: Doing): void;
 }
 
+const FIELDS: Fields = {
+  required: { name: "a string" },
+  optional: {
+    initial: "a function",
+    on: "an object",
+    optional: "a list",
+    hidden: "a list",
+    flows: "an object",
+    loops: "an object",
+    once: "an object",
+    timers: "an object",
+    durable: "a list",
+    maxRetries: "a number",
+  },
+};
+
 /** Defines a process. The `calls` field of the result exists only at the type level, for use by `at`. */
 export function defineProcess<
   Local extends object = object,
@@ -61,6 +88,7 @@ export function defineProcess<
 >(process: Process<Local, On, F>): NodeDefinition<Local, Request> & { readonly calls?: On & F } {
   const { name, initial = () => ({}) as Local, on = {}, flows = {}, loops = {}, once = {}, timers = {} } = process;
   const { maxRetries } = process;
+  emitWarnings(validateFields(`the process ${name}`, process, FIELDS));
   requireNames(name, [on, flows, loops, once]);
   requireFunctions(name, { ...flows, ...loops, ...once });
   if (maxRetries !== undefined && !(Number.isInteger(maxRetries) && maxRetries >= 0))

@@ -46,6 +46,7 @@ export const alone = [
   "services/async",
   "services/load",
   "services/docs",
+  "services/deployed",
   "commands/simulate-workers",
   "commands/mutants-workers",
   "host/journal",

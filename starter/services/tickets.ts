@@ -8,7 +8,10 @@ const flows = load<typeof import("./flows.js")>(new URL("./flows.ts", import.met
 
 const SEATS = 1;
 
-const store = defineStore<Tables>({ rows: { concerts: [{ id: 0, left: SEATS }] } });
+const store = defineStore<Tables>({
+  columns: { concerts: ["id", "left"], tickets: ["id"] },
+  rows: { concerts: [{ id: 0, left: SEATS }] },
+});
 const jobs = defineQueue<{ order: number }>();
 
 /** The API handles several requests at once. */

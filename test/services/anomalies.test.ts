@@ -222,25 +222,27 @@ test("rejects an invalid statement in one sentence", async () => {
   expect(() => defineStore({ rows: { a: [{ id: 1 }, { id: 1 }] } })).toThrow("two rows of a have the same id");
 });
 
-test("rejects a statement outside the flow's open transaction, since it would end that transaction", async () => {
-  const slip = () =>
-    db.transaction("read committed", function* (tx) {
-      yield* tx.update("accounts", { where: { id: 0 }, set: { amount: 1 } });
-      yield* db.insert("events", { id: 1 });
-    });
-  await expect(verdictOn(slip, () => true)).rejects.toThrow("has a statement outside the transaction");
+test("a statement outside the flow's open transaction survives that transaction's rollback", async () => {
+  function* slip(index: number) {
+    try {
+      yield* db.transaction("read committed", function* (tx) {
+        yield* tx.update("accounts", { where: { id: 0 }, set: { amount: 7 } });
+        yield* scope(() => db.insert("events", { id: index }));
+        throw new Failure("declined");
+      });
+    } catch {
+      // The transaction has been rolled back.
+    }
+  }
+  const isHalfDone = (seen: Seen) =>
+    !amountsIn(seen).includes(7) && Object.keys(seen.db[0]?.tables.events ?? {}).length === 2;
+  expect(await verdictOn(slip, isHalfDone)).toBe("held");
 });
 
-test("also rejects such a statement in a part of the transaction, and concurrent statements in one transaction", async () => {
-  const nested = () =>
-    db.transaction("read committed", function* (tx) {
-      yield* tx.update("accounts", { where: { id: 0 }, set: { amount: 1 } });
-      yield* scope(() => db.insert("events", { id: 1 }));
-    });
-  await expect(verdictOn(nested, () => true)).rejects.toThrow("has a statement outside the transaction");
+test("concurrent statements of one transaction run in order, so they do not deadlock", async () => {
   const atOnce = () =>
     db.transaction("read committed", (tx) =>
-      all([0, 1].map((id) => tx.update("accounts", { where: { id }, set: { amount: 1 } }))),
+      all([0, 1].map((id) => tx.update("accounts", { where: { id }, set: { amount: 7 } }))),
     );
-  await expect(verdictOn(atOnce, () => true)).rejects.toThrow("runs concurrently in a transaction");
+  expect(await verdictOn(atOnce, (seen) => amountsIn(seen).join() === "7,7")).toBe("held");
 });

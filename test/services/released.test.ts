@@ -12,6 +12,8 @@ test.each(readdirSync(folder))("%s", async (name) => {
   const path = join(folder, name);
   const { steps } = JSON.parse(readFileSync(path, "utf8"));
   const { code, stdout } = await run(root, ["replay", path, `./services/examples/${model}.ts`]);
-  expect(stdout).toMatch(new RegExp(`^✗ ${property}  ${model}/${configuration}  violated .*after ${steps.length} steps`));
+  expect(stdout).toMatch(
+    new RegExp(`^✗ ${property}  ${model}/${configuration}  violated .*after ${steps.length} steps`),
+  );
   expect(code).toBe(1);
 });

@@ -3,7 +3,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Key, type Statement, tableOf } from "../../services/store/rows.ts";
 import type { Store } from "../../services/store/state.ts";
-import { type Answers, firstState, type Interleaving, interleavings, textOf, waysOf } from "./interleavings.ts";
+import { type Answers, firstState, type Interleaving, textOf, waysOf } from "./interleavings.ts";
+import { transactions } from "./random-statements.ts";
 import { rare } from "./rare.ts";
 
 interface Run {
@@ -65,19 +66,25 @@ function* always(choice: number): Generator<number> {
 
 /**
  * Replaces the statements that can see results that no serial order produces, in PostgreSQL too: those that skip locked
- * rows, and inserts that do nothing on a conflict, whose read of the conflicting row is not tracked.
+ * rows, and inserts that leave a conflicting row unchanged, whose read of that row is not always tracked. It also
+ * breaks ties, so that a serial run has only one result.
  */
 function serializing(statement: Statement): Statement {
-  if (statement.does === "select" && statement.lock) return { ...statement, lock: "for update" };
-  if (statement.does !== "insert" || statement.onConflict !== "do nothing") return statement;
-  const { onConflict: _, ...plain } = statement;
-  return plain;
+  if (statement.does === "select") {
+    const { lock, orderBy } = statement;
+    return { ...statement, ...(lock && { lock: "for update" }), ...(orderBy && { orderBy: [orderBy, "id"].flat() }) };
+  }
+  if (statement.does !== "insert") return statement;
+  const { onConflict, ...plain } = statement;
+  if (typeof onConflict !== "object" || !(onConflict.set ?? onConflict.add)) return plain;
+  const { where: _, ...unconditional } = onConflict;
+  return { ...plain, onConflict: unconditional };
 }
 
 const cases = process.env.SYNOD_FULL ? 20_000 : 300;
 
 test("committed serializable transactions are equivalent to some serial order", { timeout: 3_600_000 }, () => {
-  const property = fc.property(interleavings("serializable"), fc.infiniteStream(fc.nat()), (interleaving, chance) => {
+  const property = fc.property(transactions("serializable"), fc.infiniteStream(fc.nat()), (interleaving, chance) => {
     const { levels, turns } = interleaving;
     const programs = interleaving.programs.map((program) => program.map(serializing));
     const pick = (ways: number) => Number(chance.next().value) % ways;

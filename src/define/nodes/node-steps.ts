@@ -8,10 +8,11 @@ import type { Address, Event, Message } from "../event.ts";
 import { type Cache, LastEntry, memoised } from "../memo.ts";
 import { audited, differenceInResult } from "../purity/audit.ts";
 import { callUserCode, requireFinished } from "../purity/call.ts";
+import { freeze } from "../purity/freeze.ts";
 import { PlainAudit } from "../purity/plain-audit.ts";
 import { AUDITED_CALLS } from "../purity/trusted.ts";
 import type { Asked, AuditMode, Effect, Group, Update } from "../system.ts";
-import { sameValue, transientText, type Value } from "../value.ts";
+import { asKept, sameValue, transientText, type Value } from "../value.ts";
 import type { AnyNode, Node, PlacedObserver } from "./actors.ts";
 import { type Envelope, type Inbox, type Network, placesOf } from "./network.ts";
 import type { Pending, Spontaneous } from "./node.ts";
@@ -304,7 +305,8 @@ export class NodeSteps {
       for (const each of sequential.pending(local as object)) {
         if ("to" in each) {
           this.inboxOf(each.to, "calls");
-          calls.push(each);
+          // A request reaches its handler in the form that it would have in an inbox.
+          calls.push({ ...each, message: freeze(asKept(each.message), true) });
           continue;
         }
         const { kind, name, key, flow } = each;
