@@ -1,12 +1,13 @@
 /** Loads code that does not know Synod, so that its `async` functions can be flows. */
 import { channel } from "node:diagnostics_channel";
 import { isBuiltin } from "node:module";
-import { basename, dirname, isAbsolute } from "node:path";
+import { basename, dirname, isAbsolute, resolve as resolvePath } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { canonicalText, SynodError, sameValue } from "synod";
 import { all, at, call, connected, race, retrying, scope, sleep, within } from "../flows.ts";
 import { Failure, later } from "../outcome.ts";
 import { EventLoop, type Instance, refuse, runningLoop } from "../replay/event-loop.ts";
+import { callerOf } from "../replay/stack.ts";
 import { storeAt } from "../store/client.ts";
 import { HELPERS } from "./async-generators.ts";
 import { type Bundle, bundleOf, moduleAt, SYNOD } from "./bundle.ts";
@@ -17,11 +18,11 @@ import { globalObjectOf, type Platform, platformOf } from "./platform.ts";
 import { areSame, contentsOf } from "./variables.ts";
 
 /**
- * Returns the exports of a module, as in `load<typeof import("./shop.ts")>(new URL("./shop.ts", import.meta.url))`.
- * Its functions can be called only by flows. The module is evaluated anew for each replay, with everything it imports.
+ * Returns the exports of a module, as in `load<typeof import("./flows.js")>("./flows.js")`. A relative path starts at
+ * the calling file. Only flows can call the exports, and each replay evaluates the module and its imports anew.
  */
 export function load<Module extends object>(location: URL | string, options: LoadOptions = {}): Module {
-  const module = new LoadedModule(pathOf(location), validOptions(options));
+  const module = new LoadedModule(pathOf(location, callerOf(load)), validOptions(options));
   const resolve = () => {
     const loop = runningLoop();
     return loop && ([module.instanceIn(loop).exports] as const);
@@ -29,11 +30,12 @@ export function load<Module extends object>(location: URL | string, options: Loa
   return forwarded(module.name, module.sample.exports, resolve) as Module;
 }
 
-function pathOf(location: URL | string): string {
+function pathOf(location: URL | string, caller: string | undefined): string {
   const text = String(location);
   if (text.startsWith("file:")) return fileURLToPath(text);
   if (isAbsolute(text)) return text;
-  throw new SynodError("badDefinition", `load takes a file URL or an absolute path, not ${text}`, {
+  if (caller !== undefined) return resolvePath(dirname(caller), text);
+  throw new SynodError("badDefinition", `load cannot tell which file the path ${text} is relative to`, {
     hint: `Write \`new URL(${JSON.stringify(text)}, import.meta.url)\`.`,
   });
 }

@@ -1,4 +1,5 @@
 /** Translates stack traces of loaded bundles back to their source files. */
+import { existsSync } from "node:fs";
 import { relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -53,6 +54,14 @@ function framesOf(stack: string): Frame[] {
     const source = bundle.sourceOf(Number(line), Number(column));
     return source ? [{ ...source, isDeployed: !bundle.isModel(source.file) }] : [];
   });
+}
+
+/** Returns the file from which a running function was called, unless that is code without a file. */
+export function callerOf(callee: (...given: never) => unknown): string | undefined {
+  const origin: Stack = {};
+  Error.captureStackTrace(origin, callee);
+  const file = framesOf(origin.stack?.split("\n")[1] ?? "")[0]?.file;
+  return file !== undefined && existsSync(file) ? file : undefined;
 }
 
 export const isInPackage = (file: string): boolean => file.split(sep).includes("node_modules");

@@ -4,7 +4,7 @@ import { defineProcess, defineQueue, defineStore, load } from "synod/services";
 import type { Tables } from "./flows.js";
 
 // `load` takes the place of `import` for a module that has `async` functions.
-const flows = load<typeof import("./flows.js")>(new URL("./flows.ts", import.meta.url));
+const flows = load<typeof import("./flows.js")>("./flows.js");
 
 const SEATS = 1;
 

@@ -1,5 +1,5 @@
 // Checks the bug and the fix that docs/guides/services.md shows for the service from `synod init --services`.
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { run } from "../commands/run.ts";
@@ -7,7 +7,8 @@ import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 
 const root = join(import.meta.dirname, "../..");
 const page = readFileSync(join(root, "docs/guides/services.md"), "utf8");
-const service = readFileSync(join(root, "starter/services/tickets.ts"), "utf8");
+const starter = join(root, "starter/services");
+const shop = readFileSync(join(starter, "shop.ts"), "utf8");
 const folder = temporaryFolder("docs", IN_REPOSITORY);
 
 /** Returns the lines of the code block of the given kind that contains `text`. */
@@ -17,29 +18,32 @@ function blockWith(kind: string, text: string): string {
   return (blocks[0] as string).slice(kind.length + 1);
 }
 
+/** Checks the starter with another shop.ts. */
 async function checked(name: string, text: string, ...settings: string[]): Promise<string> {
-  writeFileSync(join(folder, name), text);
-  return (await run(folder, ["check", name, ...settings])).stdout;
+  const project = join(folder, name);
+  cpSync(starter, project, { recursive: true, filter: (path) => !path.endsWith(".test.ts") });
+  writeFileSync(join(project, "shop.ts"), text);
+  return (await run(project, ["check", "tickets.ts", ...settings])).stdout;
 }
 
 test("the service has the bug shown in the guide", async () => {
-  expect(await checked("broken.ts", service)).toContain(blockWith("", "violated after 12 steps"));
+  expect(await checked("broken", shop)).toContain(blockWith("", "violated after 12 steps"));
 });
 
-const start = service.indexOf("      const [concert]");
-const end = service.indexOf("      yield* queue.delete");
-const repaired = `${service.slice(0, start)}${blockWith("ts", "for update")}${service.slice(end)}`;
+const start = shop.indexOf("  const left =");
+const end = shop.indexOf("  await queue.delete");
+const repaired = `${shop.slice(0, start)}${blockWith("ts", "lock: true")}${shop.slice(end)}`;
 
 test("the guide's fix works, even with a crash", async () => {
-  expect(await checked("repaired.ts", repaired)).toContain("✓ tickets  held");
+  expect(await checked("repaired", repaired)).toContain("✓ tickets  held");
   if (!process.env.SYNOD_FULL) return;
   const [, settings = "", states = "nothing"] =
-    /synod check tickets (.*)\n.*\n +([\d,]+ states .*)/.exec(blockWith("", "held  crashes=1")) ?? [];
-  expect(await checked("crashing.ts", repaired, ...settings.split(" "))).toContain(states);
+    /synod check tickets (.*)\n.*\n +([\d,]+ states .*)/.exec(blockWith("", "crashes=1")) ?? [];
+  expect(await checked("crashing", repaired, ...settings.split(" "))).toContain(states);
 });
 
 test("the fix fails without the lock, and the first statement shows the transaction's isolation level", async () => {
-  const story = await checked("unlocked.ts", repaired.replace(', { lock: "for update" }', ""));
+  const story = await checked("unlocked", repaired.replace("{ lock: true }", ""));
   expect(story.match(/select table concerts, begin read committed/g)).toHaveLength(2);
   expect(story.match(/begin/g)).toHaveLength(2);
 });

@@ -332,7 +332,7 @@ test("a loop that gets the same answer forever reaches the bound `retries`", asy
 });
 
 test("a generator that loses a race keeps running", async () => {
-  function* code(): Flow<unknown> {
+  function* code(): Flow<void> {
     function* work() {
       yield* remote.wait();
       yield* remote.fail();
