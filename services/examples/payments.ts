@@ -37,6 +37,8 @@ const numbers = ({ orders }: Options) => Array.from({ length: orders }, (_, orde
 const jobs = (options: Options) => defineQueue(numbers(options));
 const store = (options: Options) =>
   defineStore<Tables>({
+    // Statements that pause would triple the number of states. Both correct configurations hold with them too.
+    commitsAtOnce: true,
     rows: {
       orders: numbers(options).map((id) => ({ id, status: "new", intent: null })),
       balances: [{ id: 0, amount: 0 }],

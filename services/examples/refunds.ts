@@ -1,13 +1,13 @@
 /** A customer asks for a refund from two browser tabs at once. The code under test is in refunds/service.ts. */
 import { actorSystem, always, bag, defineModel, endsOnlyWhen, flag, violation } from "synod";
 import { defineProcess, defineStore, load } from "synod/services";
-import type { Tables } from "./refunds/flows.ts";
+import type * as Flows from "./refunds/flows.ts";
 
-const flows = load<typeof import("./refunds/flows.ts")>(new URL("./refunds/flows.ts", import.meta.url));
+const flows = load<typeof Flows>(new URL("./refunds/flows.ts", import.meta.url));
 
 const PRICE = 10;
 
-const store = defineStore<Tables>({
+const store = defineStore<Flows.Tables>({
   columns: { orders: ["id", "price", "status"], balances: ["id", "amount"] },
   rows: { orders: [{ id: 0, price: PRICE, status: "paid" }], balances: [{ id: 0, amount: 0 }] },
 });

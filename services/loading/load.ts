@@ -18,8 +18,8 @@ import { globalObjectOf, type Platform, platformOf } from "./platform.ts";
 import { areSame, contentsOf } from "./variables.ts";
 
 /**
- * Returns the exports of a module, as in `load<typeof import("./flows.js")>("./flows.js")`. A relative path starts at
- * the calling file. Only flows can call the exports, and each replay evaluates the module and its imports anew.
+ * Returns the exports of a module, as in `load<typeof Flows>("./flows.js")`. A relative path starts at the calling
+ * file. Only flows can call the exports, and each replay evaluates the module and its imports anew.
  */
 export function load<Module extends object>(location: URL | string, options: LoadOptions = {}): Module {
   const module = new LoadedModule(pathOf(location, callerOf(load)), validOptions(options));

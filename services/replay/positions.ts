@@ -20,7 +20,7 @@ const MAX_ENTRIES = 200;
 const MAX_REMEMBERED = 100_000;
 /** A position takes another twin while the number of its twins, times the weight of the new one, is below this. */
 const TWIN_BUDGET = 128;
-/** What a skipped scope or attempt, and a skipped `here`, add to the weight of a twin. The latter are far more common. */
+/** What skipped code adds to the weight of a twin. A `here` has a twin for each state, so it weighs more. */
 const WEIGHTS = { region: 1, here: 8 };
 /** The maximum number of replays spent on showing that the timers left by a flow do nothing. */
 const MAX_TIMER_PROBES = 32;

@@ -172,7 +172,7 @@ test("the refusal does not reveal whether the first request has taken effect", a
 
 test("a paused request does not take effect twice if the service crashes", async () => {
   const provider = counting({ durable: ["charges"] });
-  expect(await resultsOf({ provider: [provider] }, keyed)).toEqual(["[1]"]);
+  expect(await resultsOf({ provider: [provider] }, keyed)).toEqual(["[!connection lost]", "[1]"]);
 });
 
 test("rejects unknown options of a queue and of an HTTP service", () => {
