@@ -136,7 +136,11 @@ export class Roots {
       }
       const name = unique(`${request}${wait.branch}`);
       if (wait.kind !== "timer") return step({ key: name, kind: "act", name, flow, ...provenance });
-      return step({ key: name, kind: "timeout", name: `time passes [${name}]`, flow, ...provenance });
+      const { delay } = wait;
+      // The shortest delay only lets other code run, so it does not count as a timeout.
+      const kind = delay === 1 ? "act" : "timeout";
+      const label = `time passes [${name}]${delay === undefined ? "" : ` (${delay} ms)`}`;
+      return step({ key: name, kind, name: label, flow, ...provenance });
     });
   }
 }

@@ -93,6 +93,10 @@ export function sequenceOf(node: Node, settings: Settings): Node {
 
 const newRoot = (flow: string, caller?: Root["caller"]): Root => ({ flow, calls: {}, connections: {}, caller });
 
+/** Warns of a flow once for all the processes of a role. */
+const warn = (context: Context<Request>, flow: string, sentence: string) =>
+  context.warn?.(`${context.self.replace(/ \d+$/, "")}: ${flow} ${sentence}`);
+
 class Sequence {
   readonly roots = new Roots((flow) => this.positions.get(flow) as Positions);
   readonly maxRetries: number;
@@ -287,7 +291,11 @@ class Sequence {
   /** Stores a flow at a new position, and returns it. */
   private moveTo(self: Memory, context: Context<Request>, key: string, root: Root, reached: Vertex): Root {
     const vertex = this.withSerial(self, root.flow, reached);
-    if (vertex.repeats > this.maxRetries) context.reached(RETRIES);
+    for (const warning of vertex.warnings) warn(context, root.flow, warning);
+    if (vertex.repeats > this.maxRetries) {
+      context.reached(RETRIES);
+      warn(context, root.flow, `is cut off after ${this.maxRetries} repeated results; \`maxRetries\` allows more`);
+    }
     const others = this.roots.runningIn(self).filter((running) => running.key !== key);
     const taken = [...self.lost.map(({ name }) => name), ...others.flatMap((running) => connectionsOf(running.root))];
     let moved = movedTo(key, root, vertex, taken);
@@ -313,8 +321,7 @@ class Sequence {
     if (ended === undefined || !("failed" in ended)) return;
     const { failed } = ended;
     const isReceived = failed === "timeout" || history.some(([, each]) => "failed" in each && each.failed === failed);
-    const role = context.self.replace(/ \d+$/, "");
     if (hasThrownError || (isReceived && !(flow in this.codes.loops)))
-      context.warn?.(`${role}: ${flow} ends with the failure "${failed}", which it does not catch`);
+      warn(context, flow, `ends with the failure "${failed}", which it does not catch`);
   }
 }

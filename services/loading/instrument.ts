@@ -1,41 +1,39 @@
 /**
- * Edits a bundle. `$caught` sees every error that a `catch` clause receives, `$variables` gets access to the top-level
- * variables of the user's modules, and `$helpers` runs async generators. No edit moves a line, so the source map stays
- * valid.
+ * Edits a bundle so that it calls the functions in `Probes`. No edit moves a line, so the source map stays valid.
  */
 import { createRequire } from "node:module";
 import type * as Babel from "@babel/parser";
-import type { Node, Statement } from "@babel/types";
+import type { Identifier, Node } from "@babel/types";
 import { isInPackage, type Mapped, placeText } from "../replay/stack.ts";
 import { HELPERS } from "./async-generators.ts";
 
-/** A top-level variable, as `$variables` receives it. */
+/** A variable that exists before any flow does. */
 export type Variable = readonly [name: string, place: string, read: () => unknown];
 
-type Insertion = readonly [offset: number, text: string];
+/** What a bundle finds in `$probes`. */
+export interface Probes {
+  readonly helpers: typeof HELPERS;
+  /** Sees every error that a `catch` clause receives. */
+  caught(thrown: unknown): void;
+  /** Receives the variables of each scope of the user's code. It is set only while the bundle is being imported. */
+  variables?: ((variables: readonly Variable[]) => void) | undefined;
+  /** Receives each object that has private fields. It too is set only during the import. */
+  privateFields?: ((owner: object, read: () => unknown[]) => void) | undefined;
+}
+
+type Insertion = readonly [offset: number | null | undefined, text: string];
 
 export function instrumented(code: string, mapped: Mapped): string {
   const { parse } = createRequire(import.meta.url)("@babel/parser") as typeof Babel;
   const { program } = parse(code, { allowReturnOutsideFunction: true, attachComment: false });
   const insertions: Insertion[] = [];
-  const insert = (offset: number | null | undefined, text: string) => insertions.push([offset as number, text]);
   visit(program, (node) => {
-    if (node.type === "CatchClause" && node.param?.type === "Identifier")
-      insert((node.body.start as number) + 1, `$caught(${node.param.name});`);
-    if (node.type === "VariableDeclarator" && node.id.type === "Identifier" && Object.hasOwn(HELPERS, node.id.name))
-      insert(node.id.end, ` = $helpers.${node.id.name}, ${node.id.name}$replaced`);
-    // An async generator awaits what it returns before it runs `finally` blocks.
-    for (const { start, end } of returnedByAsyncGenerator(node)) {
-      insert(start, "yield new __await((");
-      insert(end, "))");
-    }
-    const body = commonModuleIn(node);
-    if (body !== undefined) insert((body.end as number) - 1, variablesProbe(body.body, mapped));
+    insertions.push(...forErrors(node), ...forHelpers(node), ...forVariables(node, mapped), ...forPrivateFields(node));
     return true;
   });
-  insert(code.length, variablesProbe(program.body, mapped));
-  insertions.sort(([one], [other]) => one - other);
-  return insertions.map(([offset, text], at) => code.slice(insertions[at - 1]?.[0] ?? 0, offset) + text).join("");
+  const sorted = (insertions as [number, string][]).sort(([one], [other]) => one - other);
+  const pieces = sorted.map(([offset, text], at) => code.slice(sorted[at - 1]?.[0] ?? 0, offset) + text);
+  return pieces.join("") + code.slice(sorted.at(-1)?.[0] ?? 0);
 }
 
 /** Visits a node, and its descendants if `see` returns true. */
@@ -45,42 +43,69 @@ function visit(node: Node, see: (node: Node) => boolean): void {
     for (const child of Array.isArray(field) ? field : [field]) if (typeof child?.type === "string") visit(child, see);
 }
 
-/** Returns the arguments of a node that calls one of the bundler's helpers, and otherwise none. */
-const argumentsOf = (node: Node, helper: string) =>
-  node.type === "CallExpression" && node.callee.type === "Identifier" && node.callee.name === helper
+/** Returns the offset after the opening brace of a block, and after its directives, which must come first. */
+function startOf(block: Node): number {
+  const directive = "directives" in block ? block.directives.at(-1) : undefined;
+  return directive?.end ?? (block.start as number) + Number(block.type !== "Program");
+}
+
+function forErrors(node: Node): Insertion[] {
+  if (node.type !== "CatchClause" || node.param?.type !== "Identifier") return [];
+  return [[startOf(node.body), `$probes.caught(${node.param.name});`]];
+}
+
+/** Returns the arguments of a node that calls the named function, and otherwise none. */
+const argumentsOf = (node: Node | undefined, name: string) =>
+  node?.type === "CallExpression" && node.callee.type === "Identifier" && node.callee.name === name
     ? node.arguments
     : [];
 
-/** Returns the expressions after `return` if a node is an async generator. */
-function returnedByAsyncGenerator(node: Node): Node[] {
+/** Changes how the bundler's helpers are defined and called. */
+function forHelpers(node: Node): Insertion[] {
+  if (node.type === "VariableDeclarator" && node.id.type === "Identifier" && Object.hasOwn(HELPERS, node.id.name))
+    return [[node.id.end, ` = $probes.helpers.${node.id.name}, ${node.id.name}$replaced`]];
+  const insertions: Insertion[] = [];
+  // Node.js would take a replaced module for CommonJS, and ignore its default export.
+  const [imported, isNodeMode] = argumentsOf(node, "__toESM");
+  if (isNodeMode && argumentsOf(imported, "require").length > 0) insertions.push([isNodeMode.end, " && 0"]);
+  // An async generator awaits what it returns before it runs `finally` blocks.
   const [, , generator] = argumentsOf(node, "__asyncGenerator");
-  const returned: Node[] = [];
   if (generator?.type === "FunctionExpression")
     visit(generator.body, (each) => {
-      if (each.type === "ReturnStatement" && each.argument) returned.push(each.argument);
+      if (each.type === "ReturnStatement" && each.argument)
+        insertions.push([each.argument.start, "yield new __await(("], [each.argument.end, "))"]);
       return !("params" in each);
     });
-  return returned;
+  return insertions;
 }
 
-/** Returns the body of a CommonJS module, which the bundler writes as `__commonJS({ "path"() { … } })`. */
-function commonModuleIn(node: Node) {
-  const [wrapper] = argumentsOf(node, "__commonJS");
-  const method = wrapper?.type === "ObjectExpression" ? wrapper.properties[0] : undefined;
-  return method?.type === "ObjectMethod" ? method.body : undefined;
+function forVariables(node: Node, mapped: Mapped): Insertion[] {
+  if (node.type === "Program" || node.type === "BlockStatement") {
+    const probe = variablesProbe(node.body, mapped);
+    return probe ? [[startOf(node), `${probe};`]] : [];
+  }
+  if (!("params" in node && "body" in node)) return [];
+  const { params, body } = node;
+  const probe = variablesProbe(params, mapped);
+  if (!probe) return [];
+  if (body.type === "BlockStatement") return [[startOf(body), `${probe};`]];
+  return [
+    [body.start, `(${probe}, `],
+    [body.end, ")"],
+  ];
 }
 
-function variablesProbe(statements: readonly Statement[], mapped: Mapped): string {
-  const variables = statements.flatMap(declaredBy).flatMap(({ name, loc }) => {
+function variablesProbe(declarations: readonly Node[], mapped: Mapped): string | undefined {
+  const variables = declarations.flatMap(declaredBy).flatMap(({ name, loc }) => {
     const source = loc && mapped.sourceOf(loc.start.line, loc.start.column + 1);
     if (!source || isInPackage(source.file)) return [];
     return [`[${JSON.stringify(name)}, ${JSON.stringify(placeText(source))}, () => ${name}]`];
   });
-  return variables.length === 0 ? "" : `;$variables([${variables.join(", ")}]);`;
+  return variables.length === 0 ? undefined : `$probes.variables?.([${variables.join(", ")}])`;
 }
 
 /** Returns the variables and classes that a statement or a pattern declares. */
-function declaredBy(node: Node | null | undefined): (Node & { type: "Identifier" })[] {
+function declaredBy(node: Node | null | undefined): Identifier[] {
   switch (node?.type) {
     case "Identifier":
       return [node];
@@ -99,4 +124,16 @@ function declaredBy(node: Node | null | undefined): (Node & { type: "Identifier"
     default:
       return [];
   }
+}
+
+/** Only a class can read its private fields, so it gets one more whose initializer passes on a way to read them. */
+function forPrivateFields(node: Node): Insertion[] {
+  if (node.type !== "ClassBody") return [];
+  return [true, false].flatMap((isStatic): Insertion[] => {
+    const fields = node.body.flatMap((member) =>
+      member.type === "ClassPrivateProperty" && member.static === isStatic ? [`this.#${member.key.id.name}`] : [],
+    );
+    const probe = `$probes.privateFields?.(this, () => [${fields.join(", ")}]);`;
+    return fields.length === 0 ? [] : [[startOf(node), isStatic ? `static { ${probe} }` : `#$probe = ${probe}`]];
+  });
 }

@@ -1,21 +1,21 @@
 /** Loads code that does not know Synod, so that its `async` functions can be flows. */
 import { channel } from "node:diagnostics_channel";
-import { isBuiltin } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import { basename, dirname, isAbsolute, resolve as resolvePath } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { canonicalText, SynodError, sameValue } from "synod";
 import { all, at, call, connected, race, retrying, scope, sleep, within } from "../flows.ts";
 import { Failure, later } from "../outcome.ts";
 import { EventLoop, type Instance, refuse, runningLoop } from "../replay/event-loop.ts";
-import { callerOf } from "../replay/stack.ts";
+import { callerOf, whereIn } from "../replay/stack.ts";
 import { storeAt } from "../store/client.ts";
 import { HELPERS } from "./async-generators.ts";
 import { type Bundle, bundleOf, moduleAt, SYNOD } from "./bundle.ts";
 import { forwarded } from "./exports.ts";
-import type { Variable } from "./instrument.ts";
+import type { Probes } from "./instrument.ts";
 import { type LoadOptions, validOptions } from "./options.ts";
 import { globalObjectOf, type Platform, platformOf } from "./platform.ts";
-import { areSame, contentsOf } from "./variables.ts";
+import { Variables } from "./variables.ts";
 
 /**
  * Returns the exports of a module, as in `load<typeof Flows>("./flows.js")`. A relative path starts at the calling
@@ -57,11 +57,12 @@ const loadedFiles = channel("synod:loaded files");
 /** The names that a bundle gets besides those of the platform. */
 const OWN_GLOBALS = [
   ...["module", "exports", "require", "__filename", "__dirname", "$importMeta"],
-  ...["globalThis", "global", "$caught", "$variables", "$helpers"],
+  ...["globalThis", "global", "$probes"],
 ];
 
 const SHARED =
-  "Other flows would not see the change. If they must, keep it in the process with `here`; if not, list it in `perFlow`.";
+  "Flows cannot share it. To check requests that do, start them all in one flow, and list the name in `perFlow`. " +
+  "Otherwise list it there only if it affects no result, as with metrics.";
 
 interface ModuleInstance extends Instance {
   readonly exports: object;
@@ -93,7 +94,14 @@ class LoadedModule {
       throw new SynodError("badDefinition", `\`replace\` names ${unused}, which ${this.name} does not import`, {
         hint: "Give a package its name, and a file its path from the loaded module, with the real file extension.",
       });
-    this.sample = this.evaluated(new Map());
+    try {
+      this.sample = this.evaluated(new Map());
+    } catch (cause) {
+      if (cause instanceof SynodError || !(cause instanceof Error)) throw cause;
+      throw new SynodError("badDefinition", `importing ${this.name} threw${whereIn(cause)}: ${cause.message}`, {
+        cause,
+      });
+    }
   }
 
   private nameOf(specifier: string): string {
@@ -109,8 +117,11 @@ class LoadedModule {
   private required(specifier: string): unknown {
     if (SYNOD.test(specifier)) return synodForFlows;
     const name = this.nameOf(specifier);
-    if (!this.modules.has(name) && !isBuiltin(specifier))
+    if (!this.modules.has(name) && !isBuiltin(specifier)) {
+      // Code may catch the error for a module that is not installed.
+      createRequire(this.path).resolve(specifier);
       refuse(`requires ${specifier}, which could not be bundled`, "Import it by a constant name, or use `replace`.");
+    }
     if (!this.modules.has(name)) this.modules.set(name, this.platform.builtIn(specifier));
     return this.modules.get(name);
   }
@@ -119,7 +130,14 @@ class LoadedModule {
     const { path, perFlow } = this;
     const module = { exports: {} };
     const { global, added } = globalObjectOf(this.platform);
-    const variables: Variable[] = [["globalThis", this.name, () => added]];
+    const variables = new Variables();
+    variables.add([["globalThis", this.name, () => added]]);
+    const $probes: Probes = {
+      helpers: HELPERS,
+      caught,
+      variables: (more) => variables.add(more),
+      privateFields: (owner, read) => variables.addPrivateFields(owner, read),
+    };
     const globals = {
       ...this.platform.globals,
       module,
@@ -130,32 +148,31 @@ class LoadedModule {
       $importMeta: { url: pathToFileURL(path).href, filename: path, dirname: dirname(path) },
       globalThis: global,
       global,
-      $caught(thrown: unknown) {
-        const running = runningLoop();
-        if (running === undefined && thrown instanceof SynodError) throw thrown;
-        running?.examine(thrown);
-        running?.rethrowFatal();
-      },
-      $helpers: HELPERS,
-      $variables: (more: readonly Variable[]) => variables.push(...more),
+      $probes,
     };
     // The import has an event loop of its own, so that its callbacks have run before any flow uses the module.
     new EventLoop(this.name, instances).turn(() => this.bundle.evaluate(globals));
+    $probes.variables = undefined;
+    $probes.privateFields = undefined;
     // The bundler adds a number to a name that several modules use.
-    const isPerFlow = (name: string) => perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, ""));
-    const watched = variables
-      .filter(([name]) => !isPerFlow(name))
-      .map(([name, place, read]) => ({ name, place, read, contents: contentsOf(read()) }));
+    variables.remember((name) => perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, "")));
     return {
       exports: module.exports,
       isReusable: perFlow.length === 0,
       verify(loop) {
-        const changed = watched.find(({ read, contents }) => !areSame(contents, contentsOf(read())));
-        if (changed === undefined) return;
-        loop.refuse(`changes the module variable ${changed.name}`, SHARED, ` (${changed.place})`);
+        const [name, place] = variables.changed() ?? [];
+        if (name !== undefined) loop.refuse(`changes the shared variable ${name}`, SHARED, ` (${place})`);
       },
     };
   }
+}
+
+/** Lets no `catch` clause hide a refusal or a mistake in the model. */
+function caught(thrown: unknown): void {
+  const loop = runningLoop();
+  if (loop === undefined && thrown instanceof SynodError) throw thrown;
+  loop?.examine(thrown);
+  loop?.rethrowFatal();
 }
 
 /** Marks a replacement that has a default export as an ES module, so that `import name from` finds that export. */

@@ -8,6 +8,7 @@ import { currentLoop, refuse, runningLoop } from "../replay/event-loop.ts";
 import { ReplayedPromise } from "../replay/promise.ts";
 import { Run } from "../replay/run.ts";
 import { nextTick, queueMicrotask, timeoutSignal, timerPromises, timers } from "./timers.ts";
+import { weakCollections } from "./variables.ts";
 
 /** The values that the user has chosen for the clock and for random numbers. */
 export interface Fixed {
@@ -26,7 +27,7 @@ const HINTS = {
 
 /** Returns a stand-in for an object or function, which refuses to be called, as do all the functions in it. */
 function refused(name: string, real: unknown, hint = HINTS.io, allowed: Members = {}): unknown {
-  if (Object(real) !== real) return real;
+  if (Object(real) !== real || Array.isArray(real)) return real;
   const stop = () => refuse(`uses ${name}`, hint);
   return new Proxy(real as object, {
     apply: stop,
@@ -90,14 +91,31 @@ const promisify = Object.assign(
   { custom: Symbol.for("nodejs.util.promisify.custom") },
 );
 
+/** Returns a copy of `process.env`, which can be changed only while modules are being imported. */
+function environment(): object {
+  const allow = (name: PropertyKey) => {
+    if (runningLoop() instanceof Run)
+      refuse(`changes process.env.${String(name)}`, "Flows cannot share it. Pass it on.");
+    return true;
+  };
+  return new Proxy(
+    { ...process.env },
+    {
+      set: (copy, name, value) => allow(name) && Reflect.set(copy, name, String(value)),
+      deleteProperty: (copy, name) => allow(name) && Reflect.deleteProperty(copy, name),
+    },
+  );
+}
+
 /** Code runs many times, so its output would be useless. */
 const silentConsole = new Proxy({}, { get: () => () => undefined });
 const silentStream = { write: () => true, isTTY: false };
 
 /** The built-in modules whose functions depend only on their arguments. */
-const PURE = /^(?:assert|buffer|events|path|punycode|querystring|string_decoder|url|util\/types)(?:\/|$)/;
+const PURE =
+  /^(?:assert|buffer|diagnostics_channel|events|path|punycode|querystring|string_decoder|url|util\/types)(?:\/|$)/;
 const PURE_CRYPTO = ["createHash", "createHmac", "createSecretKey", "hash", "KeyObject", "timingSafeEqual"];
-const PURE_PROCESS = ["env", "argv", "versions", "cwd"];
+const PURE_PROCESS = ["argv", "versions", "cwd"];
 const IO_GLOBALS = ["fetch", "WebSocket", "EventSource", "BroadcastChannel", "MessageChannel"];
 
 export interface Platform {
@@ -116,6 +134,7 @@ export function platformOf({ now, random }: Fixed): Platform {
   );
   const processOfModel = refused("process", process, HINTS.io, {
     ...pick(process, PURE_PROCESS),
+    env: environment(),
     nextTick,
     hrtime,
     uptime: clock("process.uptime", () => 0),
@@ -132,6 +151,7 @@ export function platformOf({ now, random }: Fixed): Platform {
   };
   const globals: Record<string, unknown> = {
     ...timers,
+    ...weakCollections,
     ...Object.fromEntries(IO_GLOBALS.map((name) => [name, refused(name, () => undefined)])),
     Promise: ReplayedPromise,
     queueMicrotask,
@@ -152,6 +172,7 @@ export function platformOf({ now, random }: Fixed): Platform {
     process: () => processOfModel,
     timers: () => ({ ...timers, promises: timerPromises }),
     "timers/promises": () => timerPromises,
+    tty: (real) => refused("tty", real, HINTS.io, { isatty: () => false }),
     util: (real) => withMembers(real, { promisify }),
   };
   const builtIn = (specifier: string) => {

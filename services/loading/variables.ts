@@ -1,36 +1,107 @@
 /**
- * Detects changes to the variables of a module. Each replay has its own copy of them, so a flow would never see what
- * another flow writes there, although it would in Node.js.
+ * Detects changes to the memory that a module sets up when it is imported. Each replay has its own copy of it, so a flow
+ * would never see what another flow writes there, although it would in Node.js.
  */
 import { types } from "node:util";
+import type { Variable } from "./instrument.ts";
 
 /** The maximum number of values examined in one variable. */
-const MAX_VALUES = 10_000;
+const MAX_VALUES = 100_000;
 
-/** Returns all that can be reached from a value, in an order that stays the same while nothing is changed. */
-export function contentsOf(root: unknown): unknown[] {
-  const contents = [root];
-  const seen = new Set<unknown>();
-  // This is a worklist: the loop appends to the array as it iterates.
-  for (const value of contents) {
-    // A proxy is a client, or a module that is not bundled.
-    if (Object(value) !== value || types.isProxy(value) || seen.has(value)) continue;
-    if (contents.length > MAX_VALUES) break;
-    seen.add(value);
-    for (const part of partsOf(value as object)) contents.push(part);
+/** The number of changes to each weak collection, since its contents cannot be listed. */
+const changes = new WeakMap<object, number>();
+const countChange = (collection: object) => changes.set(collection, (changes.get(collection) ?? 0) + 1);
+
+/** The weak collections for loaded code. */
+export const weakCollections = {
+  WeakMap: class extends WeakMap<object, unknown> {
+    override set(key: object, value: unknown): this {
+      countChange(this);
+      return super.set(key, value);
+    }
+
+    override delete(key: object): boolean {
+      countChange(this);
+      return super.delete(key);
+    }
+  },
+  WeakSet: class extends WeakSet<object> {
+    override add(value: object): this {
+      countChange(this);
+      return super.add(value);
+    }
+
+    override delete(value: object): boolean {
+      countChange(this);
+      return super.delete(value);
+    }
+  },
+};
+
+export class Variables {
+  private readonly variables: Variable[] = [];
+  private readonly privateFields = new Map<object, (() => unknown[])[]>();
+  private before: unknown[][] = [];
+
+  add(variables: readonly Variable[]): void {
+    this.variables.push(...variables);
   }
-  return contents;
+
+  addPrivateFields(owner: object, read: () => unknown[]): void {
+    this.privateFields.set(owner, [...(this.privateFields.get(owner) ?? []), read]);
+  }
+
+  /** Remembers the contents of the variables. What can be reached from those that `mayChange` is left out. */
+  remember(mayChange: (name: string) => boolean): void {
+    // An object counts for the first variable that reaches it, so those that the bundler has made up come last.
+    const rankOf = ([name]: Variable) => (mayChange(name) ? 0 : /^(?:import|require)_/.test(name) ? 2 : 1);
+    this.variables.sort((one, other) => rankOf(one) - rankOf(other));
+    this.before = this.contents().map((values, at) => (rankOf(this.variables[at] as Variable) === 0 ? [] : values));
+  }
+
+  /** Returns a variable that has changed since `remember`, if any. */
+  changed(): Variable | undefined {
+    const now = this.contents();
+    const differs = (values: unknown[], at: number) => values.some((each, place) => !Object.is(each, now[at]?.[place]));
+    return this.variables[this.before.findIndex(differs)];
+  }
+
+  /** Returns all that can be reached from each variable, in an order that stays the same while nothing is changed. */
+  private contents(): unknown[][] {
+    const seen = new Set<unknown>();
+    return this.variables.map(([, , read]) => {
+      const values = [readSafely(read)];
+      // This is a worklist: the loop appends to the array as it iterates.
+      for (const value of values) {
+        // A proxy is a client, or a module that is not bundled.
+        if (Object(value) !== value || types.isProxy(value) || seen.has(value)) continue;
+        if (values.length > MAX_VALUES) break;
+        seen.add(value);
+        const hidden = this.privateFields.get(value as object)?.flatMap((each) => readSafely(each)) ?? [];
+        for (const part of [...partsOf(value as object), ...hidden]) values.push(part);
+      }
+      return values;
+    });
+  }
 }
 
+function readSafely(read: () => unknown): unknown {
+  try {
+    return read();
+  } catch {
+    // Its function returned before the declaration.
+    return undefined;
+  }
+}
+
+/** Returns the parts of an object, after something that tells how many there are. */
 function partsOf(value: object): unknown[] {
   if (types.isMap(value)) return [value.size, ...value.keys(), ...value.values()];
   if (types.isSet(value)) return [value.size, ...value];
+  if (types.isWeakMap(value) || types.isWeakSet(value)) return [changes.get(value)];
   if (types.isDate(value)) return [value.getTime()];
-  if (ArrayBuffer.isView(value)) return [];
+  if (ArrayBuffer.isView(value)) return [Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("hex")];
   const names = Object.keys(value);
   // Getters are not called, since they may have effects.
   return [names.join(), ...names.map((name) => Object.getOwnPropertyDescriptor(value, name)?.value)];
 }
-
-export const areSame = (one: readonly unknown[], other: readonly unknown[]): boolean =>
-  one.length === other.length && one.every((value, at) => Object.is(value, other[at]));

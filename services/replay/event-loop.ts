@@ -22,6 +22,8 @@ const MAX_JOBS = 100_000;
 
 /** The errors of JavaScript itself that usually mean that a stand-in is incomplete. */
 const MISSING = /is not (?:a function|defined|a constructor)/;
+/** Those that may mean that a stand-in returns the wrong thing, but may also be the service's way to fail. */
+const SUSPICIOUS = /^Cannot (?:read|set|destructure) propert|is not iterable/;
 
 let running: EventLoop | undefined;
 
@@ -32,6 +34,8 @@ export class EventLoop {
   context: Context = new Map();
   /** The reasons of the rejected promises that have no handler yet. */
   readonly unhandled = new Map<object, unknown>();
+  /** Likely mistakes in the model. */
+  readonly warnings = new Set<string>();
   /** Set while a generator is running. Its operations start at `yield*`, and all others when they are created. */
   isInGenerator = false;
   private readonly ticks: (() => void)[] = [];
@@ -133,11 +137,11 @@ export class EventLoop {
 
   /** Examines an error that user code is about to handle. Mistakes in the model must not look like failures. */
   examine(thrown: unknown): void {
-    const isMissing =
-      (thrown instanceof TypeError || thrown instanceof ReferenceError) &&
-      MISSING.test(thrown.message) &&
-      !startsInPackage(thrown.stack ?? "");
-    if (isMissing || thrown instanceof SynodError) this.abortLater(thrown);
+    if (thrown instanceof SynodError) this.abortLater(thrown);
+    if (!(thrown instanceof TypeError || thrown instanceof ReferenceError) || startsInPackage(thrown.stack ?? ""))
+      return;
+    if (MISSING.test(thrown.message)) this.abortLater(thrown);
+    else if (SUSPICIOUS.test(thrown.message)) this.warnings.add(`meets "${thrown.message}"${whereIn(thrown)}`);
   }
 
   rethrowFatal(): void {

@@ -37,6 +37,7 @@ export interface Position {
   readonly overtaken: ReadonlySet<string>;
   readonly usesIds: boolean;
   readonly repeats: number;
+  readonly warnings: ReadonlySet<string>;
 }
 
 export interface ReplayOptions {
@@ -68,11 +69,11 @@ export function replay({ self, what, start }: Beginning, steps: readonly Step[],
   run.turn(() => {
     for (const instance of options.instances.values()) instance.verify(run);
   });
-  const { waits, forgettable, overtaken, repeats } = run;
+  const { waits, forgettable, overtaken, repeats, warnings } = run;
   const connections = [...run.connections.values()];
   const signature = signatureOf(waits, connections, ended);
   const usesIds = run.generated > 0;
-  return { waits, connections, ended, hasThrownError, signature, forgettable, overtaken, usesIds, repeats };
+  return { waits, connections, ended, hasThrownError, signature, forgettable, overtaken, usesIds, repeats, warnings };
 }
 
 /** Returns whether an exception is a programming error or a failed assertion, and not a way to refuse a request. */

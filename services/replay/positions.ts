@@ -165,7 +165,7 @@ export class Positions {
     if (withShiftedClocks(() => this.tried(origin, history))?.signature === first.signature) return first;
     const { what } = this.beginningOf(origin);
     throw new SynodError("impure", `${what} is not deterministic: it behaves differently when it runs again`, {
-      hint: "It must depend only on what it awaits, not on clocks, random numbers or variables that outlive it.",
+      hint: 'It must not depend on clocks, random numbers or memory that outlives it, such as a limiter or cache from a package. See "Shared memory" in docs/guides/services.md.',
     });
   }
 

@@ -98,8 +98,11 @@ const OWN = (import.meta.url.endsWith(".ts") ? ["./", "../loading/", "../store/"
 
 export const placeText = ({ file, line }: Place): string => `${relative(process.cwd(), file)}:${line}`;
 
-/** Returns ` at service.ts:14` for the innermost line of user code in a stack trace, or an empty string. */
+/** Returns ` at service.ts:14` for the innermost line of user code in a stack trace, with the package that it calls. */
 export function whereIn({ stack = "" }: Stack = currentStack()): string {
-  const place = framesOf(stack).find(({ file }) => !isInPackage(file) && !OWN.some((own) => file.startsWith(own)));
-  return place ? ` at ${placeText(place)}` : "";
+  const frames = framesOf(stack).filter(({ file }) => !OWN.some((own) => file.startsWith(own)));
+  const at = frames.findIndex(({ file }) => !isInPackage(file));
+  const [called, place] = [frames[at - 1], frames[at]];
+  const [, name] = /.*node_modules.((?:@[^\\/]+.)?[^\\/]+)/.exec(called?.file ?? "") ?? [];
+  return `${name ? ` in ${name}` : ""}${place ? ` at ${placeText(place)}` : ""}`;
 }

@@ -60,6 +60,11 @@ describe("code behaves as in Node.js", () => {
     expect(await heard(log(20, 10))).toEqual(["a,b", "b,a"]);
   });
 
+  test("a timer without a delay needs no timeout budget", async () => {
+    const body = 'await new Promise((resolve) => setTimeout(resolve)); await say("a");';
+    expect(await heard(body, { faults: { timeout: 0 } })).toEqual(["a"]);
+  });
+
   test("timers, signals and async contexts from Node's modules work", async () => {
     const source = `
       import { AsyncLocalStorage } from "node:async_hooks";
@@ -151,6 +156,7 @@ describe("retries, scopes, memory and durable flows", () => {
     const body = `for (let attempt = 0; ; attempt++) try { return ${attempt}; } catch {}`;
     const result = await checked(main(body), { client: { maxRetries: 3 } });
     expect(result.bounds).toContainEqual(expect.objectContaining({ name: "retries", limit: 3, reached: true }));
+    expect(result.warnings).toEqual(["client: main is cut off after 3 repeated results; `maxRetries` allows more"]);
     expect(result.distinct).toBe(5);
   });
 

@@ -1,5 +1,5 @@
 // Whatever a replay cannot repeat is modelled or refused, and no `catch` hides a refusal.
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { actorSystem, bag, check } from "synod";
 import { call, defineProcess, load } from "synod/services";
@@ -32,6 +32,7 @@ test.each<[code: string, sentence: string, top?: string]>([
   ['await readFile("missing")', "uses fs/promises.readFile", 'import { readFile } from "node:fs/promises";'],
   ['await fs.promises.stat("missing")', "uses fs.promises.stat", 'import fs from "fs";'],
   ["new Socket()", "uses net.Socket", 'import { Socket } from "node:net";'],
+  ['process.env.TENANT = "a"', "changes process.env.TENANT"],
   ["process.exit(0)", "uses process.exit"],
   ['once(new EventEmitter(), "end")', "uses a native promise", 'import { EventEmitter, once } from "node:events";'],
 ])("refuses %s, and names the line", async (code, sentence, top) => {
@@ -69,16 +70,57 @@ test.each<[top: string, code: string, name: string]>([
   ["const seen = new Set();", "seen.add(1)", "seen"],
   ["const service = new (class { cache = new Map(); })();", "service.cache.set(1, 2)", "service"],
   ["class Counter { static count = 0; }", "Counter.count++", "Counter"],
+  ["const add = (() => { const seen = []; return (id) => seen.push(id); })();", "add(1)", "seen"],
+  ["const next = ((count) => () => count++)(0);", "next()", "count"],
+  ["const till = new (class { #sum = 0; add() { this.#sum++; } })();", "till.add()", "till"],
+  ["class Till { static #sum = 0; static add() { Till.#sum++; } }", "Till.add()", "Till"],
+  ["const owners = new WeakMap();", "owners.set(owners, 1)", "owners"],
+  ["const flags = Buffer.alloc(1);", "flags[0] = 1", "flags"],
   ["", "globalThis.cache = {}", "globalThis"],
   ['import state from "./state.cjs";', "state.close()", "isOpen"],
 ])("refuses a flow that changes a module variable: %s %s", async (top, code, name) => {
   const files = { "state.cjs": "let isOpen = true; module.exports = { close() { isOpen = false; } };" };
-  await expect(checked(swallowing(code, top), { files })).rejects.toThrow(`changes the module variable ${name} (`);
+  await expect(checked(swallowing(code, top), { files })).rejects.toThrow(`changes the shared variable ${name} (`);
 });
 
-test("refuses hidden module state that changes what a flow does", async () => {
-  const top = "const next = ((count) => () => count++)(0);";
-  await expect(checked(swallowing("await say(next())", top))).rejects.toThrow("behaves differently when it runs again");
+function install(name: string, source: string): void {
+  mkdirSync(join(folder, "node_modules", name), { recursive: true });
+  writeFileSync(join(folder, "node_modules", name, "index.js"), source);
+}
+
+test("refuses the state of a package if it changes what a flow does", async () => {
+  install("counter", "let count = 0; module.exports = () => count++;");
+  const source = swallowing("await say(next())", 'import next from "counter";');
+  await expect(checked(source)).rejects.toThrow("behaves differently when it runs again");
+});
+
+test("a refusal inside a package names the package and the line that calls it", async () => {
+  install("ids", "module.exports = () => { try { return Math.random(); } catch { return 0; } };");
+  await expect(checked(swallowing("id()", 'import id from "ids";'))).rejects.toThrow(/random in ids at .*main\.js:5$/);
+});
+
+test("code may catch the error for a package that is not installed", async () => {
+  const files = { "optional.cjs": 'try { module.exports = require("absent"); } catch { module.exports = "none"; }' };
+  const source = swallowing("await say(optional)", 'import optional from "./optional.cjs";');
+  expect((await checked(source, { files })).heard).toEqual(["none end"]);
+});
+
+test("warns of a swallowed error that suggests a wrong result from a stand-in", async () => {
+  const { warnings } = await checked(swallowing("(await server.ping()).rows[0]"));
+  expect(warnings).toEqual([expect.stringMatching(/^client: main meets "Cannot read properties of .*main\.js:5$/)]);
+});
+
+test("a replacement's default export also reaches an ES module", async () => {
+  const files = { "greeting.mjs": 'import logger from "logger"; export const greeting = logger.prefix;' };
+  const source = swallowing("await say(greeting)", 'import { greeting } from "./greeting.mjs";');
+  const options = { replace: { logger: { default: { prefix: "hello" } } } };
+  expect((await checked(source, { files, options })).heard).toEqual(["hello end"]);
+});
+
+test("requests that one flow starts share a variable in `perFlow`", async () => {
+  const top = "let tenant; const bill = async (id) => { tenant = id; await server.ping(); await say(tenant); };";
+  const source = swallowing('await Promise.all([bill("a"), bill("b")])', top);
+  expect((await checked(source, { options: { perFlow: ["tenant"] } })).heard).toEqual(["b b end"]);
 });
 
 test("a variable in `perFlow` is fresh for each flow", async () => {
@@ -106,6 +148,7 @@ test("packages and files can be replaced, also by loaded code", async () => {
 });
 
 test.each<[source: string, options: object, sentence: string]>([
+  ["null.size;", {}, "importing main.js threw at "],
   ["await 1;", {}, "main.js:2: a loaded module cannot use top-level `await`"],
   ['import "./missing.js";', {}, 'Could not resolve "./missing.js"'],
   ["const id = crypto.randomUUID();", {}, "main.js generates an id outside a flow"],
