@@ -35,25 +35,30 @@ function startAll(run: Run, parts: readonly Waiting<unknown>[]): ReplayedPromise
   return parts.map((part, place) => run.inBranch(place, () => promiseOf(run, part)));
 }
 
+/** A generator can never wait for a part again, so it abandons the calls that are open when the promise settles. */
+function leaving<T>(run: Run, promise: ReplayedPromise<T>, isLazy: boolean) {
+  return { promise: isLazy ? promise.finally(() => run.leaveBranches()) : promise };
+}
+
 /** Like `Promise.all`, but also accepts generators. If one part fails, the others keep running. */
 export const all = <const P extends readonly Waiting<unknown>[]>(parts: P) =>
   new Awaitable({
     parts,
-    start: (run) => ({ promise: ReplayedPromise.all(startAll(run, parts)) }),
+    start: (run, _, isLazy) => leaving(run, ReplayedPromise.all(startAll(run, parts)), isLazy),
   }) as Awaitable<{ -readonly [K in keyof P]: ResultOf<P[K]> }>;
 
 const sleeps = new WeakSet<object>();
 
-/** Like `Promise.race`, but also accepts generators. The parts that lose keep running, except for a `sleep`. */
+/** Like `Promise.race`, but also accepts generators. The parts that lose keep running, except a generator's `sleep`. */
 export const race = <P extends readonly Waiting<unknown>[]>(parts: P) =>
   new Awaitable({
     parts,
-    start(run) {
+    start(run, _, isLazy) {
       const promise = ReplayedPromise.race(startAll(run, parts));
       const wake = () => {
         for (const part of parts) if (sleeps.has(part)) Awaitable.withdraw(part);
       };
-      return { promise: promise.finally(wake) };
+      return leaving(run, isLazy ? promise.finally(wake) : promise, isLazy);
     },
   }) as Awaitable<ResultOf<P[number]>>;
 
@@ -68,13 +73,13 @@ export function sleep(): Awaitable<void> {
 export const within = <T>(part: Waiting<T>) =>
   new Awaitable<T>({
     parts: [part],
-    start(run, stack) {
+    start(run, stack, isLazy) {
       const work = run.inBranch(0, () => promiseOf(run, part));
       const promise = new ReplayedPromise<T>((resolve, reject) => {
         const timer = run.inBranch(1, () => run.start({ kind: "timer" }, () => reject(new Failure("timeout")), stack));
         work.finally(() => run.withdraw(timer)).then(resolve, reject);
       });
-      return { promise };
+      return leaving(run, promise, isLazy);
     },
   });
 

@@ -31,11 +31,22 @@ export function accessed(what: string, access: Access, self: object, doing: Doin
 
 const CANNOT_WAIT = "The callback is one atomic step. Send the request with `post`, or make the call after `here`.";
 
-/** Runs a callback of `here` on a copy of a state, and returns a string that stands for all that it did. */
-export function effectOf(what: string, access: Access, state: object, { self, index }: Doing): string {
+/** Runs a callback of `here` on a copy of a state. Returns its outcome, the new state, and its other effects. */
+export function effectsOf(what: string, access: Access, state: object, { self, index }: Doing) {
   const deeds: unknown[] = [];
   const note = (deed: unknown) => void deeds.push(copied(deed));
   const doing = { self, index, post: (call: unknown) => note(Awaitable.withdraw(call)), record: note, reached: note };
-  const copy = copied(state);
-  return canonicalText([accessed(what, access, copy, doing), copy, deeds]);
+  const after = copied(state);
+  return { outcome: accessed(what, access, after, doing), after, deeds };
+}
+
+/** Returns a `Doing` that also calls `notice` for each effect. */
+export function observed(doing: Doing, notice: () => void): Doing {
+  const noticing =
+    <Given>(deed: (given: Given) => void) =>
+    (given: Given) => {
+      notice();
+      deed(given);
+    };
+  return { ...doing, post: noticing(doing.post), record: noticing(doing.record) };
 }

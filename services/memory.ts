@@ -28,6 +28,11 @@ export interface Root {
   readonly answer?: Outcome | undefined;
   /** Set once the flow has returned or thrown. */
   readonly hasEnded?: true;
+  /**
+   * For a loop that has only read the state of its process in this iteration, the text of that state. If it ends that
+   * way, the next iteration waits for another state, so that a system in which nothing else happens has ended.
+   */
+  readonly idleOn?: string | undefined;
 }
 
 /** How far a call has come. */

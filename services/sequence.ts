@@ -7,10 +7,11 @@ import {
   type Delivery,
   type Incident,
   type NodeDefinition,
+  sameValue,
   trusted,
 } from "synod";
 import { type Doing, here, type Scope, type Waiting } from "./flows.ts";
-import { accessed, effectOf } from "./here.ts";
+import { accessed, effectsOf, observed } from "./here.ts";
 import {
   ANSWER,
   addLost,
@@ -27,7 +28,7 @@ import {
   type Step,
 } from "./memory.ts";
 import { CONNECTION_LOST, copied, type Outcome, type Request, requestOf, withFields } from "./outcome.ts";
-import { type Entry, isInside, SERIAL } from "./replay/history.ts";
+import { type Entry, SERIAL } from "./replay/history.ts";
 import { cutOf, type Origin, Positions, type Vertex } from "./replay/positions.ts";
 import type { Access, Wait } from "./replay/run.ts";
 
@@ -47,8 +48,10 @@ export interface Settings {
 type Node = NodeDefinition<object, Request>;
 
 const RETRIES = "retries";
-/** The default of `maxRetries`. A generator could always await 50 results, so it keeps that allowance. */
-const MAX_RETRIES = { async: 10, generator: 50 };
+const LENGTH = "flow length";
+const DEFAULT_MAX_RETRIES = 10;
+/** The maximum number of results in the history of a flow. */
+const MAX_LENGTH = 200;
 /** The fields of `Memory`. */
 const FIELDS = ["flows", "lost", "flows with ids"];
 
@@ -82,7 +85,7 @@ export function sequenceOf(node: Node, settings: Settings): Node {
       pending: (self) => sequence.roots.stepsIn(self as Memory).map(({ pending }) => pending),
       resume: (self, key, answer, context) => sequence.resume(self as Memory, key, answer, context),
       notify: (self, key, incident, context) => sequence.notify(self as Memory, key, incident, context),
-      bounds: { [RETRIES]: sequence.maxRetries },
+      bounds: { [RETRIES]: settings.maxRetries ?? DEFAULT_MAX_RETRIES, [LENGTH]: MAX_LENGTH },
     }),
     ...(durable && {
       durable: [...durable.filter(isField), ...FIELDS] as never,
@@ -99,7 +102,7 @@ const warn = (context: Context<Request>, flow: string, sentence: string) =>
 
 class Sequence {
   readonly roots = new Roots((flow) => this.positions.get(flow) as Positions);
-  readonly maxRetries: number;
+  private readonly maxRetries: number | undefined;
   private readonly durable: readonly string[];
   private readonly codes: Codes;
   private readonly doingOf: Settings["doingOf"];
@@ -118,8 +121,7 @@ class Sequence {
       });
       this.positions.set(flow, new Positions(beginningOf, types.isGeneratorFunction(code)));
     }
-    const hasGenerator = all.some(([, code]) => types.isGeneratorFunction(code));
-    this.maxRetries = maxRetries ?? MAX_RETRIES[hasGenerator ? "generator" : "async"];
+    this.maxRetries = maxRetries;
   }
 
   start(self: Memory, context: Context<Request>): void {
@@ -191,14 +193,12 @@ class Sequence {
     }
     if (step.kind !== "wait" || step.wait.kind !== "call") return;
     const { running, wait } = step;
-    const { root, vertex } = running;
+    const { root } = running;
     if (incident === "queued") {
       this.note(self, running, wait.id, { isQueued: true });
       return;
     }
-    const positions = this.roots.positionsOf(root.flow);
-    if (incident === "crashed" && (root.calls[wait.id]?.isQueued || !positions.handlesLoss(vertex as Vertex, wait.id)))
-      return;
+    if (incident === "crashed" && !this.failsWithCallee(running, wait.id)) return;
     const broken = wait.connection ?? wait.id;
     addLost(
       self,
@@ -206,6 +206,12 @@ class Sequence {
     );
     const { [broken]: _, ...connections } = root.connections;
     this.advance(self, context, { ...running, root: { ...root, connections } }, cutOf(wait.id));
+  }
+
+  /** Generators that do not handle the failure were written for calls that wait until the callee has restarted. */
+  private failsWithCallee({ root, vertex }: Running, id: string): boolean {
+    if (vertex === undefined || root.calls[id]?.isQueued) return false;
+    return !vertex.isGenerator || this.roots.positionsOf(root.flow).handlesLoss(vertex, id);
   }
 
   /** Recovers from a crash. Durable flows repeat their open calls and transactions, and all other code restarts. */
@@ -233,10 +239,8 @@ class Sequence {
   private reopened(flow: string, crashed: Vertex): Vertex {
     const positions = this.roots.positionsOf(flow);
     const [abandoned] = crashed.abandoned;
-    if (abandoned !== undefined) return this.reopened(flow, positions.after(crashed, cutOf(abandoned)));
-    const { origin, history, connections } = crashed;
-    const kept = history.filter(([id]) => !connections.some((connection) => isInside(id, connection.id)));
-    return positions.of(origin, kept);
+    if (abandoned === undefined) return positions.reopened(crashed);
+    return this.reopened(flow, positions.after(crashed, cutOf(abandoned)));
   }
 
   private stepAt(self: Memory, key: string, isCall: boolean): Step {
@@ -257,26 +261,44 @@ class Sequence {
 
   /** Fires a timer, records the answer to a durable flow's call, or runs a callback of `here`. */
   private takeOwnStep(self: Memory, context: Context<Request>, running: Running, wait: Wait): void {
-    const { root, vertex } = running;
-    if (wait.kind !== "here") {
-      this.advance(self, context, running, [wait.id, root.calls[wait.id]?.received ?? {}]);
-      return;
-    }
+    if (wait.kind === "here") this.access(self, context, running, wait.id);
+    else this.advance(self, context, running, [wait.id, running.root.calls[wait.id]?.received ?? {}]);
+  }
+
+  private access(self: Memory, context: Context<Request>, running: Running, id: string): void {
+    const { root } = running;
+    const vertex = running.vertex as Vertex;
+    const ownState = () => copied(Object.fromEntries(Object.entries(self).filter(([name]) => !FIELDS.includes(name))));
+    const state = ownState();
+    const text = canonicalText(state);
+    const isFirst = vertex.history.length === 0;
+    if (isFirst && root.idleOn === text) return;
     const what = `${context.self}: ${root.flow}`;
-    const doing = this.doingOf(context);
-    const state = copied(Object.fromEntries(Object.entries(self).filter(([name]) => !FIELDS.includes(name))));
-    const entry: Entry = [wait.id, accessed(what, wait.access, self, doing)];
-    const rehearse = (access: Access) => effectOf(what, access, state, doing);
-    this.roots.positionsOf(root.flow).rehearse(vertex as Vertex, entry, canonicalText(state), rehearse);
-    this.advance(self, context, running, entry);
+    const positions = this.roots.positionsOf(root.flow);
+    let isIdle = root.flow in this.codes.loops && (isFirst || root.idleOn === text);
+    const doing = observed(this.doingOf(context), () => {
+      isIdle = false;
+    });
+    const entry: Entry = [id, accessed(what, positions.accessOf(vertex, id), self, doing)];
+    positions.rehearse(vertex, entry, text, (access: Access) => canonicalText(effectsOf(what, access, state, doing)));
+    const { ended, ready } = positions.after(vertex, entry);
+    // An iteration of a single step needs no mark: it changes nothing, so it is no step.
+    isIdle &&= !(isFirst && ended) && ready.every(({ kind }) => kind === "here") && sameValue(ownState(), state);
+    this.advance(self, context, running, entry, isIdle ? text : undefined);
   }
 
   /** Gives a flow the outcome of something that it waits for, and restarts it if it is a loop that ends. */
-  private advance(self: Memory, context: Context<Request>, { key, root, vertex }: Running, entry: Entry): void {
+  private advance(
+    self: Memory,
+    context: Context<Request>,
+    { key, root, vertex }: Running,
+    entry: Entry,
+    idleOn?: string,
+  ): void {
     const { flow } = root;
     const { [entry[0]]: _, ...calls } = root.calls;
     const next = this.roots.positionsOf(flow).after(vertex as Vertex, entry);
-    const moved = this.moveTo(self, context, key, { ...root, calls }, next);
+    const moved = this.moveTo(self, context, key, { ...root, calls, idleOn }, next);
     if (root.hasEnded || !moved.hasEnded || !(flow in this.codes.loops)) return;
     // Code that the finished iteration has left running gives up its name.
     delete self.flows[key];
@@ -285,17 +307,14 @@ class Sequence {
       freeName((each) => each in self.flows, `rest of ${key}`),
       moved,
     );
-    this.begin(self, context, key, newRoot(flow));
+    this.begin(self, context, key, { ...newRoot(flow), idleOn });
   }
 
   /** Stores a flow at a new position, and returns it. */
   private moveTo(self: Memory, context: Context<Request>, key: string, root: Root, reached: Vertex): Root {
     const vertex = this.withSerial(self, root.flow, reached);
     for (const warning of vertex.warnings) warn(context, root.flow, warning);
-    if (vertex.repeats > this.maxRetries) {
-      context.reached(RETRIES);
-      warn(context, root.flow, `is cut off after ${this.maxRetries} repeated results; \`maxRetries\` allows more`);
-    }
+    this.checkBounds(context, root.flow, vertex);
     const others = this.roots.runningIn(self).filter((running) => running.key !== key);
     const taken = [...self.lost.map(({ name }) => name), ...others.flatMap((running) => connectionsOf(running.root))];
     let moved = movedTo(key, root, vertex, taken);
@@ -307,6 +326,17 @@ class Sequence {
     }
     this.roots.write(self, key, moved);
     return moved;
+  }
+
+  private checkBounds(context: Context<Request>, flow: string, { repeats, history, isGenerator }: Vertex): void {
+    const maxRetries = this.maxRetries ?? (isGenerator ? MAX_LENGTH : DEFAULT_MAX_RETRIES);
+    if (repeats > maxRetries) {
+      context.reached(RETRIES);
+      warn(context, flow, `is cut off after ${maxRetries} repeated results; \`maxRetries\` allows more`);
+    } else if (history.length > MAX_LENGTH) {
+      context.reached(LENGTH);
+      warn(context, flow, `is cut off after ${MAX_LENGTH} results; use \`loops\`, or wrap several calls in \`scope\``);
+    }
   }
 
   /** Gives a flow a number of its own when it first generates an id. */

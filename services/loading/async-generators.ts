@@ -149,7 +149,10 @@ export const HELPERS = {
   __forAwait: asyncIteratorOf,
   __asyncGenerator: (self: unknown, given: unknown[] | null, body: (...given: unknown[]) => Generator) =>
     new ReplayedGenerator(body.apply(self, given ?? [])),
-  *__yieldStar(iterable: AsyncIterable<unknown> | Iterable<unknown>): Generator<unknown, unknown> {
+  // The bundler uses this in all generators, so it cannot know whether to await.
+  __yieldStar: (iterable: unknown) => iterable,
+  /** Wraps the operand of `yield*` in an async generator. */
+  *__delegate(iterable: AsyncIterable<unknown> | Iterable<unknown>): Generator<unknown, unknown> {
     return yield new Delegation(asyncIteratorOf(iterable));
   },
 };

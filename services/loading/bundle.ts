@@ -4,7 +4,7 @@ import { dirname, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import type * as Esbuild from "esbuild";
 import { SynodError } from "synod";
-import { bundles, type Mapped, placeText } from "../replay/stack.ts";
+import { bundles, type Mapped, packageOf, placeText } from "../replay/stack.ts";
 import { instrumented } from "./instrument.ts";
 
 export interface Bundle extends Mapped {
@@ -86,7 +86,7 @@ function built(path: string, replaced: readonly string[]) {
     const where = location && placeText({ ...location, file: resolve(dirname(path), location.file) });
     const reason = text.startsWith("Top-level await") ? "a loaded module cannot use top-level `await`" : text;
     throw new SynodError("badDefinition", `cannot load ${where ?? path}: ${reason}`, {
-      hint: "To leave out a module that it imports, use `replace`.",
+      hint: `To leave out ${packageOf(location?.file ?? "") ?? "a module"}, or a file that imports it, use \`replace\`.`,
     });
   }
 }

@@ -60,6 +60,11 @@ const argumentsOf = (node: Node | undefined, name: string) =>
     ? node.arguments
     : [];
 
+const wrapped = ({ start, end }: Node, callee: string): Insertion[] => [
+  [start, `${callee}((`],
+  [end, "))"],
+];
+
 /** Changes how the bundler's helpers are defined and called. */
 function forHelpers(node: Node): Insertion[] {
   if (node.type === "VariableDeclarator" && node.id.type === "Identifier" && Object.hasOwn(HELPERS, node.id.name))
@@ -68,12 +73,14 @@ function forHelpers(node: Node): Insertion[] {
   // Node.js would take a replaced module for CommonJS, and ignore its default export.
   const [imported, isNodeMode] = argumentsOf(node, "__toESM");
   if (isNodeMode && argumentsOf(imported, "require").length > 0) insertions.push([isNodeMode.end, " && 0"]);
-  // An async generator awaits what it returns before it runs `finally` blocks.
   const [, , generator] = argumentsOf(node, "__asyncGenerator");
   if (generator?.type === "FunctionExpression")
     visit(generator.body, (each) => {
+      // An async generator awaits what it returns before it runs `finally` blocks.
       if (each.type === "ReturnStatement" && each.argument)
-        insertions.push([each.argument.start, "yield new __await(("], [each.argument.end, "))"]);
+        insertions.push(...wrapped(each.argument, "yield new __await"));
+      if (each.type === "YieldExpression" && each.delegate && each.argument)
+        insertions.push(...wrapped(each.argument, "$probes.helpers.__delegate"));
       return !("params" in each);
     });
   return insertions;

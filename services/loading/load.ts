@@ -19,7 +19,7 @@ import { Variables } from "./variables.ts";
 
 /**
  * Returns the exports of a module, as in `load<typeof Flows>("./flows.js")`. A relative path starts at the calling
- * file. Only flows can call the exports, and each replay evaluates the module and its imports anew.
+ * file. Only flows can call the exports, and each gets its own copy of the module and its imports.
  */
 export function load<Module extends object>(location: URL | string, options: LoadOptions = {}): Module {
   const module = new LoadedModule(pathOf(location, callerOf(load)), validOptions(options));
@@ -155,13 +155,15 @@ class LoadedModule {
     $probes.variables = undefined;
     $probes.privateFields = undefined;
     // The bundler adds a number to a name that several modules use.
-    variables.remember((name) => perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, "")));
+    const isPerFlow = (name: string) => perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, ""));
+    variables.remember(isPerFlow);
     return {
       exports: module.exports,
       isReusable: perFlow.length === 0,
       verify(loop) {
-        const [name, place] = variables.changed() ?? [];
-        if (name !== undefined) loop.refuse(`changes the shared variable ${name}`, SHARED, ` (${place})`);
+        for (const [name, place] of variables.changed())
+          if (isPerFlow(name)) loop.warnings.add(`changes its own copy of ${name}, which no other flow sees`);
+          else loop.refuse(`changes the shared variable ${name}`, SHARED, ` (${place})`);
       },
     };
   }

@@ -8,8 +8,8 @@ export interface LoadOptions {
   readonly perFlow?: readonly string[];
   /** The time at which the clock stands still. Without this option, reading the clock is an error. */
   readonly now?: Date | string | number;
-  /** The value that `Math.random` always returns. Without this option, calling it is an error. */
-  readonly random?: number;
+  /** Lets `Math.random` return arbitrary values, of which the search tries only one. Otherwise it is an error. */
+  readonly random?: boolean;
 }
 
 const NAMES = ["replace", "perFlow", "now", "random"];
@@ -24,12 +24,12 @@ export function validOptions(options: LoadOptions) {
     throw new SynodError("badDefinition", `load has no option ${unknown}`, {
       hint: `The options are ${NAMES.join(", ")}.`,
     });
-  const { replace = {}, perFlow = [], random, now: time } = options ?? {};
+  const { replace = {}, perFlow = [], random = false, now: time } = options ?? {};
   const now = time === undefined ? undefined : new Date(time).getTime();
   const isModule = (value: unknown) => Object(value) === value && !(value instanceof URL);
   demand(isModule(replace) && Object.values(replace).every(isModule), "replace", "an object of modules' exports");
   demand(Array.isArray(perFlow) && perFlow.every((each) => typeof each === "string"), "perFlow", "an array of names");
   demand(!Number.isNaN(now), "now", "a date");
-  demand(random === undefined || (typeof random === "number" && random >= 0 && random < 1), "random", "in [0, 1)");
+  demand(typeof random === "boolean", "random", "true or false");
   return { replace, perFlow, now, random };
 }

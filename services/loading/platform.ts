@@ -7,13 +7,15 @@ import { types } from "node:util";
 import { currentLoop, refuse, runningLoop } from "../replay/event-loop.ts";
 import { ReplayedPromise } from "../replay/promise.ts";
 import { Run } from "../replay/run.ts";
+import { currentStack, startsInPackage } from "../replay/stack.ts";
+import { idSources, randomNumber } from "./random.ts";
 import { nextTick, queueMicrotask, timeoutSignal, timerPromises, timers } from "./timers.ts";
 import { weakCollections } from "./variables.ts";
 
-/** The values that the user has chosen for the clock and for random numbers. */
+/** What the user has allowed: a clock that stands still, and arbitrary random numbers. */
 export interface Fixed {
   readonly now?: number | undefined;
-  readonly random?: number | undefined;
+  readonly random: boolean;
 }
 
 type Members = Readonly<Record<PropertyKey, unknown>>;
@@ -21,8 +23,6 @@ type Members = Readonly<Record<PropertyKey, unknown>>;
 const HINTS = {
   io: "Pass it in as a dependency that calls another process, or leave its module out with `replace`.",
   clock: "If no decision depends on elapsed time, give `load` a fixed `now`. Otherwise get the time from a call.",
-  random: "If any value will do, give `load` a fixed `random`. Otherwise get the value from a call that uses `choose`.",
-  bytes: "Use `randomUUID` inside a flow, get the value from a call, or leave its module out with `replace`.",
 };
 
 /** Returns a stand-in for an object or function, which refuses to be called, as do all the functions in it. */
@@ -52,12 +52,6 @@ function withMembers<T extends object>(real: T, members: Members, handler: Proxy
 
 const pick = (real: object, names: readonly string[]) =>
   Object.fromEntries(names.map((name) => [name, Reflect.get(real, name)]));
-
-function randomUUID(): string {
-  const run = runningLoop();
-  if (run instanceof Run) return run.generateId();
-  return refuse("generates an id outside a flow", "Generate it in a flow, or pass it in.");
-}
 
 /** Stands in for the class of `node:async_hooks`. */
 class AsyncLocalStorage {
@@ -126,7 +120,11 @@ export interface Platform {
 
 export function platformOf({ now, random }: Fixed): Platform {
   const clock = (name: string, convert = (milliseconds: number): unknown => milliseconds) => {
-    return () => (now === undefined ? refuse(`reads the clock with ${name}`, HINTS.clock) : convert(now));
+    return () => {
+      if (now === undefined) return refuse(`reads the clock with ${name}`, HINTS.clock);
+      runningLoop()?.warnings.add("reads a stopped clock, so no deadline is ever reached");
+      return convert(now);
+    };
   };
   const hrtime = Object.assign(
     clock("process.hrtime", () => [0, 0]),
@@ -144,7 +142,7 @@ export function platformOf({ now, random }: Fixed): Platform {
   const performanceOfModel = refused("performance", performance, HINTS.clock, {
     now: clock("performance.now", () => 0),
   });
-  const webcrypto = refused("crypto", crypto, HINTS.bytes, { randomUUID });
+  const webcrypto = refused("crypto", crypto, HINTS.io, idSources);
   const dateHandler: ProxyHandler<DateConstructor> = {
     construct: (date, parts, made) => Reflect.construct(date, parts.length > 0 ? parts : [clock("new Date")()], made),
     apply: clock("Date", (time) => new Date(time).toString()),
@@ -157,7 +155,7 @@ export function platformOf({ now, random }: Fixed): Platform {
     queueMicrotask,
     AbortSignal: withMembers(AbortSignal, { timeout: timeoutSignal }),
     Date: withMembers(Date, { now: clock("Date.now") }, dateHandler),
-    Math: withMembers(Math, { random: () => random ?? refuse("uses Math.random", HINTS.random) }),
+    Math: withMembers(Math, { random: () => randomNumber(random) }),
     Temporal: undefined,
     console: silentConsole,
     crypto: webcrypto,
@@ -167,7 +165,7 @@ export function platformOf({ now, random }: Fixed): Platform {
   const modules: Readonly<Record<string, (real: object) => unknown>> = {
     async_hooks: (real) => refused("async_hooks", real, HINTS.io, { AsyncLocalStorage }),
     console: () => silentConsole,
-    crypto: (real) => refused("crypto", real, HINTS.bytes, { ...pick(real, PURE_CRYPTO), randomUUID, webcrypto }),
+    crypto: (real) => refused("crypto", real, HINTS.io, { ...pick(real, PURE_CRYPTO), ...idSources, webcrypto }),
     perf_hooks: (real) => refused("perf_hooks", real, HINTS.clock, { performance: performanceOfModel }),
     process: () => processOfModel,
     timers: () => ({ ...timers, promises: timerPromises }),
@@ -183,11 +181,15 @@ export function platformOf({ now, random }: Fixed): Platform {
   return { globals, builtIn };
 }
 
-/** Returns the global object for one instance of a bundle, and the object that holds what the code adds to it. */
+/** Returns the global object for one instance of a bundle, and the object that holds what user code adds to it. */
 export function globalObjectOf({ globals }: Platform): { readonly global: object; readonly added: object } {
   const added = {};
-  const ownerOf = (key: PropertyKey) => [added, globals].find((each) => Object.hasOwn(each, key)) ?? globalThis;
+  // Packages keep registries there, which flows may change as they may change the packages' variables.
+  const ofPackages = {};
+  const ownerOf = (key: PropertyKey) =>
+    [added, ofPackages, globals].find((each) => Object.hasOwn(each, key)) ?? globalThis;
   const global = new Proxy(added, {
+    set: (_, key, value) => Reflect.set(startsInPackage(currentStack()) ? ofPackages : added, key, value),
     get: (_, key) => Reflect.get(ownerOf(key), key),
     has: (_, key) => key in ownerOf(key),
   });

@@ -51,19 +51,18 @@ export class Variables {
     this.privateFields.set(owner, [...(this.privateFields.get(owner) ?? []), read]);
   }
 
-  /** Remembers the contents of the variables. What can be reached from those that `mayChange` is left out. */
-  remember(mayChange: (name: string) => boolean): void {
-    // An object counts for the first variable that reaches it, so those that the bundler has made up come last.
-    const rankOf = ([name]: Variable) => (mayChange(name) ? 0 : /^(?:import|require)_/.test(name) ? 2 : 1);
+  /** Remembers the contents of the variables. An object counts for the first one that reaches it, so `first` picks. */
+  remember(first: (name: string) => boolean): void {
+    // Names that the bundler has made up would mean nothing to the user.
+    const rankOf = ([name]: Variable) => (first(name) ? 0 : /^(?:import|require)_/.test(name) ? 2 : 1);
     this.variables.sort((one, other) => rankOf(one) - rankOf(other));
-    this.before = this.contents().map((values, at) => (rankOf(this.variables[at] as Variable) === 0 ? [] : values));
+    this.before = this.contents();
   }
 
-  /** Returns a variable that has changed since `remember`, if any. */
-  changed(): Variable | undefined {
+  /** Returns the variables that have changed since `remember`. */
+  changed(): Variable[] {
     const now = this.contents();
-    const differs = (values: unknown[], at: number) => values.some((each, place) => !Object.is(each, now[at]?.[place]));
-    return this.variables[this.before.findIndex(differs)];
+    return this.variables.filter((_, at) => this.before[at]?.some((each, place) => !Object.is(each, now[at]?.[place])));
   }
 
   /** Returns all that can be reached from each variable, in an order that stays the same while nothing is changed. */
@@ -101,6 +100,8 @@ function partsOf(value: object): unknown[] {
   if (types.isWeakMap(value) || types.isWeakSet(value)) return [changes.get(value)];
   if (types.isDate(value)) return [value.getTime()];
   if (ArrayBuffer.isView(value)) return [Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("hex")];
+  // A schema (standardschema.dev) behaves as a constant, but builds parts of itself when it is first used.
+  if ("~standard" in value) return [];
   const names = Object.keys(value);
   // Getters are not called, since they may have effects.
   return [names.join(), ...names.map((name) => Object.getOwnPropertyDescriptor(value, name)?.value)];

@@ -35,8 +35,8 @@ interface Started<T> {
 }
 
 export interface Recipe<T> {
-  /** Starts the operation. `stack` tells where it was created. */
-  start(run: Run, stack: Stack | undefined): Started<T>;
+  /** Starts the operation. `stack` tells where it was created, and `isLazy` whether that was in a generator. */
+  start(run: Run, stack: Stack | undefined, isLazy: boolean): Started<T>;
   /** Set if the operation is a call. */
   readonly call?: Sending;
   /** The operations that it will start. */
@@ -70,7 +70,7 @@ export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
   #start(): ReplayedPromise<T> {
     const run = currentRun();
     unawaited.delete(this);
-    this.#started = { ...this.#recipe.start(run, this.#stack), run };
+    this.#started = { ...this.#recipe.start(run, this.#stack, !this.#isEager), run };
     return this.#started.promise;
   }
 

@@ -138,8 +138,7 @@ export class EventLoop {
   /** Examines an error that user code is about to handle. Mistakes in the model must not look like failures. */
   examine(thrown: unknown): void {
     if (thrown instanceof SynodError) this.abortLater(thrown);
-    if (!(thrown instanceof TypeError || thrown instanceof ReferenceError) || startsInPackage(thrown.stack ?? ""))
-      return;
+    if (!(thrown instanceof TypeError || thrown instanceof ReferenceError) || startsInPackage(thrown)) return;
     if (MISSING.test(thrown.message)) this.abortLater(thrown);
     else if (SUSPICIOUS.test(thrown.message)) this.warnings.add(`meets "${thrown.message}"${whereIn(thrown)}`);
   }

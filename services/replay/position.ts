@@ -34,7 +34,10 @@ export interface Position {
   /** Equal for two positions if the flow does the same next. */
   readonly signature: string;
   readonly forgettable: readonly Forgettable[];
-  readonly overtaken: ReadonlySet<string>;
+  /** The open calls that nothing waits for any more. */
+  readonly abandoned: ReadonlySet<string>;
+  /** Whether the flow is a generator. */
+  readonly isGenerator: boolean;
   readonly usesIds: boolean;
   readonly repeats: number;
   readonly warnings: ReadonlySet<string>;
@@ -60,7 +63,12 @@ export function replay({ self, what, start }: Beginning, steps: readonly Step[],
     hasThrownError = !(thrown instanceof Failure);
   };
   settled();
-  run.turn(() => bodyOf(start)().then(succeed, fail));
+  let code: Waiting<unknown> | undefined;
+  const begin = () => {
+    code = start();
+    return code;
+  };
+  run.turn(() => bodyOf(begin)().then(succeed, fail));
   for (const { entry, rehearse } of steps) {
     const wait = rehearse && run.waits.find(({ id }) => id === entry[0]);
     if (wait?.kind === "here") rehearse?.(wait.access);
@@ -69,11 +77,22 @@ export function replay({ self, what, start }: Beginning, steps: readonly Step[],
   run.turn(() => {
     for (const instance of options.instances.values()) instance.verify(run);
   });
-  const { waits, forgettable, overtaken, repeats, warnings } = run;
+  const { waits, forgettable, repeats, warnings } = run;
   const connections = [...run.connections.values()];
-  const signature = signatureOf(waits, connections, ended);
-  const usesIds = run.generated > 0;
-  return { waits, connections, ended, hasThrownError, signature, forgettable, overtaken, usesIds, repeats, warnings };
+  return {
+    waits,
+    connections,
+    ended,
+    hasThrownError,
+    signature: signatureOf(waits, connections, ended),
+    forgettable,
+    // Until an `async` function has ended, it may still await a promise that has lost a race.
+    abandoned: new Set([...run.leftBehind, ...(ended ? run.overtaken : [])]),
+    isGenerator: isGenerator(code),
+    usesIds: run.generated > 0,
+    repeats,
+    warnings,
+  };
 }
 
 /** Returns whether an exception is a programming error or a failed assertion, and not a way to refuse a request. */
@@ -82,7 +101,7 @@ function isMistake(thrown: unknown): boolean {
   return thrown instanceof Error && (kinds.includes(thrown.constructor) || thrown.name === "AssertionError");
 }
 
-export function signatureOf(waits: readonly Wait[], connections: readonly Connection[], ended?: Outcome): string {
+function signatureOf(waits: readonly Wait[], connections: readonly Connection[], ended?: Outcome): string {
   const open = waits.map((wait) => (wait.kind === "call" ? [wait.id, wait.to, wait.message] : [wait.id, wait.kind]));
   const result = plainText(ended) ?? "an object";
   return canonicalText([new Set(open), new Set(connections.map(({ id }) => id)), result]);

@@ -7,23 +7,24 @@
  * skipped, and every step from the position must have the same result for its twins.
  */
 import { SynodError, withShiftedClocks } from "synod";
-import { CONNECTION_LOST, type Outcome } from "../outcome.ts";
+import { CONNECTION_LOST } from "../outcome.ts";
 import type { Instance } from "./event-loop.ts";
-import { decoded, type Entry, encoded, type History, isInside } from "./history.ts";
-import { type Beginning, type Position, replay, type Step, signatureOf, withoutNativePromises } from "./position.ts";
+import { decoded, type Entry, encoded, type History, isInside, reversed } from "./history.ts";
+import { type Beginning, type Position, replay, type Step, withoutNativePromises } from "./position.ts";
 import { type Access, type Forgettable, notRepeatable, type Wait } from "./run.ts";
 import { relevantStack } from "./stack.ts";
 
-/** The maximum length of a history. Code that awaits more is assumed not to terminate. */
-const MAX_ENTRIES = 200;
 /** The maximum number of positions and rehearsed states that a flow remembers. It starts afresh after that. */
 const MAX_REMEMBERED = 100_000;
 /** A position takes another twin while the number of its twins, times the weight of the new one, is below this. */
 const TWIN_BUDGET = 128;
 /** What skipped code adds to the weight of a twin. A `here` has a twin for each state, so it weighs more. */
-const WEIGHTS = { region: 1, here: 8 };
+const WEIGHTS = { region: 1, here: 16 };
 /** The maximum number of replays spent on showing that the timers left by a flow do nothing. */
 const MAX_TIMER_PROBES = 32;
+
+const DEPENDS_ON_ORDER =
+  "depends on the order of keys in its request or in a result, which is always sorted; use an array if order matters";
 
 /** The entry for a call whose connection breaks. */
 export const cutOf = (id: string): Entry => [id, { failed: CONNECTION_LOST, isCut: true }];
@@ -42,8 +43,6 @@ export interface Vertex extends Position {
   readonly history: History;
   /** The waits that can end next. */
   readonly ready: readonly Wait[];
-  /** The calls whose answer the flow no longer needs, because a timer fired first. */
-  readonly abandoned: ReadonlySet<string>;
   readonly edges: Map<string, { readonly entry: Entry; readonly to: Vertex }>;
   readonly twins: Twin[];
   /** The callbacks of `here` that have been rehearsed, each with the state that it had. */
@@ -53,7 +52,6 @@ export interface Vertex extends Position {
 interface Twin {
   readonly steps: readonly Step[];
   readonly weight: number;
-  readonly waits: readonly Wait[];
 }
 
 const stepsOf = (history: History): Step[] => history.map((entry) => ({ entry }));
@@ -118,20 +116,40 @@ export class Positions {
     const [id] = entry;
     const label = `${id} ${state}`;
     if (from.rehearsed.has(label)) return;
-    const effects = [from, ...from.twins].map(({ waits }) => {
-      const wait = waits.find((each) => each.id === id);
-      return wait?.kind === "here" && effectOf(wait.access);
-    });
+    const histories = [stepsOf(from.history), ...from.twins.map(({ steps }) => steps)];
+    const effects = histories.map((steps) => effectOf(this.accessAfter(from.origin, steps, id)));
     if (new Set(effects).size > 1) throw notRepeatable(this.beginningOf(from.origin).what);
     this.addTwin(this.after(from, entry), [...stepsOf(from.history), { entry, rehearse: effectOf }], WEIGHTS.here);
     from.rehearsed.add(label);
     this.remembered++;
   }
 
+  /** Returns the callback of a `here`. It may change the flow's variables, so each run of it needs its own replay. */
+  accessOf({ origin, history }: Vertex, id: string): Access {
+    return this.accessAfter(origin, stepsOf(history), id);
+  }
+
+  private accessAfter(origin: Origin, steps: readonly Step[], id: string): Access {
+    const wait = this.replayed(origin, steps).waits.find((each) => each.id === id);
+    if (wait?.kind !== "here") throw notRepeatable(this.beginningOf(origin).what);
+    return wait.access;
+  }
+
   /** Returns whether a flow does anything about a lost connection other than ending with that failure. */
   handlesLoss(vertex: Vertex, id: string): boolean {
     const { ended } = this.tried(vertex.origin, [...vertex.history, cutOf(id)]) ?? {};
     return vertex.ended !== undefined || !(ended && "failed" in ended && ended.failed === CONNECTION_LOST);
+  }
+
+  /** Returns the position from which a durable flow goes on after a crash. Its open transactions start again. */
+  reopened({ origin, history, connections }: Vertex): Vertex {
+    const kept: Entry[] = [];
+    for (const entry of history) {
+      const isUndone = connections.some(({ id }) => isInside(entry[0], id));
+      // Code outside a transaction may have depended on it.
+      if (!isUndone && (connections.length === 0 || this.tried(origin, [...kept, entry]))) kept.push(entry);
+    }
+    return this.of(origin, kept);
   }
 
   /** Returns the stack trace of the code that started a wait. */
@@ -147,22 +165,28 @@ export class Positions {
   private newVertex(text: string): Vertex {
     const [origin, history] = decoded(text) as [Origin, History];
     const { what } = this.beginningOf(origin);
-    if (history.length > MAX_ENTRIES) throw endless(what);
     const position = this.replayedTwice(origin, history);
     if (position.ended === undefined && position.waits.length === 0) throw stuck(what);
     const waits = this.isFinished(origin, history, position, { left: MAX_TIMER_PROBES }) ? [] : position.waits;
     const ready = readyAmong(waits);
-    const abandoned = ready.filter((wait) => this.isAbandoned(origin, history, position, wait)).map(({ id }) => id);
+    // Code that leaves a promise without a handler does not expect it to fail, and gets no such fault by default.
+    const abandoned = [...position.abandoned].filter((id) => this.tried(origin, [...history, cutOf(id)]));
     const links = { edges: new Map(), twins: [], rehearsed: new Set<string>() };
     return { ...position, text, origin, history, ready, abandoned: new Set(abandoned), ...links };
   }
 
-  /** The second replay sees other clocks, and whatever the first one has left in the variables of its modules. */
+  /**
+   * The second replay sees other clocks, another order of keys, and whatever the first one has left in the variables
+   * of its modules.
+   */
   private replayedTwice(origin: Origin, history: History): Position {
     this.instances = new Map();
     const run = () => this.replayed(origin, stepsOf(history));
     const first = this.isLenient ? run() : withoutNativePromises(run);
-    if (withShiftedClocks(() => this.tried(origin, history))?.signature === first.signature) return first;
+    const agrees = (given: readonly [Origin, History]) =>
+      withShiftedClocks(() => this.tried(...given))?.signature === first.signature;
+    if (agrees(reversed([origin, history]))) return first;
+    if (agrees([origin, history])) return { ...first, warnings: new Set([...first.warnings, DEPENDS_ON_ORDER]) };
     const { what } = this.beginningOf(origin);
     throw new SynodError("impure", `${what} is not deterministic: it behaves differently when it runs again`, {
       hint: 'It must not depend on clocks, random numbers or memory that outlives it, such as a limiter or cache from a package. See "Shared memory" in docs/guides/services.md.',
@@ -192,32 +216,21 @@ export class Positions {
     });
   }
 
-  /** A call is abandoned if a timer has overtaken it, and the flow has ended or would not notice if the call failed. */
-  private isAbandoned(origin: Origin, history: History, position: Position, wait: Wait): boolean {
-    if (wait.kind !== "call" || !position.overtaken.has(wait.id)) return false;
-    const failed = this.tried(origin, [...history, cutOf(wait.id)]);
-    if (failed === undefined || position.ended !== undefined) return failed !== undefined;
-    const { id, connection = id } = wait;
-    const waits = position.waits.filter((each) => each.id !== id && connectionOf(each) !== connection);
-    const connections = position.connections.filter((each) => each.id !== connection);
-    return failed.signature === signatureOf(waits, connections);
-  }
-
   /** Returns the position without the contents of a region, unless the flow would notice that at once. */
-  private shortened(vertex: Vertex, { id, outcome }: Forgettable): Vertex {
+  private shortened(vertex: Vertex, { id, since, outcome }: Forgettable): Vertex {
     const { origin, history, signature } = vertex;
-    const rest = history.filter(([each]) => !isInside(each, id));
+    const rest = history.filter(([each], at) => at < since || !isInside(each, id));
     if (rest.length === history.length) return vertex;
-    const shorter: History = outcome === undefined ? rest : [...rest, [id, outcome satisfies Outcome]];
+    const shorter: History = outcome === undefined ? rest : [...rest, [id, outcome]];
     return this.tried(origin, shorter)?.signature === signature ? this.of(origin, shorter) : vertex;
   }
 
   /** Throws SYN006 if a history that should lead to a position does not, or if they part ways at a known step. */
   private addTwin(vertex: Vertex, steps: readonly Step[], weight: number): void {
-    const { waits, signature } = this.replayed(vertex.origin, steps);
+    const { signature } = this.replayed(vertex.origin, steps);
     if (signature !== vertex.signature) throw notRepeatable(this.beginningOf(vertex.origin).what);
     if (vertex.twins.length * weight >= TWIN_BUDGET) return;
-    vertex.twins.push({ steps, weight, waits });
+    vertex.twins.push({ steps, weight });
     vertex.rehearsed.clear();
     for (const { entry, to } of vertex.edges.values()) {
       const isShortened = to.history.length <= vertex.history.length;
@@ -237,12 +250,6 @@ function readyAmong(waits: readonly Wait[]): Wait[] {
     return connectionOf(older) !== undefined && connectionOf(older) === connectionOf(wait);
   };
   return waits.filter((wait, place) => !waits.slice(0, place).some((older) => blocks(older, wait)));
-}
-
-function endless(what: string): SynodError {
-  return new SynodError("badDefinition", `${what} awaits more than ${MAX_ENTRIES} results`, {
-    hint: "Every result is stored in the state. Move infinite loops to `loops`, or wrap several calls in `scope`.",
-  });
 }
 
 function stuck(what: string): SynodError {

@@ -38,11 +38,14 @@ export interface Connection extends Placed {
 export interface Region {
   readonly id: string;
   started: number;
+  /** The length of the history when it began. A later attempt of `retrying` may use the same id. */
+  readonly since: number;
 }
 
 /** A region that the history could do without. `outcome` replaces it, unless it is a failed attempt. */
 export interface Forgettable {
   readonly id: string;
+  readonly since: number;
   readonly outcome?: Outcome;
 }
 
@@ -63,14 +66,17 @@ export class Run extends EventLoop {
   readonly connections = new Map<string, Connection>();
   /** The regions that became forgettable in the last turn, innermost first. */
   forgettable: Forgettable[] = [];
-  /** The number of ids that the code has generated. */
+  /** The number of random values that the code has generated. */
   generated = 0;
-  /** The greatest number of times that the code has had the same outcome. */
+  /** The greatest number of times that an outcome has repeated without any progress in between. */
   repeats = 0;
   /** The calls that were open when a timer fired. */
   readonly overtaken = new Set<string>();
+  /** The calls that were open when their part of a generator's `all`, `race` or `within` was left behind. */
+  readonly leftBehind = new Set<string>();
   private readonly open = new Map<string, { readonly wait: Wait; readonly settle: (entry: Entry[1]) => void }>();
-  private readonly outermost: Region = { id: "", started: 0 };
+  private readonly outermost: Region = { id: "", started: 0, since: 0 };
+  private fed = 0;
   private readonly counts = new Map<string, number>();
 
   constructor(what: string, options: RunOptions) {
@@ -116,24 +122,30 @@ export class Run extends EventLoop {
 
   /** Gives the code the next entry of its history. */
   feed([id, outcome]: Entry): void {
+    this.fed++;
     this.forgettable = [];
     if (id === SERIAL) return;
     const { wait, settle } = this.open.get(id) ?? {};
     if (wait === undefined || settle === undefined) throw notRepeatable(this.what);
     this.open.delete(id);
+    // A later attempt of `retrying` may use the same id.
+    this.overtaken.delete(id);
+    this.leftBehind.delete(id);
     this.count(wait, outcome);
-    if (wait.kind === "timer") for (const other of this.open.keys()) this.overtaken.add(other);
+    if (wait.kind === "timer") for (const other of this.waits) if (other.kind === "call") this.overtaken.add(other.id);
     this.turn(() => {
       settle(outcome);
       if (outcome.isCut && wait.kind === "call" && wait.connection !== undefined) this.cut(wait.connection);
     });
   }
 
-  /** A failed call counts whatever its arguments are, since a retry often carries a new number or id. */
+  /** A call with a new result is progress. A failed call never is, since a retry often carries a new number or id. */
   private count(wait: Wait, outcome: Outcome): void {
-    const request =
-      wait.kind === "call" ? [wait.to, "failed" in outcome ? wait.message.type : wait.message] : wait.kind;
-    const key = canonicalText([request, outcome]);
+    const hasFailed = "failed" in outcome;
+    const request = wait.kind === "call" ? [wait.to, hasFailed ? wait.message.type : wait.message] : wait.kind;
+    const key = canonicalText([request, outcome, wait.kind === "here" && String(wait.access)]);
+    if (wait.kind === "call" && !hasFailed && !this.counts.has(key))
+      for (const each of this.counts.keys()) this.counts.set(each, 0);
     const count = (this.counts.get(key) ?? 0) + 1;
     this.counts.set(key, count);
     this.repeats = Math.max(this.repeats, count - 1);
@@ -153,8 +165,15 @@ export class Run extends EventLoop {
     return this.withValue(BRANCH, `${this.context.get(BRANCH) ?? ""}/${number}`, run);
   }
 
+  /** Notes that nothing waits any more for the branches that the running code has started. */
+  leaveBranches(): void {
+    const prefix = `${this.context.get(BRANCH) ?? ""}/`;
+    for (const { id, kind, branch } of this.waits)
+      if (kind === "call" && branch.startsWith(prefix)) this.leftBehind.add(id);
+  }
+
   newRegion(): Region & Placed {
-    return { ...this.place(), started: 0 };
+    return { ...this.place(), started: 0, since: this.fed };
   }
 
   inRegion<T>(region: Region, run: () => T): T {
@@ -163,7 +182,7 @@ export class Run extends EventLoop {
 
   /** Returns whether the history has the outcome of a region in place of its contents. */
   skips({ id }: Region): boolean {
-    return this.options.history.some(([each]) => each === id);
+    return this.options.history.slice(this.fed).find(([each]) => each === id || isInside(each, id))?.[0] === id;
   }
 
   /** Returns whether something that was started in a region is still open. */
@@ -172,17 +191,16 @@ export class Run extends EventLoop {
   }
 
   /** Offers to replace the contents of a region with its outcome, if that is plain data. */
-  offerToForget(region: Region, outcome?: Outcome): void {
-    if (plainText(outcome) !== undefined) this.forgettable.push({ id: region.id, ...(outcome && copied({ outcome })) });
+  offerToForget({ id, since }: Region, outcome?: Outcome): void {
+    if (plainText(outcome) !== undefined) this.forgettable.push({ id, since, ...(outcome && copied({ outcome })) });
   }
 
-  /** Returns a UUID that is the same in every replay, and that no other flow gets. */
-  generateId(): string {
+  /** Returns bytes that are the same in every replay, and that no other flow gets. */
+  generateBytes(size: number): Buffer {
     const { self, history } = this.options;
     const serial = history.find(([id]) => id === SERIAL)?.[1];
     const seed = canonicalText([self, serial, this.generated++]);
-    const hex = createHash("sha256").update(seed).digest("hex");
-    return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
+    return createHash("shake256", { outputLength: size }).update(seed).digest();
   }
 }
 

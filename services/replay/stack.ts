@@ -88,21 +88,28 @@ export function withSourceStack(thrown: unknown): unknown {
   return thrown;
 }
 
-/** Returns whether the innermost frame of a stack trace is in a package. */
-export const startsInPackage = (stack: string): boolean => isInPackage(framesOf(stack)[0]?.file ?? "");
-
 /** The folders of this module's own code, before and after it is built. */
 const OWN = (import.meta.url.endsWith(".ts") ? ["./", "../loading/", "../store/", "../flows.ts"] : ["./"]).map((path) =>
   fileURLToPath(new URL(path, import.meta.url)),
 );
 
+/** Returns the frames of a stack trace that are not those of this module's own code. */
+const foreignFramesOf = ({ stack = "" }: Stack) =>
+  framesOf(stack).filter(({ file }) => !OWN.some((own) => file.startsWith(own)));
+
+/** Returns whether the innermost frame of a stack trace is in a package. */
+export const startsInPackage = (stack: Stack): boolean => isInPackage(foreignFramesOf(stack)[0]?.file ?? "");
+
+/** Returns the name of the package that a file belongs to, if any. */
+export const packageOf = (file: string): string | undefined => /.*node_modules.((?:@[^\\/]+.)?[^\\/]+)/.exec(file)?.[1];
+
 export const placeText = ({ file, line }: Place): string => `${relative(process.cwd(), file)}:${line}`;
 
 /** Returns ` at service.ts:14` for the innermost line of user code in a stack trace, with the package that it calls. */
-export function whereIn({ stack = "" }: Stack = currentStack()): string {
-  const frames = framesOf(stack).filter(({ file }) => !OWN.some((own) => file.startsWith(own)));
+export function whereIn(stack: Stack = currentStack()): string {
+  const frames = foreignFramesOf(stack);
   const at = frames.findIndex(({ file }) => !isInPackage(file));
   const [called, place] = [frames[at - 1], frames[at]];
-  const [, name] = /.*node_modules.((?:@[^\\/]+.)?[^\\/]+)/.exec(called?.file ?? "") ?? [];
+  const name = called && packageOf(called.file);
   return `${name ? ` in ${name}` : ""}${place ? ` at ${placeText(place)}` : ""}`;
 }

@@ -3,7 +3,7 @@ import { type Draft, SynodError, trusted } from "synod";
 import { defineProcess, type Handling } from "../process.ts";
 import { requireOptions } from "../words.ts";
 import type { Changing, Id, Row } from "./rows.ts";
-import { requireDeclared, requireSchema, type Schema, suspicionsOf } from "./schema.ts";
+import { requireDeclared, requireSameTypes, requireSchema, type Schema, suspicionsOf } from "./schema.ts";
 import type { Store } from "./state.ts";
 import { execute, executeAlone } from "./store.ts";
 import { validated } from "./validation.ts";
@@ -54,6 +54,7 @@ export function defineStore<T extends Tables<T>>(options: StoreOptions<T> = {}) 
     if (statement.does === "commit" || statement.does === "rollback")
       return execute(store, { connection, level: "read committed", statement }, server);
     requireDeclared(schema, statement);
+    requireSameTypes(store, statement);
     if (columns === undefined) for (const each of suspicionsOf(schema, store, statement)) context.warn?.(each);
     if (level !== undefined) return execute(store, { connection, level, statement }, server);
     return executeAlone(store, connection, statement, server);

@@ -64,6 +64,25 @@ function usesOf(statement: Changing) {
   };
 }
 
+/** Throws SYN006 if a statement looks for `"7"` where a row has 7, or the reverse. PostgreSQL would convert it. */
+export function requireSameTypes({ tables }: Store, statement: Changing): void {
+  if (statement.does === "insert") return;
+  const { does, table, where = {} } = statement;
+  for (const [column, condition] of Object.entries(where))
+    for (const row of Object.values(tables[table] ?? {})) {
+      const stored = row[column];
+      const isLookalike = (wanted: unknown) => isScalar(wanted) && wanted !== stored && `${wanted}` === `${stored}`;
+      const wanted = isScalar(stored) ? [condition].flat().find(isLookalike) : undefined;
+      if (wanted !== undefined)
+        refuse(
+          `${does} looks for ${JSON.stringify(wanted)} in ${table}.${column}, which has ${JSON.stringify(stored)}`,
+          "The store does not convert between strings and numbers. Convert the value in your stand-in.",
+        );
+    }
+}
+
+const isScalar = (value: unknown) => typeof value === "string" || typeof value === "number";
+
 const ADVICE = "The option `columns` of defineStore settles which names exist";
 
 /** Returns warnings about names that are probably misspelled. It cannot be certain, since columns may be optional. */

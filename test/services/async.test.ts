@@ -1,5 +1,5 @@
 // Plain `async` functions, each checked over all runs of a small service.
-import { endsOnlyWhen, eventually } from "synod";
+import { endsOnlyWhen, eventually, type Faults } from "synod";
 import { describe, expect, test } from "vitest";
 import { temporaryFolder } from "../folder.ts";
 import { type Setup, type Shop, shopIn } from "./shop.ts";
@@ -115,8 +115,12 @@ describe("calls can fail", () => {
     expect(await statusOf(body, ends)).toBe("violated");
   });
 
-  test("a call that is still awaited after a timer always arrives", async () => {
-    expect(await statusOf(`await Promise.all([say("a"), ${DELAY}]);`, ends)).toBe("held");
+  test.each([
+    `await Promise.all([say("a"), ${DELAY}]);`,
+    `await Promise.allSettled([say("a"), ${DELAY}]);`,
+    `const slow = say("a"); await Promise.race([slow, ${DELAY}]); await server.ping(); await slow;`,
+  ])("a call that is still awaited after a timer always arrives: %s", async (body) => {
+    expect(await statusOf(body, ends)).toBe("held");
   });
 
   const retry = 'await say("a").catch(() => say("again"));';
@@ -125,11 +129,19 @@ describe("calls can fail", () => {
     expect(await heard(retry, { serverCrashes: true, faults: { restart: 1 } })).toEqual(["a again", "again"]);
   });
 
-  test("a call whose failure is not handled waits for a crashed callee, unless connections may be lost", async () => {
+  test("a crash of the callee fails a call even if its flow does not handle that", async () => {
     const properties = [eventually("heard", hasHeard("a"))];
-    expect(await statusOf('await say("a");', { properties, serverCrashes: true, faults: { restart: 1 } })).toBe("held");
-    const faults = { loss: { times: 1, calls: true } };
-    expect(await statusOf('await say("a");', { properties, faults })).toBe("violated");
+    const setup = { properties, serverCrashes: true, faults: { restart: 1 } };
+    expect(await statusOf('await say("a");', setup)).toBe("violated");
+  });
+
+  test("a generator that does not handle it waits for the restart, unless connections may be lost", async () => {
+    const source = 'export function* main() { yield* say("a"); }';
+    const properties = [eventually("heard", hasHeard("a"))];
+    const statusWith = async (faults: Faults) =>
+      (await checked(source, { properties, faults, serverCrashes: true })).properties[0]?.status;
+    expect(await statusWith({ restart: 1 })).toBe("held");
+    expect(await statusWith({ loss: { times: 1, calls: true } })).toBe("violated");
   });
 
   test("the request of a lost connection may arrive at any time", async () => {
@@ -158,6 +170,50 @@ describe("retries, scopes, memory and durable flows", () => {
     expect(result.bounds).toContainEqual(expect.objectContaining({ name: "retries", limit: 3, reached: true }));
     expect(result.warnings).toEqual(["client: main is cut off after 3 repeated results; `maxRetries` allows more"]);
     expect(result.distinct).toBe(5);
+  });
+
+  test.each([
+    ["a batch with pauses", "for (let item = 0; item < 5; item++) { await say(item); await sleep(); }"],
+    ["several callbacks of `here`", [1, 2, 3, 4, 5].map((n) => `await here(() => void (index + ${n}));`).join("")],
+  ])("%s is no retry", async (_, body) => {
+    const result = await checked(main(`${body} await say("end");`), { client: { maxRetries: 2 } });
+    expect(result.heard).toEqual([expect.stringMatching(/end$/)]);
+  });
+
+  test("a scope inside an attempt that cannot be forgotten runs again in the next attempt", async () => {
+    const body = `
+      const attempt = async () => {
+        crypto.randomUUID();
+        await scope(async () => { await server.ping(); });
+        return await server.flaky();
+      };
+      await say(await retrying(["busy"], attempt));`;
+    expect(await heard(body)).toEqual(["done"]);
+  });
+
+  test("one `sleep` can be the deadline of two races", async () => {
+    const body = `
+      const deadline = sleep();
+      await say([await race([server.ping(), deadline]), await race([server.ping(), deadline])]);`;
+    expect(await heard(body)).toContain("pong,");
+  });
+
+  test("a callback of `here` may change variables that no later step uses", async () => {
+    const body = "const list = [1, 2]; await here((self) => { self.count = list.reverse()[0]; });";
+    expect(await heard(`${body} await say(await here((self) => self.count));`)).toEqual(["2"]);
+  });
+
+  test("a loop that only reads the state of its process lets the system come to an end", async () => {
+    const body = 'if ((await here((self) => self.count)) + (await here((self) => self.count)) > 0) await say("a");';
+    expect(await statusOf(body, { isLoop: true, properties: [endsOnlyWhen("heard", hasHeard("a"))] })).toBe("violated");
+  });
+
+  test("a durable flow repeats what depended on a transaction that a crash has undone", async () => {
+    const body = `
+      const { promise, resolve } = Promise.withResolvers();
+      const work = async (tx) => { await tx.select("items"); resolve(); await server.ping(); };
+      await Promise.all([db.transaction("read committed", work), promise.then(() => say("a"))]);`;
+    expect(await heard(body, { faults: { restart: 1 }, client: { durable: ["main"] } })).toEqual(["a a"]);
   });
 
   test("liveness is not claimed beyond that bound", async () => {

@@ -3,7 +3,6 @@ import { actorSystem, bag, type Checkable, check, eventually, type Faults, somet
 import {
   all,
   at,
-  call,
   connected,
   defineProcess,
   Failure,
@@ -291,13 +290,6 @@ test.each<[mistake: string, code: Code, sentence: RegExp]>([
     /client 0: main is not deterministic: it behaves differently when replayed/,
   ],
   [
-    "an endless loop around a call",
-    function* () {
-      for (let turn = 0; ; turn++) yield* call("server 0", "open", { turn });
-    },
-    /client 0: main awaits more than 200 results/,
-  ],
-  [
     "something that cannot be awaited",
     function* (): Flow<unknown> {
       return yield 5 as never;
@@ -323,12 +315,13 @@ test.each<[mistake: string, code: Code, sentence: RegExp]>([
   await expect(checked()).rejects.toThrow(sentence);
 });
 
-test("a loop that gets the same answer forever reaches the bound `retries`", async () => {
+test("an endless loop around a call reaches a reported bound", async () => {
   function* code() {
     for (;;) yield* remote.open();
   }
-  const { bounds } = await check({ name: "endless", parameters: {}, ...serviceOf(code), properties: [] });
-  expect(bounds).toContainEqual(expect.objectContaining({ name: "retries", limit: 50, reached: true }));
+  const { bounds, warnings } = await check({ name: "endless", parameters: {}, ...serviceOf(code), properties: [] });
+  expect(bounds).toContainEqual(expect.objectContaining({ name: "flow length", limit: 200, reached: true }));
+  expect(warnings).toContainEqual(expect.stringContaining("client: main is cut off after 200 results"));
 });
 
 test("a generator that loses a race keeps running", async () => {

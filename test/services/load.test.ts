@@ -26,8 +26,7 @@ test.each<[code: string, sentence: string, top?: string]>([
   ["performance.now()", "reads the clock with performance.now"],
   ["process.hrtime.bigint()", "reads the clock with process.hrtime.bigint"],
   ["Math.random()", "uses Math.random"],
-  ["randomBytes(4)", "uses crypto.randomBytes", 'import { randomBytes } from "node:crypto";'],
-  ["crypto.getRandomValues(new Uint8Array(1))", "uses crypto.getRandomValues"],
+  ["randomInt(4)", "uses crypto.randomInt", 'import { randomInt } from "node:crypto";'],
   ['await fetch("data:,")', "uses fetch"],
   ['await readFile("missing")', "uses fs/promises.readFile", 'import { readFile } from "node:fs/promises";'],
   ['await fs.promises.stat("missing")', "uses fs.promises.stat", 'import fs from "fs";'],
@@ -125,14 +124,39 @@ test("requests that one flow starts share a variable in `perFlow`", async () => 
 
 test("a variable in `perFlow` is fresh for each flow", async () => {
   const source = swallowing("await say(++count)", "let count = 0;");
-  const { heard } = await checked(source, { clients: 2, options: { perFlow: ["count"] } });
+  const { heard, warnings } = await checked(source, { clients: 2, options: { perFlow: ["count"] } });
   expect(heard).toEqual(["1 1 end end", "1 end 1 end"]);
+  expect(warnings).toEqual(["client: main changes its own copy of count, which no other flow sees"]);
 });
 
-test("the clock and random numbers can be fixed", async () => {
-  const source = swallowing("await say([new Date().toISOString(), Math.random()])");
-  const { heard } = await checked(source, { options: { now: "2026-01-02", random: 0.25 } });
-  expect(heard).toEqual(["2026-01-02T00:00:00.000Z,0.25 end"]);
+test("the clock can be stopped, which gives a warning", async () => {
+  const source = swallowing("await say(new Date().toISOString())");
+  const { heard, warnings } = await checked(source, { options: { now: "2026-01-02" } });
+  expect(heard).toEqual(["2026-01-02T00:00:00.000Z end"]);
+  expect(warnings).toEqual(["client: main reads a stopped clock, so no deadline is ever reached"]);
+});
+
+test.each(["Math.random()", 'randomBytes(8).toString("hex")', 'crypto.getRandomValues(new Uint16Array(4)).join("")'])(
+  "%s gives each flow a value of its own",
+  async (value) => {
+    const source = `import { randomBytes } from "node:crypto"; export const main = () => say(${value});`;
+    const { heard } = await checked(source, { clients: 2, options: { random: true } });
+    expect(new Set(heard.flatMap((words) => words.split(" "))).size).toBe(2);
+  },
+);
+
+test("a schema and a package's global registry may build themselves on first use", async () => {
+  install(
+    "schemas",
+    `module.exports = () => ({ "~standard": {}, parse() { this.isBuilt = true; globalThis.registry = {}; } });`,
+  );
+  const source = swallowing("schema.parse()", 'import schemaOf from "schemas"; const schema = schemaOf();');
+  expect((await checked(source)).heard).toEqual(["end"]);
+});
+
+test("warns of a flow that depends on the order of keys in a result", async () => {
+  const source = swallowing("await say(Object.keys(await say({ pen: 1, ink: 1 })))");
+  expect((await checked(source)).warnings).toEqual([expect.stringContaining("main depends on the order of keys")]);
 });
 
 test("packages and files can be replaced, also by loaded code", async () => {
@@ -151,7 +175,7 @@ test.each<[source: string, options: object, sentence: string]>([
   ["null.size;", {}, "importing main.js threw at "],
   ["await 1;", {}, "main.js:2: a loaded module cannot use top-level `await`"],
   ['import "./missing.js";', {}, 'Could not resolve "./missing.js"'],
-  ["const id = crypto.randomUUID();", {}, "main.js generates an id outside a flow"],
+  ["const id = crypto.randomUUID();", {}, "main.js generates a random value outside a flow"],
   ['say("a");', {}, "main.js starts a call or a timer while it is being imported"],
   ['import { defineProcess } from "synod/services"; defineProcess({});', {}, "imports defineProcess from Synod"],
   ["", { replace: { "./typo.js": {} } }, "typo.js, which main.js does not import"],

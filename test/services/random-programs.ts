@@ -102,6 +102,7 @@ const { block } = fc.letrec<Record<"promise" | "statement" | "block" | "generato
       .map(([first, next]) => `(async function* () { try { ${first} ${next}; yield 1; } finally { tick++; } })()`),
     iterable: nested(
       parts.map((all) => `[${all.join(", ")}].values()`),
+      parts.map((all) => `(function* () { yield* [${all.join(", ")}]; })()`),
       tie("generator"),
       tie("generator"),
     ),

@@ -234,6 +234,11 @@ describe("unknown words", () => {
     expect(() => defineStore(options as never)).toThrow(sentence);
   });
 
+  test("a string in place of a number is rejected, since PostgreSQL would convert it", async () => {
+    const code = () => select("jobs", { where: { id: "1" } });
+    await expect(explored(store, code)).rejects.toThrow('select looks for "1" in jobs.id, which has 1');
+  });
+
   const warningsOf = async (code: () => Part<unknown>) =>
     (await explored(storeWith(), code)).warnings.filter((each) => each.includes("`columns`"));
 

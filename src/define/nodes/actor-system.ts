@@ -137,7 +137,9 @@ function compiled<R extends Roles, O extends Observers>(
 
 /** Returns the bounds that the sequential code of the nodes declares. */
 function sequentialBounds(nodes: readonly Node[]): Record<string, number> {
-  return Object.fromEntries(nodes.flatMap(({ definition }) => Object.entries(definition.sequential?.bounds ?? {})));
+  const bounds = nodes.flatMap(({ definition }) => Object.entries(definition.sequential?.bounds ?? {}));
+  // If nodes differ, only the smallest limit covers them all. The last entry for a name wins.
+  return Object.fromEntries(bounds.toSorted(([, one], [, other]) => other - one));
 }
 
 /** Nothing is known about a network that a model has defined, so its inboxes stay whole. */
