@@ -9,7 +9,7 @@
 import { SynodError, withShiftedClocks } from "synod";
 import { CONNECTION_LOST } from "../outcome.ts";
 import type { Instance } from "./event-loop.ts";
-import { decoded, type Entry, encoded, type History, isInside, reversed } from "./history.ts";
+import { decoded, type Entry, encoded, type History, isInside, plainText, reversed } from "./history.ts";
 import { type Beginning, type Position, replay, type Step, withoutNativePromises } from "./position.ts";
 import { type Access, type Forgettable, notRepeatable, type Wait } from "./run.ts";
 import { relevantStack } from "./stack.ts";
@@ -22,6 +22,9 @@ const TWIN_BUDGET = 128;
 const WEIGHTS = { region: 1, here: 16 };
 /** The maximum number of replays spent on showing that the timers left by a flow do nothing. */
 const MAX_TIMER_PROBES = 32;
+
+/** The maximum number of results with which a failing flow is followed through its `finally` blocks. */
+const MAX_CLEANUPS = 10;
 
 const DEPENDS_ON_ORDER =
   "depends on the order of keys in its request or in a result, which is always sorted; use an array if order matters";
@@ -135,10 +138,17 @@ export class Positions {
     return wait.access;
   }
 
-  /** Returns whether a flow does anything about a lost connection other than ending with that failure. */
+  /** Returns whether a flow survives a lost connection. Its next calls succeed, in case they only clean up. */
   handlesLoss(vertex: Vertex, id: string): boolean {
-    const { ended } = this.tried(vertex.origin, [...vertex.history, cutOf(id)]) ?? {};
-    return vertex.ended !== undefined || !(ended && "failed" in ended && ended.failed === CONNECTION_LOST);
+    const history = [...vertex.history, cutOf(id)];
+    for (let cleanups = 0; cleanups < MAX_CLEANUPS && vertex.ended === undefined; cleanups++) {
+      const { ended, waits = [] } = this.tried(vertex.origin, history) ?? {};
+      const newest = waits.at(-1);
+      if (ended !== undefined || newest === undefined)
+        return plainText(ended) !== plainText({ failed: CONNECTION_LOST });
+      history.push([newest.id, {}]);
+    }
+    return true;
   }
 
   /** Returns the position from which a durable flow goes on after a crash. Its open transactions start again. */

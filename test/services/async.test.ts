@@ -136,12 +136,17 @@ describe("calls can fail", () => {
   });
 
   test("a generator that does not handle it waits for the restart, unless connections may be lost", async () => {
-    const source = 'export function* main() { yield* say("a"); }';
+    const source = 'export function* main() { try { yield* say("a"); } finally { yield* server.ping(); } }';
     const properties = [eventually("heard", hasHeard("a"))];
     const statusWith = async (faults: Faults) =>
       (await checked(source, { properties, faults, serverCrashes: true })).properties[0]?.status;
     expect(await statusWith({ restart: 1 })).toBe("held");
     expect(await statusWith({ loss: { times: 1, calls: true } })).toBe("violated");
+  });
+
+  test("a generator that retries meets the crash of its callee", async () => {
+    const source = 'export function* main() { try { yield* say("a"); } catch { yield* say("again"); } }';
+    expect((await checked(source, { serverCrashes: true, faults: { restart: 1 } })).heard).toContain("a again");
   });
 
   test("the request of a lost connection may arrive at any time", async () => {
