@@ -199,6 +199,20 @@ export const counted = () => expect(primaryBackup({ backups: 1 })).toHaveStates(
   },
 );
 
+test("the installed package checks `async` code, and names its lines in traces and errors", LONG, async () => {
+  const folder = join(consumer, "services");
+  cpSync(join(consumer, "node_modules/synod/starter/services"), folder, { recursive: true });
+  expect(await printedBy(["vitest", "run", "services"], consumer)).toMatch(/select table concerts .* (shop\.ts)?:29/);
+  const shop = readFileSync(join(folder, "shop.ts"), "utf8");
+  const checkedWith = (code: string) => {
+    writeFileSync(join(folder, "shop.ts"), shop.replace("const left =", `${code}; const left =`));
+    return printedBy(["synod", "check", "./services/tickets.ts"], consumer);
+  };
+  expect(await checkedWith("Date.now()")).toContain("reads the clock with Date.now at services/shop.ts:29");
+  expect(await checkedWith("globalThis.last = id")).toContain("changes the shared variable globalThis");
+  rmSync(folder, { recursive: true });
+});
+
 test("annotates a failure in compiled code at its original source location", async () => {
   const map = { version: 3, sources: ["at-once.ts"], names: [], mappings: ";;;AASA" };
   const url = `data:application/json;base64,${Buffer.from(JSON.stringify(map)).toString("base64")}`;

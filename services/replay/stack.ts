@@ -88,9 +88,10 @@ export function withSourceStack(thrown: unknown): unknown {
   return thrown;
 }
 
-/** The folders of this module's own code, before and after it is built. */
-const OWN = (import.meta.url.endsWith(".ts") ? ["./", "../loading/", "../store/", "../flows.ts"] : ["./"]).map((path) =>
-  fileURLToPath(new URL(path, import.meta.url)),
+const PACKAGE = new URL(import.meta.url.endsWith(".ts") ? "../.." : "..", import.meta.url);
+/** Where this module's own code is. A stack trace names the sources if Node.js applies source maps. */
+const OWN = ["dist/", "services/flows.ts", "services/loading/", "services/replay/", "services/store/"].map((path) =>
+  fileURLToPath(new URL(path, PACKAGE)),
 );
 
 /** Returns the frames of a stack trace that are not those of this module's own code. */
