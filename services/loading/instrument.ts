@@ -70,6 +70,11 @@ function forHelpers(node: Node): Insertion[] {
   if (node.type === "VariableDeclarator" && node.id.type === "Identifier" && Object.hasOwn(HELPERS, node.id.name))
     return [[node.id.end, ` = $probes.helpers.${node.id.name}, ${node.id.name}$replaced`]];
   const insertions: Insertion[] = [];
+  // The bundler's variables for a `for await` loop would keep the error of its previous run, and throw it again.
+  const [iterator, ...others] = node.type === "VariableDeclaration" ? node.declarations : [];
+  if (iterator?.init && argumentsOf(iterator.init, "__forAwait").length > 0)
+    for (const { name } of others.flatMap(({ id }) => declaredBy(id)))
+      insertions.push([iterator.start, `${name} = void 0, `]);
   // Node.js would take a replaced module for CommonJS, and ignore its default export.
   const [imported, isNodeMode] = argumentsOf(node, "__toESM");
   if (isNodeMode && argumentsOf(imported, "require").length > 0) insertions.push([isNodeMode.end, " && 0"]);

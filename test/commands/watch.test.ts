@@ -1,5 +1,5 @@
 // `synod check --watch` rechecks only the models that a change affects.
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -106,4 +106,13 @@ test("follows createRequire, and the imports of a required ES module, in plain J
   expect(await nextRound()).toContain("3 held");
   write("most.cjs", "exports.most = 5;");
   expect(await nextRound()).toContain("3 failed");
+});
+
+test.each(["module", "commonjs"])("follows the files that `load` bundles in a %s project", async (type) => {
+  const starter = (name: string) => readFileSync(join(root, "starter/services", name), "utf8");
+  const files = { "models.ts": starter("tickets.ts"), "flows.ts": starter("flows.ts"), "shop.ts": starter("shop.ts") };
+  const { write, nextRound } = watchProject(type, "ts", files);
+  expect(await nextRound()).toContain("✗ a-seat-for-each-ticket");
+  write("shop.ts", starter("shop.ts").replace("left > 0", "left > 0 && body.order === 0"));
+  expect(await nextRound()).toContain("✓ tickets  held");
 });

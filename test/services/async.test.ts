@@ -81,6 +81,16 @@ describe("code behaves as in Node.js", () => {
     expect((await checked(source)).heard).toEqual(["request 7,AbortError", "request 7,slept"]);
   });
 
+  test("a `for await` loop that has failed once can run again", async () => {
+    const body = `
+      for (const type of ["refuse", "ping"])
+        try {
+          for await (const answer of [server[type]()]) await say(answer);
+          await say("done");
+        } catch {}`;
+    expect(await heard(body)).toEqual(["pong done"]);
+  });
+
   test("helper modules work, whether they are TypeScript or CommonJS", async () => {
     const files = {
       "twice.ts": "export const twice = async (run: () => Promise<void>) => { await run(); await run(); };",
