@@ -29,13 +29,13 @@ export interface Doing {
 
 type ResultOf<W> = W extends Part<infer T> ? T : Awaited<W>;
 
-/** Starts parts concurrently. An only part shares the branch of its parent. */
+/** Starts parts concurrently. A single part shares its parent's branch. */
 function startAll(run: Run, parts: readonly Waiting<unknown>[]): ReplayedPromise<unknown>[] {
   if (parts.length === 1) return parts.map((part) => promiseOf(run, part));
   return parts.map((part, place) => run.inBranch(place, () => promiseOf(run, part)));
 }
 
-/** A generator can never wait for a part again, so it abandons the calls that are open when the promise settles. */
+/** A generator cannot await a part again, so it abandons any calls that are still open when the promise settles. */
 function leaving<T>(run: Run, promise: ReplayedPromise<T>, isLazy: boolean) {
   return { promise: isLazy ? promise.finally(() => run.leaveBranches()) : promise };
 }
@@ -100,7 +100,7 @@ export function scope<T>(body: () => Waiting<T>): Awaitable<T> {
         return ok;
       },
       (thrown) => {
-        // An instance of any other class cannot be rebuilt from its message.
+        // An error of any other class cannot be rebuilt from its message.
         if (isSelfContained() && thrown instanceof Failure && thrown.constructor === Failure)
           run.offerToForget(region, { failed: thrown.message });
         throw thrown;
@@ -111,7 +111,10 @@ export function scope<T>(body: () => Waiting<T>): Awaitable<T> {
   return new Awaitable({ start });
 }
 
-/** Runs code and retries it for as long as it fails with one of the given messages. Failed attempts are forgotten. */
+/**
+ * Runs code and retries it for as long as it fails with one of the given messages. Failed attempts are dropped from the
+ * history.
+ */
 export function retrying<T>(reasons: readonly string[], body: () => Waiting<T>): Awaitable<T> {
   const begin = bodyOf(body);
   const start = (run: Run) => {
@@ -122,7 +125,7 @@ export function retrying<T>(reasons: readonly string[], body: () => Waiting<T>):
       const retry = (thrown: unknown) => {
         if (!(thrown instanceof Error && reasons.includes(thrown.message))) return reject(thrown);
         if (!run.isBusy(region)) {
-          // The next attempt gets the same ids as the first, so the history reads the same without the failed ones.
+          // Reuse the ids of the first attempt, so that the history stays valid once failed attempts are removed.
           region.started = 0;
           if (run.generated === generated) run.offerToForget(region);
         }

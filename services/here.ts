@@ -40,7 +40,7 @@ export function effectsOf(what: string, access: Access, state: object, { self, i
   return { outcome: accessed(what, access, after, doing), after, deeds };
 }
 
-/** Returns a `Doing` that also calls `notice` for each effect. */
+/** Wraps a `Doing` so that `notice` is called on each `post` and `record`. */
 export function observed(doing: Doing, notice: () => void): Doing {
   const noticing =
     <Given>(deed: (given: Given) => void) =>

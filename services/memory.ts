@@ -1,4 +1,4 @@
-/** What the state of a process holds for its sequential code, and the steps that follow from that. */
+/** The part of a process's state that tracks its flows, and the pending steps derived from it. */
 import type { Address, Pending } from "synod";
 import type { Outcome } from "./outcome.ts";
 import type { Sending } from "./replay/awaitable.ts";
@@ -17,7 +17,7 @@ export interface Memory {
 /** A running flow. */
 export interface Root {
   readonly flow: string;
-  /** The text of its position. Absent if it waits for nothing. */
+  /** The encoded position. Absent if the flow is not waiting for anything. */
   readonly position?: string | undefined;
   /** The calls that have been sent, by id. */
   readonly calls: Readonly<Record<string, Progress>>;
@@ -29,16 +29,17 @@ export interface Root {
   /** Set once the flow has returned or thrown. */
   readonly hasEnded?: true;
   /**
-   * For a loop that has only read the state of its process in this iteration, the text of that state. If it ends that
-   * way, the next iteration waits for another state, so that a system in which nothing else happens has ended.
+   * The encoded state of the process, if this is a loop whose current iteration has only read that state. If the
+   * iteration ends without doing more, the next one waits for the state to change, so that an otherwise idle system
+   * reaches a terminal state.
    */
   readonly idleOn?: string | undefined;
 }
 
-/** How far a call has come. */
+/** The progress of a call. */
 export interface Progress {
   readonly connection: string;
-  /** Whether the callee has the request and lets it wait. */
+  /** Whether the callee has received the request and queued it. */
   readonly isQueued?: true;
   /** Whether the callee has started a flow that will send the answer. */
   readonly isBegun?: true;
@@ -49,21 +50,21 @@ export interface Progress {
 /** A connection that no code uses any more. Its name can be reused once its remaining messages have arrived. */
 export interface Lost {
   name: string;
-  /** A request that may or may not still arrive, unless `isQueued` says that it has. */
+  /** A request that may still arrive, or that has already arrived if `isQueued` is set. */
   late?: Sending;
   isQueued?: true;
   /** The final message to the peer, which is always delivered. */
   last?: Sending;
 }
 
-/** A running flow under its name. */
+/** A running flow and its name. */
 export interface Running {
   readonly key: string;
   readonly root: Root;
   readonly vertex: Vertex | undefined;
 }
 
-/** A pending step, with what it belongs to. */
+/** A pending step, with the flow or lost connection that it belongs to. */
 export type Step = { readonly pending: Pending } & (
   | { readonly kind: "wait"; readonly running: Running; readonly wait: Wait }
   | { readonly kind: "answer"; readonly running: Running }
@@ -106,7 +107,7 @@ export class Roots {
     return root;
   }
 
-  /** Stores a flow, or removes it if nothing is left for it to do. */
+  /** Stores a flow, or removes it if it has nothing left to do. */
   write(self: Memory, key: string, { position, ...fields }: Root): void {
     if (position !== undefined) self.flows[key] = `${encoded(fields)}\n${position}`;
     else if (fields.caller !== undefined) self.flows[key] = encoded(fields);
@@ -159,7 +160,7 @@ function answerOf(running: Running): Step[] {
 
 function stepsOfLost({ name: connection, late, isQueued, last }: Lost, place: number): Step[] {
   const steps: Step[] = [];
-  // The hang-up of a connection releases whatever its queued request holds, so nothing depends on that request.
+  // Hanging up releases whatever the connection's queued request holds, so nothing depends on that request.
   const isLate = !isQueued || last !== undefined;
   if (late) steps.push({ kind: "late", place, pending: { key: `late ${connection}`, connection, ...late, isLate } });
   if (last) steps.push({ kind: "last", place, pending: { key: `last ${connection}`, connection, ...last } });
@@ -198,8 +199,8 @@ export function movedTo(key: string, root: Root, vertex: Vertex, others: readonl
 }
 
 /**
- * Returns what remains of the connections of a flow when they break. `isBroken` selects them by the id of a dedicated
- * connection or of a call that has none. Unless `mayArrive` is set, their requests are gone.
+ * Returns the `Lost` entries for a flow's broken connections. `isBroken` receives the id of a dedicated connection, or
+ * the id of a call that does not use one. Outstanding requests are dropped unless `mayArrive` is set.
  */
 export function remainsOf({ root, vertex }: Running, isBroken: (id: string) => boolean, mayArrive: boolean): Lost[] {
   const remains = new Map<string, Lost>();

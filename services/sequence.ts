@@ -40,7 +40,7 @@ export type Codes = Readonly<Record<"flows" | "loops" | "once", Readonly<Record<
 
 export interface Settings {
   readonly codes: Codes;
-  /** How often a flow may get the same outcome again before it reaches the bound `retries`. */
+  /** The number of times that an outcome may repeat before the flow reaches the bound `retries`. */
   readonly maxRetries: number | undefined;
   doingOf(context: Context<Request>): Doing;
 }
@@ -96,7 +96,7 @@ export function sequenceOf(node: Node, settings: Settings): Node {
 
 const newRoot = (flow: string, caller?: Root["caller"]): Root => ({ flow, calls: {}, connections: {}, caller });
 
-/** Warns of a flow once for all the processes of a role. */
+/** Reports a warning about a flow, once per role rather than once per process. */
 const warn = (context: Context<Request>, flow: string, sentence: string) =>
   context.warn?.(`${context.self.replace(/ \d+$/, "")}: ${flow} ${sentence}`);
 
@@ -145,7 +145,7 @@ class Sequence {
   serve(self: Memory, flow: string, request: object, context: Delivery<Request>): void {
     const { from, call } = context;
     const values = Object.values(request).map((each) => (typeof each === "string" ? each : canonicalText(each)));
-    // A slash in a name would read as a branch.
+    // A slash in a name would be mistaken for a branch separator.
     const name = [...(call ? [from] : []), flow, ...values].join(" ").replaceAll("/", ":");
     const key = freeName((each) => each in self.flows, name);
     const caller = call && { to: from, connection: call.connection };
@@ -183,7 +183,7 @@ class Sequence {
     else this.receive(self, context, step.running, step.wait.id, answer as Outcome);
   }
 
-  /** Reacts to something other than an answer happening to a call. Changing nothing declines a fault. */
+  /** Handles an event on a call other than its answer. Leaving the state unchanged declines a fault. */
   notify(self: Memory, key: string, incident: Incident, context: Context<Request>): void {
     const step = this.stepAt(self, key, true);
     if (step.kind === "late") {
@@ -208,7 +208,10 @@ class Sequence {
     this.advance(self, context, { ...running, root: { ...root, connections } }, cutOf(wait.id));
   }
 
-  /** Generators that do not handle the failure were written for calls that wait until the callee has restarted. */
+  /**
+   * Returns whether a call fails when its callee crashes. A generator that does not handle the failure expects the call
+   * to wait until the callee has restarted.
+   */
   private failsWithCallee({ root, vertex }: Running, id: string): boolean {
     if (vertex === undefined || root.calls[id]?.isQueued) return false;
     return !vertex.isGenerator || this.roots.positionsOf(root.flow).handlesLoss(vertex, id);
@@ -235,7 +238,7 @@ class Sequence {
     this.beginAll(self, context, this.durable);
   }
 
-  /** Returns the position from which a durable flow goes on. It does not repeat the calls that it had abandoned. */
+  /** Returns the position from which a durable flow resumes. Calls that it had abandoned are not repeated. */
   private reopened(flow: string, crashed: Vertex): Vertex {
     const positions = this.roots.positionsOf(flow);
     const [abandoned] = crashed.abandoned;
@@ -282,12 +285,12 @@ class Sequence {
     const entry: Entry = [id, accessed(what, positions.accessOf(vertex, id), self, doing)];
     positions.rehearse(vertex, entry, text, (access: Access) => canonicalText(effectsOf(what, access, state, doing)));
     const { ended, ready } = positions.after(vertex, entry);
-    // An iteration of a single step needs no mark: it changes nothing, so it is no step.
+    // A single-step iteration needs no `idleOn`: it leaves the state unchanged, so it does not count as a step.
     isIdle &&= !(isFirst && ended) && ready.every(({ kind }) => kind === "here") && sameValue(ownState(), state);
     this.advance(self, context, running, entry, isIdle ? text : undefined);
   }
 
-  /** Gives a flow the outcome of something that it waits for, and restarts it if it is a loop that ends. */
+  /** Delivers the outcome of an awaited operation to a flow. If that ends a loop's iteration, restarts the loop. */
   private advance(
     self: Memory,
     context: Context<Request>,
@@ -300,7 +303,7 @@ class Sequence {
     const next = this.roots.positionsOf(flow).after(vertex as Vertex, entry);
     const moved = this.moveTo(self, context, key, { ...root, calls, idleOn }, next);
     if (root.hasEnded || !moved.hasEnded || !(flow in this.codes.loops)) return;
-    // Code that the finished iteration has left running gives up its name.
+    // Rename any code that the finished iteration left running, so that the next iteration can use the name.
     delete self.flows[key];
     this.roots.write(
       self,
@@ -339,14 +342,17 @@ class Sequence {
     }
   }
 
-  /** Gives a flow a number of its own when it first generates an id. */
+  /** Assigns a serial number to a flow when it first generates an id. */
   private withSerial(self: Memory, flow: string, vertex: Vertex): Vertex {
     if (!vertex.usesIds || vertex.history.some(([id]) => id === SERIAL)) return vertex;
     self["flows with ids"] += 1;
     return this.roots.positionsOf(flow).after(vertex, [SERIAL, { ok: self["flows with ids"] }]);
   }
 
-  /** Warns of an error that nobody sees. A `Failure` that the code throws itself, or that restarts a loop, is none. */
+  /**
+   * Warns about an uncaught error in a flow that has no caller. There is no warning for a `Failure` that the code
+   * throws itself, or for one that restarts a loop.
+   */
   private warnOfFailure(context: Context<Request>, flow: string, { ended, history, hasThrownError }: Vertex): void {
     if (ended === undefined || !("failed" in ended)) return;
     const { failed } = ended;

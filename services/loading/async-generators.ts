@@ -1,6 +1,6 @@
 /**
- * Async generators as ECMAScript specifies them. The bundler turns each into a generator and adds helpers that run it,
- * but those take other numbers of microtasks than Node.js. These helpers have the same interface and replace them.
+ * Async generators as ECMAScript specifies them. The bundler turns each into a generator and adds helpers to run it,
+ * but those take a different number of microtasks than Node.js does. These replacements have the same interface.
  */
 import { ReplayedPromise } from "../replay/promise.ts";
 
@@ -60,7 +60,7 @@ class ReplayedGenerator {
     return promise;
   }
 
-  /** Starts on the oldest request, unless one is in progress. */
+  /** Starts the oldest request, unless one is in progress. */
   #serve(): void {
     const [request] = this.#requests;
     if (request === undefined || this.#state === "running") return;
@@ -104,7 +104,7 @@ class ReplayedGenerator {
     else awaited(value, (how, item) => (how === "throw" ? this.#resume(how, item) : this.#yield(item)));
   };
 
-  /** Passes a request on to the iterator of `yield*`. */
+  /** Forwards a request to the iterator of `yield*`. */
   readonly #forward: Resume = (method, given) => {
     const receive: Resume = (how, result) => {
       if (how === "throw") return this.#resume(how, result);
@@ -120,7 +120,7 @@ class ReplayedGenerator {
   };
 }
 
-/** Returns the async iterator of something that may only be iterable. */
+/** Returns an async iterator for an async or sync iterable. */
 function asyncIteratorOf(iterable: AsyncIterable<unknown> | Iterable<unknown>): object {
   if (Symbol.asyncIterator in Object(iterable)) return (iterable as AsyncIterable<unknown>)[Symbol.asyncIterator]();
   const iterator = (iterable as Iterable<unknown>)[Symbol.iterator]();
@@ -143,7 +143,7 @@ function asyncIteratorOf(iterable: AsyncIterable<unknown> | Iterable<unknown>): 
   };
 }
 
-/** The replacements, under the names of the bundler's helpers. */
+/** The replacements, keyed by the names of the bundler's helpers. */
 export const HELPERS = {
   __await: Await,
   __forAwait: asyncIteratorOf,

@@ -1,4 +1,4 @@
-/** Bundles a module and all that it imports into one function, in which `async` functions are generators. */
+/** Bundles a module and all its imports into one function, in which `async` functions become generators. */
 import { createRequire, SourceMap } from "node:module";
 import { dirname, resolve } from "node:path";
 import { compileFunction } from "node:vm";
@@ -12,17 +12,20 @@ export interface Bundle extends Mapped {
   evaluate(globals: Readonly<Record<string, unknown>>): void;
   /** The paths of the bundled files. */
   readonly files: readonly string[];
-  /** The modules that were left out and that some file imports. Files have absolute paths. */
+  /** The modules that are imported but not bundled. Files are listed by absolute path. */
   readonly externals: readonly string[];
 }
 
 export const SYNOD = /^synod(?:\/|$)/;
 
-/** Returns the name of a package as it is, and a relative path as an absolute one. */
+/** Returns a package name unchanged, and resolves a relative path to an absolute one. */
 export const moduleAt = (folder: string, specifier: string): string =>
   specifier.startsWith(".") ? resolve(folder, specifier) : specifier;
 
-/** The syntax that would use native promises, or that gives an error no name by which it could be examined. */
+/**
+ * Syntax that the bundler must transform, because it uses native promises or catches an error without binding it to a
+ * variable that can be examined.
+ */
 const UNSUPPORTED = [
   "async-await",
   "async-generator",

@@ -1,6 +1,6 @@
 /**
- * The exports of a loaded module, as the model sees them. A model takes them once, but each replay has its own instance
- * of the module, so they are forwarded to the instance of the replay that uses them.
+ * The exports of a loaded module, as the model sees them. A model reads them once, but each replay has its own instance
+ * of the module, so each use is forwarded to the instance of the running replay.
  */
 import { types } from "node:util";
 import { SynodError } from "synod";
@@ -9,8 +9,8 @@ import { whereIn } from "../replay/stack.ts";
 type Callable = (...given: unknown[]) => unknown;
 
 /**
- * Returns a stand-in for a part of a module. `sample` is that part in some instance, and `resolve` returns it and its
- * owner in the instance of the running replay, or undefined if there is none.
+ * Returns a proxy for a part of a module. `sample` is that part in an arbitrary instance. `resolve` returns the part
+ * and its owner in the instance of the running replay, or undefined if no replay is running.
  */
 export function forwarded(
   name: string,
@@ -36,7 +36,7 @@ export function forwarded(
       return owner === undefined ? undefined : [Reflect.get(owner as object, key), owner];
     });
   };
-  // A frozen target would forbid returning anything but its own members.
+  // A proxy for a frozen target could return only the target's own members.
   const target = typeof sample === "function" ? sample.bind(undefined) : { ...(sample as object) };
   return new Proxy(target, {
     apply(_, __, given) {

@@ -1,5 +1,6 @@
 /**
- * Edits a bundle so that it calls the functions in `Probes`. No edit moves a line, so the source map stays valid.
+ * Instruments a bundle with calls to the functions in `Probes`. Line numbers are preserved, so the source map stays
+ * valid.
  */
 import { createRequire } from "node:module";
 import type * as Babel from "@babel/parser";
@@ -10,14 +11,14 @@ import { HELPERS } from "./async-generators.ts";
 /** A variable that exists before any flow does. */
 export type Variable = readonly [name: string, place: string, read: () => unknown];
 
-/** What a bundle finds in `$probes`. */
+/** The object that a bundle accesses as `$probes`. */
 export interface Probes {
   readonly helpers: typeof HELPERS;
-  /** Sees every error that a `catch` clause receives. */
+  /** Called with every error that a `catch` clause receives. */
   caught(thrown: unknown): void;
   /** Receives the variables of each scope of the user's code. It is set only while the bundle is being imported. */
   variables?: ((variables: readonly Variable[]) => void) | undefined;
-  /** Receives each object that has private fields. It too is set only during the import. */
+  /** Receives each object that has private fields. It is also set only during the import. */
   privateFields?: ((owner: object, read: () => unknown[]) => void) | undefined;
 }
 
@@ -54,7 +55,7 @@ function forErrors(node: Node): Insertion[] {
   return [[startOf(node.body), `$probes.caught(${node.param.name});`]];
 }
 
-/** Returns the arguments of a node that calls the named function, and otherwise none. */
+/** Returns the arguments if the node is a call to the named function, and an empty array otherwise. */
 const argumentsOf = (node: Node | undefined, name: string) =>
   node?.type === "CallExpression" && node.callee.type === "Identifier" && node.callee.name === name
     ? node.arguments
@@ -75,7 +76,7 @@ function forHelpers(node: Node): Insertion[] {
   if (iterator?.init && argumentsOf(iterator.init, "__forAwait").length > 0)
     for (const { name } of others.flatMap(({ id }) => declaredBy(id)))
       insertions.push([iterator.start, `${name} = void 0, `]);
-  // Node.js would take a replaced module for CommonJS, and ignore its default export.
+  // In Node.js mode, a replaced module would be treated as CommonJS, and its default export ignored.
   const [imported, isNodeMode] = argumentsOf(node, "__toESM");
   if (isNodeMode && argumentsOf(imported, "require").length > 0) insertions.push([isNodeMode.end, " && 0"]);
   const [, , generator] = argumentsOf(node, "__asyncGenerator");
@@ -138,7 +139,10 @@ function declaredBy(node: Node | null | undefined): Identifier[] {
   }
 }
 
-/** Only a class can read its private fields, so it gets one more whose initializer passes on a way to read them. */
+/**
+ * Private fields are readable only inside their class, so this adds a field whose initializer passes a reader function
+ * to the probe.
+ */
 function forPrivateFields(node: Node): Insertion[] {
   if (node.type !== "ClassBody") return [];
   return [true, false].flatMap((isStatic): Insertion[] => {

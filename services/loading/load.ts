@@ -1,4 +1,4 @@
-/** Loads code that does not know Synod, so that its `async` functions can be flows. */
+/** Loads code that was written without Synod, so that its `async` functions can run as flows. */
 import { channel } from "node:diagnostics_channel";
 import { createRequire, isBuiltin } from "node:module";
 import { basename, dirname, isAbsolute, resolve as resolvePath } from "node:path";
@@ -18,8 +18,8 @@ import { globalObjectOf, type Platform, platformOf } from "./platform.ts";
 import { Variables } from "./variables.ts";
 
 /**
- * Returns the exports of a module, as in `load<typeof Flows>("./flows.js")`. A relative path starts at the calling
- * file. Only flows can call the exports, and each gets its own copy of the module and its imports.
+ * Returns the exports of a module, as in `load<typeof Flows>("./flows.js")`. A relative path is resolved from the
+ * calling file. Only flows can call the exports, and each flow gets its own copy of the module and its imports.
  */
 export function load<Module extends object>(location: URL | string, options: LoadOptions = {}): Module {
   const module = new LoadedModule(pathOf(location, callerOf(load)), validOptions(options));
@@ -51,10 +51,10 @@ const synodForFlows = new Proxy(SYNOD_EXPORTS, {
       : refuse(`imports ${name} from Synod`, "Define processes and properties in the file that calls `load`."),
 });
 
-/** Tells `synod check --watch` which files have been read. */
+/** Reports the files that have been read to `synod check --watch`. */
 const loadedFiles = channel("synod:loaded files");
 
-/** The names that a bundle gets besides those of the platform. */
+/** The globals that a bundle gets in addition to those of the platform. */
 const OWN_GLOBALS = [
   ...["module", "exports", "require", "__filename", "__dirname", "$importMeta"],
   ...["globalThis", "global", "$probes"],
@@ -150,7 +150,7 @@ class LoadedModule {
       global,
       $probes,
     };
-    // The import has an event loop of its own, so that its callbacks have run before any flow uses the module.
+    // The import runs on its own event loop, so that its callbacks finish before any flow uses the module.
     new EventLoop(this.name, instances).turn(() => this.bundle.evaluate(globals));
     $probes.variables = undefined;
     $probes.privateFields = undefined;
@@ -169,7 +169,7 @@ class LoadedModule {
   }
 }
 
-/** Lets no `catch` clause hide a refusal or a mistake in the model. */
+/** Prevents a `catch` clause from hiding a forbidden operation or a mistake in the model. */
 function caught(thrown: unknown): void {
   const loop = runningLoop();
   if (loop === undefined && thrown instanceof SynodError) throw thrown;

@@ -2,13 +2,16 @@
 import { SynodError } from "synod";
 
 export interface LoadOptions {
-  /** The exports to use in place of a package, or of a file whose path is given relative to the loaded module. */
+  /** The exports to use in place of a package or a file. File paths are relative to the loaded module. */
   readonly replace?: Readonly<Record<string, object>>;
   /** The module variables that flows may change. Each flow sees only its own changes. */
   readonly perFlow?: readonly string[];
-  /** The time at which the clock stands still. Without this option, reading the clock is an error. */
+  /** The time at which the clock is frozen. Without this option, reading the clock is an error. */
   readonly now?: Date | string | number;
-  /** Lets `Math.random` return arbitrary values, of which the search tries only one. Otherwise it is an error. */
+  /**
+   * Lets `Math.random` return an arbitrary value, and the search tries only that value. Without this option, calling it
+   * is an error.
+   */
   readonly random?: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The globals and built-in modules that loaded code sees. Whatever a replay could not repeat is either modelled or
- * refused. This guards against oversights; it is not a security boundary.
+ * The globals and built-in modules that loaded code sees. Anything that a replay could not reproduce is either modeled
+ * or forbidden. This guards against oversights; it is not a security boundary.
  */
 import { createRequire } from "node:module";
 import { types } from "node:util";
@@ -12,7 +12,7 @@ import { idSources, randomNumber } from "./random.ts";
 import { nextTick, queueMicrotask, timeoutSignal, timerPromises, timers } from "./timers.ts";
 import { weakCollections } from "./variables.ts";
 
-/** What the user has allowed: a clock that stands still, and arbitrary random numbers. */
+/** What the user has allowed: a frozen clock, and arbitrary random numbers. */
 export interface Fixed {
   readonly now?: number | undefined;
   readonly random: boolean;
@@ -25,7 +25,7 @@ const HINTS = {
   clock: "If no decision depends on elapsed time, give `load` a fixed `now`. Otherwise get the time from a call.",
 };
 
-/** Returns a stand-in for an object or function, which refuses to be called, as do all the functions in it. */
+/** Returns a proxy for an object or function. Calling it, or any function in it, is an error. */
 function refused(name: string, real: unknown, hint = HINTS.io, allowed: Members = {}): unknown {
   if (Object(real) !== real || Array.isArray(real)) return real;
   const stop = () => refuse(`uses ${name}`, hint);
@@ -37,7 +37,7 @@ function refused(name: string, real: unknown, hint = HINTS.io, allowed: Members 
       const member: unknown = Reflect.get(target, key);
       const { writable, configurable = true } = Object.getOwnPropertyDescriptor(target, key) ?? {};
       const isInherent = typeof key === "symbol" || key === "prototype" || key in Object.prototype;
-      // A proxy must report a constant property as it is.
+      // A proxy must return the real value of a non-writable, non-configurable property.
       return isInherent || !(writable || configurable) ? member : refused(`${name}.${key}`, member, hint);
     },
     getOwnPropertyDescriptor: (target, key) => Object.getOwnPropertyDescriptor(target, key),
@@ -53,7 +53,7 @@ function withMembers<T extends object>(real: T, members: Members, handler: Proxy
 const pick = (real: object, names: readonly string[]) =>
   Object.fromEntries(names.map((name) => [name, Reflect.get(real, name)]));
 
-/** Stands in for the class of `node:async_hooks`. */
+/** Replaces the class of the same name in `node:async_hooks`. */
 class AsyncLocalStorage {
   getStore(): unknown {
     return runningLoop()?.context.get(this);
@@ -73,7 +73,7 @@ class AsyncLocalStorage {
   }
 }
 
-/** Stands in for the function of `node:util`, whose promises are native. */
+/** Replaces `promisify` of `node:util`, which returns native promises. */
 const promisify = Object.assign(
   (original: (...given: unknown[]) => void): unknown =>
     (types.isProxy(original) ? undefined : Reflect.get(original, promisify.custom)) ??
@@ -101,7 +101,7 @@ function environment(): object {
   );
 }
 
-/** Code runs many times, so its output would be useless. */
+/** Loaded code is replayed many times, so its output would be useless. */
 const silentConsole = new Proxy({}, { get: () => () => undefined });
 const silentStream = { write: () => true, isTTY: false };
 
@@ -184,7 +184,7 @@ export function platformOf({ now, random }: Fixed): Platform {
 /** Returns the global object for one instance of a bundle, and the object that holds what user code adds to it. */
 export function globalObjectOf({ globals }: Platform): { readonly global: object; readonly added: object } {
   const added = {};
-  // Packages keep registries there, which flows may change as they may change the packages' variables.
+  // Packages keep registries on the global object. Flows may change them, like any other package variable.
   const ofPackages = {};
   const ownerOf = (key: PropertyKey) =>
     [added, ofPackages, globals].find((each) => Object.hasOwn(each, key)) ?? globalThis;

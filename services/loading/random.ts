@@ -21,13 +21,13 @@ function getRandomValues<View extends ArrayBufferView>(view: View): View {
   return view;
 }
 
-/** The functions that programs generate ids and tokens with, in `node:crypto` and in the global `crypto`. */
+/** The functions of `node:crypto` and the global `crypto` that applications use to generate ids and tokens. */
 export const idSources = { randomBytes, randomUUID, getRandomValues, randomFillSync: getRandomValues };
 
 /** The number of bytes in a random number. */
 const PRECISION = 6;
 
-/** Stands in for `Math.random`. Code may decide something by its result, so the user has to allow it. */
+/** Stands in for `Math.random`. Code may branch on its result, so the user has to opt in. */
 export function randomNumber(isAllowed: boolean): number {
   if (!isAllowed)
     refuse(

@@ -6,7 +6,7 @@ import { currentRun, type Operation } from "../replay/run.ts";
 
 type Callback = (...given: unknown[]) => void;
 
-/** What `setTimeout` and its relatives return. */
+/** The handle that `setTimeout`, `setInterval` and `setImmediate` return. */
 class Timer {
   #id: string | undefined;
   readonly #start: () => string;
@@ -39,7 +39,7 @@ class Timer {
   hasRef = () => true;
 }
 
-/** Node.js treats any delay outside this range as 1. */
+/** Node.js treats any delay below 1 or above this value as 1. */
 const MAX_DELAY = 2 ** 31 - 1;
 
 function after(delay: unknown): Operation {

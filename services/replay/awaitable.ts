@@ -19,7 +19,7 @@ export interface Part<T> {
   [Symbol.iterator](): Flow<T>;
 }
 
-/** What a function returns if it waits: a promise, a generator or a single operation. */
+/** The return value of a function that waits: a promise, a generator or a single operation. */
 export type Waiting<T> = Part<T> | PromiseLike<T>;
 
 export interface Sending {
@@ -30,12 +30,12 @@ export interface Sending {
 /** An operation in progress. */
 interface Started<T> {
   readonly promise: ReplayedPromise<T>;
-  /** The id under which the replay knows it, unless it consists of other operations. */
+  /** The operation's id in the replay. Absent if it is composed of other operations. */
   readonly id?: string;
 }
 
 export interface Recipe<T> {
-  /** Starts the operation. `stack` tells where it was created, and `isLazy` whether that was in a generator. */
+  /** Starts the operation. `stack` is where it was created, and `isLazy` is true if that was in a generator. */
   start(run: Run, stack: Stack | undefined, isLazy: boolean): Started<T>;
   /** Set if the operation is a call. */
   readonly call?: Sending;
@@ -47,8 +47,8 @@ export interface Recipe<T> {
 const unawaited = new Set<Awaitable<unknown>>();
 
 /**
- * An operation that produces a `T`. In `async` code it starts when it is created, as a call of an `async` function
- * does. Anywhere else it only describes the work, which starts at each `yield*`.
+ * An operation that produces a `T`. In `async` code it starts as soon as it is created, like a call to an `async`
+ * function. Anywhere else it only describes the work, which starts at each `yield*`.
  */
 export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
   readonly #recipe: Recipe<T>;
@@ -62,7 +62,7 @@ export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
     this.#stack = loop instanceof Run ? loop.stack() : undefined;
     this.#isEager = loop !== undefined && !loop.isInGenerator;
     settled(recipe.parts ?? []);
-    // While a module is being imported, this is refused.
+    // Starting an operation is an error while a module is being imported.
     if (this.#isEager) this.#start();
     else unawaited.add(this);
   }
@@ -79,7 +79,7 @@ export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
     return operation.#isEager ? operation[PROMISE]() : operation.#start();
   }
 
-  /** Takes back an operation that has not ended, so that it never happens. Returns its request if it is a call. */
+  /** Cancels an unfinished operation, so that it never happens. Returns its request if it is a call. */
   static withdraw(operation: unknown): Sending | undefined {
     if (!(operation instanceof Awaitable)) return undefined;
     unawaited.delete(operation);
@@ -142,7 +142,7 @@ export function isGenerator(value: unknown): value is Part<unknown> {
   return Object.prototype.toString.call((value as Part<unknown>)[Symbol.iterator]()) === "[object Generator]";
 }
 
-/** Starts whatever a function that waits has returned, and returns its promise. */
+/** Starts a promise, generator or operation, and returns the promise of its result. */
 export function promiseOf<T>(run: Run, waiting: Waiting<T>): ReplayedPromise<T> {
   if (waiting instanceof Awaitable) return Awaitable.awaited(waiting);
   if (isGenerator(waiting)) return driven(run, waiting[Symbol.iterator]() as Flow<T>);
@@ -172,7 +172,7 @@ function driven<T>(run: Run, flow: Flow<T>): ReplayedPromise<T> {
   const { promise, resolve, reject } = ReplayedPromise.withResolvers<T>();
   const step = (resume: () => IteratorResult<unknown, T>) => {
     try {
-      // An enclosing generator may have operations of its own that it is about to start.
+      // An enclosing generator may have created operations that it has yet to start.
       const enclosing = [...unawaited];
       unawaited.clear();
       const { done, value } = run.inMode(true, resume);

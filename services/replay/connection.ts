@@ -1,4 +1,4 @@
-/** Calls, and the dedicated connections that transactions make them on. */
+/** Calls, and the dedicated connections that transactions use for them. */
 
 import { canonicalText } from "synod";
 import { CONNECTION_LOST, copied, Failure } from "../outcome.ts";
@@ -7,7 +7,7 @@ import { ReplayedPromise } from "./promise.ts";
 import type { Connection, Run } from "./run.ts";
 import type { Stack } from "./stack.ts";
 
-/** The key of the connection that calls use if they are given none. */
+/** The context key of the connection that calls use by default. */
 export const DEFAULT_CONNECTION = {};
 
 /** Creates a call, on a dedicated connection if one is given. `origin` is the stack trace of a call made by Synod. */
@@ -26,7 +26,7 @@ export function callOf<T>(call: Sending, dedicated?: Connection, origin?: Stack)
   return new Awaitable({ start, call });
 }
 
-/** Returns the request as it is now, since the code may change it later. Throws SYN012 if it is not plain data. */
+/** Copies the request, since the code may change it later. Throws SYN012 if it is not plain data. */
 function plainCopy(run: Run, { message }: Sending): Sending["message"] {
   try {
     canonicalText(message, { up: null, key: `${run.what}: request ${message.type}`, depth: 0 });

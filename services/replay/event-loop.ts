@@ -6,10 +6,10 @@ import { SynodError } from "synod";
 import { explained } from "../outcome.ts";
 import { startsInPackage, whereIn, withSourceStack } from "./stack.ts";
 
-/** Values that follow code across `await`, as those of an `AsyncLocalStorage` do. */
+/** Values that propagate across `await`, like those of an `AsyncLocalStorage`. */
 export type Context = ReadonlyMap<object, unknown>;
 
-/** Something that each replay has its own copy of, namely a loaded module. */
+/** A replay's own copy of a loaded module. */
 export interface Instance {
   /** Whether a second replay may use the same instance. */
   readonly isReusable: boolean;
@@ -20,9 +20,9 @@ export interface Instance {
 /** The maximum number of callbacks between two events. Code that needs more is assumed not to terminate. */
 const MAX_JOBS = 100_000;
 
-/** The errors of JavaScript itself that usually mean that a stand-in is incomplete. */
+/** Built-in error messages that usually indicate an incomplete stand-in. */
 const MISSING = /is not (?:a function|defined|a constructor)/;
-/** Those that may mean that a stand-in returns the wrong thing, but may also be the service's way to fail. */
+/** Built-in error messages that may indicate a wrong result from a stand-in, or may be how the service fails. */
 const SUSPICIOUS = /^Cannot (?:read|set|destructure) propert|is not iterable/;
 
 let running: EventLoop | undefined;
@@ -36,7 +36,7 @@ export class EventLoop {
   readonly unhandled = new Map<object, unknown>();
   /** Likely mistakes in the model. */
   readonly warnings = new Set<string>();
-  /** Set while a generator is running. Its operations start at `yield*`, and all others when they are created. */
+  /** Set while a generator is running. Its operations start at `yield*`; all others start when they are created. */
   isInGenerator = false;
   private readonly ticks: (() => void)[] = [];
   private readonly microtasks: (() => void)[] = [];
@@ -86,7 +86,7 @@ export class EventLoop {
     this.ticks.push(job);
   }
 
-  /** Handles an event, and then runs all the callbacks that it causes, in the order of Node.js. */
+  /** Handles an event, and then runs all the resulting callbacks in the same order as Node.js. */
   turn(event: () => void): void {
     try {
       withLoop(this, () => {
@@ -120,7 +120,7 @@ export class EventLoop {
     });
   }
 
-  /** Ends the search with an error. It is remembered, so user code gains nothing by catching or wrapping it. */
+  /** Aborts the search with an error. The error is stored, so user code cannot hide it by catching or wrapping it. */
   abort(thrown: unknown): never {
     this.fatal ??= { thrown };
     throw this.fatal.thrown;
@@ -170,7 +170,7 @@ export function currentLoop(): EventLoop {
   });
 }
 
-/** Ends the search because of something that the running code does. */
+/** Aborts the search because the running code did something that is not allowed. */
 export function refuse(deed: string, hint: string): never {
   return (running ?? new EventLoop("loaded code")).refuse(deed, hint);
 }

@@ -3,22 +3,22 @@ import { canonicalText } from "synod";
 import type { Outcome } from "../outcome.ts";
 
 /**
- * The outcome of one thing that a flow has waited for. Ids count what the code has started, and `2.1` is the second
- * thing started inside the third. `isCut` is set if the connection of a call broke.
+ * The outcome of one awaited operation. Ids number the operations in the order in which they start, so `2.1` is the
+ * second operation started inside the third. `isCut` is set if the connection of a call broke.
  */
 export type Entry = readonly [id: string, outcome: Outcome & { readonly isCut?: true }];
 
 /** The entries in the order in which they happened. */
 export type History = readonly Entry[];
 
-/** The id of the entry that holds the number from which a flow derives its generated ids. */
+/** The id of the entry that holds a flow's serial number, from which its generated ids are derived. */
 export const SERIAL = "serial";
 
 export const isInside = (id: string, outer: string): boolean => id.startsWith(`${outer}.`);
 
 /**
- * Encodes plain data so that equal values have equal strings. A string is much cheaper to copy, compare and audit
- * than a tree of objects. An array's first item tells what kind of value it stands for.
+ * Encodes plain data so that equal values have equal strings. A string is much cheaper to copy, compare and audit than
+ * a tree of objects. The first element of an encoded array is a type tag.
  */
 export function encoded(value: unknown): string {
   return JSON.stringify(tagged(value));

@@ -1,4 +1,4 @@
-/** Where a flow stands after a history: what it waits for, and how it has ended. */
+/** The position of a flow after a history: its open operations, and its outcome if it has ended. */
 import { promiseHooks } from "node:v8";
 import { canonicalText, SynodError } from "synod";
 import { Failure, type Outcome } from "../outcome.ts";
@@ -24,17 +24,17 @@ export interface Step {
 }
 
 export interface Position {
-  /** Everything that is open, oldest first. */
+  /** The open operations, oldest first. */
   readonly waits: readonly Wait[];
   readonly connections: readonly Connection[];
   /** Set once the flow has returned or thrown. Code that it started may still be running. */
   readonly ended: Outcome | undefined;
   /** Whether it threw something other than a `Failure`. */
   readonly hasThrownError: boolean;
-  /** Equal for two positions if the flow does the same next. */
+  /** Two positions have the same signature if the flow's next operations are the same. */
   readonly signature: string;
   readonly forgettable: readonly Forgettable[];
-  /** The open calls that nothing waits for any more. */
+  /** The open calls that are no longer awaited. */
   readonly abandoned: ReadonlySet<string>;
   /** Whether the flow is a generator. */
   readonly isGenerator: boolean;
@@ -48,7 +48,7 @@ export interface ReplayOptions {
   readonly capturesStacks?: boolean;
 }
 
-/** Runs a flow from its start, and gives it the steps one at a time. */
+/** Runs a flow from the start, and delivers the steps to it one at a time. */
 export function replay({ self, what, start }: Beginning, steps: readonly Step[], options: ReplayOptions): Position {
   const run = new Run(what, { ...options, self, history: steps.map(({ entry }) => entry) });
   let ended: Outcome | undefined;
@@ -95,7 +95,7 @@ export function replay({ self, what, start }: Beginning, steps: readonly Step[],
   };
 }
 
-/** Returns whether an exception is a programming error or a failed assertion, and not a way to refuse a request. */
+/** Returns whether an exception is a programming error or a failed assertion, rather than a rejected request. */
 function isMistake(thrown: unknown): boolean {
   const kinds: readonly unknown[] = [TypeError, ReferenceError, RangeError, SyntaxError];
   return thrown instanceof Error && (kinds.includes(thrown.constructor) || thrown.name === "AssertionError");
@@ -107,7 +107,7 @@ function signatureOf(waits: readonly Wait[], connections: readonly Connection[],
   return canonicalText([new Set(open), new Set(connections.map(({ id }) => id)), result]);
 }
 
-/** Runs a replay, and ends the search if its code creates a native promise, even one that it never awaits. */
+/** Runs a replay, and aborts the search if its code creates a native promise, even one that it never awaits. */
 export function withoutNativePromises<T>(run: () => T): T {
   const stop = promiseHooks.onInit(() => {
     const loop = runningLoop();

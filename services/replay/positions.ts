@@ -1,10 +1,10 @@
 /**
- * The graph of a flow's positions, built as the search asks for it. Each position is replayed when it is first seen,
- * however many states it occurs in.
+ * The graph of a flow's positions, built on demand during the search. Each position is replayed when it is first seen,
+ * no matter how many states it occurs in.
  *
- * A replay skips some code: the callbacks of `here`, finished scopes, and failed attempts. That is wrong if this code
- * assigns to an outer variable. So a position keeps its twins, which are the histories that lead to it with nothing
- * skipped, and every step from the position must have the same result for its twins.
+ * A replay skips some code: the callbacks of `here`, finished scopes, and failed attempts. That is unsound if the
+ * skipped code assigns to an outer variable. To detect this, a position keeps its twins: the histories that lead to it
+ * with nothing skipped. Every step from the position must have the same result for its twins.
  */
 import { SynodError, withShiftedClocks } from "synod";
 import { CONNECTION_LOST } from "../outcome.ts";
@@ -14,16 +14,16 @@ import { type Beginning, type Position, replay, type Step, withoutNativePromises
 import { type Access, type Forgettable, notRepeatable, type Wait } from "./run.ts";
 import { relevantStack } from "./stack.ts";
 
-/** The maximum number of positions and rehearsed states that a flow remembers. It starts afresh after that. */
+/** The maximum number of positions and rehearsed states that are cached per flow. Beyond it, the cache is cleared. */
 const MAX_REMEMBERED = 100_000;
-/** A position takes another twin while the number of its twins, times the weight of the new one, is below this. */
+/** A position accepts a new twin only if its twin count times the weight of the new twin is below this budget. */
 const TWIN_BUDGET = 128;
-/** What skipped code adds to the weight of a twin. A `here` has a twin for each state, so it weighs more. */
+/** The weight that skipped code adds to a twin. A `here` has one twin per state, so it weighs more. */
 const WEIGHTS = { region: 1, here: 16 };
-/** The maximum number of replays spent on showing that the timers left by a flow do nothing. */
+/** The maximum number of replays used to show that the timers left by a finished flow have no effect. */
 const MAX_TIMER_PROBES = 32;
 
-/** The maximum number of results with which a failing flow is followed through its `finally` blocks. */
+/** The maximum number of results delivered to a failing flow in order to run its `finally` blocks. */
 const MAX_CLEANUPS = 10;
 
 const DEPENDS_ON_ORDER =
@@ -32,7 +32,7 @@ const DEPENDS_ON_ORDER =
 /** The entry for a call whose connection breaks. */
 export const cutOf = (id: string): Entry => [id, { failed: CONNECTION_LOST, isCut: true }];
 
-/** What distinguishes the runs of one flow. */
+/** The inputs that distinguish one run of a flow from another. */
 export interface Origin {
   readonly self: string;
   readonly index: number;
@@ -40,15 +40,15 @@ export interface Origin {
 }
 
 export interface Vertex extends Position {
-  /** The origin and the history, as a state stores them. */
+  /** The encoded origin and history, as stored in a state. */
   readonly text: string;
   readonly origin: Origin;
   readonly history: History;
-  /** The waits that can end next. */
+  /** The operations that can complete next. */
   readonly ready: readonly Wait[];
   readonly edges: Map<string, { readonly entry: Entry; readonly to: Vertex }>;
   readonly twins: Twin[];
-  /** The callbacks of `here` that have been rehearsed, each with the state that it had. */
+  /** The callbacks of `here` that have been rehearsed, each paired with the state that it ran on. */
   readonly rehearsed: Set<string>;
 }
 
@@ -61,7 +61,7 @@ const stepsOf = (history: History): Step[] => history.map((entry) => ({ entry })
 
 export class Positions {
   private readonly beginningOf: (origin: Origin) => Beginning;
-  /** Whether the flow may create native promises that it does not wait for, as generators always could. */
+  /** Whether the flow may create native promises that it does not await. Generators have always been allowed to. */
   private readonly isLenient: boolean;
   private readonly vertices = new Map<string, Vertex>();
   private remembered = 0;
@@ -113,7 +113,7 @@ export class Positions {
 
   /**
    * Checks that skipping a callback of `here` changes nothing. `effectOf` runs a callback on a copy of the state that
-   * `state` describes, and returns a string that stands for all that it did.
+   * `state` encodes, and returns a string that encodes all its effects.
    */
   rehearse(from: Vertex, entry: Entry, state: string, effectOf: (access: Access) => string): void {
     const [id] = entry;
@@ -138,7 +138,10 @@ export class Positions {
     return wait.access;
   }
 
-  /** Returns whether a flow survives a lost connection. Its next calls succeed, in case they only clean up. */
+  /**
+   * Returns whether a flow survives a lost connection. Its later calls are assumed to succeed, since they may only be
+   * cleanup.
+   */
   handlesLoss(vertex: Vertex, id: string): boolean {
     const history = [...vertex.history, cutOf(id)];
     for (let cleanups = 0; cleanups < MAX_CLEANUPS && vertex.ended === undefined; cleanups++) {
@@ -151,7 +154,7 @@ export class Positions {
     return true;
   }
 
-  /** Returns the position from which a durable flow goes on after a crash. Its open transactions start again. */
+  /** Returns the position from which a durable flow resumes after a crash. Its open transactions restart. */
   reopened({ origin, history, connections }: Vertex): Vertex {
     const kept: Entry[] = [];
     for (const entry of history) {
@@ -179,15 +182,15 @@ export class Positions {
     if (position.ended === undefined && position.waits.length === 0) throw stuck(what);
     const waits = this.isFinished(origin, history, position, { left: MAX_TIMER_PROBES }) ? [] : position.waits;
     const ready = readyAmong(waits);
-    // Code that leaves a promise without a handler does not expect it to fail, and gets no such fault by default.
+    // Code that attaches no rejection handler does not expect the call to fail, so by default it does not.
     const abandoned = [...position.abandoned].filter((id) => this.tried(origin, [...history, cutOf(id)]));
     const links = { edges: new Map(), twins: [], rehearsed: new Set<string>() };
     return { ...position, text, origin, history, ready, abandoned: new Set(abandoned), ...links };
   }
 
   /**
-   * The second replay sees other clocks, another order of keys, and whatever the first one has left in the variables
-   * of its modules.
+   * Replays a history twice to detect nondeterminism. The second replay sees shifted clocks, keys in reverse order, and
+   * whatever the first one left in module variables.
    */
   private replayedTwice(origin: Origin, history: History): Position {
     this.instances = new Map();
@@ -208,7 +211,7 @@ export class Positions {
     return replay(this.beginningOf(origin), steps, { instances: this.instances });
   }
 
-  /** Replays a history that the search has not reached, and whose errors therefore do not count. */
+  /** Replays a history that the search has not reached, so its errors are ignored. */
   private tried(origin: Origin, history: History): Position | undefined {
     try {
       return this.replayed(origin, stepsOf(history));
@@ -217,7 +220,7 @@ export class Positions {
     }
   }
 
-  /** Returns whether a flow has ended and left at most timers that do nothing, such as that of a won race. */
+  /** Returns whether a flow has ended and left nothing but timers with no effect, such as one that lost a race. */
   private isFinished(origin: Origin, history: History, at: Position | undefined, probes: { left: number }): boolean {
     if (at?.ended === undefined || at.waits.some(({ kind }) => kind !== "timer")) return false;
     return readyAmong(at.waits).every(({ id }) => {
@@ -226,7 +229,7 @@ export class Positions {
     });
   }
 
-  /** Returns the position without the contents of a region, unless the flow would notice that at once. */
+  /** Returns the position with a region's contents removed, unless that changes the flow's next operations. */
   private shortened(vertex: Vertex, { id, since, outcome }: Forgettable): Vertex {
     const { origin, history, signature } = vertex;
     const rest = history.filter(([each], at) => at < since || !isInside(each, id));
@@ -235,7 +238,7 @@ export class Positions {
     return this.tried(origin, shorter)?.signature === signature ? this.of(origin, shorter) : vertex;
   }
 
-  /** Throws SYN006 if a history that should lead to a position does not, or if they part ways at a known step. */
+  /** Adds a twin. Throws SYN006 if it does not lead to the position, or if the two diverge at a known step. */
   private addTwin(vertex: Vertex, steps: readonly Step[], weight: number): void {
     const { signature } = this.replayed(vertex.origin, steps);
     if (signature !== vertex.signature) throw notRepeatable(this.beginningOf(vertex.origin).what);
@@ -251,7 +254,7 @@ export class Positions {
 
 const connectionOf = (wait: Wait) => (wait.kind === "call" ? wait.connection : undefined);
 
-/** A connection carries its calls in order, and a timer cannot overtake an older one whose delay is no longer. */
+/** A connection carries its calls in order, and a timer cannot overtake an older one with an equal or shorter delay. */
 function readyAmong(waits: readonly Wait[]): Wait[] {
   const blocks = (older: Wait, wait: Wait) => {
     if (older.kind === "timer" && wait.kind === "timer")

@@ -24,7 +24,7 @@ export class ReplayedPromise<T> implements Promise<T> {
   readonly #reactions: (() => void)[] = [];
 
   constructor(executor: (resolve: Resolve<T>, reject: Reject) => void) {
-    // The bundler starts every `async` function in an executor, so this is where a generator's code ends.
+    // The bundler starts every `async` function in an executor, so generator mode ends here.
     currentLoop().inMode(false, () => this.#resolveWith(executor));
   }
 
@@ -32,7 +32,7 @@ export class ReplayedPromise<T> implements Promise<T> {
     return "Promise";
   }
 
-  /** Calls `executor` with a pair of functions, of which only the first call counts. */
+  /** Calls `executor` with `resolve` and `reject` functions. Only the first call to either has any effect. */
   #resolveWith(executor: (resolve: (value: unknown) => void, reject: Reject) => void): void {
     let isResolved = false;
     const once = (settle: (value: unknown) => void) => (value: unknown) => {
@@ -163,22 +163,22 @@ export class ReplayedPromise<T> implements Promise<T> {
   }
 }
 
-/** The key of the method by which an operation, such as a call, gives its promise. */
+/** The key of the method that returns the promise of an operation, such as a call. */
 export const PROMISE: unique symbol = Symbol("promise");
 
-/** Something that stands for a promise, and takes no extra microtasks to await as other thenables do. */
+/** An object that wraps a promise. Unlike other thenables, it takes no extra microtasks to await. */
 export interface Promising<T> {
   [PROMISE](): ReplayedPromise<T>;
 }
 
-/** Subscribes to each value, and calls `finish` as soon as every subscription has kept a result. */
+/** Subscribes to each value, and calls `finish` once every subscription has passed a result to `keep`. */
 function collect(
   values: Iterable<unknown>,
   finish: (kept: unknown[]) => void,
   subscribe: (promise: ReplayedPromise<unknown>, keep: (result: unknown) => void) => unknown,
 ): void {
   const kept: unknown[] = [];
-  // The iteration itself counts as one.
+  // Start at 1, so that `finish` is not called before the loop has ended.
   let open = 1;
   const close = () => {
     if (--open === 0) finish(kept);

@@ -1,4 +1,4 @@
-/** One replay of a flow: the code runs from its start, receives its history, and is left with what it waits for. */
+/** One replay of a flow: the code runs from the start, receives its history, and stops at its open operations. */
 import { createHash } from "node:crypto";
 import { type Address, canonicalText, SynodError } from "synod";
 import { CONNECTION_LOST, copied, Failure, type Outcome, type Request } from "../outcome.ts";
@@ -17,7 +17,7 @@ export type Operation =
   /** Without a delay, a timer may fire before or after any other. */
   | { readonly kind: "timer"; readonly delay?: number }
   | { readonly kind: "immediate" }
-  /** A scope whose outcome is in the history in place of what happened inside it. */
+  /** A scope for which the history stores only the outcome, not the operations inside it. */
   | { readonly kind: "skipped" };
 
 interface Placed {
@@ -34,15 +34,15 @@ export interface Connection extends Placed {
   readonly hangUp: Request;
 }
 
-/** A part of the code that numbers what it starts, so that ids outside it do not depend on how much that is. */
+/** A section of code that numbers its own operations, so that ids outside it do not depend on how many it starts. */
 export interface Region {
   readonly id: string;
   started: number;
-  /** The length of the history when it began. A later attempt of `retrying` may use the same id. */
+  /** The length of the history when the region began. A later attempt of `retrying` may use the same id. */
   readonly since: number;
 }
 
-/** A region that the history could do without. `outcome` replaces it, unless it is a failed attempt. */
+/** A region that can be dropped from the history. `outcome` replaces it, unless it is a failed attempt. */
 export interface Forgettable {
   readonly id: string;
   readonly since: number;
@@ -57,7 +57,7 @@ export interface RunOptions {
   readonly capturesStacks?: boolean;
 }
 
-/** The keys of the values that follow code across `await`. */
+/** The keys of the context values that propagate across `await`. */
 const BRANCH = {};
 const REGION = {};
 
@@ -68,11 +68,11 @@ export class Run extends EventLoop {
   forgettable: Forgettable[] = [];
   /** The number of random values that the code has generated. */
   generated = 0;
-  /** The greatest number of times that an outcome has repeated without any progress in between. */
+  /** The highest number of times that an outcome has repeated without any progress in between. */
   repeats = 0;
   /** The calls that were open when a timer fired. */
   readonly overtaken = new Set<string>();
-  /** The calls that were open when their part of a generator's `all`, `race` or `within` was left behind. */
+  /** The calls that were still open in a part when a generator's `all`, `race` or `within` settled. */
   readonly leftBehind = new Set<string>();
   private readonly open = new Map<string, { readonly wait: Wait; readonly settle: (entry: Entry[1]) => void }>();
   private readonly outermost: Region = { id: "", started: 0, since: 0 };
@@ -84,7 +84,7 @@ export class Run extends EventLoop {
     this.options = options;
   }
 
-  /** Everything that is open, oldest first. */
+  /** The open operations, oldest first. */
   get waits(): Wait[] {
     return [...this.open.values()].map(({ wait }) => wait);
   }
@@ -115,12 +115,12 @@ export class Run extends EventLoop {
     return { id: this.start(operation, settle, stack, at), promise };
   }
 
-  /** Forgets an operation that has not ended. */
+  /** Cancels an open operation. */
   withdraw(id: string): void {
     this.open.delete(id);
   }
 
-  /** Gives the code the next entry of its history. */
+  /** Delivers the next entry of the history to the code. */
   feed([id, outcome]: Entry): void {
     this.fed++;
     this.forgettable = [];
@@ -139,7 +139,10 @@ export class Run extends EventLoop {
     });
   }
 
-  /** A call with a new result is progress. A failed call never is, since a retry often carries a new number or id. */
+  /**
+   * Counts repeated outcomes. A successful call with a new request or result is progress, and resets the counts. A
+   * failed call never is, since a retry often carries a new number or id.
+   */
   private count(wait: Wait, outcome: Outcome): void {
     const hasFailed = "failed" in outcome;
     const request = wait.kind === "call" ? [wait.to, hasFailed ? wait.message.type : wait.message] : wait.kind;
@@ -165,7 +168,7 @@ export class Run extends EventLoop {
     return this.withValue(BRANCH, `${this.context.get(BRANCH) ?? ""}/${number}`, run);
   }
 
-  /** Notes that nothing waits any more for the branches that the running code has started. */
+  /** Marks the open calls in the branches that the running code has started as no longer awaited. */
   leaveBranches(): void {
     const prefix = `${this.context.get(BRANCH) ?? ""}/`;
     for (const { id, kind, branch } of this.waits)
@@ -180,12 +183,12 @@ export class Run extends EventLoop {
     return this.withValue(REGION, region, run);
   }
 
-  /** Returns whether the history has the outcome of a region in place of its contents. */
+  /** Returns whether the history stores only the outcome of a region, not its contents. */
   skips({ id }: Region): boolean {
     return this.options.history.slice(this.fed).find(([each]) => each === id || isInside(each, id))?.[0] === id;
   }
 
-  /** Returns whether something that was started in a region is still open. */
+  /** Returns whether an operation or connection that was started in a region is still open. */
   isBusy({ id }: Region): boolean {
     return [...this.open.keys(), ...this.connections.keys()].some((each) => isInside(each, id));
   }
@@ -195,7 +198,7 @@ export class Run extends EventLoop {
     if (plainText(outcome) !== undefined) this.forgettable.push({ id, since, ...(outcome && copied({ outcome })) });
   }
 
-  /** Returns bytes that are the same in every replay, and that no other flow gets. */
+  /** Returns bytes that are the same in every replay, and unique to this flow. */
   generateBytes(size: number): Buffer {
     const { self, history } = this.options;
     const serial = history.find(([id]) => id === SERIAL)?.[1];

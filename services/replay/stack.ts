@@ -17,7 +17,7 @@ export interface Mapped {
   isModel(file: string): boolean;
 }
 
-/** The bundles by the file name under which they were compiled. Loading a module again replaces its entry. */
+/** The bundles, keyed by the file name that they were compiled with. Reloading a module replaces its entry. */
 export const bundles = new Map<string, Mapped>();
 
 /** Enough frames to get from a built-in function through a library to the code that called it. */
@@ -56,7 +56,7 @@ function framesOf(stack: string): Frame[] {
   });
 }
 
-/** Returns the file from which a running function was called, unless that is code without a file. */
+/** Returns the file from which a running function was called, or undefined if the caller has no file. */
 export function callerOf(callee: (...given: never) => unknown): string | undefined {
   const origin: Stack = {};
   Error.captureStackTrace(origin, callee);
@@ -76,7 +76,7 @@ function byRelevance(stack: string): Frame[] {
 const textOf = (frames: readonly Place[]) =>
   frames.map(({ file, line, column }) => `    at ${file}:${line}:${column}`).join("\n");
 
-/** Rewrites a stack trace so that it starts with the line that a reader of a trace wants to see. */
+/** Reorders a stack trace so that it starts with the line that is most useful in a counterexample. */
 export const relevantStack = ({ stack = "" }: Stack): string => textOf(byRelevance(stack));
 
 /** Rewrites the stack trace of an error to refer to source files. */
@@ -89,12 +89,12 @@ export function withSourceStack(thrown: unknown): unknown {
 }
 
 const PACKAGE = new URL(import.meta.url.endsWith(".ts") ? "../.." : "..", import.meta.url);
-/** Where this module's own code is. A stack trace names the sources if Node.js applies source maps. */
+/** The paths of Synod's own code. A stack trace names the source files if Node.js applies source maps. */
 const OWN = ["dist/", "services/flows.ts", "services/loading/", "services/replay/", "services/store/"].map((path) =>
   fileURLToPath(new URL(path, PACKAGE)),
 );
 
-/** Returns the frames of a stack trace that are not those of this module's own code. */
+/** Returns the frames of a stack trace that are outside Synod's own code. */
 const foreignFramesOf = ({ stack = "" }: Stack) =>
   framesOf(stack).filter(({ file }) => !OWN.some((own) => file.startsWith(own)));
 

@@ -1,16 +1,17 @@
 /**
- * Reducers that ship with Synod and run no user code on the state. A draft and the purity audit cost many times as much
- * as such a reducer, and have nothing to tell a user about it. After its first calls, it runs once, on a plain copy.
+ * Trusted reducers ship with Synod and run no user code on the state. A draft and the purity audit cost many times as
+ * much as such a reducer, and would report nothing that concerns the user. So after its first calls, a trusted reducer
+ * runs only once per call, on a plain copy of the state.
  */
 import { isObject, mapParts, type Value } from "../value.ts";
 
 /** A registered symbol, because a model may import another copy of Synod than the one that runs it. */
 const TRUSTED = Symbol.for("synod.trusted");
 
-/** The number of calls of trusted reducers that each node treats like any others. */
+/** The number of calls to trusted reducers that each node audits like any other call. */
 export const AUDITED_CALLS = 200;
 
-/** Marks a reducer as trusted, and returns it. With `like`, it is marked only if that function is. */
+/** Marks a reducer as trusted, and returns it. If `like` is given, marks it only if `like` is trusted. */
 export function trusted<Reducer extends object>(reducer: Reducer, like?: object): Reducer {
   return like === undefined || isTrusted(like) ? Object.assign(reducer, { [TRUSTED]: true }) : reducer;
 }
@@ -28,10 +29,10 @@ function copyOf(value: Value): Value {
   return typeof value === "object" && value !== null ? mapParts(value, copyOf) : value;
 }
 
-/** Returns `before` if `after` is equal to it, and otherwise `after` with as many of the parts of `before` as fit. */
+/** Returns `before` if `after` is equal to it. Otherwise returns `after`, reusing the unchanged parts of `before`. */
 function sharedWith(before: Value, after: Value): Value {
   const isComparable = Array.isArray(after) ? Array.isArray(before) : isRecord(before) && isRecord(after);
-  // A frozen part was not copied. It comes from a message.
+  // A frozen part comes from a message, and was not copied.
   if (!isComparable || Object.isFrozen(after)) return after;
   const [old, fresh] = [before, after] as [Record<string, Value>, Record<string, Value>];
   const names = Object.keys(fresh);
