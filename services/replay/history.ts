@@ -1,4 +1,4 @@
-/** The history of a flow, which is all that a state stores of it, and its encoding as a string. */
+/** The history of a flow, and its encoding as a string. */
 import { canonicalText } from "synod";
 import type { Outcome } from "../outcome.ts";
 

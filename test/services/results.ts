@@ -26,10 +26,21 @@ const clientOf = (code: Code) =>
     },
   });
 
+/** Wraps every handler, so that the purity audit also covers those that Synod trusts in a user's model. */
+function audited(nodes: Nodes): object {
+  const mapped = (record: object, change: (value: never) => unknown) =>
+    Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value as never)]));
+  const wrapped =
+    (handler: (...given: unknown[]) => unknown) =>
+    (...given: unknown[]) =>
+      handler(...given);
+  return mapped(nodes, (all: { on: object }[]) => all.map((node) => ({ ...node, on: mapped(node.on, wrapped) })));
+}
+
 /** Runs each piece of code once in a client of its own. A component with `durable` may crash once. */
 export async function explored(nodes: Nodes, ...codes: readonly Code[]): Promise<CheckResult & { results: string[] }> {
   const system = actorSystem({
-    nodes: { ...(nodes as object), client: codes.map(clientOf) },
+    nodes: { ...audited(nodes), client: codes.map(clientOf) },
     network: bag({ noop: "leave" }),
     faults: { timeout: 0, restart: 1 },
   });

@@ -10,7 +10,6 @@ import { audited, differenceInResult } from "../purity/audit.ts";
 import { callUserCode, requireFinished } from "../purity/call.ts";
 import { freeze } from "../purity/freeze.ts";
 import { PlainAudit } from "../purity/plain-audit.ts";
-import { AUDITED_CALLS } from "../purity/trusted.ts";
 import type { Asked, AuditMode, Effect, Group, Update } from "../system.ts";
 import { asKept, sameValue, transientText, type Value } from "../value.ts";
 import type { AnyNode, Node, PlacedObserver } from "./actors.ts";
@@ -136,7 +135,6 @@ export class NodeSteps {
   private readonly shared: Surroundings;
   /** Defined only in "checked" mode. */
   private readonly audit: PlainAudit | undefined;
-  private trustedCalls = 0;
   private readonly ownSteps: readonly OwnStep[];
   private readonly faults: Readonly<Record<"restart" | "destroy", Event>>;
   /** Caches results by local state and then by cause (a message, timer, action or fault). */
@@ -257,7 +255,7 @@ export class NodeSteps {
     const { observers, findings } = this.shared;
     const { address } = this.node.identity;
     // The handlers of messages that the node sends to itself may be anyone's.
-    const isExempt = stimulus.isTrusted && !this.handlesAtOnce && ++this.trustedCalls > AUDITED_CALLS;
+    const isExempt = stimulus.isTrusted && !this.handlesAtOnce;
     const reaction = isExempt
       ? trustedReaction(this.node.identity, local, stimulus)
       : reactInFull(this.node, local, stimulus, this.audit);

@@ -69,8 +69,7 @@ export function deliveryTo(node: Address, { on }: AnyNode, { from, message }: En
   const what = `${node}: ${message.type} from ${from}`;
   const runWith = (draft: object, context: Delivery, given: Message) => on[message.type]?.(draft, given, context);
   const run: Stimulus["run"] = (draft, context) => runWith(draft, context, message);
-  // A flow is named after its request's fields in their order, which is nothing to warn a user about.
-  return { what, from, heard: message, run, ...(isTrusted(on[message.type]) ? { isTrusted: true } : { runWith }) };
+  return { what, from, heard: message, run, runWith, isTrusted: isTrusted(on[message.type]) };
 }
 
 /** Returns the stimulus for starting, restarting or replacing a node. Only `replace` receives `destroyed`. */

@@ -1,15 +1,12 @@
 /**
  * Trusted reducers ship with Synod and run no user code on the state. A draft and the purity audit cost many times as
- * much as such a reducer, and would report nothing that concerns the user. So after its first calls, a trusted reducer
- * runs only once per call, on a plain copy of the state.
+ * much as such a reducer, and would report nothing that concerns the user. So a trusted reducer runs only once per
+ * call, on a plain copy of the state, and is audited in Synod's tests instead.
  */
 import { isObject, mapParts, type Value } from "../value.ts";
 
 /** A registered symbol, because a model may import another copy of Synod than the one that runs it. */
 const TRUSTED = Symbol.for("synod.trusted");
-
-/** The number of calls to trusted reducers that each node audits like any other call. */
-export const AUDITED_CALLS = 200;
 
 /** Marks a reducer as trusted, and returns it. If `like` is given, marks it only if `like` is trusted. */
 export function trusted<Reducer extends object>(reducer: Reducer, like?: object): Reducer {
