@@ -6,7 +6,7 @@ function randomBytes(size: number, callback?: (error: null, bytes: Buffer) => vo
   const run = runningLoop();
   if (!(run instanceof Run))
     return refuse("generates a random value outside a flow", "Generate it in a flow, or pass it in.");
-  const bytes = run.generateBytes(size);
+  const bytes = Buffer.from(run.generateBytes(size));
   if (callback !== undefined) run.nextTick(run.bound(() => callback(null, bytes)));
   return bytes;
 }

@@ -199,7 +199,7 @@ export class Run extends EventLoop {
   }
 
   /** Returns bytes that are the same in every replay, and unique to this flow. */
-  generateBytes(size: number): Buffer {
+  generateBytes(size: number): Uint8Array {
     const { self, history } = this.options;
     const serial = history.find(([id]) => id === SERIAL)?.[1];
     const seed = canonicalText([self, serial, this.generated++]);

@@ -293,7 +293,7 @@ export default defineModel({
   });
 
   test("a service", () => {
-    const text = readFileSync(join(root, "starter/services/tickets.ts"), "utf8").replace(
+    const text = readFileSync(join(import.meta.dirname, "tickets.fixture.ts"), "utf8").replace(
       "[worker, worker]",
       "[worker]",
     );
@@ -306,6 +306,21 @@ export default defineModel({
         "caught: yield* db.insert("tickets", { id: body.order }); → ",
       ]
     `);
+  });
+
+  test("a service that loads `async` code", () => {
+    const flows = 'import { call } from "synod/services"; export const main = async () => call("till 0", "add");';
+    const text = `
+      import { actorSystem, bag, defineModel, endsOnlyWhen } from "synod";
+      import { defineProcess, load } from "synod/services";
+      const { main } = load(new URL("./flows.ts", import.meta.url));
+      const till = defineProcess({ name: "till", initial: () => ({ sum: 0 }), on: { add(self) { self.sum = 1; } } });
+      const nodes = { till: [till], client: [defineProcess({ name: "client", once: { main } })] };
+      const system = actorSystem({ nodes, network: bag({ noop: "leave" }) });
+      const properties = [endsOnlyWhen("added", ({ nodes }) => nodes.till[0].sum === 1)];
+      export const shop = defineModel({ name: "shop", about: "a till", build: () => ({ system, properties }) });`;
+    const { mutate } = projectIn(parent, { "shop.ts": text, "flows.ts": flows });
+    expect(mutate("shop.ts").mutants.map(summary)).toContain("caught: self.sum = 1; → ");
   });
 });
 
