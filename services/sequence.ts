@@ -315,7 +315,7 @@ class Sequence {
 
   /** Stores a flow at a new position, and returns it. */
   private moveTo(self: Memory, context: Context<Request>, key: string, root: Root, reached: Vertex): Root {
-    const vertex = this.withSerial(self, root.flow, reached);
+    const vertex = this.withSerial(self, context, root.flow, reached);
     for (const warning of vertex.warnings) warn(context, root.flow, warning);
     this.checkBounds(context, root.flow, vertex);
     const others = this.roots.runningIn(self).filter((running) => running.key !== key);
@@ -343,8 +343,10 @@ class Sequence {
   }
 
   /** Assigns a serial number to a flow when it first generates an id. */
-  private withSerial(self: Memory, flow: string, vertex: Vertex): Vertex {
+  private withSerial(self: Memory, context: Context<Request>, flow: string, vertex: Vertex): Vertex {
     if (!vertex.usesIds || vertex.history.some(([id]) => id === SERIAL)) return vertex;
+    if (this.durable.includes(flow))
+      warn(context, flow, "generates a value that survives a crash, as it does only if the workflow engine records it");
     self["flows with ids"] += 1;
     return this.roots.positionsOf(flow).after(vertex, [SERIAL, { ok: self["flows with ids"] }]);
   }

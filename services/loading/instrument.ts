@@ -8,20 +8,6 @@ import type { Identifier, Node } from "@babel/types";
 import { isInPackage, type Mapped, placeText } from "../replay/stack.ts";
 import { HELPERS } from "./async-generators.ts";
 
-/** A variable that exists before any flow does. */
-export type Variable = readonly [name: string, place: string, read: () => unknown];
-
-/** The object that a bundle accesses as `$probes`. */
-export interface Probes {
-  readonly helpers: typeof HELPERS;
-  /** Called with every error that a `catch` clause receives. */
-  caught(thrown: unknown): void;
-  /** Receives the variables of each scope of the user's code. It is set only while the bundle is being imported. */
-  variables?: ((variables: readonly Variable[]) => void) | undefined;
-  /** Receives each object that has private fields. It is also set only during the import. */
-  privateFields?: ((owner: object, read: () => unknown[]) => void) | undefined;
-}
-
 type Insertion = readonly [offset: number | null | undefined, text: string];
 
 export function instrumented(code: string, mapped: Mapped): string {
@@ -51,8 +37,13 @@ function startOf(block: Node): number {
 }
 
 function forErrors(node: Node): Insertion[] {
-  if (node.type !== "CatchClause" || node.param?.type !== "Identifier") return [];
-  return [[startOf(node.body), `$probes.caught(${node.param.name});`]];
+  if (node.type !== "CatchClause" || !node.param) return [];
+  if (node.param.type === "Identifier") return [[startOf(node.body), `$probes.caught(${node.param.name});`]];
+  // A pattern gives the error no name, so an outer clause sees it first.
+  return [
+    [node.param.start, "$error) { $probes.caught($error); try { throw $error; } catch ("],
+    [node.end, "}"],
+  ];
 }
 
 /** Returns the arguments if the node is a call to the named function, and an empty array otherwise. */
@@ -70,6 +61,8 @@ const wrapped = ({ start, end }: Node, callee: string): Insertion[] => [
 function forHelpers(node: Node): Insertion[] {
   if (node.type === "VariableDeclarator" && node.id.type === "Identifier" && Object.hasOwn(HELPERS, node.id.name))
     return [[node.id.end, ` = $probes.helpers.${node.id.name}, ${node.id.name}$replaced`]];
+  if (argumentsOf(node, "__esm").length + argumentsOf(node, "__commonJS").length > 0)
+    return wrapped(node, "$probes.importing");
   const insertions: Insertion[] = [];
   // The bundler's variables for a `for await` loop would keep the error of its previous run, and throw it again.
   const [iterator, ...others] = node.type === "VariableDeclaration" ? node.declarations : [];
@@ -97,6 +90,11 @@ function forVariables(node: Node, mapped: Mapped): Insertion[] {
     const probe = variablesProbe(node.body, mapped);
     return probe ? [[startOf(node), `${probe};`]] : [];
   }
+  if (node.type === "ClassDeclaration" || node.type === "ClassExpression") {
+    // An instance may be reachable only through the methods that it has bound or passed on.
+    const probe = probeOf([{ name: "this", node, value: "this" }], mapped);
+    return probe ? [[startOf(node.body), `#$instance = ${probe};`]] : [];
+  }
   if (!("params" in node && "body" in node)) return [];
   const { params, body } = node;
   const probe = variablesProbe(params, mapped);
@@ -109,15 +107,20 @@ function forVariables(node: Node, mapped: Mapped): Insertion[] {
 }
 
 function variablesProbe(declarations: readonly Node[], mapped: Mapped): string | undefined {
-  const variables = declarations.flatMap(declaredBy).flatMap(({ name, loc }) => {
+  const declared = declarations.flatMap(declaredBy).map((node) => ({ name: node.name, node, value: node.name }));
+  return probeOf(declared, mapped);
+}
+
+function probeOf(all: readonly { name: string; node: Node; value: string }[], mapped: Mapped): string | undefined {
+  const variables = all.flatMap(({ name, node: { loc }, value }) => {
     const source = loc && mapped.sourceOf(loc.start.line, loc.start.column + 1);
     if (!source || isInPackage(source.file)) return [];
-    return [`[${JSON.stringify(name)}, ${JSON.stringify(placeText(source))}, () => ${name}]`];
+    return [`[${JSON.stringify(name)}, ${JSON.stringify(placeText(source))}, () => ${value}]`];
   });
   return variables.length === 0 ? undefined : `$probes.variables?.([${variables.join(", ")}])`;
 }
 
-/** Returns the variables and classes that a statement or a pattern declares. */
+/** Returns the variables, functions and classes that a statement or a pattern declares. */
 function declaredBy(node: Node | null | undefined): Identifier[] {
   switch (node?.type) {
     case "Identifier":
@@ -125,6 +128,7 @@ function declaredBy(node: Node | null | undefined): Identifier[] {
     case "VariableDeclaration":
       return node.declarations.flatMap(({ id }) => declaredBy(id));
     case "ClassDeclaration":
+    case "FunctionDeclaration":
       return declaredBy(node.id);
     case "ObjectPattern":
       return node.properties.flatMap((each) => declaredBy(each.type === "RestElement" ? each : each.value));

@@ -9,12 +9,11 @@ import { Failure, later } from "../outcome.ts";
 import { EventLoop, type Instance, refuse, runningLoop } from "../replay/event-loop.ts";
 import { callerOf, whereIn } from "../replay/stack.ts";
 import { storeAt } from "../store/client.ts";
-import { HELPERS } from "./async-generators.ts";
 import { type Bundle, bundleOf, moduleAt, SYNOD } from "./bundle.ts";
 import { forwarded } from "./exports.ts";
-import type { Probes } from "./instrument.ts";
 import { type LoadOptions, validOptions } from "./options.ts";
 import { globalObjectOf, type Platform, platformOf } from "./platform.ts";
+import { probesFor } from "./probes.ts";
 import { Variables } from "./variables.ts";
 
 /**
@@ -130,14 +129,11 @@ class LoadedModule {
     const { path, perFlow } = this;
     const module = { exports: {} };
     const { global, added } = globalObjectOf(this.platform);
-    const variables = new Variables();
+    // The bundler adds a number to a name that several modules use.
+    const isPerFlow = (name: string) => perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, ""));
+    const variables = new Variables(isPerFlow);
     variables.add([["globalThis", this.name, () => added]]);
-    const $probes: Probes = {
-      helpers: HELPERS,
-      caught,
-      variables: (more) => variables.add(more),
-      privateFields: (owner, read) => variables.addPrivateFields(owner, read),
-    };
+    const $probes = probesFor(variables);
     const globals = {
       ...this.platform.globals,
       module,
@@ -151,12 +147,7 @@ class LoadedModule {
       $probes,
     };
     // The import runs on its own event loop, so that its callbacks finish before any flow uses the module.
-    new EventLoop(this.name, instances).turn(() => this.bundle.evaluate(globals));
-    $probes.variables = undefined;
-    $probes.privateFields = undefined;
-    // The bundler adds a number to a name that several modules use.
-    const isPerFlow = (name: string) => perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, ""));
-    variables.remember(isPerFlow);
+    $probes.importing(() => new EventLoop(this.name, instances).turn(() => this.bundle.evaluate(globals)))();
     return {
       exports: module.exports,
       isReusable: perFlow.length === 0,
@@ -167,14 +158,6 @@ class LoadedModule {
       },
     };
   }
-}
-
-/** Prevents a `catch` clause from hiding a forbidden operation or a mistake in the model. */
-function caught(thrown: unknown): void {
-  const loop = runningLoop();
-  if (loop === undefined && thrown instanceof SynodError) throw thrown;
-  loop?.examine(thrown);
-  loop?.rethrowFatal();
 }
 
 /** Marks a replacement that has a default export as an ES module, so that `import name from` finds that export. */

@@ -5,7 +5,7 @@ import { Run } from "../replay/run.ts";
 function randomBytes(size: number, callback?: (error: null, bytes: Buffer) => void): Buffer {
   const run = runningLoop();
   if (!(run instanceof Run))
-    return refuse("generates a random value outside a flow", "Generate it in a flow, or pass it in.");
+    return refuse("generates a random value outside a flow", "Generate it in a flow, but not inside `here`.");
   const bytes = Buffer.from(run.generateBytes(size));
   if (callback !== undefined) run.nextTick(run.bound(() => callback(null, bytes)));
   return bytes;

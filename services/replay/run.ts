@@ -132,7 +132,9 @@ export class Run extends EventLoop {
     this.overtaken.delete(id);
     this.leftBehind.delete(id);
     this.count(wait, outcome);
-    if (wait.kind === "timer") for (const other of this.waits) if (other.kind === "call") this.overtaken.add(other.id);
+    // The shortest delay only lets other code run, and is no timeout.
+    if (wait.kind === "timer" && wait.delay !== 1)
+      for (const other of this.waits) if (other.kind === "call") this.overtaken.add(other.id);
     this.turn(() => {
       settle(outcome);
       if (outcome.isCut && wait.kind === "call" && wait.connection !== undefined) this.cut(wait.connection);

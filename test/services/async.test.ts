@@ -128,8 +128,9 @@ describe("calls can fail", () => {
   test.each([
     `await Promise.all([say("a"), ${DELAY}]);`,
     `await Promise.allSettled([say("a"), ${DELAY}]);`,
+    'say("a").catch(() => {}); await new Promise((resolve) => setTimeout(resolve, 0));',
     `const slow = say("a"); await Promise.race([slow, ${DELAY}]); await server.ping(); await slow;`,
-  ])("a call that is still awaited after a timer always arrives: %s", async (body) => {
+  ])("a call that no timeout has abandoned always arrives: %s", async (body) => {
     expect(await statusOf(body, ends)).toBe("held");
   });
 
@@ -291,6 +292,11 @@ describe("retries, scopes, memory and durable flows", () => {
       });
       await say((await db.select("items")).length);`;
     expect(await heard(body, { faults: { restart: 1 }, client: { durable: ["main"] } })).toEqual(["1 1"]);
+  });
+
+  test("warns that a durable flow keeps its generated ids after a crash", async () => {
+    const { warnings } = await checked(main("await say(crypto.randomUUID());"), { client: { durable: ["main"] } });
+    expect(warnings).toEqual([expect.stringContaining("client: main generates a value that survives a crash")]);
   });
 
   test("generated ids are the same in every replay, and differ between processes and after a crash", async () => {

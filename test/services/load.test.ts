@@ -46,6 +46,18 @@ test("a stand-in that lacks a method is an error at the line that calls it", asy
   expect(failure.cause.stack).toMatch(/main\.js:5:/);
 });
 
+test("a `catch` clause with a pattern does not hide that either", async () => {
+  const code = "try { ({}).send(); } catch ({ message }) { await say(message); }";
+  await expect(checked(swallowing(code))).rejects.toThrow("is not a function");
+  expect((await checked(swallowing(code.replace("({}).send()", "await server.refuse()")))).heard).toEqual(["busy end"]);
+});
+
+test("a flow may import a module, and use a shared WeakMap for its own objects", async () => {
+  const files = { "name.js": 'export const name = "ada";' };
+  const code = 'const key = {}; names.set(key, (await import("./name.js")).name); await say(names.get(key))';
+  expect((await checked(swallowing(code, "const names = new WeakMap();"), { files })).heard).toEqual(["ada end"]);
+});
+
 test("an unhandled rejection is an error", async () => {
   await expect(checked(swallowing("void server.refuse()"))).rejects.toThrow('does not handle the rejection "busy"');
 });
@@ -75,6 +87,13 @@ test.each<[top: string, code: string, name: string]>([
   ["class Till { static #sum = 0; static add() { Till.#sum++; } }", "Till.add()", "Till"],
   ["const owners = new WeakMap();", "owners.set(owners, 1)", "owners"],
   ["const flags = Buffer.alloc(1);", "flags[0] = 1", "flags"],
+  ["const { set } = new (class Till { set = (sum) => { this.sum = sum; }; })();", "set(1)", "this"],
+  ["function context() {}", 'context.user = "a"', "context"],
+  ["const headers = new Headers();", 'headers.set("user", "a")', "headers"],
+  ['const url = new URL("data:,");', 'url.hash = "a"', "url"],
+  ["const pattern = /a/g;", 'pattern.test("a")', "pattern"],
+  ["", 'require("./state.cjs").close()', "isOpen"],
+  ["let count = 0;", 'count++; require("./state.cjs")', "count"],
   ["", "globalThis.cache = {}", "globalThis"],
   ['import state from "./state.cjs";', "state.close()", "isOpen"],
 ])("refuses a flow that changes a module variable: %s %s", async (top, code, name) => {
