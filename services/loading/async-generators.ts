@@ -120,17 +120,32 @@ class ReplayedGenerator {
   };
 }
 
+/** Since ECMAScript 2025, a synchronous iterator is closed when iterating over it asynchronously fails. */
+const CLOSES_ON_FAILURE = Number.parseInt(process.versions.node, 10) >= 24;
+
 /** Returns an async iterator for an async or sync iterable. */
 function asyncIteratorOf(iterable: AsyncIterable<unknown> | Iterable<unknown>): object {
   if (Symbol.asyncIterator in Object(iterable)) return (iterable as AsyncIterable<unknown>)[Symbol.asyncIterator]();
   const iterator = (iterable as Iterable<unknown>)[Symbol.iterator]();
   const forwarding = (method: Method) => (given: unknown) => {
     const { promise, resolve, reject } = ReplayedPromise.withResolvers();
+    const close = (reason: unknown) => {
+      try {
+        iterator.return?.();
+      } catch {
+        // The first error takes precedence.
+      }
+      reject(reason);
+    };
     try {
       const result = iterator[method]?.(given);
-      if (result === undefined && method === "throw") reject(given);
-      else if (result === undefined) resolve({ value: given, done: true });
-      else ReplayedPromise.resolve(result.value).then((value) => resolve({ value, done: result.done }), reject);
+      if (result !== undefined) {
+        const { value, done } = result;
+        const fail = CLOSES_ON_FAILURE && !done && method !== "return" ? close : reject;
+        ReplayedPromise.resolve(value).then((item) => resolve({ value: item, done }), fail);
+      } else if (method !== "throw") resolve({ value: given, done: true });
+      else if (CLOSES_ON_FAILURE) close(new TypeError("The iterator does not provide a 'throw' method."));
+      else reject(given);
     } catch (thrown) {
       reject(thrown);
     }
