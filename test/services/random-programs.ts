@@ -110,13 +110,17 @@ const { block } = fc.letrec<Record<"promise" | "statement" | "block" | "generato
   };
 });
 
-/** `note` mixes a result or an error into the counter, so that it shows in the next request. */
+/**
+ * `note` mixes a result or an error into the counter, so that it shows in the next request. It also counts the next
+ * microtasks, so that a request shows how many have passed even if no other part of the program is running.
+ */
 const PRELUDE = `
   let tick = 0;
   class Refused extends Error {}
   const textOf = (value) =>
     value instanceof Error ? [value instanceof Refused, value.message, value.errors?.length].join() : value;
-  const note = (value) => { tick += JSON.stringify([value], (_, part) => textOf(part)).length; };
+  const spin = (left) => left > 0 && queueMicrotask(() => { tick++; spin(left - 1); });
+  const note = (value) => { spin(12); tick += JSON.stringify([value], (_, part) => textOf(part)).length; };
   const timed = (work) => {
     let timer;
     const timeout = new Promise((_, reject) => { timer = setTimeout(() => reject(new Refused("late")), 5); });
