@@ -15,7 +15,7 @@ import {
 import type { Doing, Scope, Waiting } from "./flows.ts";
 import { ANSWER } from "./memory.ts";
 import { later, outcomeOf, type Request, requestOf } from "./outcome.ts";
-import { Awaitable, settled } from "./replay/awaitable.ts";
+import { Awaitable, type Flow, settled } from "./replay/awaitable.ts";
 import { type Codes, sequenceOf } from "./sequence.ts";
 
 /** The context passed to a request handler. */
@@ -30,10 +30,15 @@ export interface Handling extends Doing {
 // biome-ignore lint/suspicious/noExplicitAny: each handler declares its own request type
 export type Handlers<Local> = Record<string, (self: Draft<Local>, request: any, context: Handling) => unknown>;
 // biome-ignore lint/suspicious/noExplicitAny: as above
-export type Flows<Local> = Record<string, (scope: Scope<Local>, request: any) => Waiting<unknown>>;
+export type Flows<Local, Result = Waiting<unknown>> = Record<string, (scope: Scope<Local>, request: any) => Result>;
 
-/** The definition of a process, as passed to `defineProcess`. */
-export interface Process<Local extends object, On extends Handlers<Local>, F extends Flows<Local>> {
+/** The definition of a process, as passed to `defineProcess`. `Result` is what its flows return. */
+export interface Process<
+  Local extends object,
+  On extends Handlers<Local>,
+  F extends Flows<Local>,
+  Result = Flow<unknown>,
+> {
   readonly name: string;
   initial?(index: number): Local;
   /** Handlers, each of which runs in one atomic step and returns an answer, returns `later` or throws a `Failure`. */
@@ -43,11 +48,11 @@ export interface Process<Local extends object, On extends Handlers<Local>, F ext
   /** State and request fields to hide when a trace is displayed. */
   readonly hidden?: readonly string[];
   /** Handlers written as sequential code, whose return value is the answer. Several may run concurrently. */
-  readonly flows?: F & Flows<Local>;
+  readonly flows?: F & Flows<Local, Result>;
   /** Sequential code that restarts whenever it finishes. */
-  readonly loops?: Readonly<Record<string, (scope: Scope<Local>) => Waiting<unknown>>>;
+  readonly loops?: Readonly<Record<string, (scope: Scope<Local>) => Result>>;
   /** Sequential code that runs once each time the process starts, and therefore again after a crash. */
-  readonly once?: Readonly<Record<string, (scope: Scope<Local>) => Waiting<unknown>>>;
+  readonly once?: Readonly<Record<string, (scope: Scope<Local>) => Result>>;
   /** Timers, which may fire at any point, subject to the timeout budget. */
   readonly timers?: Readonly<Record<string, Timer<Local>>>;
   /**
@@ -85,7 +90,7 @@ export function defineProcess<
   Local extends object = object,
   On extends Handlers<Local> = Record<never, never>,
   F extends Flows<Local> = Record<never, never>,
->(process: Process<Local, On, F>): NodeDefinition<Local, Request> & { readonly calls?: On & F } {
+>(process: Process<Local, On, F, Waiting<unknown>>): NodeDefinition<Local, Request> & { readonly calls?: On & F } {
   const { name, initial = () => ({}) as Local, on = {}, flows = {}, loops = {}, once = {}, timers = {} } = process;
   const { maxRetries } = process;
   emitWarnings(validateFields(`the process ${name}`, process, FIELDS));

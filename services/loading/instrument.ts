@@ -4,7 +4,7 @@
  */
 import { createRequire } from "node:module";
 import type * as Babel from "@babel/parser";
-import type { Identifier, Node } from "@babel/types";
+import type { Class, Identifier, Node } from "@babel/types";
 import { isInPackage, type Mapped, placeText } from "../replay/stack.ts";
 import { HELPERS } from "./async-generators.ts";
 
@@ -90,11 +90,7 @@ function forVariables(node: Node, mapped: Mapped): Insertion[] {
     const probe = variablesProbe(node.body, mapped);
     return probe ? [[startOf(node), `${probe};`]] : [];
   }
-  if (node.type === "ClassDeclaration" || node.type === "ClassExpression") {
-    // An instance may be reachable only through the methods that it has bound or passed on.
-    const probe = probeOf([{ name: "this", node, value: "this" }], mapped);
-    return probe ? [[startOf(node.body), `#$instance = ${probe};`]] : [];
-  }
+  if (node.type === "ClassDeclaration" || node.type === "ClassExpression") return forInstances(node, mapped);
   if (!("params" in node && "body" in node)) return [];
   const { params, body } = node;
   const probe = variablesProbe(params, mapped);
@@ -104,6 +100,22 @@ function forVariables(node: Node, mapped: Mapped): Insertion[] {
     [body.start, `(${probe}, `],
     [body.end, ")"],
   ];
+}
+
+/** An instance may be reachable only through the methods that it has bound or passed on. */
+function forInstances(node: Class, mapped: Mapped): Insertion[] {
+  const probe = probeOf([{ name: "this", node, value: "this" }], mapped);
+  if (!probe) return [];
+  if (!node.superClass) return [[startOf(node.body), `#$instance = ${probe};`]];
+  // A base constructor may return an existing object, which could not be given a private field again.
+  return node.body.body.flatMap((member): Insertion[] => {
+    if (member.type === "ClassMethod" && member.kind === "constructor") return [[startOf(member.body), `${probe};`]];
+    if (member.type !== "ClassProperty" || member.static || !member.value) return [];
+    return [
+      [member.value.start, `(${probe}, `],
+      [member.value.end, ")"],
+    ];
+  });
 }
 
 function variablesProbe(declarations: readonly Node[], mapped: Mapped): string | undefined {

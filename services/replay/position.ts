@@ -54,7 +54,8 @@ export function replay({ self, what, start }: Beginning, steps: readonly Step[],
   let ended: Outcome | undefined;
   let hasThrownError = false;
   const succeed = (ok: unknown) => {
-    if (isGenerator(ok)) run.abortLater(new SynodError("badDefinition", `${what} returns a generator that never runs`));
+    const unstarted = isGenerator(ok) ? "generator" : typeof ok === "function" && "function";
+    if (unstarted) run.abortLater(new SynodError("badDefinition", `${what} returns a ${unstarted} that never runs`));
     ended = ok === undefined ? {} : { ok };
   };
   const fail = (thrown: unknown) => {

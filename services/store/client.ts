@@ -1,6 +1,7 @@
 /** The client of a store: typed statements, alone or in a transaction. */
 import type { Address } from "synod";
 import { type Awaitable, call, type Waiting } from "../flows.ts";
+import type { Part } from "../replay/awaitable.ts";
 import type { Tables } from "./process.ts";
 import type { Level, Select } from "./rows.ts";
 import { type Send, transactionAt } from "./transaction.ts";
@@ -93,6 +94,8 @@ export interface Client<T extends Tables<T>> extends Statements<T> {
    * violation`.
    */
   transaction<R>(level: Level, body: (transaction: Statements<T>) => Waiting<R>): Awaitable<R>;
+  /** The same for a generator. `Parameters` sees only the last overload, whose callback works with `yield*`. */
+  transaction<R>(level: Level, body: (transaction: Statements<T>) => Part<R>): Awaitable<R>;
 }
 
 /** Returns a client for the store at an address, as in `storeAt<Tables>("db 0").select("orders")`. */
@@ -106,10 +109,10 @@ export function storeAt<T extends Tables<T>>(to: Address): Client<T> {
   });
   return {
     ...statements((type, request) => call(to, type, request)),
-    transaction: (level, body) =>
+    transaction: <R>(level: Level, body: (transaction: Statements<T>) => Waiting<R>) =>
       // Without a level, the store could not tell the statements from standalone ones.
       typeof level === "string"
         ? transactionAt(to, level, (send) => body(statements(send)))
-        : call(to, "commit", { transaction: typeof level }),
+        : call<R>(to, "commit", { transaction: typeof level }),
   };
 }

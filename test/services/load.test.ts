@@ -58,6 +58,16 @@ test("a flow may import a module, and use a shared WeakMap for its own objects",
   expect((await checked(swallowing(code, "const names = new WeakMap();"), { files })).heard).toEqual(["ada end"]);
 });
 
+test("a flow that returns a function instead of calling it is an error", async () => {
+  const source = 'const work = () => say("a"); export const main = () => work;';
+  await expect(checked(source)).rejects.toThrow("client 0: main returns a function that never runs");
+});
+
+test("a base class may return an existing instance", async () => {
+  const top = "class One { constructor() { return (One.only ??= this); } } class Till extends One {} new Till();";
+  expect((await checked(swallowing("new Till()", top))).heard).toEqual(["end"]);
+});
+
 test("an unhandled rejection is an error", async () => {
   await expect(checked(swallowing("void server.refuse()"))).rejects.toThrow('does not handle the rejection "busy"');
 });
@@ -88,6 +98,12 @@ test.each<[top: string, code: string, name: string]>([
   ["const owners = new WeakMap();", "owners.set(owners, 1)", "owners"],
   ["const flags = Buffer.alloc(1);", "flags[0] = 1", "flags"],
   ["const { set } = new (class Till { set = (sum) => { this.sum = sum; }; })();", "set(1)", "this"],
+  ["const { set } = new (class extends Object { set = (sum) => { this.sum = sum; }; })();", "set(1)", "this"],
+  [
+    "let set; new (class extends Object { constructor() { super(); set = () => { this.sum = 1; }; } })();",
+    "set()",
+    "this",
+  ],
   ["function context() {}", 'context.user = "a"', "context"],
   ["const headers = new Headers();", 'headers.set("user", "a")', "headers"],
   ['const url = new URL("data:,");', 'url.hash = "a"', "url"],
