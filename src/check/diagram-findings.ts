@@ -5,7 +5,7 @@ import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { Coverage } from "../engine/limits.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { eventsAlong, reproduced } from "./counterexample.ts";
-import { type Findings, uselessBounds, warningsOn } from "./findings.ts";
+import { blamingImpurity, type Findings, uselessBounds, warningsOn } from "./findings.ts";
 import { exploredBy, growthIn } from "./growth.ts";
 import type { PropertyResult, WitnessResult } from "./result.ts";
 import { slownessOf } from "./slowness.ts";
@@ -82,7 +82,9 @@ function outcomeOf<State>(
 ): Pick<PropertyResult, "status" | "counterexample" | "isShortest" | "cutOff"> {
   const { run, isShortest } = decided.get(property) ?? {};
   if (run !== undefined) {
-    const counterexample = reproduced(space.system.fresh(), property, eventsAlong(space, run));
+    const counterexample = blamingImpurity(space, () =>
+      reproduced(space.system.fresh(), property, eventsAlong(space, run)),
+    );
     return { status: "violated", counterexample, ...(isShortest === false && { isShortest }) };
   }
   if (isEvaluable(property) ? isComplete && !decided.has(property) : progress.held.has(property))

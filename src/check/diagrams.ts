@@ -4,8 +4,10 @@
  * The turns depend on time, but the result does not, short of a limit. It is that of the explicit search whenever that
  * can store the states it needs, because only that search knows all figures. The diagrams show whether it can.
  */
+import { isLiveness } from "../define/property.ts";
 import { MAX_STATES } from "../engine/arena.ts";
 import { boundedWork, type DiagramOptions, DiagramSearch, ThrownOnRun } from "../engine/diagrams/search.ts";
+import type { LimitKind } from "../engine/limits.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
 import type { Search } from "../engine/search.ts";
 import { ThrownAfter } from "../trace/exception.ts";
@@ -25,6 +27,8 @@ export class DiagramRun<State> {
   readonly search: DiagramSearch<State>;
   /** Returns the findings or throws the exception. It is set once the search is over. */
   outcome: (() => Findings) | undefined;
+  /** The limit that stopped the explicit search, if the diagrams took over for that reason. */
+  inheritedLimit: LimitKind | undefined;
   private readonly part: Part<State>;
   private readonly goal: Goal;
   private readonly context: CheckContext;
@@ -71,7 +75,10 @@ export class DiagramRun<State> {
 
   async finish(): Promise<Findings> {
     while (this.outcome === undefined) await this.step();
-    return this.outcome();
+    const findings = this.outcome();
+    // Only the explicit search checks liveness, so its limit is the reason why such a property is undecided.
+    const lacksLiveness = this.search.isComplete && !this.goal.isPart && this.part.properties.some(isLiveness);
+    return lacksLiveness ? { ...findings, stoppedBy: findings.stoppedBy ?? this.inheritedLimit } : findings;
   }
 }
 
@@ -155,6 +162,7 @@ export class Rival<State> {
     const { stoppedBy } = explicit;
     if (run === undefined) return this.salvaged && stoppedBy && { ...this.salvaged, stoppedBy };
     if (run.hasAnswer) this.answeredIn = run.search.seconds;
+    run.inheritedLimit = stoppedBy;
     const knowsMore = run.hasAnswer || run.search.knowsViolation || run.search.checked > explicit.visited.size;
     return (knowsMore || (isOvertaken && !run.isOvertaken)) && stoppedBy !== undefined ? run : undefined;
   }

@@ -37,7 +37,7 @@ export interface Findings extends Pick<CheckResult, Reported> {
 export function findingsOf<State>(search: Search<State>, progress: ProgressCheck<State>): Findings {
   if (!search.isViolated) search.audit();
   const { coverage, space, stoppedBy, evaluator } = search;
-  const properties = propertyResults(search, progress);
+  const properties = blamingImpurity(space, () => propertyResults(search, progress));
   const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   const isFine = search.isComplete && !search.isPart && properties.every(({ status }) => status === "held");
   return {
@@ -74,38 +74,42 @@ type Outcome = Pick<PropertyResult, "status" | "counterexample" | "restsOn" | "c
  * Returns the results of the state, step, progress and terminal-state properties. Witnesses are reported separately.
  */
 function propertyResults<State>(search: Search<State>, progress: ProgressCheck<State>): PropertyResult[] {
-  const { space, evaluator, goals, liveness, endings } = search;
+  const { evaluator, goals, liveness, endings } = search;
   const resultOf = (property: Property<State>, evaluations = 0, outcome: Outcome) => {
     const { name, about, source, definedAt } = property;
     const kind = property.kind as PropertyResult["kind"];
     return located({ name, kind, about, source, evaluations, ...outcome }, definedAt);
   };
+  return [
+    ...evaluator.properties.flatMap((tracked) => {
+      const { property, evaluations, isEmpty } = tracked;
+      if (property.kind === "sometimes") return [];
+      const outcome = outcomeOf(search, tracked, search.isComplete);
+      return resultOf(property, evaluations, {
+        ...outcome,
+        ...(outcome.status === "held" && isEmpty && { isEmpty }),
+      });
+    }),
+    ...[...goals, ...liveness].map((property) => {
+      const open = progress.of(property);
+      const outcome = open?.outcome ?? { status: "unknown" as const };
+      const evaluations = open?.evaluator.evaluations;
+      if ("status" in outcome) return resultOf(property, evaluations, outcome);
+      const counterexample =
+        "lasso" in outcome
+          ? endlessCounterexampleOf(search, property, outcome.lasso)
+          : counterexampleOf(search, { property, decidedAt: outcome.lostIn });
+      return resultOf(property, evaluations, { status: "violated", counterexample });
+    }),
+    ...endings.map((property) => resultOf(property, ...endOutcome(search, property))),
+  ];
+}
+
+/** A counterexample usually fails to reproduce because of an impure function, so this lets the audit identify it. */
+export function blamingImpurity<State, Result>(space: Space<State>, reproduce: () => Result): Result {
   try {
-    return [
-      ...evaluator.properties.flatMap((tracked) => {
-        const { property, evaluations, isEmpty } = tracked;
-        if (property.kind === "sometimes") return [];
-        const outcome = outcomeOf(search, tracked, search.isComplete);
-        return resultOf(property, evaluations, {
-          ...outcome,
-          ...(outcome.status === "held" && isEmpty && { isEmpty }),
-        });
-      }),
-      ...[...goals, ...liveness].map((property) => {
-        const open = progress.of(property);
-        const outcome = open?.outcome ?? { status: "unknown" as const };
-        const evaluations = open?.evaluator.evaluations;
-        if ("status" in outcome) return resultOf(property, evaluations, outcome);
-        const counterexample =
-          "lasso" in outcome
-            ? endlessCounterexampleOf(search, property, outcome.lasso)
-            : counterexampleOf(search, { property, decidedAt: outcome.lostIn });
-        return resultOf(property, evaluations, { status: "violated", counterexample });
-      }),
-      ...endings.map((property) => resultOf(property, ...endOutcome(search, property))),
-    ];
+    return reproduce();
   } catch (thrown) {
-    // A counterexample usually fails to reproduce because of an impure function, so let the audit identify it.
     if (thrown instanceof SynodError && thrown.kind === "notReproduced") space.audit.end();
     throw thrown;
   }

@@ -3,13 +3,13 @@
  * a part of the state, it does not run again for values of that part that have the same summary.
  */
 import { SynodError } from "../errors.ts";
-import { isEvaluating } from "./evaluate.ts";
+import { isEvaluating, noteSource } from "./evaluate.ts";
 import { LastEntry, memoised } from "./memo.ts";
 import { requireFinished } from "./purity/call.ts";
 import { Summaries } from "./summaries.ts";
-import type { Projection } from "./system.ts";
+import type { Projection, Read } from "./system.ts";
 import type { Value } from "./value.ts";
-import { placeIn } from "./views.ts";
+import { type Place, placeIn } from "./views.ts";
 
 /** The keys of an object's fields that have a given type. */
 type KeyOf<Holder, Source> = { [Key in keyof Holder]-?: Holder[Key] extends Source ? Key : never }[keyof Holder];
@@ -35,6 +35,12 @@ export function derived<Source, Result>(compute: (source: Source) => Result): De
   const run = (source: Value) => requireFinished("the function in derived", compute(source as Source));
   const summaries = new Summaries(run);
   const projections = new Map<Projection | undefined, Projection>();
+  const results = new WeakMap<Read, Map<string, WeakMap<object, Value>>>();
+  // Each place at each end of a step has its own copies, as it would if `compute` were called directly.
+  const resultsAt = ({ read, component, projection }: Place) => {
+    const atEnd = memoised(results, read, () => new Map());
+    return memoised(atEnd, `${component} ${projection?.field}`, () => new WeakMap());
+  };
   return (holder, key, ...others: unknown[]) => {
     if (typeof holder !== "object" || holder === null || key === undefined || others.length > 0)
       throw new SynodError("badDefinition", "a derived value takes only an object and the name of one of its fields", {
@@ -45,7 +51,9 @@ export function derived<Source, Result>(compute: (source: Source) => Result): De
     const projection = memoised(projections, place.projection, (source) => projectionOf(source, summaries));
     const summary = place.read(place.component, projection);
     // Without a summary, the property depends on the whole source, and is blamed and audited as usual.
-    return summary === undefined ? run(holder[key]) : (summaries.resultOf(summary) as Result);
+    if (summary === undefined) return run(holder[key]);
+    noteSource(() => holder[key]);
+    return memoised(resultsAt(place), summary as object, summaries.resultOf) as Result;
   };
 }
 

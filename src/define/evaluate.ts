@@ -3,7 +3,8 @@
  *
  * - An invariant holds if it returns undefined and is violated if it returns evidence. Any other result is an error.
  * - A per-member property is evaluated one member at a time, regardless of the length of the array.
- * - A step property holds trivially if the step changes nothing that the property reads.
+ * - A step property holds trivially if the step changes nothing that the property reads. Reading a derived value counts
+ *   as reading its source.
  */
 import { types } from "node:util";
 import { SynodError } from "../errors.ts";
@@ -78,14 +79,34 @@ function answerOf<State>(
   member: number | undefined,
   views: Views<State>,
 ): Finding {
-  const { kind } = property;
+  const { name } = property;
   const { before, after } = views;
   views.begin();
-  const finding = evidenceOf(property.name, () => {
-    if (kind === "always") return member === undefined ? property.check(after) : property.each?.check(member, after);
-    return member === undefined ? property.check(before, after) : property.each?.check(member, before, after);
-  });
-  return finding === undefined || kind === "always" || views.hasChanged() ? finding : undefined;
+  if (property.kind === "always")
+    return evidenceOf(name, () => (member === undefined ? property.check(after) : property.each?.check(member, after)));
+  const used: ReadSource[] = [];
+  sources = used;
+  try {
+    const finding = evidenceOf(name, () =>
+      member === undefined ? property.check(before, after) : property.each?.check(member, before, after),
+    );
+    if (finding === undefined) return undefined;
+    // Only now do the sources matter, so a property that accepts equal derived values does not depend on them.
+    for (const readSource of used) readSource();
+    return views.hasChanged() ? finding : undefined;
+  } finally {
+    sources = undefined;
+  }
+}
+
+type ReadSource = () => unknown;
+
+/** While a step property runs, the sources of the derived values that it has used. */
+let sources: ReadSource[] | undefined;
+
+/** Records how to read the source of a derived value, in case it must be known whether the step changed that. */
+export function noteSource(readSource: ReadSource): void {
+  sources?.push(readSource);
 }
 
 function evidenceOf(name: string, evaluate: () => unknown): Finding {

@@ -2,7 +2,6 @@
  * Converts the results of a derived value's function to values that can be stored, and back. A property must not be
  * able to tell the restored result from the original, so one that cannot be restored faithfully gets no summary.
  */
-import { memoised } from "./memo.ts";
 import { freeze } from "./purity/freeze.ts";
 import { largestCollectionIn, ordersFor, reordered } from "./purity/orders.ts";
 import { pathFrom, sameValue, shapeOf, type Value } from "./value.ts";
@@ -19,7 +18,6 @@ const MOST_CONSTANTS = 1024;
 export class Summaries {
   private readonly compute: (source: Value) => Value;
   private readonly constants: object[] = [];
-  private readonly results = new WeakMap<Summary, Value>();
 
   constructor(compute: (source: Value) => Value) {
     this.compute = compute;
@@ -65,14 +63,11 @@ export class Summaries {
   }
 
   /** Restores a result. Its new parts are frozen, because properties share it. */
-  resultOf(summary: Value): Value {
-    return memoised(this.results, summary as Summary, this.restored);
-  }
-
-  private readonly restored = ([tag, ...rest]: Summary): Value => {
+  readonly resultOf = (summary: Value): Value => {
+    const [tag, ...rest] = summary as Summary;
     if (tag === "value") return rest[0];
     if (tag === "constant") return this.constants[rest[0] as number];
-    const parts = (rest as Summary[]).map(this.restored);
+    const parts = rest.map(this.resultOf);
     if (tag === "array" || tag === "set") return freeze(tag === "set" ? new Set(parts) : parts);
     const entries = parts.flatMap((key, at) => (at % 2 === 0 ? [[key as string, parts[at + 1]] as const] : []));
     return freeze(tag === "map" ? new Map(entries) : Object.fromEntries(entries));

@@ -51,7 +51,7 @@ export function requireNoViewInTheMaking(): void {
 }
 
 /** Where a value of a state comes from. */
-interface Place {
+export interface Place {
   readonly read: Read;
   readonly component: number;
   readonly projection?: Projection;

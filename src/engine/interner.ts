@@ -14,6 +14,9 @@ const RECORD = 1;
 const MAP = 2;
 const SET = 3;
 
+/** In a string of more than this many characters, every eight count as a part. */
+const LONG = 4096;
+
 export class Interner {
   /** The canonical value for each number. */
   readonly values: Value[] = [];
@@ -26,6 +29,7 @@ export class Interner {
   private readonly aliases = new WeakMap<object, number>();
   private readonly shapes = newNode();
   private readonly shapeNumbers = new Map<string, number>();
+  private ofStrings = 0;
 
   /** Returns a value's number. Throws SYN012, with the offending path, if the value cannot be part of a state. */
   intern(value: Value, path: Path = pathFrom("value")): number {
@@ -40,6 +44,7 @@ export class Interner {
   private other(value: Value, path: Path): number {
     const shape = shapeOf(value, path);
     if (shape === "primitive") {
+      if (typeof value === "string" && value.length > LONG) this.ofStrings += value.length >> 3;
       this.canonical.set(value, this.values.length);
       return this.values.push(value) - 1;
     }
@@ -52,9 +57,9 @@ export class Interner {
     return number;
   }
 
-  /** The number of parts in all composite values. */
+  /** The number of parts in all composite values and long strings. */
   get size(): number {
-    return this.tuples.startOf(this.tuples.count);
+    return this.tuples.startOf(this.tuples.count) + this.ofStrings;
   }
 
   private composite(object: object, shape: Exclude<Shape, "primitive">, path: Path): number {

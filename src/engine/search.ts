@@ -169,7 +169,6 @@ export class Search<State> {
       limit = exceeded();
       return limit !== undefined;
     });
-    if (limit === undefined) this.evaluator.auditOrder(this.visited.rows, this.coverage.distinct, this.expanded);
     this.stoppedBy ??= limit;
   }
 

@@ -6,7 +6,7 @@ import type { Views } from "../define/evaluate.ts";
 import { askingFor, type Event, sameEvent } from "../define/event.ts";
 import { freeze } from "../define/purity/freeze.ts";
 import { asStored } from "../define/stored-form.ts";
-import type { Asked, Effect, Projection, Read, System } from "../define/system.ts";
+import type { Asked, Effect, Read, System } from "../define/system.ts";
 import { sameValue, type Value } from "../define/value.ts";
 import { frozen } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
@@ -72,31 +72,14 @@ export function stateOf<State>(system: System<State>, values: Values): State {
   return system.state(read);
 }
 
-/** A property's read of a component, or of part of one, at one end of a step. */
-export interface StateRead {
-  readonly component: number;
-  readonly projection: Projection | undefined;
-  readonly isAfter: boolean;
-}
-
-/**
- * Returns views of the states before and after a step. For a state property, pass the same state twice. `shown` returns
- * the frozen value of a component, and `onRead` is told of every read.
- */
-export function viewsOf<State>(
-  system: System<State>,
-  before: Values,
-  after: Values,
-  shown = (value: Value) => freeze(value, true),
-  onRead?: (read: StateRead) => void,
-): Views<State> {
+/** Returns views of the states before and after a step. For a state property, pass the same state twice. */
+export function viewsOf<State>(system: System<State>, before: Values, after: Values): Views<State> {
   let hasChanged = false;
-  const view = (values: Values, isAfter: boolean) =>
+  const view = (values: Values) =>
     frozen(
       system.state((component, projection) => {
-        onRead?.({ component, projection, isAfter });
         const seenIn = (all: Values) => {
-          const value = shown(all[component]);
+          const value = freeze(all[component], true);
           return projection === undefined ? value : projection.of(value);
         };
         hasChanged ||= before !== after && !sameValue(seenIn(before), seenIn(after));
@@ -104,8 +87,8 @@ export function viewsOf<State>(
       }),
     );
   return {
-    before: view(before, false),
-    after: view(after, true),
+    before: view(before),
+    after: view(after),
     begin: () => {
       hasChanged = false;
     },

@@ -53,10 +53,12 @@ export class Changes {
   private readonly expand: Expand;
   private readonly known = new Map<string, readonly (readonly Change[])[]>();
 
-  constructor(levels: Levels, expand: Expand) {
+  constructor(levels: Levels, expand: Expand, checkLimits: () => void) {
     this.levels = levels;
     this.expand = expand;
     this.operations = new Operations(levels.all.map(({ domain }) => domain));
+    // An observer has run.
+    this.operations.onLearned = checkLimits;
   }
 
   /**

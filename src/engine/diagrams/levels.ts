@@ -8,7 +8,6 @@ import { type Splitting, type System, splittingOf } from "../../define/system.ts
 import type { Value } from "../../define/value.ts";
 import { Domain, Tuples } from "../interner.ts";
 import type { Space } from "../space.ts";
-import { messagesInTrials } from "./trial-runs.ts";
 
 export interface Level {
   /** Identifies the level. Unlike its position, this does not change when the levels are reordered. */
@@ -47,12 +46,12 @@ export class Levels {
   private readonly merges = new Tuples();
   private readonly mergedIds: number[] = [];
 
-  constructor(space: Space<unknown>) {
+  /** `seen` has the messages that each inbox is known to hold in some state. */
+  constructor(space: Space<unknown>, seen: readonly ReadonlySet<Envelope>[]) {
     const { system, domains, interner } = space;
     this.space = space;
     this.splitting = splittingOf(system);
     const inboxes = this.splitting?.inboxes ?? [];
-    const seen = inboxes.length === 0 ? [] : messagesInTrials(system);
     const all: Level[] = [];
     const add = (component: number, domain: Domain, bucket?: Bucket) =>
       all.push({ id: all.length, position: 0, component, domain, bucket });

@@ -3,7 +3,7 @@ import type { Ending, Possible } from "../../define/liveness.ts";
 import { isEnding, type Property, sometimes } from "../../define/property.ts";
 import { cutOffsIn } from "../../define/system.ts";
 import { Evaluator } from "../evaluation/evaluator.ts";
-import { type Run, shortestRunInto } from "./layers.ts";
+import { shortestRunInto } from "./layers.ts";
 import { SetEvaluator } from "./set-evaluator.ts";
 import type { Sets } from "./sets.ts";
 import { EMPTY, Handle } from "./store.ts";
@@ -49,16 +49,18 @@ export class Progress<State> {
     return this.sets.store.minus(terminal, yield* this.goals.get(property)!.satisfying(terminal));
   }
 
-  /** Decides a property on all reachable states, none of which may be a violating end. Returns a counterexample. */
-  *decide(property: Possible<State> | Ending<State>, reached: Handle): Work<Run | undefined> {
+  /**
+   * Decides a property on all reachable states, none of which may be a violating end. Returns the states from which its
+   * goal is unreachable.
+   */
+  *decide(property: Possible<State> | Ending<State>, reached: Handle): Work<number> {
     if (isEnding(property)) {
       yield* this.decideEnding(property, reached);
-      return undefined;
+      return EMPTY;
     }
     const lost = yield* this.lostStates(property, reached);
-    if (lost !== EMPTY) return yield* shortestRunInto(this.sets, lost);
-    this.held.add(property);
-    return undefined;
+    if (lost === EMPTY) this.held.add(property);
+    return lost;
   }
 
   private *decideEnding(property: Ending<State>, reached: Handle): Work {

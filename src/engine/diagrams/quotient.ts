@@ -9,6 +9,7 @@ import type { Labelling, Shape } from "./image.ts";
 import type { Level, Levels } from "./levels.ts";
 import { isPair, type Pairs } from "./pairs.ts";
 import type { Step } from "./relation.ts";
+import type { Sets } from "./sets.ts";
 import { EDGES, EMPTY, END, MISS, type Store } from "./store.ts";
 
 export class Quotient implements Labelling {
@@ -17,16 +18,18 @@ export class Quotient implements Labelling {
   kept: readonly Level[];
   private readonly levels: Levels;
   private readonly pairs: Pairs;
+  private readonly checkLimits: () => void;
   /** For each position, the places there, the representative of each label, and the representative of each class. */
   private readonly placesAt: readonly (readonly number[])[];
   private readonly known: readonly Map<number, number>[];
   private readonly classes: readonly Map<string, number>[];
   private readonly visibleSteps = new Map<Step, boolean>();
 
-  constructor(levels: Levels, pairs: Pairs, places: Iterable<number>) {
+  constructor({ levels, pairs, checkLimits }: Sets, places: Iterable<number>) {
     const { ordered, space } = levels;
     this.levels = levels;
     this.pairs = pairs;
+    this.checkLimits = checkLimits;
     this.places = new Set(places);
     this.placesAt = ordered.map(({ component }) =>
       [...this.places].filter((place) => space.projections.places[place]!.component === component),
@@ -53,6 +56,8 @@ export class Quotient implements Labelling {
   private classify(position: number, label: number): number {
     const { levels, pairs } = this;
     if (isPair(label)) return this.labelOf(position, pairs.before(label), pairs.after(label));
+    // The function of a derived value may run.
+    this.checkLimits();
     const level = levels.ordered[position]!;
     const { projections } = levels.space;
     const id = level.bucket === undefined ? label : levels.merged(levels.emptyId(level.component), level, label);

@@ -6,6 +6,7 @@
  * The work is written as generators that pause often, so that it can run in time slices. No decision depends on time.
  */
 import { performance } from "node:perf_hooks";
+import type { Ending, Possible } from "../../define/liveness.ts";
 import { isEnding, isEvaluable, type Property } from "../../define/property.ts";
 import type { System } from "../../define/system.ts";
 import { IMPURE, SynodError } from "../../errors.ts";
@@ -17,7 +18,7 @@ import { type RunEnd, someRunTo } from "./descent.ts";
 import { explore, FIRST_CHECKPOINT } from "./exploration.ts";
 import { Layers, type Run, shortestRunInto } from "./layers.ts";
 import { Progress } from "./progress.ts";
-import { AUDITED, type OnHit, PropertyThrew, SetEvaluator } from "./set-evaluator.ts";
+import { type OnHit, PropertyThrew, SetEvaluator } from "./set-evaluator.ts";
 import { Sets } from "./sets.ts";
 import { Stopped, Stopper } from "./stopping.ts";
 import { EMPTY, Handle } from "./store.ts";
@@ -41,6 +42,9 @@ export interface DiagramOptions {
   readonly collectAt?: (live: number) => number;
   readonly warmUpStates?: number;
 }
+
+/** The number of states whose successors the final audit computes again. */
+const AUDITED = 64;
 
 const collectAt = (live: number) => Math.max(2 ** 25, 3 * live);
 
@@ -165,15 +169,35 @@ export class DiagramSearch<State> {
   }
 
   private *search(): Work {
+    this.evaluateWitnessesAtStart();
     const isBounded = this.options.limits.maxDepth < Number.POSITIVE_INFINITY;
     if (!(yield* isBounded ? this.searchInLayers() : this.searchBySaturation())) return;
-    yield* this.audit();
+    this.auditResults();
+    yield* this.auditClosure();
     this.isComplete = true;
-    for (const property of this.progress.properties) {
-      if (this.decided.has(property)) continue;
-      const run = yield* this.withRuns(this.progress.decide(property, this.reached));
-      if (run !== undefined) this.decided.set(property, { run });
-    }
+    for (const property of this.progress.properties) if (!this.decided.has(property)) yield* this.decide(property);
+  }
+
+  /** Saturation could reach a witness elsewhere first, and so miss an exception in the first initial state. */
+  private evaluateWitnessesAtStart(): void {
+    const { space, evaluator } = this;
+    const first = space.idsOf(space.system.initial[0] ?? []);
+    for (const tracked of evaluator.properties)
+      if (tracked.property.kind === "sometimes") evaluator.fails(tracked, first, 0);
+  }
+
+  /** Decides a progress property on the complete set of reachable states. */
+  private *decide(property: Possible<State> | Ending<State>): Work {
+    const { sets, reached } = this;
+    const lost = new Handle(yield* this.withRuns(this.progress.decide(property, reached)));
+    this.auditResults();
+    if (lost.node === EMPTY) return;
+    yield* sets.holding(
+      [lost],
+      this.noteViolation(property, reached, () => ({ states: lost.node })),
+    );
+    const run = yield* sets.atMost(this.workForShortest, shortestRunInto(sets, lost.node));
+    if (run !== undefined) this.decided.set(property, { run });
   }
 
   /** Returns whether all reachable states have been examined without finding the violations that stop the search. */
@@ -186,11 +210,7 @@ export class DiagramSearch<State> {
       if (reached.node !== EMPTY) yield* this.examine(reached, reached);
     } catch (thrown) {
       if (thrown instanceof Stopped) throw thrown;
-      sets.store.top = 0;
-      // The layers either throw again with a shortest run, or find a violation that comes earlier.
-      const allowance = this.isViolated ? this.workForShortest : Number.POSITIVE_INFINITY;
-      if (!(yield* this.withFallback(allowance, this.searchInLayers()))) return false;
-      throw thrown instanceof PropertyThrew ? thrown.cause : thrown;
+      return yield* this.searchAfter(thrown);
     }
     const { violations, isViolated } = this;
     if (isViolated) yield* this.withFallback(this.workForShortest, this.searchInLayers());
@@ -198,6 +218,23 @@ export class DiagramSearch<State> {
     if (this.isViolated) return false;
     if (!isViolated && violations.every((property) => this.decided.has(property))) return true;
     throw new SynodError("notReproduced", `no run leads to the violation of ${violations[0]?.name}`, IMPURE);
+  }
+
+  /**
+   * Continues after an exception in saturation, which visits states in no particular order. The layers either throw
+   * again with a shortest run, or find a violation that comes earlier, or decide the property that threw before it can
+   * throw. Returns like `searchBySaturation`.
+   */
+  private *searchAfter(thrown: unknown): Work<boolean> {
+    this.sets.store.top = 0;
+    const culprit = thrown instanceof PropertyThrew ? thrown.property : undefined;
+    const isMoot = () => [...this.decided.keys()].some(({ name }) => name === culprit);
+    const allowance = this.isViolated ? this.workForShortest : Number.POSITIVE_INFINITY;
+    yield* this.withFallback(allowance, this.searchInLayers(isMoot));
+    if (this.isViolated) return false;
+    if (!isMoot()) throw thrown instanceof PropertyThrew ? thrown.cause : thrown;
+    this.depth = undefined;
+    return yield* this.searchBySaturation();
   }
 
   /** Evaluates the invariants on some states, and step properties and ends on `sources`. Returns whether to stop. */
@@ -258,13 +295,12 @@ export class DiagramSearch<State> {
     return hasRuns && workForShortest ? workForShortest(this.sets.work) : Number.POSITIVE_INFINITY;
   }
 
-  /** Runs a search in layers after saturation. Returns undefined if that used up its allowance. */
-  private *withFallback(allowance: number, search: Work<boolean>): Work<boolean | undefined> {
+  /** Runs a search in layers after saturation, whose findings count again unless that search has found its answer. */
+  private *withFallback(allowance: number, search: Work<boolean>): Work {
     this.fallback = { decided: new Map(this.decided), checked: this.checked };
     const result = yield* this.sets.atMost(allowance, search);
-    if (result === undefined) this.fallBack();
+    if (result === undefined || (!result && !this.isViolated)) this.fallBack();
     this.fallback = undefined;
-    return result;
   }
 
   /** Restores the findings of saturation that the layers have not improved on. */
@@ -279,8 +315,8 @@ export class DiagramSearch<State> {
     this.depth = undefined;
   }
 
-  /** Evaluates all properties afresh, layer by layer. Returns like `searchBySaturation`. */
-  private *searchInLayers(): Work<boolean> {
+  /** Evaluates all properties afresh, layer by layer, or until `isEnough`. Returns like `searchBySaturation`. */
+  private *searchInLayers(isEnough = () => false): Work<boolean> {
     this.decided.clear();
     this.evaluator.startAfresh();
     this.needed = 0n;
@@ -290,7 +326,7 @@ export class DiagramSearch<State> {
       this.depth = layers.all.length;
       this.noteChecked(this.sets.count(layers.visited));
       if (!this.isViolated) this.needed = this.checked;
-      return this.isViolated;
+      return this.isViolated || isEnough();
     });
   }
 
@@ -346,14 +382,16 @@ export class DiagramSearch<State> {
     throw throws(sets.store.setOf(state)) ? new ThrownOnRun(last, layers.runTo(state)) : last;
   }
 
-  /** Checks that the model's functions are pure, and that the reached set is closed. */
-  private *audit(): Work {
+  /** Checks that the model's functions are pure. */
+  private auditResults(): void {
     this.space.audit.end(() => {
-      this.stopper.poll(false);
+      this.sets.checkLimits();
       return false;
     });
+  }
+
+  private *auditClosure(): Work {
     this.sample = this.sets.sampleOf(this.reached.node, AUDITED);
-    this.evaluator.auditOn(this.sample);
     if (yield* isClosed(this.sets, this.reached, this.sample)) return;
     throw new Error("the states in the decision diagram are not closed under the steps of the model");
   }

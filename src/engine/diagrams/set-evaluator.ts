@@ -15,8 +15,6 @@ import type { Work } from "./work.ts";
 
 /** The number of whole states that are evaluated first, to learn most of the places that will be read. */
 const WARM_UP = 24;
-/** The number of states that an audit rechecks. */
-export const AUDITED = 64;
 /** The number of edges visited between pauses. */
 const STRIDE = 256;
 /** The id of a component whose level the walk has not reached. */
@@ -37,10 +35,12 @@ export type OnHit<State> = (property: Property<State>, hit: Hit) => Work | undef
 
 /** Wraps an exception in a property, with the state or step on which it was thrown. */
 export class PropertyThrew extends Error {
+  readonly property: string;
   readonly locate: () => number[];
 
-  constructor(cause: unknown, locate: () => number[]) {
+  constructor(property: string, cause: unknown, locate: () => number[]) {
     super("a property threw", { cause });
+    this.property = property;
     this.locate = locate;
   }
 }
@@ -63,7 +63,7 @@ export class SetEvaluator<State> {
    */
   *findHits(set: Handle, subject: "states" | "steps", onHit: OnHit<State>): Work {
     const { sets, evaluator } = this;
-    const { store, levels, pairs } = sets;
+    const { store, pairs } = sets;
     const { parts } = evaluator;
     const isOpen = ({ decidedAt, property }: TrackedProperty<State>) =>
       decidedAt < 0 && (subject === "states" || property.kind === "step");
@@ -78,14 +78,13 @@ export class SetEvaluator<State> {
       for (let paths = TOO_NARROW; paths === TOO_NARROW && isOpen(tracked); ) {
         if (joint === undefined || [...reads].some((place) => !joint?.places.has(place))) {
           joint = new Quotient(
-            levels,
-            pairs,
+            sets,
             open.slice(at).flatMap((each) => [...parts[each]!.reads]),
           );
           jointly.node = yield* this.projected(set.node, subject, joint);
         }
         sets.collectIfDue(jointly);
-        const quotient = new Quotient(levels, pairs, reads).dropConstantLevels();
+        const quotient = new Quotient(sets, reads).dropConstantLevels();
         const locate = (some: number) => store.pathIn(quotient.restrict(store, everything(), some));
         const projected = quotient.projection(store, joint.kept).setOf(0, jointly.node);
         paths = yield* new Walk(sets, evaluator, part, quotient, locate).decidedIn(projected, "first");
@@ -120,17 +119,15 @@ export class SetEvaluator<State> {
 
   /** Returns the states of a set that satisfy the evaluator's only property, which must be a witness. */
   *satisfying(set: number): Work<number> {
-    const { store, levels, pairs } = this.sets;
+    const { store, levels } = this.sets;
     const { evaluator } = this;
     this.warmUp(set, "states", evaluator.properties);
     for (;;) {
-      const quotient = new Quotient(levels, pairs, evaluator.parts[0]!.reads).dropConstantLevels();
+      const quotient = new Quotient(this.sets, evaluator.parts[0]!.reads).dropConstantLevels();
       const locate = (paths: number) => store.pathIn(quotient.restrict(store, set, paths));
       const projected = quotient.projection(store, levels.ordered).setOf(0, set);
       const paths = yield* new Walk(this.sets, evaluator, 0, quotient, locate).decidedIn(projected, "all");
-      if (paths === TOO_NARROW) continue;
-      evaluator.auditOn(this.sets.sampleOf(set, AUDITED));
-      return quotient.restrict(store, set, paths);
+      if (paths !== TOO_NARROW) return quotient.restrict(store, set, paths);
     }
   }
 
@@ -141,6 +138,7 @@ export class SetEvaluator<State> {
       const ends = subject === "states" ? [before] : sets.successorsOf(before).map((each) => sets.space.idsOf(each));
       for (const after of ends)
         for (const tracked of properties) {
+          sets.checkLimits();
           try {
             evaluator.fails(tracked, before, 0, after, 0);
           } catch (thrown) {
@@ -265,10 +263,12 @@ class Walk<State> {
   private evaluate(): boolean | undefined {
     const { before, after, path } = this;
     const isStep = before.some((id, component) => id !== after[component]);
+    this.sets.checkLimits();
     try {
       return this.evaluator.evaluateWithin(this.part, this.quotient.places, before, isStep ? after : before);
     } catch (thrown) {
-      throw new PropertyThrew(thrown, () => this.locate(this.sets.store.setOf(path)));
+      const { name } = this.evaluator.parts[this.part]!.tracked.property;
+      throw new PropertyThrew(name, thrown, () => this.locate(this.sets.store.setOf(path)));
     }
   }
 }

@@ -10,7 +10,7 @@ import { Pairs } from "./pairs.ts";
 import { Relation } from "./relation.ts";
 import { EDGES, EMPTY, END, type Root, Store, type StoreOptions } from "./store.ts";
 import { Sweep } from "./sweep.ts";
-import { repeatableDraws } from "./trial-runs.ts";
+import { messagesInTrials, repeatableDraws } from "./trial-runs.ts";
 import { completed, type Work } from "./work.ts";
 
 /** Storing this many parts of values takes about as long as one operation on diagrams. */
@@ -24,8 +24,9 @@ export class Sets<State = unknown> {
   relation: Relation;
   /** The greatest number of states that has been counted. */
   found = 0n;
+  /** Throws if the search must stop. Call it before any function of the model, since each may be slow. */
+  readonly checkLimits: () => void;
   private readonly roots: Root[] = [];
-  private readonly poll: StoreOptions["poll"];
   /** The number of expansions of each group, and the number of effects that they returned. */
   private readonly expansions: number[];
   private effects = 0;
@@ -34,11 +35,11 @@ export class Sets<State = unknown> {
     // With one word per component, the ids of a state are a row that an evaluator can read.
     space.relayout(new Layout(space.domains.map(() => 2 ** MAX_WIDTH)));
     this.space = space;
-    this.poll = options.poll;
+    this.checkLimits = () => options.poll(false);
     this.store = new Store(options);
-    this.levels = new Levels(space);
+    this.levels = new Levels(space, messagesInTrials(space.system, this.checkLimits));
     this.expansions = space.system.groups.map(() => 0);
-    this.relation = new Relation(new Changes(this.levels, this.expand));
+    this.relation = new Relation(new Changes(this.levels, this.expand, this.checkLimits));
   }
 
   /** Does some work, during which garbage collection keeps the nodes of the given roots. */
@@ -93,7 +94,7 @@ export class Sets<State = unknown> {
   private readonly expand: Expand = (number, values, ids) => {
     const { system, audit, covered } = this.space;
     const group = system.groups[number]!;
-    this.poll(false);
+    this.checkLimits();
     const effects = group.expand(values);
     audit.noteSteps(number, values, effects);
     this.expansions[number]!++;
@@ -144,11 +145,12 @@ export class Sets<State = unknown> {
   cutOffIn(set: number, isSelected: (bound: string) => boolean): number {
     // Each such event is treated as a step that changes nothing.
     const expand: Expand = (group, values) => {
+      this.checkLimits();
       const cutOffs = this.space.system.groups[group]!.cutOffs?.(values) ?? [];
       const selected = cutOffs.filter(({ bound }) => isSelected(bound));
       return selected.map(({ event }): Effect => ({ event, action: null, writes: [], updates: [] }));
     };
-    const relation = new Relation(new Changes(this.levels, expand), "beyond budgets");
+    const relation = new Relation(new Changes(this.levels, expand, this.checkLimits), "beyond budgets");
     return completed(new Image(this.store, relation, SOURCES).of(new Sweep(this.store, set)));
   }
 
@@ -185,6 +187,7 @@ export class Sets<State = unknown> {
 
   /** Returns the successors of a state according to the reference interpreter, which knows nothing of levels. */
   successorsOf(ids: Int32Array) {
+    this.checkLimits();
     return enabledIn(this.space.system, this.space.valuesOf(ids)).map(({ after }) => after);
   }
 

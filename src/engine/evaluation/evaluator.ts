@@ -13,7 +13,7 @@ import { frozen, requireNoViewInTheMaking } from "../../define/views.ts";
 import { SynodError } from "../../errors.ts";
 import { stateOf } from "../../trace/interpret.ts";
 import type { Space } from "../space.ts";
-import { type Audited, PropertyAudit } from "./property-audit.ts";
+import { PropertyAudit } from "./property-audit.ts";
 import { NO_PARTS, ReadSets } from "./read-sets.ts";
 import { AFTER, FAILS, HOLDS, UNKNOWN, type Verdict, VerdictTrees } from "./verdict-trees.ts";
 
@@ -31,7 +31,11 @@ export interface PropertyStatus<State> {
 }
 
 /** The status of a property during a search. */
-export interface TrackedProperty<State> extends PropertyStatus<State>, Audited<State> {
+export interface TrackedProperty<State> extends PropertyStatus<State> {
+  /** The spans in which it is evaluated: one for the whole property, or one per member. */
+  readonly spans: readonly Span[];
+  /** The indices of all places that it has read. */
+  readonly reads: Set<number>;
   /** The number of evaluations that created evidence but did not return it. */
   withheld: number;
   /** The total evaluation time in milliseconds. */
@@ -94,7 +98,7 @@ export class Evaluator<State> {
       },
       hasChanged: () => this.lookAtBothEnds(),
     };
-    this.audit = new PropertyAudit(space, properties.length);
+    this.audit = new PropertyAudit(space, this.views, properties.length);
     const initial = frozen(stateOf(space.system, space.system.initial[0] ?? []));
     this.properties = properties.map((property) => ({
       property,
@@ -229,24 +233,6 @@ export class Evaluator<State> {
     return false;
   }
 
-  /**
-   * Throws SYN013 if a property depends on the order of keys or members, in the visited states or in the steps from
-   * those that were expanded.
-   */
-  auditOrder(rows: Int32Array, states: number, expanded: number): void {
-    for (const tracked of this.properties) {
-      if (tracked.decidedAt >= 0) continue;
-      if (tracked.property.kind === "step") this.audit.requireSameInSteps(tracked, rows, expanded);
-      else this.audit.requireSameInStates(tracked, rows, states, (base) => this.fails(tracked, rows, base));
-    }
-  }
-
-  /** Like `auditOrder`, for a sample of states in a layout with one word per component. It rechecks every property. */
-  auditOn(sample: readonly Int32Array[]): void {
-    for (const tracked of this.properties) this.audit.suspect(tracked);
-    this.auditOrder(Int32Array.from(sample.flatMap((ids) => [...ids])), sample.length, sample.length);
-  }
-
   /** Returns the memoised result of a part, if there is one, given the ids at both ends. -1 marks an unknown id. */
   foresee(part: number, before: Int32Array, after: Int32Array): boolean | undefined {
     const verdict = this.trees.foresee(part, before, after);
@@ -304,7 +290,7 @@ export class Evaluator<State> {
         readIn[number] = this.evaluation;
         this.reads.push([number + offset, id]);
       }
-      return projections.places[number]!.domain.values[id];
+      return this.audit.shown(projections.places[number]!.domain.values[id]);
     };
   }
 
@@ -321,22 +307,21 @@ export class Evaluator<State> {
     const startedAt = performance.now();
     const made = evidenceMade();
     this.isEvaluating = true;
-    const verdict = decides(tracked.property, span, this.views) ? FAILS : HOLDS;
+    const hasDecided = decides(tracked.property, span, this.views);
     const isEmpty = tracked.isEmpty && isEmptyIn(tracked.property, this.views);
     // The property may have caught the exception.
     this.requireVisible();
     tracked.isEmpty = isEmpty;
     this.isEvaluating = false;
-    if (verdict === HOLDS && evidenceMade() !== made) tracked.withheld++;
+    if (!hasDecided && evidenceMade() !== made) tracked.withheld++;
     tracked.elapsed += performance.now() - startedAt;
+    const verdict = this.audited(part, hasDecided);
     const when = !this.isStep || this.couldStutter() ? "always" : "in a step";
     for (const [place] of this.reads) {
       this.readSets.note(part, place % AFTER, when);
       tracked.reads.add(place % AFTER);
       reads.add(place % AFTER);
     }
-    // The audit may read any place, so it needs whole states.
-    if (this.visible === undefined) this.audit.note(tracked, span, verdict === FAILS, this.lastEvaluation);
     if (this.trees.add(part, this.reads, verdict)) return verdict;
     throw new SynodError(
       "impure",
@@ -347,13 +332,24 @@ export class Evaluator<State> {
     );
   }
 
-  private readonly lastEvaluation = () => ({
-    ends: (this.isStep ? [this.before, this.after] : [this.after]).map((end) => this.idsIn(end)),
-    reads: this.reads.map(([place]) => {
-      const { component, projection } = this.space.projections.places[place % AFTER]!;
-      return { component, projection, isAfter: place >= AFTER };
-    }),
-  });
+  /** Audits the evaluation that has just ended, if it is sampled, and returns its verdict. */
+  private audited(part: number, hasDecided: boolean): Verdict {
+    const { audit, trees, reads } = this;
+    const { tracked, span } = this.parts[part]!;
+    // If an audit has read more than the property did, the key of this result needs those reads too.
+    if (!audit.samples(tracked, hasDecided) && !trees.goesOnAfter(part, reads)) return HOLDS;
+    const agrees = !this.hasReadAnObject() || audit.agreesInAllOrders(tracked, span, hasDecided);
+    this.requireVisible();
+    const ends = (this.isStep ? [this.before, this.after] : [this.after]).map((end) => this.idsIn(end));
+    audit.note(tracked, span, hasDecided, ends, agrees);
+    // A violation is confirmed by a replay, but nothing would confirm a witness.
+    return hasDecided && (agrees || tracked.property.kind !== "sometimes") ? FAILS : HOLDS;
+  }
+
+  private hasReadAnObject(): boolean {
+    const { places } = this.space.projections;
+    return this.reads.some(([place, id]) => typeof places[place % AFTER]!.domain.values[id] === "object");
+  }
 
   /**
    * Returns whether the property has read a place that the step changes. The answer depends on both ends of the step,

@@ -74,6 +74,17 @@ export class VerdictTrees {
     return code;
   }
 
+  /** Returns whether an earlier evaluation that began with the same reads went on to read more. */
+  goesOnAfter(part: number, reads: readonly (readonly [place: number, id: number])[]): boolean {
+    const pool = this.pools[part]!;
+    let code = pool[ROOT]!;
+    for (const [, id] of reads) {
+      if (code < FIRST_NODE) return false;
+      code = pool[slotOf(pool, code, id)]!;
+    }
+    return code >= FIRST_NODE;
+  }
+
   /**
    * Inserts a verdict, given the distinct places read, in order. Returns false if the property is nondeterministic,
    * meaning that the same reads previously led to a different place or to a verdict.

@@ -1,0 +1,171 @@
+// An engine, a cache or a derived value may change how long an answer takes, but never the answer.
+import {
+  actorSystem,
+  always,
+  bag,
+  type Checkable,
+  check,
+  defineNode,
+  derived,
+  eventually,
+  type Property,
+  possible,
+  type System,
+  simulate,
+  sometimes,
+  step,
+  transitionSystem,
+  violation,
+} from "synod";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { DiagramRun, Rival } from "../../src/check/diagrams.ts";
+import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
+import { limitsFrom } from "../../src/engine/limits.ts";
+import type { Search } from "../../src/engine/search.ts";
+import { counters } from "./counters.ts";
+import type { Components } from "./random-systems.ts";
+
+function modelOf<State>(system: System<State>, ...properties: Property<State>[]): Checkable<State> {
+  return { name: "model", parameters: {}, system, properties };
+}
+
+const halfOf = derived((count: unknown) => Math.ceil(Number(count) / 2));
+/** The second step changes the counter, but not its half. */
+const halfGrows = step<Components>("half grows", (before, after) =>
+  halfOf(after, "counter 0") > halfOf(before, "counter 0") ? undefined : violation("it has not grown"),
+);
+
+type Votes = { readonly round: number; readonly slot: number; readonly votes: ReadonlySet<string> };
+
+const voting = () =>
+  transitionSystem<Votes>({
+    initial: { round: 0, slot: 0, votes: new Set() },
+    actions: [
+      { name: "round", reads: ["round"], next: ({ round }) => (round < 30 ? { round: round + 1 } : undefined) },
+      { name: "slot", reads: ["slot"], next: ({ slot }) => (slot < 30 ? { slot: slot + 1 } : undefined) },
+      {
+        name: "vote",
+        reads: ["votes"],
+        next: ({ votes }) => (votes.size === 0 ? { votes: new Set(["a", "b"]) } : undefined),
+      },
+    ],
+  });
+
+describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) => {
+  test("a step that changes only the source of a derived value does not stutter", async () => {
+    const { properties } = await check(modelOf(counters([9]), halfGrows), { engine });
+    expect(properties[0]?.counterexample?.steps).toHaveLength(2);
+  });
+
+  test("the two ends of a step do not share a derived object", async () => {
+    const boxOf = derived((_: unknown) => ["box"]);
+    const same = step<Components>("same", (before, after) =>
+      boxOf(before, "counter 0") === boxOf(after, "counter 0") ? undefined : violation("another object"),
+    );
+    expect(await check(modelOf(counters([9]), same), { engine })).toMatchObject({ verdict: "violated" });
+  });
+
+  test("a property that depends on order in one state of thousands is refused", async () => {
+    const aIsFirst = always<Votes>("a is first", (state) =>
+      state.round === 30 && state.slot === 30 && [...state.votes][0] === "b" ? violation("b is first") : undefined,
+    );
+    await expect(check(modelOf(voting(), aIsFirst), { engine })).rejects.toMatchObject({ code: "SYN013" });
+  });
+
+  test("the order audit covers what a property reads only in another order", async () => {
+    const late = always<Votes>("late", (state) =>
+      [...state.votes][0] === "b" && state.round === 30 && state.slot === 30 ? violation("b is first") : undefined,
+    );
+    await expect(check(modelOf(voting(), late), { engine })).rejects.toMatchObject({ code: "SYN013" });
+  });
+
+  const witness = (throwsAt: number, holdsAt: number) =>
+    sometimes<Components>("witness", (state) => {
+      if (state["counter 0"] === throwsAt) throw new Error("no such entry");
+      return state["counter 0"] === holdsAt && state["counter 1"] === 3;
+    });
+
+  test("a witness that would throw after it is reached does not", async () => {
+    const result = await check(modelOf(counters([9, 3]), witness(8, 2)), { engine });
+    expect(result).toMatchObject({ verdict: "held", distinct: 40, witnesses: [{ reached: true }] });
+  });
+
+  test.each([
+    ["is never reached", 2, 10],
+    ["does so in the initial state", 0, 2],
+  ])("a witness that throws and %s is an error with a trace", async (_, throwsAt, holdsAt) => {
+    const checking = check(modelOf(counters([9, 3]), witness(throwsAt, holdsAt)), { engine });
+    await expect(checking).rejects.toMatchObject({ code: "SYN016", run: { steps: { length: throwsAt } } });
+  });
+});
+
+test("random runs see a step that changes only the source of a derived value", async () => {
+  const { failures } = await simulate(modelOf(counters([9]), halfGrows), { runs: 1, seed: 1 });
+  expect(failures[0]?.counterexample.steps).toHaveLength(2);
+});
+
+describe("decision diagrams", () => {
+  test("check the time limit before each evaluation of a property", async () => {
+    let now = performance.now();
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
+    onTestFinished(() => clock.mockRestore());
+    const slow = always<Components>("slow", (state) => {
+      now += 1000;
+      return Number(state["counter 0"]) + Number(state["counter 1"]) < 0 ? violation("negative") : undefined;
+    });
+    const result = await check(modelOf(counters([100, 100]), slow), { engine: "diagrams", time: 3 });
+    expect(result.inconclusive).toEqual({ kind: "limit", limit: "time" });
+    expect(result.properties[0]?.evaluations).toBeLessThan(6);
+  });
+
+  test("find a shallow bug in a model whose values grow exponentially", async () => {
+    const peer = defineNode<{ log: number[] }, { type: "sync"; log: number[] }>({
+      name: "peer",
+      initial: (index) => ({ log: [index] }),
+      start(self, { index, send }) {
+        if (index === 0) send("peer 1", { type: "sync", log: [...self.log] });
+      },
+      on: {
+        sync(self, { log }, { from, send }) {
+          if (log.length > 200_000) sawHugeLog = true;
+          if (sawHugeLog) return;
+          self.log = [...self.log, ...log];
+          send(from, { type: "sync", log: [...self.log] });
+        },
+      },
+    });
+    let sawHugeLog = false;
+    const system = actorSystem({ nodes: { peer: [peer, peer] }, network: bag({ noop: "consume" }) });
+    const short = always<ReturnType<typeof system.state>>("short", ({ nodes }) =>
+      nodes.peer.some(({ log }) => log.length > 2) ? violation("too long") : undefined,
+    );
+    const { properties } = await check(modelOf(system, short), { engine: "diagrams" });
+    expect(properties[0]?.counterexample?.steps).toHaveLength(2);
+    expect(sawHugeLog).toBe(false);
+  });
+
+  test("keep the violation of a goal when they are stopped before they have a shortest run", () => {
+    const goal = possible<Components>("goal", (state) => Number(state["counter 0"]) < 90);
+    const search = new DiagramSearch(counters([99]), [goal], { limits: limitsFrom(), workForShortest: () => 0 });
+    search.run(Number.POSITIVE_INFINITY);
+    expect(search.decided.get(goal)).toMatchObject({ isShortest: false });
+  });
+
+  test("give the explicit search's limit as the reason for undecided liveness", async () => {
+    const model = modelOf(
+      counters([9]),
+      eventually<Components>("counts", (state) => state["counter 0"] === 9),
+    );
+    const explicit = {
+      visited: { size: 2 ** 25 },
+      widths: { last: 1, previous: 1 },
+      seconds: Number.POSITIVE_INFINITY,
+      stoppedBy: "time",
+    } as unknown as Search<Components>;
+    const rival = new Rival(explicit, model, {}, { seconds: () => 0, limits: limitsFrom, onTurn: async () => false });
+    rival.mustStart();
+    await rival.takeTurn();
+    const left = rival.leave(false);
+    expect(left instanceof DiagramRun && (await left.finish()).stoppedBy).toBe("time");
+  });
+});
