@@ -1,9 +1,13 @@
 /** Brings a value into the form that interning would give it, for code that runs a system on plain values. */
+import { freeze } from "./purity/freeze.ts";
 import { asKept, canonicalText, mapParts, type Value } from "./value.ts";
 
-/** Like `asKept`, and also merges the equal members of a Set and the equal keys of a Map. */
+/**
+ * Like `asKept`, and also merges the equal members of a Set and the equal keys of a Map. The result is frozen, so that
+ * what is computed from a part that occurs many times can be cached.
+ */
 export function asStored<T extends Value>(value: T): T {
-  return asKept(merged(value) as T);
+  return freeze(asKept(merged(value) as T), true);
 }
 
 /** Frozen values that are known to have nothing to merge. States share most of their structure. */

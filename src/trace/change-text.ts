@@ -7,7 +7,7 @@ import { printable } from "../base/printable.ts";
 import type { Event } from "../define/event.ts";
 import { canonicalText, sameValue, type Value } from "../define/value.ts";
 import { showValue } from "./describe.ts";
-import { type Change, itemsOf, turnoverOf } from "./difference.ts";
+import { type Change, ifFew, itemsOf, turnoverOf } from "./difference.ts";
 import type { ReplayedStep } from "./replay.ts";
 
 /**
@@ -36,12 +36,16 @@ export function changesBy(event: Event, changes: readonly Change[]): string[] {
     records.set(record, [...(records.get(record) ?? []), change]);
   }
   return [...records].flatMap(([record, members]) => {
-    if (record !== "")
-      return [printable(`${record}: ${members.flatMap((each) => partsOf(fieldOf(each), each)).join(", ")}`, 480)];
+    if (record !== "") {
+      const parts = members.flatMap(
+        (each) => ifFew(partsOf(fieldOf(each), each)) ?? `${fieldOf(each)} ${turnText(each)}`,
+      );
+      return [printable(`${record}: ${parts.join(", ")}`, 480)];
+    }
     return members.flatMap((change) => {
-      const { before, after } = change;
-      const whole = [`${fieldOf(change)}: ${turnText(change)}`];
-      return (itemTexts(fieldOf(change), before, after) ?? whole).map((phrase) => printable(phrase, 240));
+      const items = itemTexts(fieldOf(change), change.before, change.after);
+      const phrases = (items && ifFew(items)) ?? [`${fieldOf(change)}: ${turnText(change)}`];
+      return phrases.map((phrase) => printable(phrase, 240));
     });
   });
 }
@@ -62,7 +66,7 @@ function fieldOf({ component, path }: Change): string {
 }
 
 /** Describes a change within an object, where fields may be added or removed. */
-function partsOf(field: string, { before, after }: Pick<Change, "before" | "after">): string[] {
+function partsOf(field: string, { before, after }: Pick<Change, "before" | "after">): Iterable<string> {
   if (before === undefined) return [`${field} ${showValue(after)}`];
   if (after === undefined) return [`no ${field}`];
   return itemTexts(field, before, after) ?? [`${field} ${turnText({ before, after })}`];
@@ -81,7 +85,7 @@ function turnText({ before, after }: Pick<Change, "before" | "after">): string {
  * Describes the changes to a collection. Returns undefined for other values, and for an array that is clearer when
  * shown in full.
  */
-function itemTexts(place: string, before: Value, after: Value): string[] | undefined {
+function itemTexts(place: string, before: Value, after: Value): Iterable<string> | undefined {
   if (before === after) return undefined;
   if (before instanceof Set && after instanceof Set)
     return [...memberTexts(place, "gains", after, before), ...memberTexts(place, "loses", before, after)];
@@ -99,12 +103,13 @@ function itemTexts(place: string, before: Value, after: Value): string[] | undef
 }
 
 /** Describes the changes to a Map or array, entry by entry. */
-function entryTexts(place: string, before: Value, after: Value): string[] {
+function* entryTexts(place: string, before: Value, after: Value): Generator<string> {
   const old = itemsOf(before);
   const now = itemsOf(after);
-  const keys = new Set([...(old?.keys() ?? []), ...(now?.keys() ?? [])]);
-  const changed = [...keys].filter((key) => !sameValue(old?.get(key), now?.get(key)));
-  return changed.flatMap((key) => partsOf(`${place}[${key}]`, { before: old?.get(key), after: now?.get(key) }));
+  for (const key of new Set([...(old?.keys() ?? []), ...(now?.keys() ?? [])])) {
+    const entry = { before: old?.get(key), after: now?.get(key) };
+    if (!sameValue(entry.before, entry.after)) yield* partsOf(`${place}[${key}]`, entry);
+  }
 }
 
 function memberTexts(place: string, verb: string, of: ReadonlySet<Value>, but: ReadonlySet<Value>): string[] {

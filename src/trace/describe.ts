@@ -1,5 +1,6 @@
 /** Formats events and values as text, such as `proposer 0 → acceptor 1  prepare  epoch 2`. */
 import { type Answer, callIn, type Event } from "../define/event.ts";
+import { memoised } from "../define/memo.ts";
 import { canonicalText, type Value } from "../define/value.ts";
 import { isRecord } from "../define/views.ts";
 
@@ -84,12 +85,19 @@ function fieldTexts(record: Readonly<Record<string, unknown>>): string[] {
 export function showValue(value: Value): string {
   if (value === null || value === undefined) return "–";
   if (typeof value === "string") return value === "" ? '""' : value;
+  if (typeof value !== "object") return canonicalText(value);
+  return Object.isFrozen(value) ? memoised(shown, value, () => showObject(value)) : showObject(value);
+}
+
+/** The texts of frozen objects. The states of a run share most of their parts. */
+const shown = new WeakMap<object, string>();
+
+function showObject(value: object): string {
   if (Array.isArray(value)) return `[${value.map(showValue).join(", ")}]`;
   if (value instanceof Map)
     return `{${[...value].map(([key, item]) => `${showValue(key)}: ${showValue(item)}`).join(", ")}}`;
   if (value instanceof Set) return `{${[...value].map(showValue).join(", ")}}`;
-  if (typeof value === "object") return `(${fields(value as Record<string, unknown>)})`;
-  return canonicalText(value);
+  return `(${fields(value as Record<string, unknown>)})`;
 }
 
 /** Makes names unique by appending a number to duplicates. */

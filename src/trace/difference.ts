@@ -17,16 +17,27 @@ export interface Change {
   readonly after: Value;
 }
 
+/** The most changes that are listed for one component, or for one collection. Nobody reads more. */
+const MAX_CHANGES = 200;
+
 /**
  * Compares objects field by field, including objects that keep their position in an array or Map. Other values are
- * compared as a whole.
+ * compared as a whole, and so is a component with more than `MAX_CHANGES` changes.
  */
 export function differences(components: readonly Component[], before: Values, after: Values): Change[] {
   return components.flatMap(({ name, show = (value) => value }, index) => {
     if (Object.is(before[index], after[index])) return [];
-    const changes = fieldDifferences(show(before[index]), show(after[index]), "");
+    const whole = { path: "", before: show(before[index]), after: show(after[index]) };
+    const changes = ifFew(fieldDifferences(whole.before, whole.after, "")) ?? [whole];
     return changes.map((change) => ({ component: name, ...change }));
   });
+}
+
+/** Returns all items, or undefined as soon as there are more than `MAX_CHANGES`. */
+export function ifFew<Item>(items: Iterable<Item>): Item[] | undefined {
+  const all: Item[] = [];
+  for (const item of items) if (all.push(item) > MAX_CHANGES) return undefined;
+  return all;
 }
 
 /** Like `differences`, but includes observers, which reports normally hide. */
@@ -39,24 +50,29 @@ export function observedChanges(components: readonly Component[], before: Values
 
 type Difference = Omit<Change, "component">;
 
-function fieldDifferences(before: Value, after: Value, path: string): Difference[] {
-  if (Object.is(before, after) || canonicalText(before) === canonicalText(after)) return [];
-  if (!isRecord(before) || !isRecord(after)) return itemDifferences(before, after, path) ?? [{ path, before, after }];
-  const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
-  return keys.flatMap((key) => fieldDifferences(before[key], after[key], path === "" ? key : `${path}.${key}`));
+function* fieldDifferences(before: Value, after: Value, path: string): Generator<Difference> {
+  if (Object.is(before, after) || canonicalText(before) === canonicalText(after)) return;
+  if (isRecord(before) && isRecord(after)) {
+    for (const key of new Set([...Object.keys(before), ...Object.keys(after)]))
+      yield* fieldDifferences(before[key], after[key], path === "" ? key : `${path}.${key}`);
+    return;
+  }
+  const items = changedRecords(before, after);
+  if (items === undefined) yield { path, before, after };
+  else for (const [place, old, now] of items) yield* fieldDifferences(old, now, `${path}[${place}]`);
 }
 
 /**
  * Compares a collection item by item. Returns undefined unless every changed item is an object that kept its position.
  */
-function itemDifferences(before: Value, after: Value, path: string): Difference[] | undefined {
+function changedRecords(before: Value, after: Value): (readonly [place: string, old: Value, now: Value])[] | undefined {
   if (Array.isArray(before) && Array.isArray(after) && turnoverOf(before, after) !== undefined) return undefined;
   const old = itemsOf(before);
   const now = itemsOf(after);
   if (old === undefined || now === undefined || old.size !== now.size) return undefined;
   const changed = [...old].filter(([place, item]) => canonicalText(item) !== canonicalText(now.get(place)));
   if (!changed.every(([place, item]) => isRecord(item) && isRecord(now.get(place)))) return undefined;
-  return changed.flatMap(([place, item]) => fieldDifferences(item, now.get(place), `${path}[${place}]`));
+  return changed.map(([place, item]) => [place, item, now.get(place)]);
 }
 
 /** Returns a collection's items, keyed by their formatted index or key. */

@@ -1,5 +1,6 @@
 /** Passes the results of threads that died mid-command to the thread that replaces them (see overseer.ts). */
 import { readFileSync } from "node:fs";
+import { memoised } from "../../define/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { AnyOutcome } from "../../report/run.ts";
 import type { CommandInput, Lost } from "./overseer.ts";
@@ -43,12 +44,17 @@ function errorOf({ kind, message, hint }: Lost): SynodError {
   return Object.assign(new SynodError(kind, message, { hint: hint ?? hints[kind] }), { stack: undefined });
 }
 
-/** Copies a value for `postMessage`, skipping getters. The getters resolve source locations, which is slow. */
-function plain(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(plain);
+/**
+ * Copies a value for `postMessage`, skipping getters. The getters resolve source locations, which is slow. A shared part
+ * stays shared, because a state may refer to one object millions of times.
+ */
+function plain(value: unknown, copies = new Map<unknown, unknown>()): unknown {
+  if (Array.isArray(value)) return memoised(copies, value, () => value.map((item) => plain(item, copies)));
   if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
-  const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
-  return Object.fromEntries(fields.map(([name, field]) => [name, field.get === undefined ? plain(field.value) : []]));
+  return memoised(copies, value, () => {
+    const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
+    return Object.fromEntries(fields.map(([name, field]) => [name, field.get ? [] : plain(field.value, copies)]));
+  });
 }
 
 /**

@@ -4,11 +4,14 @@
 import type { Value } from "../value.ts";
 
 /** Describes the first such property and how to fix it. Parts that are shared with `before` are skipped. */
-export function unstoredIn(value: Value, before: Value, path = ""): string | undefined {
+export function unstoredIn(value: Value, before: Value, path = "", seen = new Set<object>()): string | undefined {
   if (typeof value !== "object" || value === null || value === before || value instanceof Set) return undefined;
+  // A value may refer to the same object millions of times.
+  if (seen.has(value)) return undefined;
+  seen.add(value);
   if (value instanceof Map) {
     for (const [key, item] of value) {
-      const found = unstoredIn(item, before instanceof Map ? before.get(key) : undefined, `${path}(item).`);
+      const found = unstoredIn(item, before instanceof Map ? before.get(key) : undefined, `${path}(item).`, seen);
       if (found !== undefined) return found;
     }
     return undefined;
@@ -21,7 +24,8 @@ export function unstoredIn(value: Value, before: Value, path = ""): string | und
     if (typeof key === "symbol" || !enumerable || (isArray && !Number.isInteger(Number(key))))
       return unstoredProperty(`${path}${String(key)}`);
     if (typeof part !== "object") continue;
-    const found = unstoredIn(part, (before as Readonly<Record<string, Value>> | undefined)?.[key], `${path}${key}.`);
+    const old = (before as Readonly<Record<string, Value>> | undefined)?.[key];
+    const found = unstoredIn(part, old, `${path}${key}.`, seen);
     if (found !== undefined) return found;
   }
   return undefined;
