@@ -10,6 +10,7 @@ import { boundedWork, type DiagramOptions, DiagramSearch, ThrownOnRun } from "..
 import type { LimitKind } from "../engine/limits.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
 import type { Search } from "../engine/search.ts";
+import { SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
 import type { Pace } from "./companion.ts";
 import { type CheckContext, SLICE } from "./context.ts";
@@ -50,6 +51,11 @@ export class DiagramRun<State> {
     return this.outcome !== undefined && this.search.stoppedBy === undefined;
   }
 
+  /** Whether the model has too many levels, and the search has nothing to report. */
+  get isUseless(): boolean {
+    return this.search.hasOverflowed && !this.search.knowsViolation;
+  }
+
   /** Whether guided runs have found a violation, and the search has had its time to find one too. */
   get isOvertaken(): boolean {
     return this.pace?.isOver === true;
@@ -75,11 +81,17 @@ export class DiagramRun<State> {
 
   async finish(): Promise<Findings> {
     while (this.outcome === undefined) await this.step();
+    if (this.isUseless) throw tooManyLevels(this.search.sets.levels.all.length);
     const findings = this.outcome();
     // Only the explicit search checks liveness, so its limit is the reason why such a property is undecided.
     const lacksLiveness = this.search.isComplete && !this.goal.isPart && this.part.properties.some(isLiveness);
     return lacksLiveness ? { ...findings, stoppedBy: findings.stoppedBy ?? this.inheritedLimit } : findings;
   }
+}
+
+function tooManyLevels(levels: number): SynodError {
+  const problem = `the decision diagrams need ${levels.toLocaleString("en")} levels, more than the stack can hold`;
+  return new SynodError("tooLarge", problem, { hint: "Use the explicit engine, or combine variables." });
 }
 
 /**
@@ -140,7 +152,8 @@ export class Rival<State> {
     if (run === undefined) return undefined;
     while (run.outcome === undefined && this.isDue(run)) await run.step(this.leader);
     const { needed, sets } = run.search;
-    if (run.isOvertaken) return undefined;
+    if (run.isUseless) this.run = undefined;
+    if (run.isOvertaken || run.isUseless) return undefined;
     if (run.hasAnswer && run.search.isComplete && !run.search.knowsViolation) this.context.companion?.rest();
     if (run.hasAnswer) return this.isTooMany(needed) ? run : undefined;
     if (process.memoryUsage.rss() < SHARED_MEMORY * this.maxMemory) return undefined;

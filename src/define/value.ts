@@ -343,11 +343,20 @@ export function asKept<T extends Value>(value: T): T {
   return (Array.isArray(copy) || copy instanceof Map || copy instanceof Set ? copy : withoutOpenFields(copy)) as T;
 }
 
+/** A value with fewer uncached objects is cheap to walk again, and a WeakSet with millions of members is very slow. */
+const WORTH_CACHING = 8;
+/** Counts the objects that `isKept` has walked. A cached value counts as one. */
+let walked = 0;
+
 /** Returns whether a value is already in stored form, with no array holes or undefined fields. */
 function isKept(value: Value): boolean {
   if (typeof value !== "object" || value === null || stored.has(value)) return true;
+  const before = walked++;
   if (!arePartsKept(value)) return false;
-  if (Object.isFrozen(value)) stored.add(value);
+  if (walked - before >= WORTH_CACHING && Object.isFrozen(value)) {
+    stored.add(value);
+    walked = before + 1;
+  }
   return true;
 }
 

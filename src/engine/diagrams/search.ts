@@ -20,7 +20,7 @@ import { Layers, type Run, shortestRunInto } from "./layers.ts";
 import { Progress } from "./progress.ts";
 import { type OnHit, PropertyThrew, SetEvaluator } from "./set-evaluator.ts";
 import { Sets } from "./sets.ts";
-import { Stopped, Stopper } from "./stopping.ts";
+import { isOverflow, Stopped, Stopper } from "./stopping.ts";
 import { EMPTY, Handle } from "./store.ts";
 import type { Work } from "./work.ts";
 
@@ -82,6 +82,8 @@ export class DiagramSearch<State> {
   readonly progress: Progress<State>;
   readonly decided = new Map<Property<State>, Decision>();
   stoppedBy: LimitKind | undefined;
+  /** Whether the memory that stopped the search was the stack. */
+  hasOverflowed = false;
   /** Whether the properties have been evaluated on every reachable state. */
   isComplete = false;
   /** The number of states on which the invariants have been evaluated. */
@@ -161,11 +163,17 @@ export class DiagramSearch<State> {
       }
     } catch (thrown) {
       this.work = undefined;
-      if (!(thrown instanceof Stopped)) throw thrown;
-      this.stopAt(thrown.limit);
+      if (!this.isLimit(thrown)) throw thrown;
+      this.hasOverflowed = !(thrown instanceof Stopped);
+      this.stopAt(thrown instanceof Stopped ? thrown.limit : "memory");
     } finally {
       this.seconds += (performance.now() - startedAt) / 1000;
     }
+  }
+
+  /** Returns whether an exception comes from a limit, rather than from the model. */
+  private isLimit(thrown: unknown): boolean {
+    return thrown instanceof Stopped || isOverflow(thrown, this.sets.levels.all.length);
   }
 
   private *search(): Work {
@@ -209,7 +217,7 @@ export class DiagramSearch<State> {
       );
       if (reached.node !== EMPTY) yield* this.examine(reached, reached);
     } catch (thrown) {
-      if (thrown instanceof Stopped) throw thrown;
+      if (this.isLimit(thrown)) throw thrown;
       return yield* this.searchAfter(thrown);
     }
     const { violations, isViolated } = this;
@@ -369,7 +377,7 @@ export class DiagramSearch<State> {
       try {
         return compute();
       } catch (thrown) {
-        if (thrown instanceof Stopped) throw thrown;
+        if (this.isLimit(thrown)) throw thrown;
         sets.store.top = 0;
         last = thrown;
         return undefined;

@@ -17,6 +17,15 @@ export class Stopped extends Error {
   }
 }
 
+/** With fewer levels than this, the operations on diagrams cannot be what overflows the stack. */
+const MANY_LEVELS = 500;
+
+/** Returns whether an exception, or its cause, comes from recursing through more levels than the stack can hold. */
+export function isOverflow(thrown: unknown, levels: number): boolean {
+  if (levels < MANY_LEVELS || !(thrown instanceof Error)) return false;
+  return thrown.message === "Maximum call stack size exceeded" || isOverflow(thrown.cause, levels);
+}
+
 export class Stopper {
   private readonly exceeded: () => LimitKind | undefined;
   private isGracious = false;
