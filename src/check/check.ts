@@ -19,7 +19,8 @@ import { type CheckContext, SLICE } from "./context.ts";
 import { thrownIn } from "./counterexample.ts";
 import { coverageOf } from "./diagram-findings.ts";
 import { DiagramRun, Rival } from "./diagrams.ts";
-import { type Findings, findingsOf } from "./findings.ts";
+import { type Findings, findingsOf, withEarlier } from "./findings.ts";
+import { afterFirstStates, FIRST_STATES } from "./first-states.ts";
 import { LongSearch } from "./growth.ts";
 import { ProgressCheck } from "./liveness/liveness.ts";
 import { type CheckOptions, ENGINES, type Engine, OPTIONS } from "./options.ts";
@@ -86,9 +87,12 @@ export async function checkExhaustively<State>(
       // The state at which a stage ends determines the rest of the search, so it must not depend on the method.
       if (!isLastStage) return searchAlone(part, goal, { ...options, engine: "explicit" }, context);
       context.companion = leavesChoice(options) ? randomRuns.beside(part, goal, context) : undefined;
-      const found =
+      const earlier: Findings[] = [];
+      context.setAside = (findings) => earlier.push(findings);
+      const last =
         (await finished(await searchWithSecondThread(part, goal, options, context))) ??
         (await searchAlone(part, goal, options, context));
+      const found = earlier.reduce(withEarlier, last);
       return randomRuns.shortened(part, (await context.companion?.completed(found)) ?? found, context);
     };
     const findings = await (stages === undefined ? find(model, until, true) : searchInStages(model, until, find));
@@ -145,7 +149,7 @@ async function searchAlone<State>(
     each === "messages" ? reduce === true : reduce && !goal.isPart,
   );
   const suitsDiagrams = part.system.components.length > 0;
-  if (suitsDiagrams && options.engine === "diagrams") return new DiagramRun(part, goal, context).finish();
+  if (suitsDiagrams && options.engine === "diagrams") return searchWithDiagrams(part, goal, context);
   const search = (reduction?: Reduction<State>) => {
     const explicit = new Search(part.system, part.properties, { ...goal, limits: context.limits(), reduction });
     const hasRival = suitsDiagrams && !reduce && leavesChoice(options);
@@ -153,6 +157,16 @@ async function searchAlone<State>(
   };
   // An unreduced, single-threaded search always returns findings.
   return reducible.length === 0 ? (await search())! : foundInRounds(part, reducible, search);
+}
+
+async function searchWithDiagrams<State>(part: Part<State>, goal: Goal, context: CheckContext): Promise<Findings> {
+  const limits = context.limits();
+  const few = { ...limits, maxStates: Math.min(limits.maxStates, FIRST_STATES) };
+  const explicit = new Search(part.system.fresh(), part.properties, { ...goal, limits: few });
+  // An unreduced, single-threaded search always returns findings.
+  const first = (await finished(await foundBy(explicit, context, undefined)))!;
+  context.setAside?.(first);
+  return afterFirstStates(first, part, (rest) => new DiagramRun(rest, goal, context).finish());
 }
 
 /** Returns whether diagrams and guided runs may join the explicit search. A limit on states or depth rules them out. */
@@ -225,6 +239,12 @@ async function foundBy<State>(
     if ((await onTurn()) && !work.isDone) work.interrupt();
   }
 
+  /** Ends the search in favour of another one, without losing its violations. */
+  function replacedBy<Successor>(successor: Successor): Successor {
+    if (search.knowsViolation) context.setAside?.(findingsOf(search, new ProgressCheck(search, context.limits())));
+    return successor;
+  }
+
   try {
     while (!search.isDone) {
       beforeSlice();
@@ -232,11 +252,12 @@ async function foundBy<State>(
       if (!search.isDone) await pace?.takeTurn(onTurn);
       if (pace?.isOver && !search.isDone) search.interrupt();
       const successor = search.isDone ? undefined : await rival?.takeTurn();
-      if (successor !== undefined) return successor;
+      if (successor !== undefined) return replacedBy(successor);
     }
-    if (search.reduction?.isWrong || (search.threads > 1 && search.isViolated)) return undefined;
+    if (search.reduction?.isWrong) return undefined;
+    if (search.threads > 1 && search.isViolated) return replacedBy(undefined);
     const successor = rival?.leave(pace?.isOver === true);
-    if (successor !== undefined) return successor;
+    if (successor !== undefined) return replacedBy(successor);
     const progress = new ProgressCheck(search, context.limits());
     while (!progress.isDone) await step(progress, progress.all);
     const findings = findingsOf(search, progress);

@@ -3,6 +3,7 @@ import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { Limits } from "../engine/limits.ts";
 import type { Search } from "../engine/search.ts";
 import type { Companion } from "./companion.ts";
+import type { Findings } from "./findings.ts";
 
 /** How long to work before yielding to the event loop, in milliseconds. */
 export const SLICE = 50;
@@ -14,6 +15,8 @@ export interface CheckContext {
   limits(): Limits;
   /** The guided runs beside the current search, if there are any. */
   companion?: Companion | undefined;
+  /** Receives the findings of a search that another one replaces. They count if a limit stops that one. */
+  setAside?(findings: Findings): void;
   /** Reports a search's progress and yields to the event loop. Returns whether the check has been aborted. */
   onTurn<State>(search: Search<State> | DiagramSearch<State>): Promise<boolean>;
 }

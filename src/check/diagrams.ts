@@ -112,8 +112,6 @@ export class Rival<State> {
   /** The seconds in which the diagrams reached an answer, if they did. */
   answeredIn: number | undefined;
   private run: DiagramRun<State> | undefined;
-  /** The findings of diagrams that knew a violation when they had to give up their memory. */
-  private salvaged: Findings | undefined;
   private start: "not yet" | "due" | "done" = "not yet";
   private readonly explicit: Search<State>;
   private readonly part: Part<State>;
@@ -161,7 +159,7 @@ export class Rival<State> {
     this.run = undefined;
     if (!run.search.knowsViolation) return undefined;
     run.search.stop("memory");
-    this.salvaged = await run.finish();
+    this.context.setAside?.(await run.finish());
     return undefined;
   }
 
@@ -169,11 +167,11 @@ export class Rival<State> {
    * Ends the turns. Returns what the diagrams have if the explicit search stopped at a limit with less to report. If
    * guided runs have stopped it, the diagrams still get their due, because the turns must not affect the trace.
    */
-  leave(isOvertaken: boolean): DiagramRun<State> | Findings | undefined {
+  leave(isOvertaken: boolean): DiagramRun<State> | undefined {
     const { run, explicit } = this;
     this.run = undefined;
     const { stoppedBy } = explicit;
-    if (run === undefined) return this.salvaged && stoppedBy && { ...this.salvaged, stoppedBy };
+    if (run === undefined) return undefined;
     if (run.hasAnswer) this.answeredIn = run.search.seconds;
     run.inheritedLimit = stoppedBy;
     const knowsMore = run.hasAnswer || run.search.knowsViolation || run.search.checked > explicit.visited.size;

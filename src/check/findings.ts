@@ -68,6 +68,19 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
   };
 }
 
+/** Adds the violations and warnings of a search that was replaced, if its successor has stopped at a limit. */
+export function withEarlier(findings: Findings, earlier: Findings): Findings {
+  if (findings.stoppedBy === undefined) return findings;
+  const violated = earlier.properties.filter(({ status }) => status === "violated");
+  return {
+    ...findings,
+    properties: findings.properties.map((each) =>
+      each.status === "violated" ? each : (violated.find(({ name }) => name === each.name) ?? each),
+    ),
+    warnings: [...new Set([...findings.warnings, ...earlier.warnings])],
+  };
+}
+
 type Outcome = Pick<PropertyResult, "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty">;
 
 /**

@@ -59,6 +59,8 @@ export class Search<State> {
   isViolated = false;
   /** The number of states evaluated so far. They form a prefix of the visited set. */
   private evaluated = 0;
+  /** The evaluator's counter when the limits were last checked after an evaluation. */
+  private lastEvaluation = 0;
   private batch: Batch;
   /** The second thread, once it has joined the search. */
   private store: SharedStore | undefined;
@@ -127,12 +129,28 @@ export class Search<State> {
   }
 
   get isDone(): boolean {
-    return this.isViolated || this.stoppedBy !== undefined || this.isExhausted || this.reduction?.isFutile === true;
+    return this.isStopped || this.isExhausted || this.reduction?.isFutile === true;
+  }
+
+  private get isStopped(): boolean {
+    return this.isViolated || this.stoppedBy !== undefined;
   }
 
   /** Whether every reachable state has been found and expanded. */
   get isComplete(): boolean {
     return this.stoppedBy === undefined && this.isExhausted;
+  }
+
+  /** Whether the search has found any violation, even one that does not stop it. */
+  get knowsViolation(): boolean {
+    return this.violated.length > 0;
+  }
+
+  /** The names of the violated properties. */
+  private get violated(): string[] {
+    return [...this.evaluator.properties, ...this.ends]
+      .filter(({ property, decidedAt }) => decidedAt >= 0 && property.kind !== "sometimes")
+      .map(({ property }) => property.name);
   }
 
   private get isExhausted(): boolean {
@@ -293,6 +311,7 @@ export class Search<State> {
     if (!visited.hasRoomFor(batch.size)) this.stoppedBy ??= "memory";
     if (this.isDone || batch.expanded === 0) return !this.isDone;
     this.evaluateSteps(batch);
+    if (this.stoppedBy !== undefined) return false;
     // A level smaller than one batch is not worth sending to the other thread.
     if (!this.isViolated && store !== undefined && (batch.isFull || store.isBusy)) {
       this.batch = store.send(batch, visited);
@@ -334,12 +353,12 @@ export class Search<State> {
    */
   private evaluateNew(affected: Int32Array): void {
     const { visited, options } = this;
-    for (let each = 0; this.evaluated < visited.size && !this.isViolated && this.stoppedBy === undefined; each++) {
+    for (let each = 0; this.evaluated < visited.size && !this.isStopped; each++) {
       if (this.evaluated >= options.limits.maxStates) {
         this.stoppedBy = "states";
         this.evaluated++;
       } else this.evaluateNext(affected[each]!);
-      if (!this.isViolated && this.guard.stride === 1) this.stoppedBy ??= this.guard.urgent;
+      this.checkAfterEvaluation();
     }
     visited.size = this.evaluated;
   }
@@ -361,21 +380,27 @@ export class Search<State> {
     if (!evaluator.evaluatesSteps) return;
     const { words } = space.layout;
     const { rows: known } = this.visited;
-    for (let each = 0; each < size && !this.isViolated; each++) {
+    for (let each = 0; each < size && !this.isStopped; each++) {
       const from = parents[each]!;
       const base = each * words;
       const isNew = evaluator.evaluateStep(from, known, from * words, rows, base, affected[each]!);
       if (reduction?.nodes?.evaluateStep(from, known, rows, base) === true || isNew) this.noteViolation();
+      this.checkAfterEvaluation();
     }
+  }
+
+  /** Checks the urgent limits if a property has just run, because a batch can hold hundreds of slow evaluations. */
+  private checkAfterEvaluation(): void {
+    const { evaluation } = this.evaluator;
+    if (evaluation === this.lastEvaluation || this.isViolated) return;
+    this.lastEvaluation = evaluation;
+    this.stoppedBy ??= this.guard.urgent;
   }
 
   /** Stops the search at the first violation or, with `until`, once all of the named properties are violated. */
   private noteViolation(): void {
-    const { until } = this.options;
-    const violated = [...this.evaluator.properties, ...this.ends].filter(({ decidedAt }) => decidedAt >= 0);
-    const isViolated = (name: string) =>
-      violated.some(({ property }) => property.name === name && property.kind !== "sometimes");
-    this.isViolated = until === undefined || until.every(isViolated);
+    const { violated } = this;
+    this.isViolated = (this.options.until ?? []).every((name) => violated.includes(name));
   }
 
   private count({ expanded, generated, size, terminal }: Batch): void {

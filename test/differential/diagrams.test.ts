@@ -12,6 +12,7 @@ test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
   ["diagrams of extended nodes", 30, 2_000],
   ["diagrams of services", 6, 1_000],
   ["diagrams and terminal states", 20, 1_000],
+  ["derived values and exceptions", 40, 2_000],
 ])("%s", async (kind, cases, full) => {
   const numRuns = process.env.SYNOD_FULL ? full : cases;
   // Shrinking takes minutes, so it is left to run.ts.

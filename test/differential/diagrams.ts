@@ -106,7 +106,7 @@ function requireFirstRuns({ verdict, properties }: CheckResult, shortest: Readon
   }
 }
 
-async function withDiagrams<State>(
+export async function withDiagrams<State>(
   model: Checkable<State>,
   { collects, ...settings }: Stress & Pick<DiagramOptions, "workForShortest">,
   until: readonly string[] | undefined,

@@ -4,6 +4,7 @@
  */
 import fc from "fast-check";
 import { answeredRightly } from "./answered.ts";
+import { derivedAlike, derivedPlans } from "./derived.ts";
 import { enginesAgree, enginesAgreeOnEnds, enginesAgreeOnServices, servicePlans, stresses } from "./diagrams.ts";
 import { compareHistory, histories } from "./histories.ts";
 import { compareLiveness, livenessPlans } from "./liveness.ts";
@@ -63,5 +64,6 @@ export const kinds = {
   "diagrams of extended nodes": fc.asyncProperty(fc.oneof(plansOfExtensions, plansOfRequests), stresses, enginesAgree),
   "diagrams of services": fc.asyncProperty(servicePlans, stresses, enginesAgreeOnServices),
   "diagrams and terminal states": fc.asyncProperty(livenessPlans, stresses, enginesAgreeOnEnds),
+  "derived values and exceptions": fc.asyncProperty(derivedPlans, fc.nat(), stresses, derivedAlike),
   "recorded histories": fc.asyncProperty(histories, compareHistory),
 } as const;

@@ -93,6 +93,7 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
   test.each([
     ["is never reached", 2, 10],
     ["does so in the initial state", 0, 2],
+    ["is reached only later", 2, 0],
   ])("a witness that throws and %s is an error with a trace", async (_, throwsAt, holdsAt) => {
     const checking = check(modelOf(counters([9, 3]), witness(throwsAt, holdsAt)), { engine });
     await expect(checking).rejects.toMatchObject({ code: "SYN016", run: { steps: { length: throwsAt } } });
@@ -104,7 +105,47 @@ test("random runs see a step that changes only the source of a derived value", a
   expect(failures[0]?.counterexample.steps).toHaveLength(2);
 });
 
+test("a derived part of the state keeps its identity in long random runs", async () => {
+  type Log = { readonly log: readonly { readonly term: number }[]; readonly nonce: number };
+  const system = transitionSystem<Log>({
+    initial: { log: [{ term: 1 }], nonce: 1 },
+    actions: [
+      {
+        name: "resend",
+        reads: ["log", "nonce"],
+        next: ({ nonce }) => ({ log: [{ term: 1 }, { term: -nonce }], nonce: (nonce * 31 + 7) % 1_000_003 }),
+      },
+      { name: "tick", reads: ["nonce"], next: ({ nonce }) => ({ nonce: (nonce * 17 + 1) % 1_000_003 }) },
+    ],
+  });
+  const newestIn = derived((log: Log["log"]) => log.reduce((one, other) => (other.term > one.term ? other : one)));
+  const isFirst = always<Log>("newest is first", (state) =>
+    state.log.indexOf(newestIn(state, "log")) === 0 ? undefined : violation("it is not"),
+  );
+  expect(await simulate(modelOf(system, isFirst), { runs: 100, seed: 1 })).toMatchObject({ failures: [] });
+});
+
+test("a value that doubles in every step is refused with a trace of bounded size", async () => {
+  const system = transitionSystem<{ x: unknown }>({
+    initial: { x: null },
+    actions: [{ name: "double", reads: ["x"], next: ({ x }) => ({ x: { left: x, right: x } }) }],
+  });
+  const { code, run } = await check(modelOf(system)).catch((thrown) => thrown);
+  expect(code).toBe("SYN015");
+  expect(run.steps.at(-2).changes).toHaveLength(1);
+});
+
 describe("decision diagrams", () => {
+  test("refuse a model with more levels than the stack can hold", async () => {
+    const names = Array.from({ length: 12_000 }, (_, at) => `c${at}`);
+    const system = transitionSystem<Record<string, number>>({
+      initial: Object.fromEntries(names.map((name) => [name, 0])),
+      actions: [{ name: "set", reads: ["c0", "c11999"], next: () => ({ c0: 1, c11999: 1 }) }],
+    });
+    const checking = check(modelOf(system), { engine: "diagrams" });
+    await expect(checking).rejects.toMatchObject({ code: "SYN015", message: expect.stringContaining("12,000 levels") });
+  });
+
   test("check the time limit before each evaluation of a property", async () => {
     let now = performance.now();
     const clock = vi.spyOn(performance, "now").mockImplementation(() => now);

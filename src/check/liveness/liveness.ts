@@ -71,10 +71,23 @@ export class ProgressCheck<State> {
   run(milliseconds: number): void {
     const deadline = performance.now() + milliseconds;
     while (!this.isDone) {
-      for (let left = STRIDE; left > 0; left--) if (this.work?.next().done) this.work = undefined;
+      this.stride();
       if (this.work !== undefined) this.stoppedBy = this.exceeded();
       if (performance.now() >= deadline) return;
     }
+  }
+
+  /** Works until the limits must be checked, which is at once if a property has run. */
+  private stride(): void {
+    const before = this.evaluations;
+    for (let left = STRIDE; left > 0 && this.evaluations === before; left--)
+      if (this.work?.next().done) this.work = undefined;
+  }
+
+  private get evaluations(): number {
+    let sum = 0;
+    for (const { evaluator } of this.all) sum += evaluator.evaluation;
+    return sum;
   }
 }
 

@@ -177,21 +177,12 @@ export class DiagramSearch<State> {
   }
 
   private *search(): Work {
-    this.evaluateWitnessesAtStart();
     const isBounded = this.options.limits.maxDepth < Number.POSITIVE_INFINITY;
     if (!(yield* isBounded ? this.searchInLayers() : this.searchBySaturation())) return;
     this.auditResults();
     yield* this.auditClosure();
     this.isComplete = true;
     for (const property of this.progress.properties) if (!this.decided.has(property)) yield* this.decide(property);
-  }
-
-  /** Saturation could reach a witness elsewhere first, and so miss an exception in the first initial state. */
-  private evaluateWitnessesAtStart(): void {
-    const { space, evaluator } = this;
-    const first = space.idsOf(space.system.initial[0] ?? []);
-    for (const tracked of evaluator.properties)
-      if (tracked.property.kind === "sometimes") evaluator.fails(tracked, first, 0);
   }
 
   /** Decides a progress property on the complete set of reachable states. */

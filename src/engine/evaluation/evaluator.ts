@@ -74,7 +74,7 @@ export class Evaluator<State> {
   private visible: ReadonlySet<number> | undefined;
   private hidden: number | undefined;
   /** A counter that identifies the current evaluation, and the reads it has made, in order. */
-  private evaluation = 0;
+  evaluation = 0;
   private readonly reads: [place: number, id: number][] = [];
   /** All parts, with those of state properties before those of step properties. */
   readonly parts: readonly Part<State>[];

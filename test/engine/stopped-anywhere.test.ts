@@ -1,0 +1,126 @@
+// Wherever a limit stops an engine, the result is not "held", keeps any violation found, and names the limit.
+import {
+  always,
+  type Checkable,
+  type CheckOptions,
+  type CheckResult,
+  check,
+  type Property,
+  possible,
+  step,
+  violation,
+} from "synod";
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { counters } from "./counters.ts";
+import type { Components } from "./random-systems.ts";
+
+vi.setConfig({ testTimeout: 600_000 });
+afterEach(() => void vi.restoreAllMocks());
+
+const POINTS = process.env.SYNOD_FULL ? 200 : 12;
+const ENDS = [9, 9, 9, 9];
+const STATES = 10_000;
+const DEPTH = 36;
+const MAX_MEMORY = 2 ** 40;
+
+const valuesIn = (state: Components) => ENDS.map((_, at) => state[`counter ${at}`] as number);
+const sumIn = (state: Components) => valuesIn(state).reduce((sum, value) => sum + value);
+
+/** Whether a property has returned a violation in the current check. */
+let hasFound = false;
+
+function found() {
+  hasFound = true;
+  return violation("found");
+}
+
+const sound: Property<Components>[] = [
+  always("in range", (state) => (valuesIn(state)[0]! + valuesIn(state)[1]! > 18 ? found() : undefined)),
+  step("grows", (before, after) => (after["counter 2"]! < before["counter 2"]! ? found() : undefined)),
+  possible("can finish", (state) => state["counter 3"] === 9),
+];
+const deep = always<Components>("deep", (state) => (sumIn(state) === 27 ? found() : undefined));
+const shallow = always<Components>("shallow", (state) => (state["counter 0"] === 2 ? found() : undefined));
+
+const CASES: readonly (readonly [string, readonly Property<Components>[], CheckOptions])[] = [
+  ["a sound model", sound, {}],
+  ["a deep violation", [...sound, deep], {}],
+  ["a violation that does not end the search", [...sound, shallow], { until: ["in range"] }],
+];
+
+/** Replaces the clock with one that gains a millisecond whenever it is read, and calls `onTick` with its time. */
+function tickingClock(onTick: (ticks: number) => void = () => {}) {
+  let ticks = 0;
+  const start = performance.now();
+  // A spy would record millions of calls.
+  const read = () => {
+    onTick(++ticks);
+    return start + ticks;
+  };
+  vi.spyOn(performance, "now");
+  performance.now = read;
+  return () => ticks;
+}
+
+/** For each limit, arranges that it strikes after a share of a search that takes `ticks` in all. */
+const LIMITS: Readonly<Record<string, (share: number, ticks: number) => CheckOptions>> = {
+  states: (share) => ({ maxStates: Math.ceil(share * STATES) }),
+  depth: (share) => ({ maxDepth: Math.floor(share * DEPTH) }),
+  time(share, ticks) {
+    tickingClock();
+    return { time: (share * ticks) / 1000 };
+  },
+  memory(share, ticks) {
+    const now = tickingClock();
+    vi.spyOn(process.memoryUsage, "rss").mockImplementation(() => (now() > share * ticks ? 2 * MAX_MEMORY : 0));
+    return { maxMemory: MAX_MEMORY };
+  },
+  interrupted(share, ticks) {
+    const stop = new AbortController();
+    tickingClock((now) => now > share * ticks && stop.abort());
+    return { signal: stop.signal };
+  },
+};
+
+const modelOf = (properties: readonly Property<Components>[]): Checkable<Components> => {
+  hasFound = false;
+  return { name: "counters", parameters: {}, system: counters(ENDS), properties };
+};
+
+const answerIn = ({ verdict, properties }: CheckResult) => [verdict, ...properties.map(({ status }) => status)];
+
+describe.each(["explicit", "diagrams"] as const)("the %s engine", (engine) => {
+  test.each(CASES)("on %s", async (_, properties, goal) => {
+    const now = tickingClock();
+    const whole = await check(modelOf(properties), { ...goal, engine });
+    const ticks = now();
+    for (const [limit, arrange] of Object.entries(LIMITS)) {
+      let stops = 0;
+      for (let point = 1; point < POINTS; point++) {
+        vi.restoreAllMocks();
+        const result = await check(modelOf(properties), { ...goal, engine, ...arrange(point / POINTS, ticks) });
+        const where = `${limit} at ${point} of ${POINTS}`;
+        if (hasFound) expect(result.verdict, where).toBe("violated");
+        // A limit that comes too late to stop the search must not change the answer.
+        if (String(answerIn(result)) === String(answerIn(whole)) && result.distinct === whole.distinct) continue;
+        stops++;
+        if (result.verdict !== "violated") expect(result.inconclusive, where).toEqual({ kind: "limit", limit });
+        for (const [at, { status }] of result.properties.entries())
+          expect(["unknown", whole.properties[at]?.status], where).toContain(status);
+      }
+      expect(stops, limit).toBeGreaterThan(0);
+    }
+  });
+});
+
+test("a violation found with a second thread counts if the repeated search is stopped", async () => {
+  const stop = new AbortController();
+  const full = always<Components>("full", (state) => {
+    if (state["counter 0"] !== 40 || state["counter 1"] !== 40 || state["counter 2"] !== 40) return undefined;
+    stop.abort();
+    return violation("three counters are full");
+  });
+  const model = { ...modelOf([full]), system: counters([40, 40, 40, 20]) };
+  const result = await check(model, { engine: "explicit", keeper: "at once", signal: stop.signal });
+  expect(result.properties[0]?.counterexample?.steps).toHaveLength(120);
+});
