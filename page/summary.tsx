@@ -3,7 +3,9 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { printable } from "../src/base/printable.ts";
 import {
   type Survey as Data,
+  FROM_A_LATER_STATE,
   modelIn,
+  SIMULATE_ONLY,
   type Status,
   type Surveyed,
   type SurveyedModel,
@@ -13,11 +15,12 @@ import { Coverage } from "./covered.tsx";
 import { Copy } from "./head.tsx";
 import { Brief, Text } from "./value.tsx";
 
-const MARKS: Readonly<Record<Status, string>> = { held: "✓", caught: "✓", failed: "✗", open: "?" };
+const MARKS: Readonly<Record<Status, string>> = { held: "✓", partial: "✓", caught: "✓", failed: "✗", open: "?" };
 const KINDS: readonly (readonly [status: Status, one: string, more?: string])[] = [
   ["failed", "failed"],
   ["open", "inconclusive or vacuous"],
   ["held", "held"],
+  ["partial", `held ${FROM_A_LATER_STATE}`],
   ["caught", "bug caught", "bugs caught"],
 ];
 
@@ -25,7 +28,7 @@ const KINDS: readonly (readonly [status: Status, one: string, more?: string])[] 
 const MOST_SHOWN = 20;
 
 export function Survey({ survey }: { readonly survey: Data }) {
-  const { configurations, models, left, error, seconds, tool } = survey;
+  const { configurations, models, left, simulateOnly, error, seconds, tool } = survey;
   const [sought, seek] = useState("");
   const [only, show] = useState<Status | undefined>();
   const input = useSlash();
@@ -49,6 +52,11 @@ export function Survey({ survey }: { readonly survey: Data }) {
             {number(states)} states in {time(seconds)} · {tool}
             {left.length > 0 && ` · interrupted: ${left.length} not checked`}
           </p>
+          {simulateOnly.length > 0 && (
+            <p class="about">
+              {simulateOnly.length} skipped ({SIMULATE_ONLY}): <Text text={simulateOnly.join(", ")} limit={400} />
+            </p>
+          )}
           {error !== undefined && (
             <p class="throws">
               <Text text={error} limit={400} />
@@ -187,6 +195,7 @@ interface ConfigurationOf {
 function Configuration({ surveyed, model, meanings }: ConfigurationOf) {
   const { name, status, words, about, changed, command, states, depth, seconds, isReduced, violations } = surveyed;
   const [isOpen, open] = useState(false);
+  const holds = surveyed.from === undefined ? "holds" : `holds from ${printable(surveyed.from, 100)}`;
   const figures = [
     ...(states === undefined ? [] : [`${number(states)} ${isReduced ? "states (reduced)" : "states"}`]),
     ...(depth === undefined ? [] : [`depth ${number(depth)}`]),
@@ -219,7 +228,7 @@ function Configuration({ surveyed, model, meanings }: ConfigurationOf) {
             {surveyed.points.map((point) => (
               <li key={point.name}>
                 <span class="mark">{point.mark}</span> <Brief text={point.name} limit={80} />{" "}
-                <small>{point.remark || "holds"}</small>
+                <small>{point.remark || holds}</small>
                 {meanings[point.name] && (
                   <span class="about">
                     <Text text={meanings[point.name] ?? ""} limit={300} />

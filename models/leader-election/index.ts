@@ -143,6 +143,7 @@ export const leaderElection = defineModel({
         twoProposersActive,
       ]),
       idle: stops === "nobody" ? ["server: stops"] : [],
+      startsFrom: gone === "nobody" ? undefined : `the crash of server ${gone}`,
     };
   },
 });

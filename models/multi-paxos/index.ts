@@ -36,6 +36,7 @@ export const multiPaxos = defineModel({
       ],
       landmarks: over<MultiPaxosState, MultiPaxosView>(viewOf(options), [...landmarks, ...costWitnesses(options)]),
       idle: idleIn(options),
+      startsFrom: options.bootstrap === "born" ? "an established leader" : undefined,
     };
   },
 });

@@ -26,6 +26,8 @@ export function resultOf<State>(
   const neverEnabled = system.actions.filter((action) => !exercised.has(action));
   const inconclusive = violated ? undefined : whyInconclusive(model, findings, neverEnabled);
   const verdict: Verdict = violated ? "violated" : inconclusive === undefined ? "held" : "inconclusive";
+  // A single stage reaches no witness, so nothing else in the result would show that it may restrict the model.
+  const startsFrom = model.stages?.length === 1 ? "the start of its only stage" : model.startsFrom;
   const result = {
     name,
     parameters,
@@ -42,6 +44,7 @@ export function resultOf<State>(
     properties,
     witnesses,
     stages,
+    ...(startsFrom !== undefined && { startsFrom }),
     bounds,
     covered,
     enabled: system.actions.filter((action) => exercised.has(action)),

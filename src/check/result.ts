@@ -9,7 +9,8 @@ import type { Learned } from "../engine/space.ts";
 import type { Replay } from "../trace/replay.ts";
 
 /**
- * - `held`: the whole bounded state space was explored, every property holds, and every witness was reached.
+ * - `held`: the whole bounded state space was explored, every property holds, and every witness was reached. If the
+ *   result has `stages` or `startsFrom`, that space contains only the runs that continue from there.
  * - `violated`: a counterexample was found.
  * - `inconclusive`: the search hit a limit, the check was vacuous, or a property was left undecided.
  */
@@ -184,6 +185,8 @@ export interface CheckResult extends CommonResult, Coverage {
   readonly witnesses: readonly WitnessResult[];
   /** Every stage except the last. Their states are included in the totals. */
   readonly stages: readonly StageResult[];
+  /** The prepared state in which the search began, if any. */
+  readonly startsFrom?: string;
   readonly bounds: readonly BoundResult[];
   /**
    * Step coverage by phase, which is empty for staged searches and for systems without nodes. This field and the next

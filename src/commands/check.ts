@@ -8,7 +8,7 @@ import { threadFile } from "../threads/thread.ts";
 import { retriedOn, type SavedFailure } from "../trace/saved.ts";
 import { recordImports } from "./imports.ts";
 import type { Options } from "./options.ts";
-import { type Chosen, choose } from "./selection.ts";
+import { type Chosen, selectionOf } from "./selection.ts";
 import { runSession, type Source } from "./session.ts";
 import { shareOf, weightsIn } from "./shards.ts";
 import type { RunsInput } from "./simulate.ts";
@@ -21,11 +21,11 @@ export async function checkCommand(terminal: Terminal, options: Options): Promis
   const { folder } = terminal;
   const { shard, weightsFile } = options;
   const importsSoFar = options.watch && terminal.watch ? recordImports() : undefined;
-  const all = await choose(folder, options);
+  const { chosen: all, simulateOnly } = await selectionOf(folder, options);
   const names = all.map(({ name }) => name);
   const chosen = shard ? shareOf(names, weightsIn(folder, weightsFile), shard).flatMap((at) => all[at] ?? []) : all;
   const sourceFor = (saved: readonly SavedFailure[]) => searchesOf(terminal, options, chosen, saved);
-  const exitCode = await runSession({ command: "check", terminal, options, all, chosen, sourceFor });
+  const exitCode = await runSession({ command: "check", terminal, options, all, chosen, simulateOnly, sourceFor });
   if (importsSoFar) terminal.watch?.(await watchedBy(folder, chosen, importsSoFar()));
   return exitCode;
 }

@@ -119,8 +119,9 @@ export function printerFor(
     ending(ending: Ending): void {
       const results = resultsIn(ending.outcomes);
       status.clear();
+      const configurations = chosen.length + (ending.simulateOnly?.length ?? 0);
       // A single result needs no summary, unless a long trace may have pushed the verdict off the screen.
-      if (chosen.length > 1 || results.some(({ verdict }) => verdict === "violated"))
+      if (configurations > 1 || results.some(({ verdict }) => verdict === "violated"))
         print(endingText({ ...ending, isOverview }, layout), "block");
       const isAllAsExpected = chosen.length === results.length && results.every(({ asExpected }) => asExpected);
       if (isOverview && isAllAsExpected && !quiet)

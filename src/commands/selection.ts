@@ -83,14 +83,21 @@ function wholeName([first, other]: readonly Model[], part: string): string {
  * are for simulation only, and a simulation (`sound`) skips seeded bugs. Throws SYN001 to SYN005.
  */
 export async function choose(folder: string, options: Options, which: "all" | "sound" = "all") {
+  return (await selectionOf(folder, options, which)).chosen;
+}
+
+/** Like `choose`, but also returns the names of the `simulateOnly` configurations that it left out. */
+export async function selectionOf(folder: string, options: Options, which: "all" | "sound" = "all") {
   const { words, set, full, properties } = options;
   const hasSettings = Object.keys(set).length > 0;
   if (words.length === 0 && hasSettings)
     throw new SynodError("badParameter", "--set needs the name of a model", {
       hint: "Example: synod check two-phase-commit --set rms=5",
     });
-  const all = (await entriesFor(folder, words)).flatMap((entry): Entry[] => {
-    if (entry.configuration !== undefined || hasSettings) return [entry];
+  const named = await entriesFor(folder, words);
+  const isWholeModel = ({ configuration }: Entry) => configuration === undefined && !hasSettings;
+  const all = named.flatMap((entry): Entry[] => {
+    if (!isWholeModel(entry)) return [entry];
     const { modelName, configurations } = entry.model;
     const isNamed = (name: string) => words.includes(`${modelName}/${name}`) || (!name && words.includes(modelName));
     return configurations
@@ -100,15 +107,29 @@ export async function choose(folder: string, options: Options, which: "all" | "s
       )
       .map(({ name }) => ({ ...entry, configuration: name }));
   });
-  const isSame = (a: Entry, b: Entry) => a.model === b.model && a.configuration === b.configuration;
-  const entries = all.filter((each, at) => all.findIndex((other) => isSame(each, other)) === at);
+  const entries = all.filter((each, at) => all.findIndex((other) => isSameEntry(each, other)) === at);
   const chosen = entries.map((each) => chosenFrom(each, nameAmong(entries, each, folder), set));
-  if (chosen.length > 0) return properties.length === 0 ? chosen : withProperties(chosen, properties);
+  const simulateOnly = simulateOnlyIn(named.filter(isWholeModel), entries, folder);
+  if (chosen.length > 0)
+    return { chosen: properties.length === 0 ? chosen : withProperties(chosen, properties), simulateOnly };
   const problem =
     which === "all"
       ? "there is nothing to check: all configurations need --full or are for simulation only"
       : "there is nothing to simulate: all configurations need --full or have a seeded bug";
   throw new SynodError("noModels", problem, { hint: "Name a configuration; `synod list` lists them all." });
+}
+
+const isSameEntry = (a: Entry, b: Entry): boolean => a.model === b.model && a.configuration === b.configuration;
+
+/** Returns the names of the models' `simulateOnly` configurations that are not among the selected ones. */
+function simulateOnlyIn(models: readonly Entry[], selected: readonly Entry[], folder: string): readonly string[] {
+  const marked = models.flatMap((entry) =>
+    entry.model.configurations
+      .filter((each) => each.simulateOnly)
+      .map(({ name }) => ({ ...entry, configuration: name })),
+  );
+  const skipped = marked.filter((each) => !selected.some((other) => isSameEntry(each, other)));
+  return [...new Set(skipped.map((each) => nameAmong(selected, each, folder)))];
 }
 
 /** Finds the configuration that another thread selected. */

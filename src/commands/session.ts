@@ -48,6 +48,8 @@ export interface Job {
   readonly all: readonly Chosen[];
   /** The configurations of this shard. Defaults to `all`. */
   readonly chosen?: readonly Chosen[];
+  /** The names of the configurations that a check skips because they are marked `simulateOnly`. */
+  readonly simulateOnly?: readonly string[];
   readonly sourceFor: (saved: readonly SavedFailure[]) => Source;
   /** Set when merging shards, which already replayed the saved failures. Configurations in `left` have no result. */
   readonly merged?: {
@@ -101,7 +103,7 @@ class Session {
 
   async run(reporters: readonly NamedReporter[]): Promise<number> {
     const { job, chosen, outcomes, printer } = this;
-    const { command, terminal, merged } = job;
+    const { command, terminal, merged, simulateOnly } = job;
     const startedAt = performance.now();
     const saved = merged === undefined ? savedFailures(job, chosen, (thrown) => this.fail(thrown)) : [];
     const source = job.sourceFor(saved);
@@ -112,7 +114,7 @@ class Session {
     if (late !== undefined) this.fail(late);
     const seconds = merged?.seconds ?? (performance.now() - startedAt) / 1000;
     const left = chosen.map(({ name }) => name).filter((name) => !outcomes.some((outcome) => outcome.name === name));
-    printer.ending({ outcomes, left: left.length, command, seconds });
+    printer.ending({ outcomes, left: left.length, simulateOnly, command, seconds });
     for (const reporter of reporters) await this.report(reporter, seconds, left);
     return this.exitCode();
   }
@@ -171,9 +173,9 @@ class Session {
 
   private async report(reporter: NamedReporter, seconds: number, left: readonly string[]): Promise<void> {
     const { job, outcomes, firstError } = this;
-    const { command, terminal, options } = job;
+    const { command, terminal, options, simulateOnly } = job;
     const error = firstError === undefined ? undefined : errorData(firstError, terminal.folder);
-    const run = { command, tool: TOOL, exitCode: this.exitCode(), seconds, outcomes, left, error };
+    const run = { command, tool: TOOL, exitCode: this.exitCode(), seconds, outcomes, left, simulateOnly, error };
     try {
       await deliver(reporter, run, terminal, options);
     } catch (thrown) {

@@ -38,6 +38,11 @@ export interface Built<State> {
   readonly idle?: readonly string[];
   /** Witnesses used by stages and cost tables. A search is not required to reach them. */
   readonly landmarks?: readonly Property<State>[];
+  /**
+   * Names the initial state if it is a prepared one, which skips the beginning of the protocol. With "an established
+   * leader", a pass is reported as "held from an established leader", and is counted separately.
+   */
+  readonly startsFrom?: string | undefined;
   /** Likely mistakes in the model, one sentence each. */
   readonly warnings?: readonly string[];
 }
@@ -237,10 +242,11 @@ export function preparedModel<State>(model: Checkable<State>, warnings: readonly
 
 function faultIn(built: unknown, isAccepted = isProperty): string | undefined {
   if (!isObject(built)) return `build returns ${whatIs(built)}`;
-  const { system, properties, landmarks = [] } = built;
+  const { system, properties, landmarks = [], startsFrom } = built;
   if (!isSystem(system)) return `\`system\` is ${whatIs(system)}, not an actorSystem or transitionSystem`;
   if (!Array.isArray(properties)) return `\`properties\` is ${whatIs(properties)}, not an array`;
   if (!Array.isArray(landmarks)) return `\`landmarks\` is ${whatIs(landmarks)}, not an array`;
+  if (typeof startsFrom === "string" && startsFrom.trim() === "") return "`startsFrom` is blank";
   const at = properties.findIndex((each) => !isAccepted(each));
   return at < 0 ? undefined : `property ${at + 1} is ${whatIs(properties[at])}, not the result of always, step, …`;
 }

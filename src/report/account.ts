@@ -6,7 +6,7 @@ import { type SimulatedProperty, typicalOf } from "../simulate/result.ts";
 import type { Chance } from "../trace/exception.ts";
 import { present, printable } from "./parts/layout.ts";
 import { lengthText, type Mark } from "./parts/trace-text.ts";
-import { isOfRuns, type Result, type ShrunkFailure, statusOf } from "./run.ts";
+import { isOfRuns, originOf, type Result, type ShrunkFailure, statusOf } from "./run.ts";
 
 /** A property or a witness with its result. */
 export interface Point {
@@ -25,7 +25,7 @@ export interface Failure {
   readonly shrunk?: ShrunkFailure | undefined;
 }
 
-const MARKS = { held: "✓", caught: "✓", failed: "✗", violated: "✗", open: "?", unknown: "?" } as const;
+const MARKS = { held: "✓", partial: "✓", caught: "✓", failed: "✗", violated: "✗", open: "?", unknown: "?" } as const;
 
 export function accountOf(result: Result) {
   const properties = isOfRuns(result)
@@ -42,12 +42,18 @@ export function statesText({ distinct, exactDistinct }: CheckResult): string {
   return exactDistinct === undefined ? plural(distinct, "state") : `${withSeparators(exactDistinct)} states`;
 }
 
+/** Returns the suffix that limits a claim to the runs that were searched, such as ` from two-leaders-at-once`. */
+export function fromText(result: Result): string {
+  const origin = originOf(result);
+  return origin === undefined ? "" : ` from ${printable(origin, 100)}`;
+}
+
 function wordsOf(result: Result, missing: string | undefined): string {
   const { asExpected, expected, inconclusive, verdict } = result;
   const announced = printable(expected ?? "", 40);
   if (asExpected && expected !== undefined) return `${announced} violated, as expected`;
   if (!isOfRuns(result)) {
-    if (asExpected) return "held";
+    if (asExpected) return `held${fromText(result)}`;
     if (verdict === "inconclusive") return inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
     return missing ?? "violated";
   }
@@ -65,7 +71,9 @@ function missingIn(result: Result, failures: readonly Failure[]): string | undef
   const isFound = failures.some(({ counterexample }) => counterexample.property === expected);
   if (expected === undefined || isFound || inconclusive?.kind === "limit") return undefined;
   const sentence = `${printable(expected, 40)} was expected to be violated`;
-  return isOfRuns(result) ? `${sentence}, but was not` : `${verdict === "held" ? "held, but " : ""}${sentence}`;
+  return isOfRuns(result)
+    ? `${sentence}, but was not`
+    : `${verdict === "held" ? `held${fromText(result)}, but ` : ""}${sentence}`;
 }
 
 function failuresIn(result: Result): Failure[] {
@@ -165,7 +173,7 @@ const OPEN = {
 function whyOpen(result: Result, kind: keyof typeof OPEN): string {
   if (kind !== "unjudged" || isOfRuns(result) || result.stages.length > 0 || result.engine.levels === undefined)
     return OPEN[kind];
-  return `decision diagrams cannot check liveness, so check it in a configuration that the explicit search can hold; the properties marked ✓ hold in all ${statesText(result)}`;
+  return `decision diagrams cannot check liveness, so check it in a configuration that the explicit search can hold; the properties marked ✓ hold in all ${statesText(result)}${fromText(result)}`;
 }
 
 /** Returns the reasons a result is inconclusive. Some refer to a specific property or witness. */

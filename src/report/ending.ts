@@ -1,10 +1,11 @@
 /** The final summary of a command that ran several configurations, and the per-model lines of the overview. */
 import { stripVTControlCharacters } from "node:util";
 import { count, plural, seconds, sum, withSeparators } from "../base/numbers.ts";
+import { FROM_A_LATER_STATE, SIMULATE_ONLY } from "./page/survey.ts";
 import { columnsOf, flowed, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import { type AnyOutcome, type CommandRun, isFound, isOfRuns, PAST, type Result, resultsIn, statusOf } from "./run.ts";
 
-export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcomes"> {
+export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcomes" | "simulateOnly"> {
   /** The number of configurations skipped because of an interruption. */
   readonly left: number;
   /** Whether the output was an overview, with one line per model and only a count of its bugs. */
@@ -31,22 +32,26 @@ function tallyOf(outcomes: readonly AnyOutcome[]) {
   const namesOf = (group: string) => outcomes.filter((each) => groupOf(each) === group).map(({ name }) => name);
   const troubled = TROUBLES.map(([label, colour]) => ({ label, colour, names: namesOf(label) }));
   const held = namesOf("held").length;
+  const partial = namesOf("partial").length;
   const caught = namesOf("caught").length;
-  return { held, caught, troubled: troubled.filter(({ names }) => names.length > 0) };
+  return { held, partial, caught, troubled: troubled.filter(({ names }) => names.length > 0) };
 }
 
 export function endingText(ending: Ending, { style, width }: Layout): string {
-  const { command = "check", outcomes, left } = ending;
-  const { held, caught, troubled } = tallyOf(outcomes);
+  const { command = "check", outcomes, left, simulateOnly = [] } = ending;
+  const { held, partial, caught, troubled } = tallyOf(outcomes);
   const counts = present(
     held > 0 && `${count(held)} ${command === "check" ? "held" : "without a failure"}`,
+    partial > 0 && `${count(partial)} held ${FROM_A_LATER_STATE}`,
     caught > 0 && `${plural(caught, "bug")} caught`,
     left > 0 && `${count(left)} not ${PAST[command]}`,
   );
   const troubles = troubled.flatMap(({ label, names, colour }) =>
     wrapped(`${count(names.length)} ${label}: ${printable(names.join(", "), 2000)}`, width).map(style[colour]),
   );
-  const [first = "", ...rest] = present(counts.join(", "), ...troubles);
+  const skipped = `${count(simulateOnly.length)} skipped (${SIMULATE_ONLY}): ${printable(simulateOnly.join(", "), 2000)}`;
+  const skips = simulateOnly.length === 0 ? [] : wrapped(skipped, width).map(style.dim);
+  const [first = "", ...rest] = present(...flowed(counts, ",", width), ...troubles, ...skips);
   const figures = figuresOf(ending);
   const isBeside = columnsOf(stripVTControlCharacters(first)) + 3 + columnsOf(figures) <= width;
   return isBeside
@@ -87,13 +92,14 @@ const INDENT = "    ";
  */
 export function modelLine(end: Omit<Ending, "seconds">, model: string, column: number, layout: Layout): string {
   const { style, width } = layout;
-  const { held, caught, troubled } = tallyOf(end.outcomes);
+  const { held, partial, caught, troubled } = tallyOf(end.outcomes);
   const counts = present(
     held > 0 && `${count(held).padStart(3)} held`,
+    partial > 0 && `${count(partial)} held ${FROM_A_LATER_STATE}`,
     caught > 0 && `${plural(caught, "bug")} caught`,
     ...troubled.map(({ label, names }) => `${count(names.length)} ${label}`),
     end.left > 0 && `${count(end.left)} not checked`,
-  ).join(", ");
+  );
   const isFailed = troubled.some(({ colour }) => colour === "red");
   const isOpen = troubled.length + end.left > 0;
   const [mark, paint] = isFailed ? ["✗", style.red] : isOpen ? ["?", style.yellow] : ["✓", style.green];
@@ -101,9 +107,11 @@ export function modelLine(end: Omit<Ending, "seconds">, model: string, column: n
   const results = resultsIn(end.outcomes);
   const states = statesIn(results);
   const time = seconds(sum(results.map((result) => result.seconds)));
-  const beside = `  ${padded(counts, COUNTS)}  `;
+  const beside = `  ${padded(counts.join(", "), COUNTS)}  `;
   const figures = `${states.padStart(STATES)}  ${time.padStart(TIME)}`;
   if (columnsOf(name + beside + figures) <= width) return `${paint(name)}${beside}${style.dim(figures)}`;
-  const below = flowed([counts.trimStart(), states, time], " ·", width - INDENT.length);
+  const room = width - INDENT.length;
+  const lines = flowed(counts, ",", room).map((line) => line.trimStart());
+  const below = [...lines.slice(0, -1), ...flowed([...lines.slice(-1), states, time], " ·", room)];
   return [paint(name.trimEnd()), ...below.map((line) => `${INDENT}${line}`)].join("\n");
 }

@@ -4,9 +4,10 @@ import { count, plural, seconds, withSeparators } from "../base/numbers.ts";
 import { printable } from "../base/printable.ts";
 import type { Site } from "../define/site.ts";
 import { accountOf } from "./account.ts";
+import { FROM_A_LATER_STATE, SIMULATE_ONLY } from "./page/survey.ts";
 import { fenced, plainText } from "./parts/markup.ts";
 import type { AnyOutcome, CommandRun, Report, Result, Setting } from "./run.ts";
-import { isFound, isInterrupted, isOfRuns, PAST, verdictOn } from "./run.ts";
+import { isFound, isInterrupted, isOfRuns, PAST, resultsIn, statusOf, verdictOn } from "./run.ts";
 import { mermaidOf } from "./trace/mermaid.ts";
 import { type Trouble, troublesOf, warningsOf } from "./trouble.ts";
 
@@ -99,15 +100,17 @@ function summaryOf(run: CommandRun, errors: readonly Trouble[], warnings: readon
   return summary;
 }
 
-function titleOf({ tool, exitCode, seconds: elapsed, error, command }: CommandRun): string {
+function titleOf({ tool, exitCode, seconds: elapsed, error, command, outcomes }: CommandRun): string {
   const mark = exitCode === 0 ? "✓" : exitCode === 3 ? "?" : "✗";
   const verdict = isInterrupted(exitCode) ? "interrupted" : verdictOn(exitCode, command).replace("-", " ");
+  const partial = resultsIn(outcomes).filter((result) => statusOf(result) === "partial").length;
+  const extent = exitCode === 0 && partial > 0 ? ` (${plural(partial, "configuration")} ${FROM_A_LATER_STATE})` : "";
   const reason = error === undefined ? "" : `\n\n${plainText(`${error.code}: ${error.message}`, 800)}`;
-  return `## ${mark} ${tool}: ${verdict} in ${seconds(elapsed)}${reason}`;
+  return `## ${mark} ${tool}: ${verdict}${extent} in ${seconds(elapsed)}${reason}`;
 }
 
 /** Rows that need attention come first. */
-function tableOf({ outcomes, left, command = "check" }: CommandRun): string {
+function tableOf({ outcomes, left, simulateOnly = [], command = "check" }: CommandRun): string {
   const isFine = (outcome: AnyOutcome) => troublesOf(outcome).length === 0;
   const figures = command === "check" ? ["states", "depth", "time"] : ["runs", "steps", "seed", "time"];
   const empty = figures.map(() => "");
@@ -119,6 +122,7 @@ function tableOf({ outcomes, left, command = "check" }: CommandRun): string {
       return [mark, name, plainText(words), ...figureCells(outcome.result)];
     }),
     ...left.map((name) => ["", plainText(name, NAME), `not ${PAST[command]}`, ...empty]),
+    ...simulateOnly.map((name) => ["", plainText(name, NAME), `skipped: ${SIMULATE_ONLY}`, ...empty]),
   ];
   const more = rows.length > ROWS ? [["", `and ${count(rows.length - ROWS)} more`, "", ...empty]] : [];
   const head = [

@@ -6,10 +6,10 @@ import type { CheckResult } from "../check/result.ts";
 import { accountOf } from "./account.ts";
 import { surveyPage } from "./page/page.ts";
 import { type CoveredPhases, modelIn, type Surveyed, type SurveyedModel } from "./page/survey.ts";
-import { type CheckRun, isFound, type Outcome, type Report, resultsIn, statusOf, verdictOn } from "./run.ts";
+import { type CheckRun, isFound, type Outcome, originOf, type Report, resultsIn, statusOf, verdictOn } from "./run.ts";
 import { troublesOf } from "./trouble.ts";
 
-export function htmlReporter({ tool, exitCode, seconds, outcomes, left, error }: CheckRun): Report {
+export function htmlReporter({ tool, exitCode, seconds, outcomes, left, simulateOnly = [], error }: CheckRun): Report {
   const survey = {
     tool,
     verdict: verdictOn(exitCode),
@@ -18,6 +18,7 @@ export function htmlReporter({ tool, exitCode, seconds, outcomes, left, error }:
     configurations: outcomes.map(surveyed),
     models: unique(outcomes.map(({ name }) => modelIn(name))).map((model) => modelOf(model, outcomes)),
     left,
+    simulateOnly,
   };
   return { files: { "check.html": surveyPage(survey) } };
 }
@@ -40,6 +41,7 @@ function surveyed(outcome: Outcome): Surveyed {
     ...subject,
     status: statusOf(result),
     words,
+    from: originOf(result),
     states,
     depth,
     seconds,
@@ -68,7 +70,7 @@ function modelOf(name: string, all: readonly Outcome[]): SurveyedModel {
 
 /** Combines the coverage of a model's correct configurations, since a single configuration rarely covers everything. */
 function coverageOf(results: readonly CheckResult[]): CoveredPhases | undefined {
-  const sound = results.filter((result) => statusOf(result) === "held");
+  const sound = results.filter((result) => ["held", "partial"].includes(statusOf(result)));
   const steps = sound.flatMap(({ covered = [] }) => covered);
   const phases = unique(steps.map(({ phase }) => phase)).sort();
   const enabled = sound.flatMap((result) => result.enabled ?? []);

@@ -14,7 +14,7 @@ const REPORT_VERSION = 1;
 
 /** Prints the document if JSON is the only reporter, and writes it to a file otherwise. */
 export function jsonReporter(run: CommandRun, { isAlone }: Setting): Report {
-  const { command = "check", exitCode, seconds, outcomes, left, error } = run;
+  const { command = "check", exitCode, seconds, outcomes, left, simulateOnly = [], error } = run;
   const text = documentText({
     command,
     verdict: verdictOn(exitCode, command),
@@ -23,6 +23,7 @@ export function jsonReporter(run: CommandRun, { isAlone }: Setting): Report {
     error,
     models: outcomes.map(resultData),
     [command === "check" ? "notChecked" : "notSimulated"]: left,
+    simulateOnly: simulateOnly.length > 0 ? simulateOnly : undefined,
   });
   return isAlone ? { print: text } : { files: { [`${command}.json`]: text } };
 }

@@ -4,12 +4,22 @@
  */
 import { ifKnown } from "../base/numbers.ts";
 import { digestOf } from "../trace/encoding.ts";
-import { accountOf, reducedText } from "./account.ts";
+import { accountOf, fromText, reducedText } from "./account.ts";
+import { SIMULATE_ONLY } from "./page/survey.ts";
 import { failureText } from "./parts/failure.ts";
 import { PAGE, printable } from "./parts/layout.ts";
 import { xmlText } from "./parts/markup.ts";
 import { settingsText } from "./parts/trace-text.ts";
-import { type AnyOutcome, type CommandRun, isFound, isOfRuns, PAST, type Report, type Result } from "./run.ts";
+import {
+  type AnyOutcome,
+  type CommandRun,
+  isFound,
+  isOfRuns,
+  originOf,
+  PAST,
+  type Report,
+  type Result,
+} from "./run.ts";
 import { troublesOf } from "./trouble.ts";
 
 /**
@@ -34,15 +44,21 @@ interface Case {
   readonly text?: string | undefined;
 }
 
-export function junitReporter({ command = "check", seconds, outcomes, left, error }: CommandRun): Report {
-  const skipped: Case = { outcome: "skipped", message: `not ${PAST[command]}: the run was interrupted` };
-  const suites = [...outcomes.map(suiteOf), ...left.map((name) => ({ name, cases: [skipped] }))];
+export function junitReporter(run: CommandRun): Report {
+  const { command = "check", seconds, outcomes, left, simulateOnly = [], error } = run;
+  const suites = [
+    ...outcomes.map(suiteOf),
+    ...left.map((name) => skippedSuite(name, `not ${PAST[command]}: the run was interrupted`)),
+    ...simulateOnly.map((name) => skippedSuite(name, `skipped: ${SIMULATE_ONLY}`)),
+  ];
   if (suites.length === 0 && error !== undefined)
     suites.push({ name: "synod", cases: [errorCase(`${error.code}: ${error.message}`)] });
   const { skipped: _, ...counts } = countsOf(suites.flatMap(({ cases }) => cases));
   const all = element("testsuites", { name: "synod", ...counts, time: seconds.toFixed(3) }, suites.flatMap(suiteXml));
   return { files: { [`${command}.junit.xml`]: `<?xml version="1.0" encoding="UTF-8"?>\n${all.join("\n")}\n` } };
 }
+
+const skippedSuite = (name: string, message: string): Suite => ({ name, cases: [{ outcome: "skipped", message }] });
 
 const errorCase = (message?: string, text?: string): Case => ({ outcome: "error", type: "error", message, text });
 
@@ -52,10 +68,13 @@ function suiteOf(outcome: AnyOutcome): Suite {
     return { name: outcome.name, cases: troubles.map(({ messages, render }) => errorCase(messages[0], render?.())) };
   const { result, traces, replays, explanations } = outcome;
   const { failures, points } = accountOf(result);
+  const from = fromText(result);
   const caseOf = (name?: string, mark = ""): Case => {
     const about = troubles.filter(({ property }) => property === name);
     const failure = failures.find(({ counterexample }) => counterexample.property === name);
-    const text = failure && failureText({ result, traces, replays, explanations }, failure, PAGE);
+    const hasHeld = name === undefined ? result.verdict === "held" : mark === "✓";
+    const extent = hasHeld && from !== "" && about.length === 0 ? `held${from}` : undefined;
+    const text = failure ? failureText({ result, traces, replays, explanations }, failure, PAGE) : extent;
     const message = about.flatMap((each) => each.messages).join("; ");
     const open = { "?": "undecided: the search stopped early", "◇": "not reached so far" }[mark];
     const outcome = about.length > 0 ? "failure" : open === undefined ? "passed" : "skipped";
@@ -83,6 +102,7 @@ function propertiesXml(result: Result): string[] {
   const figures = isOfRuns(result)
     ? { seed: result.seed, runs: result.runs, steps: result.steps, strategy: result.strategy, depth }
     : {
+        from: originOf(result),
         states: result.exactDistinct ?? result.distinct,
         generated: ifKnown(result.generated),
         depth: ifKnown(depth),

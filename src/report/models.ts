@@ -1,5 +1,6 @@
 /** Renders models as text, either as a brief overview or in full detail. */
 import type { Model } from "../define/model.ts";
+import { SIMULATE_ONLY } from "./page/survey.ts";
 import { besideName, indented, type Layout, type Paint, printable, widest, wrapped } from "./parts/layout.ts";
 
 type ModelData = ReturnType<typeof modelData>;
@@ -75,7 +76,7 @@ function configurationRow({ name, about, expect, full, simulateOnly }: Configura
   const remarks = [
     ...(expect ? [`must violate ${expect.violates}`] : []),
     ...(full ? ["only with --full"] : []),
-    ...(simulateOnly ? ["only for synod simulate"] : []),
+    ...(simulateOnly ? [SIMULATE_ONLY] : []),
   ];
   return [name, remarks.length === 0 ? about : `${about} (${remarks.join("; ")})`];
 }

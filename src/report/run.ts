@@ -133,6 +133,8 @@ export interface CommandRun<Done = Checked | Simulated> {
   readonly outcomes: readonly (Done | Broken)[];
   /** The configurations skipped because of an interruption. */
   readonly left: readonly string[];
+  /** The configurations that `synod check` skipped because they are marked `simulateOnly`. */
+  readonly simulateOnly?: readonly string[] | undefined;
   /** The first error that occurred, if any. */
   readonly error: ErrorData | undefined;
 }
@@ -150,9 +152,15 @@ export function resultsIn<Of extends Found>(outcomes: readonly (Of | Broken)[]):
   return outcomes.flatMap((outcome): Of["result"][] => (isFound(outcome) ? [outcome.result] : []));
 }
 
-export function statusOf({ asExpected, expected, verdict }: Result): Status {
-  if (asExpected) return expected === undefined ? "held" : "caught";
-  return verdict === "inconclusive" ? "open" : "failed";
+/** Names the state from which a search was exhaustive, unless that is the true initial state of the protocol. */
+export function originOf(result: Result): string | undefined {
+  return isOfRuns(result) ? undefined : (result.stages.at(-1)?.reach ?? result.startsFrom);
+}
+
+export function statusOf(result: Result): Status {
+  if (!result.asExpected) return result.verdict === "inconclusive" ? "open" : "failed";
+  if (result.expected !== undefined) return "caught";
+  return originOf(result) === undefined ? "held" : "partial";
 }
 
 /** Returns the saved failures that no longer fail or can no longer be replayed to the end. */

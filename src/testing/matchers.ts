@@ -10,7 +10,7 @@ import { isEvaluable, type Property, sometimes } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { requireKind } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
-import { statesText } from "../report/account.ts";
+import { fromText, statesText } from "../report/account.ts";
 import { lengthText } from "../report/parts/trace-text.ts";
 import type { MatcherResult, MatcherState } from "./running-test.ts";
 import { matcherResult, type SearchLimits, searchForTest } from "./search-for-test.ts";
@@ -60,7 +60,11 @@ export async function toHold(
   const { verdict, inconclusive } = result;
   const name = printable(result.name);
   const why = inconclusive?.kind === "vacuous" ? "holds only vacuously" : "is not known to hold";
-  const sentences = { held: `${name} holds`, violated: `${name} does not hold`, inconclusive: `${name} ${why}` };
+  const sentences = {
+    held: `${name} holds${fromText(result)}`,
+    violated: `${name} does not hold`,
+    inconclusive: `${name} ${why}`,
+  };
   const isTrue = verdict === "inconclusive" ? undefined : verdict === "held";
   return await matcherResult(this, { isTrue, sentence: sentences[verdict], result, model: whole, limits });
 }
@@ -114,7 +118,7 @@ async function ends(
   const isDecided = properties[0]?.status !== "unknown" || (isWithin && isEvaluable(property));
   const isComplete = isDecided && !properties[0]?.isEmpty;
   const reach = within === undefined ? `in any of ${plural(distinct, "state")}` : `within ${plural(within, "step")}`;
-  const extent = isComplete ? reach : "in the states checked so far";
+  const extent = isComplete ? `${reach}${fromText(result)}` : "in the states checked so far";
   const sentence = `${name} ${counterexample === undefined ? extent : lengthText(counterexample)}`;
   const isTrue = counterexample !== undefined || (isComplete ? false : undefined);
   const shown = verb === "reached" ? asWitness(result) : result;
@@ -141,7 +145,7 @@ export async function toHaveStates(
   const hasDiagrams = result.engine.levels !== undefined;
   if (hasDiagrams) requireKnownToDiagrams(counts);
   const more = hasDiagrams ? "" : ` (${count(result.generated)} generated, depth ${count(result.depth)})`;
-  const figures = `${statesText(result)}${more}`;
+  const figures = `${statesText(result)}${more}${fromText(result)}`;
   const sentence = `${name} has more than ${figures}`;
   if (result.inconclusive?.kind === "limit")
     return await matcherResult(this, { isTrue: undefined, sentence, result, model: whole, limits });

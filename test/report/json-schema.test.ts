@@ -24,6 +24,7 @@ async function documentOf(...args: string[]): Promise<Record<string, unknown>> {
 
 const runs: readonly (readonly [what: string, args: readonly string[]])[] = [
   ["a run that holds", ["check", "two-phase-commit", "--set", "rms=2"]],
+  ["stages, a prepared state and a skipped configuration", ["check", fixture("fork.ts")]],
   ["expected violations", ["check", fixture("lock.ts")]],
   ["a violation", ["check", "primary-backup", "--set", "backups=1"]],
   ["calls, including late ones", ["check", join(root, "services/examples/payments.ts/lost-job")]],

@@ -20,6 +20,8 @@ export interface Survey {
   readonly models: readonly SurveyedModel[];
   /** The configurations skipped because of an interruption. */
   readonly left: readonly string[];
+  /** The configurations skipped because they are marked `simulateOnly`. */
+  readonly simulateOnly: readonly string[];
 }
 
 export interface SurveyedModel {
@@ -42,17 +44,24 @@ export interface CoveredPhases {
 
 /**
  * - `held`: every property holds in the full state space.
+ * - `partial`: every property holds in the runs that continue from a stage's witness or from a prepared state.
  * - `caught`: the expected property caught a seeded bug.
  * - `failed`: a property was violated, an expected violation was not found, or an error occurred.
  * - `open`: the result is inconclusive or vacuous.
  */
-export type Status = "held" | "caught" | "failed" | "open";
+export type Status = "held" | "partial" | "caught" | "failed" | "open";
+
+/** How every report labels the count of `partial` results, and explains why it skipped a configuration. */
+export const FROM_A_LATER_STATE = "from a later state";
+export const SIMULATE_ONLY = "only for synod simulate";
 
 export interface Surveyed {
   /** The name of the model, including its configuration. */
   readonly name: string;
   readonly status: Status;
   readonly words: string;
+  /** The witness or prepared state from which the search was exhaustive. */
+  readonly from?: string | undefined;
   readonly about: string;
   /** The parameters that differ from their defaults, such as `servers=5`. */
   readonly changed: readonly string[];
