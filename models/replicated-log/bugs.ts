@@ -4,7 +4,7 @@ import { NOOP } from "./messages.ts";
 import type { recoveryRules } from "./recovery.ts";
 import type { Rules } from "./server.ts";
 import type { sessionRules } from "./sessions.ts";
-import type { snapshotRules } from "./snapshots.ts";
+import { type snapshotRules, takeSnapshot } from "./snapshots.ts";
 
 export interface Bug {
   /** A description of the mistake. */
@@ -130,6 +130,18 @@ export const bugs = {
     violates: "agreement",
     needs: { ...takeover, extension: "snapshots" },
     breaks: { mayAnswer: () => true },
+  },
+  "discards-later-votes": {
+    about: "A server that takes a snapshot discards all of its votes, even in slots that it has not executed.",
+    topic: "garbage collection",
+    violates: "chosen-is-recoverable",
+    needs: { requests: 2, outstanding: 2, extension: "snapshots" },
+    breaks: {
+      takeSnapshot(self) {
+        takeSnapshot(self);
+        self.votes.clear();
+      },
+    },
   },
   "recovers-from-one": {
     about: "The replacement for a destroyed server recovers from only one of the other servers.",

@@ -33,6 +33,24 @@ const sound: readonly Configuration<typeof parameters>[] = [
     full: true,
   },
   {
+    name: "two-slots",
+    about: "Like gap, but every message can reach every server, so each leader can get a slot of its own chosen.",
+    set: { ...takeover, clients: 2 },
+    full: true,
+  },
+  {
+    name: "two-slots-retry",
+    about: "Server 1 takes over during two sequential requests and one retry. Only leaders learn decisions.",
+    set: { ...takeover, requests: 2, retries: 1, late: "learn" },
+    full: true,
+  },
+  {
+    name: "two-slots-snapshots",
+    about: "Server 1 takes over during two pipelined requests, with snapshots. Decisions are not announced.",
+    set: { ...takeover, requests: 2, outstanding: 2, late: "learn", extension: "snapshots" },
+    full: true,
+  },
+  {
     name: "two-takeovers",
     about: "Starts with two concurrent leaders, so that a third must choose between two votes in one slot.",
     set: { clients: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" },

@@ -22,7 +22,7 @@ import {
 import { majority } from "../basic-paxos/quorum.ts";
 import { has, losesVotes, type Options } from "./parameters.ts";
 import { referenceOf } from "./reference.ts";
-import { requestIn } from "./values.ts";
+import { nameOf, requestIn } from "./values.ts";
 import type { LogView, ServerView } from "./view.ts";
 
 export type Properties = readonly Property<LogView>[];
@@ -31,7 +31,7 @@ export function guaranteesIn(options: Options): Properties {
   return [
     agreement,
     votesOnlyForRequests,
-    learnsOnlyChosen,
+    ...(storesDecisions(options) ? [learnsOnlyChosen] : over(announcementView, [learnsOnlyChosen])),
     equalLogsEqualStates,
     ...over(executionView, [executesOnlyChosen, executesInOrder, exactlyOnce, stateFollowsFromLog]),
     // Closing or evicting a session discards its replies. `sessions-follow-from-log` covers that case.
@@ -43,6 +43,26 @@ export function guaranteesIn(options: Options): Properties {
     ...(has(options, "snapshots") ? [...truncationIn(options), snapshotsNeverGoBack] : []),
   ];
 }
+
+// ---- Integrity
+
+/** A server takes a snapshot in the step in which it learns a membership change, so it never stores that decision. */
+const storesDecisions = ({ extension, clients, requests }: Options): boolean =>
+  extension !== "members" || clients * requests > 1;
+
+/** Also counts a decision as learned by a server while its announcement is in flight. */
+const announcementView = sharedBy((view: LogView) => ({
+  learners: view.learners.map((server) => ({
+    name: server.name,
+    get learned() {
+      const sent = view.inFlight("learn").filter(({ from }) => from === server.name);
+      return [...server.learned, ...sent.map(({ message }) => ({ slot: message.slot, value: nameOf(message.value) }))];
+    },
+  })),
+  get chosen() {
+    return view.chosen;
+  },
+}));
 
 // ---- Execution
 

@@ -16,6 +16,11 @@ export const parameters = {
     of: ["all", "server 1", "servers 0 and 1", "learners", "server 0"],
     about: "which timers can fire: all, the election timers of some servers, or the catch-up timers of learners",
   }),
+  retries: integer({
+    default: 0,
+    max: 9,
+    about: "maximum number of times that each client resends its requests without using up a timeout",
+  }),
   late: choice({
     default: "nothing",
     of: ["nothing", "learn", "learn and request", "request to server 0"],

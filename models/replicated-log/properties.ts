@@ -12,7 +12,7 @@ import {
   twoLeadersAtOnce,
 } from "synod/properties";
 import { guaranteesIn, type Properties } from "./guarantees.ts";
-import type { Options } from "./parameters.ts";
+import { has, type Options } from "./parameters.ts";
 import { safeguardsIn } from "./safeguards.ts";
 import type { LogView } from "./view.ts";
 
@@ -107,15 +107,59 @@ const aBusyLeaderRefuses = sometimes<LogView>("a-busy-leader-refuses", ({ refusa
   about: "A leader refuses a request because its window is full.",
 });
 
-function witnessesIn({ servers, clients, outstanding, window, timeouts, impatient }: Options): Properties {
+function witnessesIn(options: Options): Properties {
+  const { servers, clients, outstanding, window, timeouts, impatient } = options;
   const isLedTwice = timeouts > 0 && impatient !== "learners";
   return [
     ...(isLedTwice ? [anEarlierVoteIsAdopted] : []),
     ...(isLedTwice && servers > 2 ? [twoLeadersAtOnce] : []),
     ...(servers > 1 && window > 1 && clients * outstanding > 1 ? [aLaterSlotIsChosenFirst] : []),
     ...(clients > 1 && isLedTwice ? [aNoopIsChosen] : []),
+    ...(changesLeaderBetweenSlots(options) ? witnessesOfLeaderChange(options) : []),
   ];
 }
+
+/** Whether server 1 can take over after one request, and get the next one from its client. */
+function changesLeaderBetweenSlots(options: Options): boolean {
+  const { servers, clients, requests, timeouts, impatient, late } = options;
+  const takesOver = servers > 1 && timeouts > 0 && impatient === "server 1";
+  return takesOver && clients * requests > 1 && (late === "nothing" || late === "learn");
+}
+
+/** Each witness includes the first, so it shows that a single run combines its event with the leader change. */
+function witnessesOfLeaderChange(options: Options): Properties {
+  return [
+    twoLeadersDecideTwoSlots,
+    ...(has(options, "snapshots") ? [twoLeadersAndASnapshot] : []),
+    ...(options.retries > 0 ? [twoLeadersAndARetry] : []),
+  ];
+}
+
+/** Whether slot 0 was chosen in the epoch of server 0, and slot 1 only in the epoch of server 1. */
+function hasChangedLeader({ chosen }: LogView): boolean {
+  const isChosen = (slot: number, epoch: number) => chosen.some((each) => each.slot === slot && each.epoch === epoch);
+  return isChosen(0, 0) && isChosen(1, 1) && !isChosen(1, 0);
+}
+
+const twoLeadersDecideTwoSlots = sometimes<LogView>("two-leaders-decide-two-slots", hasChangedLeader, {
+  about: "The first leader gets a value chosen in slot 0, and the second leader in slot 1.",
+});
+
+const twoLeadersAndASnapshot = sometimes<LogView>(
+  "two-leaders-and-a-snapshot",
+  (view) => hasChangedLeader(view) && view.acceptors.slice(0, 2).every(({ base }) => base > 0),
+  { about: "Two leaders decide two slots, and both have replaced slot 0 with a snapshot." },
+);
+
+const twoLeadersAndARetry = sometimes<LogView>(
+  "two-leaders-and-a-retry",
+  // A request stays in flight until it has an effect.
+  (view) =>
+    hasChangedLeader(view) &&
+    view.clients.some(({ retries }) => retries > 0) &&
+    view.inFlight("request").every(({ to }) => to !== "server 1"),
+  { about: "Two leaders decide two slots, and the second handles both a request and its retry." },
+);
 
 const twoRequestsAreProposed = sometimes<LogView>("two-requests-are-proposed", ({ acceptors }) =>
   acceptors.some(({ votes }) => votes.length > 1),

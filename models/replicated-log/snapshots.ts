@@ -21,6 +21,8 @@ export interface Snapshotting {
 export const snapshotRules = {
   /** Otherwise a server that has discarded its votes would report none, which implies that nothing was chosen. */
   mayAnswer: ({ snapshot }: Snapshotting, slot: Slot): boolean => slot >= snapshot.executed,
+  /** Keeps the votes in later slots, which may be the only evidence of a decision. */
+  takeSnapshot,
 };
 
 /** Makes a server take a snapshot after `every` slots. */
@@ -58,7 +60,7 @@ export const snapshots = (
       "take a snapshot": {
         // synod-dismiss: otherwise the server would take snapshots more often than necessary, which is safe.
         enabled: ({ executed, snapshot }) => executed >= snapshot.executed + every,
-        run: takeSnapshot,
+        run: rules.takeSnapshot,
       },
     },
     on: {
@@ -96,7 +98,9 @@ function install(self: Self, snapshot: Snapshot): void {
   forget(self, snapshot);
 }
 
-export const takeSnapshot = (self: Self): void => forget(self, snapshotOf(self));
+export function takeSnapshot(self: Self): void {
+  forget(self, snapshotOf(self));
+}
 
 function forget(self: Self, snapshot: Snapshot): void {
   self.snapshot = snapshot;

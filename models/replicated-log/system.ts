@@ -6,6 +6,7 @@ import { type Answered, type Client, client } from "./client.ts";
 import type { Message } from "./messages.ts";
 import { CHANGE, featuresOf, has, isCutOff, losesVotes, nextMembersOf, type Options, sizesOf } from "./parameters.ts";
 import type { Refused } from "./refusals.ts";
+import { withRetries } from "./retries.ts";
 import { servedClient } from "./served-client.ts";
 import type { Server, Voted } from "./server.ts";
 import { CLOSE, type Closed, inSession } from "./sessions.ts";
@@ -22,7 +23,8 @@ export function systemOf(options: Options, stopped: readonly string[] = stoppedI
   const server = serverIn(options);
   const timers = Object.keys(server.timers ?? {}).filter((name) => stopped.includes(name));
   const one = extendNode(server, bounded(options, timers));
-  const asking = isCutOff(options) ? extendNode(clientIn(options), deafToServer0) : clientIn(options);
+  const retrying = withRetries(clientIn(options), options.retries);
+  const asking = isCutOff(options) ? extendNode(retrying, deafToServer0) : retrying;
   const impatientNodes = {
     "server 0": all.slice(0, 1),
     "server 1": all.slice(1, 2),

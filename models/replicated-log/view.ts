@@ -12,11 +12,12 @@ import { addressesOf, type ServerNode } from "./assembly.ts";
 import type { Answered, Client, client } from "./client.ts";
 import type { Following, LeadershipMessage } from "./leadership.ts";
 import type { Membered } from "./members.ts";
-import type { Slot } from "./messages.ts";
+import type { Message, Slot } from "./messages.ts";
 import { has, type Options } from "./parameters.ts";
 import type { Recovering } from "./recovery.ts";
 import { referenceOf, valuesOf } from "./reference.ts";
 import type { Refused } from "./refusals.ts";
+import type { Retrying } from "./retries.ts";
 import type { ServedClient } from "./served-client.ts";
 import type { Server, Voted } from "./server.ts";
 import { CLOSE, OPEN, type OpenSession } from "./sessions.ts";
@@ -110,6 +111,9 @@ export function viewOf(options: Options) {
         get submitted() {
           return submittedBy(self, index, options);
         },
+        get retries() {
+          return (self as Partial<Retrying>).retries ?? 0;
+        },
       })),
       get votes() {
         return observed.votes;
@@ -139,12 +143,12 @@ export function viewOf(options: Options) {
       get refusals() {
         return state.network.ofType("refused" as never).map(({ message }) => (message as Refused).reason);
       },
-      /** Returns the leadership messages of one type that are in flight. */
-      inFlight<Type extends LeadershipMessage["type"]>(type: Type) {
+      /** Returns the messages of one type that are in flight. */
+      inFlight<Type extends (Message | LeadershipMessage)["type"]>(type: Type) {
         type InFlight = {
           readonly from: Address;
           readonly to: Address;
-          readonly message: Extract<LeadershipMessage, { type: Type }>;
+          readonly message: Extract<Message | LeadershipMessage, { type: Type }>;
         };
         return state.network.ofType(type as never) as readonly InFlight[];
       },

@@ -13,8 +13,10 @@ const services = [lock, outbox, payments].flatMap(Object.values).filter((each): 
 
 /** Diagrams take minutes on these. One has a deep bug in a huge space, and in the other every tick reads all nodes. */
 const TOO_SLOW = ["replicated-log/members-without-the-past", "leader-election/slower-messages"];
-/** Only diagrams can hold this one. */
-const TOO_LARGE = ["replicated-log/served-three"];
+/** The explicit search cannot hold the first of these, and needs minutes and gigabytes for the others. */
+const TOO_LARGE = ["served-three", "two-slots", "two-slots-retry", "two-slots-snapshots"].map(
+  (name) => `replicated-log/${name}`,
+);
 const skipped = [...TOO_SLOW, ...TOO_LARGE];
 
 const configurations = [...models, ...(isFull ? services : [])].flatMap((model) =>

@@ -71,6 +71,7 @@ const lengths: Readonly<Record<BugName, number>> = {
   "votes-not-on-disk": 10,
   "promise-not-on-disk": 10,
   "answers-for-the-forgotten": 11,
+  "discards-later-votes": 8,
   "recovers-from-one": 14,
   "decides-without-own-vote": 13,
   "leads-while-recovering": 13,
@@ -86,7 +87,7 @@ test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct <
   "replicated-log/%s has the expected size and all properties hold",
   async (name, [distinct, depth]) => {
     const result = await check(replicatedLog.configured(name));
-    expect(result).toMatchObject({ verdict: "held", distinct, depth, notIdle: [] });
+    expect(result).toMatchObject({ verdict: "held", distinct, depth, notIdle: [], warnings: [] });
   },
 );
 
@@ -104,9 +105,18 @@ test.each(Object.entries(lengths).filter(([, length]) => isFull || length < 9))(
   },
 );
 
+test("learns-only-chosen sees a decision that a snapshot replaces at once", async () => {
+  const model = replicatedLog.configured("members-loss", { bug: "half-is-enough" });
+  const properties = model.properties.filter(({ name }) => name === "learns-only-chosen");
+  expect(await check({ ...model, properties })).toMatchObject({ verdict: "violated" });
+});
+
 test("every configuration has an expected result, and every bug breaks one rule", () => {
+  // test/readme-guarantees.test.ts covers these.
+  const inReadme = ["two-slots", "two-slots-retry", "two-slots-snapshots"];
+  const searched = replicatedLog.configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name);
   expect([...Object.keys(spaces), "served-three", ...Object.keys(lengths)]).toEqual(
-    replicatedLog.configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name),
+    searched.filter((name) => !inReadme.includes(name)),
   );
   for (const { breaks } of Object.values(bugs)) expect(Object.keys(breaks)).toHaveLength(1);
 });
