@@ -19,6 +19,7 @@ export const starting = [
   "writing-invariants",
   "defining",
   "commands/against",
+  "commands/shard-builds",
   "commands/watch",
   "commands/workers",
   "hunt/threads",

@@ -1,7 +1,7 @@
 /** `synod merge`: reports the results of all shards as if they came from a single machine. */
 
 import { sum } from "../base/numbers.ts";
-import { SynodError } from "../errors.ts";
+import { errorFrom, SynodError } from "../errors.ts";
 import { present } from "../report/parts/layout.ts";
 import type { Answer } from "../report/run.ts";
 import { readShard, type ShardOutcome, thrownFrom } from "../report/shard.ts";
@@ -11,7 +11,7 @@ import type { Retried } from "../trace/saved.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
 import { runSession } from "./session.ts";
-import { missingAmong, requireRelated, requireWhole, type ShardOf } from "./shards.ts";
+import { missingAmong, requireRelated, requireSameModel, requireWhole, type ShardOf } from "./shards.ts";
 import type { Terminal } from "./terminal.ts";
 
 export async function mergeCommand(terminal: Terminal, options: Options): Promise<number> {
@@ -47,6 +47,7 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
   for (const [at, each] of all.entries()) {
     const chosen = { ...each, build };
     const owners = ownersOf(shards, at);
+    requireSameModel(owners, at);
     const found = owners.flatMap((shard) => shard.found[shard.share.indexOf(at)] ?? []);
     // Without `--partial`, a simulation has a result only if every shard has one.
     if (isPartial ? found.length > 0 : found.length === owners.length) outcomes.set(chosen, found);
@@ -57,13 +58,16 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
     const found = outcomes.get(chosen) ?? [];
     return isPartial && found.length < first.of ? withoutPass(answerIn(found)) : answerIn(found);
   };
+  const errors = shards.flatMap(({ error, part, of }) =>
+    error === undefined ? [] : [{ thrown: errorFrom(error), where: `shard ${part}/${of}` }],
+  );
   return await runSession({
     command,
     terminal,
     // The arguments are file paths, not configuration names.
     options: { ...options, words: [] },
     all: [...outcomes.keys(), ...left],
-    merged: { seconds: sum(shards.map(({ seconds }) => seconds)), left, isInterrupted, isPartial },
+    merged: { seconds: sum(shards.map(({ seconds }) => seconds)), left, errors, isInterrupted, isPartial },
     sourceFor: () => ({ find }),
   });
 }

@@ -53,6 +53,8 @@ export interface Job {
   readonly merged?: {
     readonly seconds: number;
     readonly left: readonly Chosen[];
+    /** The shards' errors that belong to no configuration. */
+    readonly errors: readonly { readonly thrown: unknown; readonly where: string }[];
     readonly isInterrupted: boolean;
     /** Whether `--partial` accepted stopped or missing shards, which rules out a pass. */
     readonly isPartial: boolean;
@@ -104,6 +106,7 @@ class Session {
     const { command, terminal, merged } = job;
     const startedAt = performance.now();
     const saved = merged === undefined ? savedFailures(job, chosen, (thrown) => this.fail(thrown)) : [];
+    for (const { thrown, where } of merged?.errors ?? []) this.fail(thrown, where);
     const source = job.sourceFor(saved);
     for (const each of chosen) await this.collect(each, source);
     await source.end?.();

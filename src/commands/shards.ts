@@ -1,11 +1,12 @@
 /** Divides configurations into shards, and checks that a set of shard files belongs together. */
 import { join, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { plural } from "../base/numbers.ts";
 import { canonicalText, isObject } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import type { CommandRun } from "../report/run.ts";
 import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../report/shard.ts";
-import type { Shard } from "../simulate/result.ts";
+import type { Shard, SimulationResult } from "../simulate/result.ts";
 import { jsonIn } from "./models.ts";
 import type { Options } from "./options.ts";
 import type { NamedReporter } from "./reporters.ts";
@@ -85,7 +86,7 @@ const QUESTIONS = {
   mutants: { name: "mutation run", hint: "The source files, the options and the number of shards must be the same." },
 } as const;
 
-/** Throws SYN026 unless the files are distinct shards of a single command. */
+/** Throws SYN026 unless the files are distinct shards of a single command, written by a single build. */
 export function requireRelated(shards: readonly [AnyShard, ...AnyShard[]]): void {
   const [first] = shards;
   const { name, hint } = QUESTIONS[first.command];
@@ -94,6 +95,11 @@ export function requireRelated(shards: readonly [AnyShard, ...AnyShard[]]): void
     const kinds = `${first.path} is a shard of a ${name}, but ${other.path} of a ${QUESTIONS[other.command].name}`;
     throw new SynodError("badShards", kinds, { hint: "Merge them separately." });
   }
+  const foreign = shards.find(({ tool, build }) => tool !== first.tool || build !== first.build);
+  if (foreign !== undefined)
+    throw new SynodError("badShards", `${first.path} and ${foreign.path} were written by different builds of Synod`, {
+      hint: "Their runs could differ. Run every shard with the same build.",
+    });
   const paths = new Map<number, string>();
   const questionOf = ({ of, all, asked }: AnyShard) =>
     canonicalText([of, all.map((each) => [each.name, each.file]), asked]);
@@ -104,6 +110,35 @@ export function requireRelated(shards: readonly [AnyShard, ...AnyShard[]]): void
     const twin = paths.get(part);
     if (twin !== undefined) throw new SynodError("badShards", `${twin} and ${path} are both shard ${part}/${of}`);
     paths.set(part, path);
+  }
+}
+
+/** What a simulation's result contains about its model, regardless of the runs. */
+const DEFINITION: Readonly<Record<string, (result: SimulationResult) => unknown>> = {
+  parameters: ({ parameters }) => parameters,
+  properties: ({ properties }) => properties.map(({ name, kind }) => [name, kind]),
+  witnesses: ({ witnesses }) => witnesses.map(({ name }) => name),
+  actions: ({ rounds }) => rounds.actions.map(({ name, isIdle }) => [name, isIdle]),
+  "expected violations": ({ expected = "" }) => expected,
+};
+
+/**
+ * Throws SYN026 if the shards simulated different versions of a configuration. The merged result would otherwise credit
+ * a property with runs that never evaluated it.
+ */
+export function requireSameModel(shards: readonly ShardOf[], at: number): void {
+  const [first, ...others] = shards.flatMap(({ path, share, found }) => {
+    const outcome = found[share.indexOf(at)];
+    return outcome !== undefined && "retried" in outcome ? [{ path, result: outcome.result }] : [];
+  });
+  if (first === undefined) return;
+  for (const [what, partOf] of Object.entries(DEFINITION)) {
+    const other = others.find(({ result }) => !isDeepStrictEqual(partOf(result), partOf(first.result)));
+    if (other === undefined) continue;
+    const problem = `${first.path} and ${other.path} simulated different versions of ${first.result.name}`;
+    throw new SynodError("badShards", `${problem}: the ${what} differ`, {
+      hint: "Run every shard on the same commit.",
+    });
   }
 }
 

@@ -3,8 +3,9 @@
  * another machine without the models. Format version 2 must remain readable.
  */
 import { statSync } from "node:fs";
-import { relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { textIn } from "../base/text-in.ts";
+import { PACKAGE } from "../define/site.ts";
 import { isObject } from "../define/value.ts";
 import { errorFrom, SynodError } from "../errors.ts";
 import { decoded, parsed, replacer, sha256 } from "../trace/encoding.ts";
@@ -14,6 +15,12 @@ import type { MutantsRun } from "./mutation/run.ts";
 import { type Answer, type CommandRun, type ErrorData, isFound, isInterrupted } from "./run.ts";
 
 const SHARD_VERSION = 2;
+
+/**
+ * The digest of all the code in this build, which build.mjs writes. It is read at once, since Synod may be rebuilt
+ * before a long shard finishes.
+ */
+const BUILD = textIn(join(PACKAGE, "dist", "build-id.txt"));
 
 /** Far larger than the counterexamples of any check. */
 const MAX_BYTES = 256 * 1024 * 1024;
@@ -27,8 +34,14 @@ export interface Whole {
   readonly asked: object;
 }
 
-export interface ShardFile extends Whole {
+/** The Synod that wrote a shard file. */
+interface Writer {
   readonly tool: string;
+  /** Absent in the files of earlier releases. */
+  readonly build?: string;
+}
+
+export interface ShardFile extends Whole, Writer {
   /** The command that was sharded. */
   readonly command: "check" | "simulate";
   readonly part: number;
@@ -38,11 +51,12 @@ export interface ShardFile extends Whole {
   readonly found: readonly ShardOutcome[];
   readonly seconds: number;
   readonly interrupted: boolean;
+  /** An error that belongs to no configuration, such as a saved trace that could not be read. */
+  readonly error?: ErrorData;
 }
 
 /** A shard of `synod mutants`. Its results are plain JSON. */
-export interface MutantsShardFile extends Whole {
-  readonly tool: string;
+export interface MutantsShardFile extends Whole, Writer {
   readonly command: "mutants";
   readonly part: number;
   readonly run: MutantsRun;
@@ -61,7 +75,7 @@ export function shardFileName(command: (ShardFile | MutantsShardFile)["command"]
  * machine.
  */
 export function shardText(
-  { command = "check", tool, seconds, exitCode, outcomes }: CommandRun,
+  { command = "check", tool, seconds, exitCode, outcomes, error: firstError }: CommandRun,
   shard: Whole & Pick<ShardFile, "part" | "share">,
   folder: string,
 ): string {
@@ -77,7 +91,10 @@ export function shardText(
     return { error, run };
   });
   const interrupted = isInterrupted(exitCode);
-  const file = { shardVersion: SHARD_VERSION, tool, command, ...shard, found, seconds, interrupted };
+  // The error of a configuration is among the outcomes, and already rules out a pass.
+  const error = outcomes.every(isFound) ? firstError : undefined;
+  const header = { shardVersion: SHARD_VERSION, tool, build: BUILD };
+  const file = { ...header, command, ...shard, found, seconds, interrupted, error };
   const toFolder = (path: string) => relative(folder, path);
   const text = JSON.stringify(file, function (this: unknown, key, value) {
     const isEvidence = key === "evidence" && isObject(value?.details);
@@ -87,7 +104,7 @@ export function shardText(
 }
 
 export function mutantsShardText(shard: MutantsShardFile): string {
-  return sealed(JSON.stringify({ shardVersion: SHARD_VERSION, ...shard }));
+  return sealed(JSON.stringify({ shardVersion: SHARD_VERSION, build: BUILD, ...shard }));
 }
 
 const sealed = (text: string): string => `${JSON.stringify({ ...JSON.parse(text), digest: sha256(text) }, null, 2)}\n`;

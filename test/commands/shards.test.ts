@@ -171,6 +171,7 @@ test("still merges shards in format version 2", async () => {
   const simulation = await merged("simulate");
   expect(simulation.stdout).toContain("no failure in 20 runs");
   expect(simulation.code).toBe(3);
+  expect(await merged("mutants")).toMatchObject({ code: 0, stdout: expect.stringContaining("2 caught, 0 harmless") });
 });
 
 test("rejects an older shard with a missing field in one sentence", async () => {
