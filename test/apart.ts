@@ -19,6 +19,7 @@ export const starting = [
   "writing-invariants",
   "defining",
   "commands/against",
+  "commands/against-clones",
   "commands/shard-builds",
   "commands/watch",
   "commands/workers",

@@ -5,58 +5,23 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { copyRepository } from "../repository.ts";
+import {
+  broken,
+  CHECK,
+  causeIn,
+  expectPlainTrace,
+  fullTest,
+  IMPORT,
+  MODEL,
+  modelWith,
+  RIGHT,
+  stampsIn,
+  WRONG,
+} from "./broken-counter.ts";
 import { type Files, gitProject } from "./git-project.ts";
 import { ended, watching } from "./started.ts";
 
-/** Each command starts several processes, so the default suite has only the main cases. */
-const fullTest = test.runIf(process.env.SYNOD_FULL);
-
-const modelWith = (imports: string, more = "") => `
-import { always, defineModel, integer, transitionSystem, violation } from "synod";
-${imports}
-const up = { name: "up", reads: ["n"], next: ({ n }) => (n < 3 ? { n: next(n) } : undefined) };
-const small = always("small", ({ n }) => (n > 3 ? violation("n is " + n) : undefined));
-const build = () => ({ system: transitionSystem({ initial: { n: 0 }, actions: [up] }), properties: [small] });
-export const counter = defineModel({ name: "counter", about: "counts", build, ${more} });
-`;
-const IMPORT = 'import { next } from "./next.js";';
-const MODEL = modelWith(IMPORT);
-const RIGHT = "export const next = (n) => n + 1;\n";
-const WRONG = "export const next = (n) => (n === 2 ? 7 : n + 1);\n";
-
-const CHECK = ["check", "./counter.js"];
 const TRACE = ["reports/traces/counter.small.json", "./counter.js"];
-
-const causeIn = (revision: string) => `
-    Compared with ${revision}:
-    step 3: up
-    happened: n: 2 → 7
-    expected: n: 2 → 3
-`;
-
-/** Returns a project with a commit, and with a bug that is not committed. */
-function broken(committed: Files = {}, changed: Files = {}) {
-  const project = gitProject({ "counter.js": MODEL, "next.js": RIGHT, ...committed });
-  const hash = project.commit();
-  project.write({ "counter.js": MODEL, "next.js": WRONG, ...changed });
-  return { ...project, hash, cause: causeIn(`HEAD (${hash})`) };
-}
-
-function expectPlainTrace({ code, stdout, stderr }: Awaited<ReturnType<typeof ended>>, warning = "") {
-  expect(stderr).toBe(warning && `warning: cannot compare with ${warning}\n`);
-  expect(stdout).toContain("✗ small  counter  violated after 3 steps");
-  expect(stdout).not.toContain("expected:");
-  expect(code).toBe(1);
-}
-
-/** Returns the size and modification time of every file, including those of git. */
-function stampsIn(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
-    if (entry.name === "reports") return [];
-    return entry.isDirectory() ? stampsIn(path) : `${path} ${statSync(path).size} ${statSync(path).mtimeMs}`;
-  });
-}
 
 test("check compares with HEAD in every report, and leaves the project and the temporary directory alone", async () => {
   const { folder, temporary, hash, cause, synod } = broken({ "next.js": `console.log("noise");\n${RIGHT}` });
@@ -130,7 +95,10 @@ const MORE_UNUSABLE: typeof UNUSABLE = [
   ["cannot load counter.js: no luck", { "next.js": `throw new Error("no luck");\n${RIGHT}` }],
   ["it has no model counter", { "counter.js": MODEL.replace('name: "counter"', 'name: "other"') }],
   ["it has no file counter.js", { ".gitignore": "node_modules\nreports\ncounter.js\n" }],
-  ["counter has other nodes or variables there", { "counter.js": MODEL.replace("{ n: 0 }", "{ n: 0, m: 0 }") }],
+  [
+    "counter has different nodes or variables in that revision",
+    { "counter.js": MODEL.replace("{ n: 0 }", "{ n: 0, m: 0 }") },
+  ],
   [
     "counter has no parameter size",
     {},
@@ -230,6 +198,14 @@ fullTest("a signal ends a revision that hangs, and removes its copy", async () =
   expect(await end).toMatchObject({ code: 143, stdout: expect.stringContaining("violated after 3 steps") });
   expect(readdirSync(temporary)).toEqual([]);
   expect(() => process.kill(Number(readFileSync(PID, "utf8")), 0)).toThrow("ESRCH");
+});
+
+fullTest("the copy is removed even if the command is killed", async () => {
+  const killing = 'const next = () => process.kill(process.pid, "SIGKILL");';
+  const { temporary, cause, synod } = broken({ "killer.js": modelWith(killing).replace('"counter"', '"killer"') });
+  const { code, stdout } = await synod([...CHECK, "./killer.js", "--workers", "1"]);
+  expect({ code, stdout }).toEqual({ code: null, stdout: expect.stringContaining(cause) });
+  while (readdirSync(temporary).length > 0) await setTimeout(20);
 });
 
 fullTest("in Synod's own repository, a bundled model is compared with its source", () => {

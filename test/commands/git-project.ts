@@ -3,6 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { onTestFinished } from "vitest";
 import { ended, root } from "./started.ts";
 
@@ -12,9 +13,24 @@ export type Files = Readonly<Record<string, string>>;
 export function gitProject(files: Files = {}) {
   const home = realpathSync(mkdtempSync(join(tmpdir(), "synod-git-")));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
-  const folder = join(home, "my project");
+  mkdirSync(join(home, "tmp"));
+  const project = projectIn(home, join(home, "my project"));
+  project.write({ "package.json": '{ "type": "module" }', ".gitignore": "node_modules\nreports\n", ...files });
+  project.link("node_modules/synod", root);
+  project.git("init", "--quiet", "--initial-branch=main");
+  /** Clones the project with the given options of `git clone`, and installs Synod in the clone. */
+  const clone = (...options: string[]) => {
+    const cloned = projectIn(home, mkdtempSync(join(home, "clone-")));
+    project.git("config", "uploadpack.allowFilter", "true");
+    project.git("clone", "--quiet", ...options, pathToFileURL(project.folder).href, cloned.folder);
+    cloned.link("node_modules/synod", root);
+    return cloned;
+  };
+  return { ...project, clone };
+}
+
+function projectIn(home: string, folder: string) {
   const temporary = join(home, "tmp");
-  mkdirSync(temporary);
   // The developer's own git settings must not apply.
   const env = { PATH: process.env.PATH, HOME: home, GIT_CONFIG_NOSYSTEM: "1", GIT_CEILING_DIRECTORIES: home };
   const placeFor = (path: string) => {
@@ -25,7 +41,8 @@ export function gitProject(files: Files = {}) {
     for (const [path, text] of Object.entries(more)) writeFileSync(placeFor(path), text);
   };
   const link = (path: string, target: string) => symlinkSync(target, placeFor(path));
-  const git = (...args: string[]) => execFileSync("git", args, { cwd: folder, env, encoding: "utf8" }).trim();
+  const git = (...args: string[]) =>
+    execFileSync("git", args, { cwd: folder, env, encoding: "utf8", stdio: "pipe" }).trim();
   /** Commits all files and returns the short hash. */
   const commit = () => {
     git("add", "--all");
@@ -38,8 +55,5 @@ export function gitProject(files: Files = {}) {
       env: { ...env, COLUMNS: "80", TMPDIR: temporary, ...more },
     });
   const synod = (...args: Parameters<typeof start>) => ended(start(...args));
-  write({ "package.json": '{ "type": "module" }', ".gitignore": "node_modules\nreports\n", ...files });
-  link("node_modules/synod", root);
-  git("init", "--quiet", "--initial-branch=main");
   return { folder, temporary, write, link, git, commit, start, synod };
 }

@@ -21,6 +21,27 @@ const DIAGRAMS = "test/differential/diagrams.test.ts";
 
 export const oldFaults: readonly OldFault[] = [
   {
+    what: "merge mixed the random runs of different builds",
+    file: "src/commands/shards.ts",
+    right: " || build !== first.build",
+    wrong: "",
+    test: "test/commands/mismatched-shards.test.ts",
+  },
+  {
+    what: "merge credited a property with the runs of a shard that did not have it",
+    file: "src/commands/merge.ts",
+    right: "requireSameModel(owners, at);",
+    wrong: "",
+    test: "test/commands/mismatched-shards.test.ts",
+  },
+  {
+    what: "merge passed although a shard could not read a saved trace",
+    file: "src/report/shard.ts",
+    right: "outcomes.every(isFound) ? firstError : undefined",
+    wrong: "undefined",
+    test: "test/commands/mismatched-shards.test.ts",
+  },
+  {
     what: "only one send order was explored for messages on an ordered network",
     file: "src/define/nodes/node-steps.ts",
     right: 'commutes: network.kind !== "fifo"',

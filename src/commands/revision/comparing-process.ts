@@ -2,7 +2,7 @@
  * The process that loads a model from both the working tree and a revision, and finds the step of a trace in which the
  * two differ. The revision takes the place of the model without its seeded bug (report/explanation.ts).
  */
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Checkable, Model } from "../../define/model.ts";
 import { isAuthored } from "../../define/site.ts";
@@ -12,16 +12,18 @@ import type { Cause } from "../../report/page/picture.ts";
 import { evidenceAtEnd, replay } from "../../trace/replay.ts";
 import { baseOf } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
-import { recordImports } from "../imports.ts";
+import { type Imports, recordImports } from "../imports.ts";
 import { loadModels, modelNamed } from "../models.ts";
 import { copyRevision, foldersAbove, isCode, pathInCopy } from "./copy.ts";
-import { contentsOf, type Revision, type TreeEntry, treeOf } from "./git.ts";
+import { type Revision, read } from "./git.ts";
+import { hintOf, Obstacle } from "./obstacle.ts";
+import { type Repository, unfetchedIn, untrackedIn } from "./repository.ts";
 
-/** The first request. It is answered when both models have loaded, after which the copy is no longer needed. */
+/** The first request. It is answered when both models have loaded. */
 export interface LoadRequest {
   readonly revision: Revision;
-  /** The tracked files that may differ from the revision. */
-  readonly changed: readonly string[];
+  /** The revision's repository and its submodules. */
+  readonly repositories: readonly Repository[];
   /** Whether the user named the revision. Otherwise it is loaded only if the model has changed since. */
   readonly isNamed: boolean;
   /** An empty directory for the copy of the revision. */
@@ -42,14 +44,20 @@ export interface Reply {
   readonly cause?: Cause;
   /** Why there is no comparison, in words that follow "cannot compare with REV:". */
   readonly problem?: string | undefined;
+  readonly hint?: string | undefined;
 }
 
-type Versions = { readonly current: Model; readonly earlier: Model };
+interface Versions {
+  readonly current: Model;
+  readonly earlier: Model;
+  /** The working directory within the copy. */
+  readonly earlierFolder: string;
+}
 
 async function load(request: LoadRequest): Promise<Versions> {
-  const { revision, changed, isNamed, copy, folder, name, file, entry } = request;
-  const tree = await treeOf(revision);
-  const paths = await filesToLoad(request, tree);
+  const { repositories, isNamed, folder, name, file, entry } = request;
+  const changed = repositories.flatMap((each) => each.changed);
+  const paths = await filesToLoad(request);
   const importsSoFar = recordImports();
   const current = modelNamed(await loadModels(folder, { file, name }), folder, { file, name });
   const { graph, opaque } = importsSoFar();
@@ -58,21 +66,51 @@ async function load(request: LoadRequest): Promise<Versions> {
   if (!isNamed && isKnown && !changed.some((path) => graph.has(path) || path.endsWith(".json")))
     throw new Error("the model has not changed");
 
+  const unfetched = new Set((await Promise.all(repositories.map(unfetchedIn))).flat());
+  const fetched = repositories.map((each) => ({ ...each, files: each.files.filter((one) => !unfetched.has(one)) }));
+  const tracked = fetched.flatMap(({ files }) => files.map(({ path }) => path));
+  const added = (await Promise.all(repositories.map((each) => untrackedIn(each, "new")))).flat();
+  const loadFrom = async (folders: ReadonlySet<string>, copy: string) => {
+    await copyRevision(fetched, folders, copy);
+    const earlier = await modelIn({ ...request, copy }, paths);
+    // Node follows a link out of the copy, and resolves the imports of the linked file in the working tree.
+    const linked = tracked.filter((path) => !folders.has(dirname(path)));
+    const imported = importedFrom(copy, importsSoFar());
+    const leaked = [...changed, ...linked].find((path) => imported.has(path));
+    if (leaked !== undefined)
+      throw new Error(`it imports ${relative(request.revision.root, leaked)} from the working tree`);
+    return earlier;
+  };
+
   // A large repository takes long to copy, and the directories that the model uses today are usually enough.
-  const near = foldersAbove([...paths, ...graph.keys(), ...changed]);
-  const part = tree.filter(({ path }) => near.has(dirname(join(revision.root, path))));
-  const earlier = await modelIn({ ...request, copy: join(copy, "part") }, part, paths).catch((failure: unknown) => {
-    if (part.length === tree.length) throw failure;
-    return modelIn({ ...request, copy: join(copy, "whole") }, tree, paths);
-  });
+  const near = foldersAbove([...paths, ...graph.keys(), ...changed, ...added]);
+  const all = foldersAbove(tracked);
+  const earlier = await loadFrom(near, join(request.copy, "part"))
+    .catch((failure: unknown) => {
+      if (failure instanceof Obstacle || [...all].every((each) => near.has(each))) throw failure;
+      return loadFrom(all, join(request.copy, "whole"));
+    })
+    .catch((failure: unknown) => {
+      if (failure instanceof Obstacle || unfetched.size === 0) throw failure;
+      throw new Obstacle(reasonOf(failure), OUTSIDE);
+    });
+  const earlierFolder = process.cwd();
   process.chdir(folder);
-  return { current, earlier };
+  return { current, earlier, earlierFolder };
 }
 
-/** Copies files of the revision, and returns the model from the first of `paths` that exports it. */
-async function modelIn(request: LoadRequest, files: readonly TreeEntry[], paths: readonly string[]): Promise<Model> {
-  const { revision, copy, folder, name } = request;
-  await copyRevision(revision, files, copy);
+const OUTSIDE = "If it needs other directories, run: git sparse-checkout add DIRECTORY";
+
+/** Returns the files in a directory that were loaded, and everything that they import, directly or not. */
+function importedFrom(folder: string, { graph }: Imports): ReadonlySet<string> {
+  const files = new Set([...graph.keys()].filter((path) => path.startsWith(join(folder, "/"))));
+  // The set grows during iteration.
+  for (const file of files) for (const imported of graph.get(file) ?? []) files.add(imported);
+  return files;
+}
+
+/** Returns the model from the first of `paths` that exports it in the copy. */
+async function modelIn({ revision, copy, folder, name }: LoadRequest, paths: readonly string[]): Promise<Model> {
   // A model may read files relative to the working directory.
   if (existsSync(pathInCopy(copy, folder))) process.chdir(pathInCopy(copy, folder));
   let problem = `it has no model ${name}`;
@@ -89,27 +127,28 @@ async function modelIn(request: LoadRequest, files: readonly TreeEntry[], paths:
 }
 
 /** Returns the files of the revision that may export the model. Throws if there are none. */
-async function filesToLoad({ revision, name, entry, sources }: LoadRequest, tree: readonly TreeEntry[]) {
-  const pathOf = ({ path }: TreeEntry) => join(revision.root, path);
-  const stored = new Set(tree.map(pathOf));
+async function filesToLoad({ revision, repositories, name, entry, sources }: LoadRequest) {
+  const stored = new Set(repositories.flatMap(({ files }) => files.map(({ path }) => path)));
   const same = stored.has(entry) ? [entry] : sources.filter((path) => stored.has(path));
   if (same.length > 0) return same;
   // The file may have been renamed, which git itself detects only once the new file has been added.
-  const gone = tree.filter((each) => each.kind === "file" && isCode(each.path) && !existsSync(pathOf(each)));
-  const contents = await contentsOf(revision, gone);
+  const [{ files, changed }] = repositories as [Repository];
+  const gone = new Set(changed.filter((path) => isCode(path) && !existsSync(path)));
   const definition = new RegExp(`defineModel\\b.*\\bname: *["'\`]${name}["'\`]`, "s");
-  const renamed = gone.filter((_, at) => definition.test(String(contents[at])));
+  const renamed: string[] = [];
+  for (const { path, hash } of files)
+    if (gone.has(path) && definition.test(await read(revision, ["cat-file", "blob", hash]))) renamed.push(path);
   if (renamed.length === 0) throw new Error(`it has no file ${relative(revision.root, entry)}`);
-  return renamed.map(pathOf);
+  return renamed;
 }
 
-function compare({ current, earlier }: Versions, trace: CompareRequest): Cause {
+function compare({ current, earlier, earlierFolder }: Versions, trace: CompareRequest): Cause {
   const { parameters, property, initial, steps, loop } = trace;
   const [, configuration] = trace.model.split("/");
   const isIn = ({ configurations }: Model) => configurations.some(({ name }) => name === configuration);
   if (isIn(current) && !isIn(earlier)) throw new Error(`it has no configuration ${trace.model}`);
   const model = current(parameters);
-  const sound = earlier(parameters);
+  const sound = inFolder(earlierFolder, () => earlier(parameters));
   // Try today's version of the property too. If that fails in the revision, the change only exposed an older bug.
   const versions = [...sound.properties, ...model.properties].filter(({ name }) => name === property);
   if (versions.some((each) => fails(sound, each, trace))) throw new Error("the same trace fails there too");
@@ -123,6 +162,16 @@ function compare({ current, earlier }: Versions, trace: CompareRequest): Cause {
       ? "no step was found to differ"
       : `${baseOf(trace.model)} has different nodes or variables in that revision`,
   );
+}
+
+function inFolder<T>(folder: string, action: () => T): T {
+  const before = process.cwd();
+  process.chdir(folder);
+  try {
+    return action();
+  } finally {
+    process.chdir(before);
+  }
 }
 
 /** How many states beyond the end of a run are explored to evaluate a goal. */
@@ -139,17 +188,22 @@ function fails({ system }: Checkable, property: Checkable["properties"][number],
 }
 
 let loaded: Versions | undefined;
+let copyToRemove: string | undefined;
 
 async function replyTo(request: LoadRequest | CompareRequest): Promise<Reply> {
   try {
     if (loaded !== undefined) return { cause: compare(loaded, request as CompareRequest) };
+    copyToRemove = (request as LoadRequest).copy;
     loaded = await load(request as LoadRequest);
     return {};
   } catch (failure) {
-    return { problem: reasonOf(failure) };
+    return { problem: reasonOf(failure), hint: hintOf(failure) };
   }
 }
 
 process.on("message", async (request: LoadRequest | CompareRequest) => process.send?.(await replyTo(request)));
-// Exit with the command, even if a model left timers or connections open.
-process.on("disconnect", () => process.exit());
+// The command has died without cleaning up. Exit with it, even if a model left timers or connections open.
+process.on("disconnect", () => {
+  if (copyToRemove !== undefined) rmSync(copyToRemove, { recursive: true, force: true });
+  process.exit();
+});

@@ -15,8 +15,10 @@ import type { Options } from "../options.ts";
 import type { Terminal } from "../terminal.ts";
 import type { CompareRequest } from "./comparing-process.ts";
 import { isCode } from "./copy.ts";
-import { changedSince, revisionAt } from "./git.ts";
 import { LoadedRevision } from "./loaded-revision.ts";
+import { hintOf } from "./obstacle.ts";
+import { repositoriesAt } from "./repository.ts";
+import { revisionAt } from "./revision-name.ts";
 
 /** Where a model comes from. `file` is set if it was given on the command line. */
 export type Origin = Pick<Checkable, "definedAt"> & { readonly file: string | undefined };
@@ -55,7 +57,8 @@ export class Comparison {
     } catch (failure) {
       if (this.against === undefined || signal.aborted) return explanation;
       const line = printable(`warning: cannot compare with ${this.against || '""'}: ${reasonOf(failure)}`, 400);
-      if (!this.warned.has(line)) this.warn(line);
+      const hint = hintOf(failure);
+      if (!this.warned.has(line)) this.warn(hint === undefined ? line : `${line}\n      ${printable(hint)}`);
       this.warned.add(line);
       return explanation;
     }
@@ -73,16 +76,16 @@ export class Comparison {
     const { against = "HEAD" } = this;
     const folder = realpathSync(this.terminal.folder);
     const entry = realpathSync(file === undefined ? fileOfModels(folder) : resolve(folder, file));
-    const revision = await revisionAt(dirname(entry), against);
-    const changed = await changedSince(revision);
+    const { name: label, ...revision } = await revisionAt(dirname(entry), against);
+    const repositories = await repositoriesAt(revision);
     const isNamed = this.against !== undefined;
     // The child process finds out which files the model imports, because recording that would slow down every check.
-    if (isNamed || changed.some(isCode)) {
+    if (isNamed || repositories.some(({ changed }) => changed.some(isCode))) {
       const sources = [...new Set(definedAt?.().map((site) => site.file))].filter(isAuthored);
       this.loaded = new LoadedRevision(folder, signal);
-      await this.loaded.load({ revision, changed, isNamed, folder, name, file, entry, sources });
+      await this.loaded.load({ revision, repositories, isNamed, folder, name, file, entry, sources });
     }
     const hash = revision.commit.slice(0, DIGITS);
-    return revision.commit.startsWith(against) && against.length >= DIGITS ? hash : `${against} (${hash})`;
+    return revision.commit.startsWith(against) && against.length >= DIGITS ? hash : `${label} (${hash})`;
   }
 }

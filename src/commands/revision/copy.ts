@@ -2,16 +2,13 @@
  * Copies a revision to a temporary directory, where its imports resolve as they did in the working tree. What git does
  * not store, such as installed packages and generated code, is linked to the working tree.
  */
-import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join, parse, sep } from "node:path";
+import { constants, cpSync, existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from "node:fs";
+import { basename, dirname, join, parse, sep } from "node:path";
 import { PACKAGE } from "../../define/site.ts";
-import { contentsOf, ignoredIn, type Revision, type TreeEntry } from "./git.ts";
+import { checkOut, isPresent, type Repository, type StoredFile, untrackedIn } from "./repository.ts";
 
 /** Whether a file can be imported, or determines how imports are resolved. */
 export const isCode = (path: string): boolean => /\.(?:[mc]?[jt]s|[jt]sx|json)$/.test(path);
-
-/** A model may read other files too. Those above this many bytes are left out, since they are most likely media. */
-const LARGEST = 2 ** 18;
 
 /** Returns the place of a file in the copy. Its whole path is kept, because Node also looks above the repository. */
 export const pathInCopy = (copy: string, path: string): string => join(copy, path.slice(parse(path).root.length));
@@ -24,32 +21,46 @@ export function foldersAbove(paths: readonly string[]): ReadonlySet<string> {
   return folders;
 }
 
-export async function copyRevision(revision: Revision, tree: readonly TreeEntry[], copy: string): Promise<void> {
-  const { root } = revision;
-  const isWanted = ({ kind, path, size }: TreeEntry) =>
-    !path.split(/[\\/]/).some((name) => name === "node_modules" || name === "..") &&
-    (kind === "submodule" || isCode(path) || size <= LARGEST);
-  const entries = tree.filter(isWanted);
-  const stored = entries.filter(({ kind }) => kind !== "submodule");
-  const contents = await contentsOf(revision, stored);
-  const files = stored.map(({ kind, path }, at) => ({ kind, path: join(root, path), content: contents[at] as Buffer }));
+/**
+ * Copies the files in `folders`, which must include every directory with a change. The directories next to them are
+ * linked, so that a model finds the same data there. The first repository contains the others.
+ */
+export async function copyRevision(repositories: readonly Repository[], folders: ReadonlySet<string>, copy: string) {
+  const [{ root }] = repositories as [Repository];
+  const paths = repositories.flatMap(({ files }) => files.filter(isOwn).map(({ path }) => path));
+  const stored = [...foldersAbove(paths)];
+  const copied = new Set(stored.filter((folder) => folders.has(folder)));
+  for (const folder of copied) mkdirSync(pathInCopy(copy, folder), { recursive: true });
 
-  const folders = foldersAbove(entries.map(({ path }) => join(root, path)));
-  for (const folder of folders) mkdirSync(pathInCopy(copy, folder), { recursive: true });
-  for (const { kind, path, content } of files) if (kind === "file") writeFileSync(pathInCopy(copy, path), content);
+  const outdated = new Set(repositories.flatMap(({ changed, skipped }) => [...changed, ...skipped]));
+  // Unchanged files come from the working tree, where they have passed through git's filters already.
+  const isCurrent = (path: string) => !outdated.has(path) && isPresent(path);
+  for (const path of paths)
+    if (copied.has(dirname(path)) && isCurrent(path))
+      cpSync(path, pathInCopy(copy, path), { verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE });
 
-  // Links are made last and only in the directories above, so that nothing is written through one.
-  for (const folder of folders) linkPackages(join(folder, "node_modules"), copy);
-  link(PACKAGE, join(copy, "node_modules", "synod"));
-  for (const { kind, path, content } of files) if (kind === "link") link(content.toString(), pathInCopy(copy, path));
-  const submodules = entries.filter(({ kind }) => kind === "submodule").map(({ path }) => path);
-  const unstored = [...submodules, ...(await ignoredIn(revision))].map((path) => join(root, path.replace(/\/$/, "")));
-  const settings = [...folders]
+  const ignored = (await Promise.all(repositories.map((each) => untrackedIn(each, "ignored")))).flat();
+  const settings = stored
     .filter((folder) => !(folder + sep).startsWith(root + sep))
     .flatMap((folder) => [join(folder, "package.json"), join(folder, "tsconfig.json")]);
-  for (const path of [...unstored, ...settings])
-    if (folders.has(dirname(path)) && existsSync(path)) link(path, pathInCopy(copy, path));
+  // Links are made only in the copied directories, so that nothing is written through one.
+  for (const path of [...stored, ...ignored, ...settings])
+    if (copied.has(dirname(path)) && basename(path) !== "node_modules" && existsSync(path))
+      link(path, pathInCopy(copy, path));
+  for (const folder of copied) linkPackages(join(folder, "node_modules"), copy);
+  link(PACKAGE, join(copy, "node_modules", "synod"));
+
+  // This comes last, because a filter may run a script of the project. Git replaces a link instead of following it.
+  for (const [at, repository] of repositories.entries()) {
+    const files = repository.files.filter(
+      (file) => isOwn(file) && copied.has(dirname(file.path)) && !isCurrent(file.path),
+    );
+    await checkOut(repository, files, pathInCopy(copy, repository.root), `${copy}.${at}.index`);
+  }
 }
+
+/** Installed packages are linked even if they are tracked, and no file may be written outside the copy. */
+const isOwn = ({ name }: StoredFile) => !name.split(/[\\/]/).some((part) => part === "node_modules" || part === "..");
 
 /** Links the installed packages except Synod. A workspace package is linked to its own version in the copy. */
 function linkPackages(installed: string, copy: string): void {

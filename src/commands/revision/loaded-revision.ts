@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { clearTimeout, setTimeout } from "node:timers";
 import { threadFile } from "../../threads/thread.ts";
 import type { CompareRequest, LoadRequest, Reply } from "./comparing-process.ts";
+import { Obstacle } from "./obstacle.ts";
 
 /** The time limit for loading, and for each comparison, in seconds. */
 const TIMEOUT_SECONDS = 15;
@@ -20,6 +21,8 @@ export class LoadedRevision {
   private readonly gone: Promise<void>;
   /** Why the process is gone. */
   private problem: string | undefined;
+  /** The directory with the copy of the revision. */
+  private copy: string | undefined;
 
   constructor(folder: string, signal: AbortSignal) {
     this.signal = signal;
@@ -41,13 +44,14 @@ export class LoadedRevision {
     });
   }
 
-  /** Loads the model. The copy of the revision exists only meanwhile, so a command that dies later leaves no files. */
+  /** Loads the model. The copy of the revision is kept until `end`, since a model may read files when it is built. */
   async load(request: Omit<LoadRequest, "copy">): Promise<void> {
-    const copy = await mkdtemp(join(await realpath(tmpdir()), "synod-revision-"));
+    this.copy = await mkdtemp(join(await realpath(tmpdir()), "synod-revision-"));
     try {
-      await this.ask({ ...request, copy }, "load");
-    } finally {
-      await rm(copy, { recursive: true, force: true, maxRetries: 3 });
+      await this.ask({ ...request, copy: this.copy }, "load");
+    } catch (failure) {
+      await this.end();
+      throw failure;
     }
   }
 
@@ -60,12 +64,13 @@ export class LoadedRevision {
   async end(): Promise<void> {
     this.child.kill("SIGKILL");
     await this.gone;
+    if (this.copy !== undefined) await rm(this.copy, { recursive: true, force: true, maxRetries: 3 });
   }
 
   /** Throws the reason if the request fails. */
   private async ask(request: LoadRequest | CompareRequest, task: string): Promise<Reply> {
     const { child, signal } = this;
-    const stop = () => void this.end();
+    const stop = () => void child.kill("SIGKILL");
     const timer = setTimeout(() => {
       this.problem = `it did not ${task} within ${TIMEOUT_SECONDS} s`;
       stop();
@@ -77,7 +82,7 @@ export class LoadedRevision {
         void this.gone.then(() => resolve({ problem: this.problem }));
         if (child.connected) child.once("message", resolve).send(request);
       });
-      if (reply.problem !== undefined) throw new Error(reply.problem);
+      if (reply.problem !== undefined) throw new Obstacle(reply.problem, reply.hint);
       return reply;
     } finally {
       clearTimeout(timer);

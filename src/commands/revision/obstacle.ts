@@ -1,0 +1,12 @@
+/** A reason why there is no comparison. Its message follows "cannot compare with REV:". */
+export class Obstacle extends Error {
+  /** What the user can do about it. */
+  readonly hint: string | undefined;
+
+  constructor(problem: string, hint: string | undefined) {
+    super(problem);
+    this.hint = hint;
+  }
+}
+
+export const hintOf = (failure: unknown) => (failure instanceof Obstacle ? failure.hint : undefined);
