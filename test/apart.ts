@@ -9,6 +9,8 @@ const pathOf = (name: string) => `test/${name}.test.ts`;
 export const starting = [
   "package",
   "mutate/mutants",
+  "mutate/limits",
+  "mutate/claims",
   "commands/process",
   "commands/endings",
   "guide",

@@ -115,6 +115,7 @@ Exit codes: 0 success, 2 the trace cannot be read, or a step is no longer
     examples: `
   synod mutants ./mine.ts                     seeded bugs and source mutants
   synod mutants ./mine.ts --mutate server.ts:40-60    only these lines
+  synod mutants ./mine.ts --mutant server.ts:42#1     one mutant, with a trace
   synod mutants ./mine.ts/small               against one configuration
   synod mutants basic-paxos --only seeded     the seeded bugs of one model
   synod mutants multi-paxos/adopt-lowest      a single seeded bug`,
@@ -129,9 +130,9 @@ are also written to mutation.json in --out, in Stryker's report format.
 --full spends ten times the effort on seeded bugs and in larger configurations.
 Exit codes: 0 success, 1 a seeded bug survives or a control is flagged,
             2 usage or internal error, 3 the unchanged model does not pass,
-            130 interrupted, 143 SIGTERM
+            or a limit leaves a seeded bug undecided, 130 interrupted, 143 SIGTERM
 With --fail-on-survivors: 1 if a source mutant survives, else 3 if one is
-            undecided`,
+            undecided or unchecked`,
     load: async () => (await import("./mutants/mutants.ts")).mutantsCommand,
   },
   costs: {

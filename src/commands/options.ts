@@ -76,7 +76,7 @@ const reporters = (given: Given): string[] => names(lastOr("text")(given).split(
 
 const EVERY = COMMAND_NAMES.join(" ");
 const SEARCHING = "check simulate shrink explore";
-const TIMED = "check simulate shrink explore follow torture";
+const TIMED = "check simulate shrink mutants explore follow torture";
 const STATE_LIMITED = "check replay shrink explain mutants explore follow";
 const BUILDING = "check simulate replay shrink explain costs explore";
 const EXPLAINING = "check simulate replay shrink explain";
@@ -88,14 +88,14 @@ const STATES = {
   replay: "100k",
   shrink: "50k",
   explain: "100k",
-  mutants: "200k",
+  mutants: "200k for seeded bugs",
   explore: "3M",
   follow: "3M more than the number of lines",
 };
 /** The commands that support every reporter, including custom ones. See `knownTo` for the others. */
 export const WITH_REPORTS = ["check", "simulate", "merge"];
 const aboutTime = (command: CommandName) =>
-  `time limit per ${command === "follow" ? "run" : "configuration"}, such as 90s, 5m or 2h`;
+  `time limit per ${command === "follow" || command === "mutants" ? "run" : "configuration"}, such as 90s, 5m or 2h`;
 function aboutReporters(command: CommandName): string {
   if (command === "mutants") return "comma-separated list of text, json and github";
   return WITH_REPORTS.includes(command) ? "comma-separated list, such as text,junit" : "text or json";
@@ -120,7 +120,13 @@ const LIMITS = {
   depth: option("--depth N", "maximum number of steps per run", "simulate", COUNT, "300"),
   maxStates: option("--max-states N", "maximum number of states, such as 5M", STATE_LIMITED, COUNT, STATES),
   maxDepth: option("--max-depth N", "maximum number of steps from an initial state", "check", COUNT),
-  maxMemory: option("--max-memory SIZE", "memory limit, such as 500M or 4G", `${SEARCHING} follow`, MEMORY, "¾ of RAM"),
+  maxMemory: option(
+    "--max-memory SIZE",
+    "memory limit, such as 500M or 4G",
+    `${SEARCHING} mutants follow`,
+    MEMORY,
+    "¾ of RAM",
+  ),
   time: option("--time T", aboutTime, TIMED, TIME, TIMES),
 };
 
@@ -147,6 +153,7 @@ const OPTIONS = {
   coverage: option("--coverage", "report coverage, and write a plot to --out", "simulate", isGiven),
   only: option("--only KIND", "seeded (bugs) or source (mutants)", "mutants", mutantKind, "both"),
   mutate: option("--mutate PATH", "mutate only this file, folder or FILE:LINES (repeatable)", "mutants", names),
+  mutant: option("--mutant NAME", "check one source mutant, and show its trace", "mutants", last),
   budget: option("--budget T", "CPU time per source mutant", "mutants", TIME, "based on the time of the check"),
   failOnSurvivors: option("--fail-on-survivors", "fail unless every survivor is dismissed", "mutants merge", isGiven),
   partial: option(

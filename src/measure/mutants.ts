@@ -36,6 +36,9 @@ export interface Effort {
   readonly maxStates: number | undefined;
   /** The budget for random runs: seeds 1 to `seeds`, with `runs` runs each, rounded up to whole rounds. */
   readonly chances: { readonly seeds: number; readonly runs: number };
+  /** The end of the time limit, in milliseconds since the Unix epoch. */
+  readonly until?: number;
+  readonly maxMemory?: number | undefined;
 }
 
 /** A violated property and the length of its shortest counterexample. */
@@ -56,7 +59,12 @@ export interface MatrixRow extends Omit<Mutant, "build"> {
 }
 
 /** A row, together with every property that was checked for it, whether violated or not. */
-export type MadeRow = { readonly row: MatrixRow; readonly properties: readonly string[] };
+export interface MadeRow {
+  readonly row: MatrixRow;
+  readonly properties: readonly string[];
+  /** The limit that stopped the search before it had a verdict. The row must then be discarded. */
+  readonly stoppedBy?: "time" | "memory";
+}
 
 /**
  * Checks a mutant against every property, up to the state limit. If that misses the expected violation, searches again
@@ -64,17 +72,25 @@ export type MadeRow = { readonly row: MatrixRow; readonly properties: readonly s
  */
 export async function madeRow(
   mutant: Mutant,
-  { maxStates, chances }: Effort,
+  { maxStates, chances, until: end = Number.POSITIVE_INFINITY, maxMemory }: Effort,
   watched: Required<Pick<CheckOptions, "signal" | "onProgress">>,
 ): Promise<MadeRow> {
   const model = mutant.build();
   const until = model.properties.flatMap(({ name, kind }) => (kind === "sometimes" ? [] : [name]));
-  let result = await check(model, { until, ...(maxStates !== undefined && { maxStates }), ...watched });
+  const secondsLeft = () => Math.max(0, end - Date.now()) / 1000;
+  const limits = () => ({ ...watched, time: secondsLeft(), ...(maxMemory !== undefined && { maxMemory }) });
+  let result = await check(model, { until, ...(maxStates !== undefined && { maxStates }), ...limits() });
   const { verdict, isComplete } = rowOf(mutant, result);
-  if (verdict === "survives" && !isComplete && !watched.signal.aborted) result = await check(model, watched);
+  if (verdict === "survives" && !isComplete && !watched.signal.aborted) result = await check(model, limits());
   const row = rowOf(mutant, result);
-  const random = row.verdict === "caught" ? await metAtRandom(mutant, chances, watched.signal) : undefined;
-  return { row: { ...row, random }, properties: result.properties.map(({ name }) => name) };
+  const random = row.verdict === "caught" ? await metAtRandom(mutant, chances, watched.signal, limits()) : undefined;
+  const limit = result.inconclusive?.kind === "limit" ? result.inconclusive.limit : undefined;
+  const isOpen = row.verdict === "survives" || row.verdict === "harmless";
+  return {
+    row: { ...row, random: secondsLeft() > 0 ? random : undefined },
+    properties: result.properties.map(({ name }) => name),
+    ...(isOpen && (limit === "time" || limit === "memory") && { stoppedBy: limit }),
+  };
 }
 
 function rowOf({ name, about, expected }: Mutant, { properties, distinct: states, frontier }: CheckResult): MatrixRow {
@@ -130,12 +146,13 @@ export async function metAtRandom(
   { build, expected }: Mutant,
   { seeds, runs: most }: Effort["chances"],
   signal: AbortSignal,
+  { time = Number.POSITIVE_INFINITY, maxMemory }: Pick<CheckOptions, "time" | "maxMemory"> = {},
 ): Promise<Met | undefined> {
   const model = build();
   const property = model.properties.find(({ name }) => name === expected);
   if (property === undefined || property.kind === "possible") return undefined;
   const runner = new Runner({ system: model.system, properties: [property] });
-  const deadline = new Deadline(Number.POSITIVE_INFINITY, signal);
+  const deadline = new Deadline(time, signal, maxMemory);
   /** Maps each seed to the number of its first failing run. */
   const met = new Map<number, number>();
   const lengths: number[] = [];

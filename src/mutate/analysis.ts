@@ -4,19 +4,22 @@
  */
 import { relative, sep } from "node:path";
 import { sum } from "../base/numbers.ts";
-import type { CheckOptions } from "../check/options.ts";
+import type { Counterexample } from "../check/result.ts";
 import { SynodError } from "../errors.ts";
 import { sha256 } from "../trace/encoding.ts";
-import { Budget } from "./budget.ts";
+import type { ModelError } from "../trace/exception.ts";
+import { approachTo } from "./approach.ts";
+import { type Baselines, baselinesOf, type Size } from "./baselines.ts";
+import { Budget, type CommandLimits } from "./budget.ts";
 import { Facts } from "./facts.ts";
 import { protocolEdits } from "./handlers.ts";
 import { LargerConfigurations } from "./larger.ts";
 import { Mutant } from "./mutant.ts";
-import { type Baseline, Original, type Target } from "./original.ts";
+import { type Baseline, built, nameOfTarget, Original, phasesOf, type Target } from "./original.ts";
 import { Program } from "./program.ts";
 import { Proposer } from "./proposals.ts";
-import type { DismissalComment, Mutation, Outcome, Plan, Position } from "./result.ts";
-import { routineCheck } from "./routine.ts";
+import type { DismissalComment, Mutation, Outcome, Plan, Position, Proof } from "./result.ts";
+import { type Lead, routineCheck, type Survival } from "./routine.ts";
 import { dismissalsIn } from "./source/dismissals.ts";
 import type { Edit } from "./source/mutators.ts";
 import { ORDER, TRUTH } from "./source/outcomes.ts";
@@ -36,86 +39,141 @@ export interface Job {
   readonly budget: number | undefined;
   /** Whether the default budgets are ten times as large. */
   readonly isThorough: boolean;
+  readonly size: Size;
+  readonly limits: Omit<CommandLimits, "signal">;
 }
 
 export interface Place {
   readonly path: string;
   readonly from: number;
   readonly to: number;
+  /** Selects a single mutant of the line, by the number in its name. */
+  readonly number?: number;
 }
 
 interface Change {
   readonly source: Source;
   readonly edit: Edit;
+  /** Its position among all edits of its line, which does not depend on the selected configurations. */
+  readonly number: number;
+}
+
+export interface Examined {
+  readonly outcome: Outcome;
+  /** Returns the run that fails or, for an unnoticed mutant, the run that leads to the first step that differs. */
+  readonly trace: () => Promise<Counterexample | ModelError | undefined>;
 }
 
 export class Analysis {
   readonly plan: Plan;
+  /** The CPU time of the check of the unchanged model. */
+  readonly secondsOfCheck: number;
   private readonly program: Program;
   private readonly original: Original;
   private readonly baselines: readonly Baseline[];
+  private readonly sound: readonly Baseline[];
   private readonly changes: readonly Change[];
   private readonly seconds: ReturnType<typeof budgetsFor>;
   private readonly larger: LargerConfigurations;
   /** Undefined if the routine check is too large to keep its facts. */
   private readonly proposer: Proposer | undefined;
-  private readonly signal: AbortSignal;
+  private readonly limits: CommandLimits;
 
   /** Checks the unchanged model. Throws SYN025 if it does not pass, and SYN005 if there is nothing to mutate. */
-  static async of(job: Job, watched: CheckOptions & { readonly signal: AbortSignal }): Promise<Analysis> {
+  static async of(job: Job, signal: AbortSignal, onProgress = (_done: number) => {}): Promise<Analysis> {
     const program = new Program(job.entries, job.tsconfig);
     const original = new Original(program);
-    const baselines: Baseline[] = [];
-    for (const target of job.targets) baselines.push(await original.baseline(target, watched));
-    if (baselines.every(({ model }) => model.expect !== undefined))
-      throw new SynodError("noModels", "there is no configuration without a seeded bug in which to check mutants", {
-        hint: "Name one; `synod list` lists them all.",
-      });
-    return new Analysis(job, program, original, baselines, watched.signal);
+    const limits = { ...job.limits, signal };
+    return new Analysis(job, program, original, await baselinesOf(original, job, limits, onProgress), limits);
   }
 
-  private constructor(job: Job, program: Program, original: Original, baselines: Baseline[], signal: AbortSignal) {
+  private constructor(job: Job, program: Program, original: Original, baselines: Baselines, limits: CommandLimits) {
+    const { checked, tooLarge } = baselines;
     this.program = program;
     this.original = original;
-    this.signal = signal;
+    this.limits = limits;
     // Seeded bugs come last, since a violated property explains more than a missing violation.
     const isSeeded = ({ model }: Baseline) => Number(model.expect !== undefined);
-    this.baselines = baselines.toSorted((a, b) => isSeeded(a) - isSeeded(b) || a.result.distinct - b.result.distinct);
-    this.changes = changesIn(protocolEdits(original, baselines), job);
-    this.plan = { ...planOf(this.changes, baselines, job), digest: digestOf(program, job.folder) };
-    this.seconds = budgetsFor(sum(baselines.map(({ seconds }) => seconds)), job);
+    this.baselines = checked.toSorted((a, b) => isSeeded(a) - isSeeded(b) || a.result.distinct - b.result.distinct);
+    this.sound = checked.filter(({ model }) => model.expect === undefined);
+    this.changes = changesIn(protocolEdits(program, original, checked), original, job);
+    const digest = digestOf(program, job.folder);
+    this.plan = { ...planOf(this.changes, checked, job), digest, ...(tooLarge.length > 0 && { tooLarge }) };
+    this.secondsOfCheck = sum(checked.map(({ seconds }) => seconds));
+    this.seconds = budgetsFor(this.secondsOfCheck, job);
     const facts = new Facts();
-    const sound = baselines.filter(({ model }) => model.expect === undefined);
-    for (const { model, recording } of sound) facts.addAll(model, recording.calls);
-    const isComplete = facts.isComplete && sound.every(({ recording }) => recording.isComplete);
+    for (const { model, recording } of this.sound) facts.addAll(model, recording.calls);
+    const isComplete = facts.isComplete && this.sound.every(({ recording }) => recording.isComplete);
     this.proposer = isComplete ? new Proposer(facts) : undefined;
-    this.larger = new LargerConfigurations(original, this.baselines, facts, this.seconds.shared, signal);
+    this.larger = new LargerConfigurations(original, this.baselines, facts, this.seconds.shared, limits);
+  }
+
+  /** Returns whether the probes alone show that a mutant survives. `index` refers to `plan.mutations`. */
+  isKnownToSurvive(index: number): boolean {
+    return !this.mutantAt(index).mayDifferIn(...this.baselines.flatMap(phasesOf));
   }
 
   /** Checks the mutant with this index in `plan.mutations`. */
-  async outcomeOf(index: number): Promise<Outcome> {
+  async examine(index: number): Promise<Examined> {
+    const mutant = this.mutantAt(index);
+    const failing = (outcome: Outcome): Examined => ({ outcome, trace: async () => mutant.failingRun });
+    const verdict = await routineCheck(mutant, this.baselines, new Budget(this.seconds.routine, this.limits));
+    if (verdict.status === "caught") return failing(verdict);
+    const wantsLeads = verdict.status === "survived" && verdict.difference === undefined;
+    const budget = new Budget(this.seconds.larger, this.limits);
+    const { proof, unconfirmed, leads } = await this.larger.revealedAbout(mutant, budget, { wantsLeads });
+    if (proof !== undefined) return failing(withProof(verdict, proof));
+    const traceless = (outcome: Outcome): Examined => ({ outcome, trace: async () => undefined });
+    if (verdict.status === "undecided") return traceless(verdict);
+    if (unconfirmed) return traceless({ status: "undecided", configuration: unconfirmed.configuration, unconfirmed });
+
+    const written = [...leads].filter(([target]) => Object.keys(target.set).length === 0);
+    const lead = verdict.difference ?? written[0]?.[1];
+    if (lead === undefined) return traceless(this.unexercised(mutant));
     const { source, edit } = this.changes[index] as Change;
-    const mutant = new Mutant(this.program, this.original, source, edit);
-    const verdict = await routineCheck(mutant, this.baselines, new Budget(this.seconds.routine, this.signal));
-    if (verdict.status === "caught") return verdict;
-    const proof = await this.larger.proofFor(mutant, new Budget(this.seconds.larger, this.signal));
-    if (verdict.status === "undecided") return { ...verdict, ...(proof && { proof }) };
-    if (proof !== undefined) return { status: "proven", proof };
-    const { difference, facts } = verdict;
-    if (difference === undefined) return this.unexercised(mutant);
-    const words = new Set(`${textOf(source, edit.syntax)} ${difference}`.match(/\w+/g));
-    const proposal = this.proposer?.proposalFor(facts, words);
-    return { status: "unnoticed", difference, ...(proposal && { proposal }) };
+    const words = new Set(`${textOf(source, edit.syntax)} ${lead.text}`.match(/\w+/g));
+    const proposal = this.proposer?.proposalFor(verdict.facts, words);
+    const exercised = written.length > 0 && { exercisedIn: written.map(([target]) => nameOfTarget(target)).sort() };
+    return {
+      outcome: { status: "unnoticed", difference: lead.text, ...(proposal && { proposal }), ...exercised },
+      trace: () => this.approachTo(lead),
+    };
+  }
+
+  /** Tries a survivor on the commands that have proved other holes, and returns its outcome after that. */
+  async retried(index: number, outcome: Outcome, proofs: readonly Proof[]): Promise<Outcome> {
+    const mutant = this.mutantAt(index);
+    for (const other of proofs) {
+      const proof = await this.larger.proofLike(other, mutant);
+      if (proof !== undefined) return withProof(outcome, proof);
+    }
+    return outcome;
+  }
+
+  private mutantAt(index: number): Mutant {
+    const { source, edit } = this.changes[index] as Change;
+    return new Mutant(this.program, this.original, source, edit);
+  }
+
+  private async approachTo({ at }: Lead): Promise<Counterexample | undefined> {
+    if (at === undefined) return undefined;
+    const model = built(await this.original.models(), at.target);
+    return await approachTo(at.call, model, new Budget(this.seconds.routine, this.limits));
   }
 
   private unexercised({ probe, edit }: Mutant): Outcome {
-    const sound = this.baselines.filter(({ model }) => model.expect === undefined);
-    const tallies = sound.flatMap(({ building, steps, elsewhere }) => [building, steps, elsewhere]);
+    const tallies = this.sound.flatMap(phasesOf);
     const occurs = (outcomes?: readonly number[]) => tallies.some((tally) => tally.count(probe, outcomes) > 0);
     const neverRuns = !occurs();
     const reason = neverRuns ? "this code never runs" : occurs(edit.differsOn) ? NO_EFFECT : missingOutcome(edit);
-    return { status: "unexercised", reason, neverRuns };
+    return { status: "unexercised", reason, neverRuns, configurations: this.sound.map(({ result }) => result.name) };
   }
+}
+
+/** A mutant whose routine check did not finish stays undecided, since that check might catch it. */
+function withProof(outcome: Outcome | Survival, proof: Proof): Outcome {
+  const isUnfinished = outcome.status === "undecided" && outcome.unconfirmed === undefined;
+  return isUnfinished ? { ...outcome, proof } : { status: "proven", proof };
 }
 
 const NO_EFFECT = "the change makes no difference to any step";
@@ -129,25 +187,37 @@ function missingOutcome({ probe, differsOn }: Edit): string {
  * Returns the CPU budgets in seconds: for the routine check of one mutant, for one survivor in larger configurations,
  * and for all runs of the unchanged model in those. `routine` is the time that the unchanged model's check took.
  */
-function budgetsFor(routine: number, { budget, isThorough }: Job) {
+function budgetsFor(routine: number, { budget, isThorough, places }: Job) {
   const effort = isThorough ? 10 : 1;
-  const larger = budget ?? effort * Math.max(0.5, routine / 6);
-  return { routine: budget ?? effort * (1.5 * routine + 0.5), larger, shared: 12 * larger };
+  const each = budget ?? effort * Math.max(0.5, routine / 6);
+  const shared = 12 * each;
+  // A named mutant cannot use the commands that other mutants find, so it gets the time to make every attempt.
+  const larger = places.some(({ number }) => number !== undefined) ? shared : each;
+  return { routine: budget ?? effort * (1.5 * routine + 0.5), larger, shared };
 }
 
-function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, { places, folder }: Job): Change[] {
+function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, original: Original, { places, folder }: Job): Change[] {
+  const numberOf = (source: Source, edit: Edit) =>
+    (original.edits.get(source) ?? []).filter(({ syntax }) => syntax.line === edit.syntax.line).indexOf(edit) + 1;
   // Files are loaded concurrently, so they must be sorted for the mutants to have the same numbers in every thread.
   const all = [...edits]
     .sort(([a], [b]) => (fileOf(a, folder) < fileOf(b, folder) ? -1 : 1))
-    .flatMap(([source, own]) => own.map((edit) => ({ source, edit })));
+    .flatMap(([source, own]) => own.map((edit) => ({ source, edit, number: numberOf(source, edit) })));
   if (all.length === 0)
     throw new SynodError("noModels", "found no handler code to mutate", {
       hint: "Code in node_modules is not mutated. Pass the source file that defines the model.",
     });
-  const isAt = ({ source, edit }: Change, { path, from, to }: Place) =>
+  const isOnLines = ({ source, edit }: Change, { path, from, to }: Place) =>
     (source.path === path || source.path.startsWith(path + sep)) && edit.syntax.line >= from && edit.syntax.line <= to;
+  const isAt = (change: Change, place: Place) =>
+    isOnLines(change, place) && (place.number ?? change.number) === change.number;
   const unused = places.find((place) => !all.some((change) => isAt(change, place)));
   if (unused !== undefined) {
+    const others = all.filter((change) => isOnLines(change, unused)).map((change) => nameOf(change, folder));
+    if (others.length > 0)
+      throw new SynodError("badParameter", `line ${unused.from} has no mutant #${unused.number}`, {
+        hint: `It has ${others.join(", ")}.`,
+      });
     const lines = Number.isFinite(unused.to) ? " on those lines" : "";
     throw new SynodError("badParameter", `${relative(folder, unused.path)} has no handler code to mutate${lines}`, {
       hint: `There is some in ${[...new Set(all.map(({ source }) => fileOf(source, folder)))].join(", ")}.`,
@@ -157,6 +227,9 @@ function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, { places, folder
 }
 
 const fileOf = ({ path }: Source, folder: string): string => relative(folder, path).replaceAll(sep, "/");
+
+const nameOf = ({ source, edit, number }: Change, folder: string): string =>
+  `${fileOf(source, folder)}:${edit.syntax.line}#${number}`;
 
 function digestOf({ sources }: Program, folder: string): string {
   const files = [...sources.values()].map((source) => `${fileOf(source, folder)}\0${source.text}`);
@@ -178,13 +251,17 @@ function planOf(
       if (reason !== "") for (const at of mutants) reasons.set(at, reason);
       // With a selection of lines, a comment may apply to mutants that were not checked.
       const own = places.filter(({ path }) => path === source.path);
-      const isSelected = own.length === 0 || own.some((place) => place.from <= from && place.to >= to);
+      const isSelected =
+        own.length === 0 || own.some((place) => place.number === undefined && place.from <= from && place.to >= to);
       return isSelected ? [{ file: fileOf(source, folder), line, hasReason: reason !== "", mutants }] : [];
     }),
   );
-  const mutations = changes.map(({ source, edit: { syntax, mutator, replacement } }, at): Mutation => {
+  const mutations = changes.map((change, at): Mutation => {
+    const { source, edit } = change;
+    const { syntax, mutator, replacement } = edit;
     const dismissed = reasons.get(at);
     return {
+      name: nameOf(change, folder),
       file: fileOf(source, folder),
       start: positionOf(syntax.node.loc?.start),
       end: positionOf(syntax.node.loc?.end),

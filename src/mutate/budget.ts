@@ -2,6 +2,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 
+// Budgets are also checked inside handlers, where an audit moves the clocks (define/purity/audit.ts).
+const { now: timeOfDay } = Date;
+export const milliseconds = performance.now.bind(performance);
+
 const SCHEDULER_FILE = "/proc/thread-self/schedstat";
 
 /** Returns a clock for the CPU time of this thread in seconds. It falls back to wall time if the platform has none. */
@@ -14,41 +18,63 @@ function threadClock(): () => number {
       return (user + system) / 1e6;
     };
   const scheduled = () => Number.parseInt(readFileSync(SCHEDULER_FILE, "utf8"), 10) / 1e9;
-  return existsSync(SCHEDULER_FILE) && scheduled() > 0 ? scheduled : () => performance.now() / 1000;
+  return existsSync(SCHEDULER_FILE) && scheduled() > 0 ? scheduled : () => milliseconds() / 1000;
 }
 
 export const cpuSeconds = threadClock();
 
-const GRACE_SECONDS = 2;
+/** The limits of the whole command. */
+export interface CommandLimits {
+  readonly signal: AbortSignal;
+  /** The end of `--time`, in milliseconds since the Unix epoch, so that all threads agree on it. */
+  readonly until: number;
+  readonly maxMemory: number | undefined;
+}
+
+export const isOver = ({ signal, until }: CommandLimits): boolean => signal.aborted || timeOfDay() >= until;
+
+/** The time in which a search can stop by itself, and replay a violation that it has just found. */
+const GRACE_SECONDS = 0.25;
+/** The bytes that work may allocate even if earlier work has left the process above its memory limit. */
+const LITTLE = 2 ** 25;
 
 export class Budget {
-  /** Options for `check` and `simulate` that stop them once the budget is spent or the command is interrupted. */
-  readonly limits: { readonly signal: AbortSignal; readonly onProgress: () => void };
+  /** Options for `check` and `simulate` that stop them once the budget is spent or the command reaches a limit. */
+  readonly limits: { readonly signal: AbortSignal; readonly onProgress: () => void; readonly maxMemory?: number };
   private deadline: number;
-  private readonly interruption: AbortSignal;
+  private readonly command: CommandLimits;
+  private readonly mostMemory: number;
+  private memory = process.memoryUsage.rss();
 
-  constructor(seconds: number, interruption: AbortSignal) {
+  constructor(seconds: number, command: CommandLimits) {
+    const { maxMemory } = command;
     this.deadline = cpuSeconds() + seconds;
-    this.interruption = interruption;
+    this.command = command;
+    this.mostMemory = Math.max(maxMemory ?? Number.POSITIVE_INFINITY, this.memory + LITTLE);
     const stop = new AbortController();
     const onProgress = () => {
       if (this.isSpent()) stop.abort();
     };
-    this.limits = { signal: stop.signal, onProgress };
+    this.limits = { signal: stop.signal, onProgress, ...(maxMemory !== undefined && { maxMemory }) };
   }
 
   isSpent(): boolean {
-    return this.interruption.aborted || cpuSeconds() > this.deadline;
+    return isOver(this.command) || cpuSeconds() > this.deadline;
   }
 
   /** Returns a budget that ends with this one, or after `seconds` if that is sooner. */
   limitedTo(seconds: number): Budget {
-    return new Budget(Math.min(seconds, this.deadline - cpuSeconds()), this.interruption);
+    return new Budget(Math.min(seconds, this.deadline - cpuSeconds()), this.command);
   }
 
-  /** Returns whether the budget was spent so long ago that the work is evidently ignoring `limits`. */
+  /** Returns whether the work has gone past its limits, and must be cut off in the middle of a step. */
   isOverdue(): boolean {
-    return cpuSeconds() > this.deadline + GRACE_SECONDS;
+    if (isOver(this.command) || cpuSeconds() > this.deadline + GRACE_SECONDS) return true;
+    const before = this.memory;
+    this.memory = process.memoryUsage.rss();
+    // A single step cannot be stopped, so leave room for one that needs twice as much as the last.
+    const growth = this.memory - before;
+    return this.memory + (growth > LITTLE ? 2 * growth : 0) > this.mostMemory;
   }
 
   /** Runs work that is shared between mutants, without charging it to this budget. */

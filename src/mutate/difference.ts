@@ -3,11 +3,17 @@ import type { Event } from "../define/event.ts";
 import type { Effect, System } from "../define/system.ts";
 import { canonicalText, sameValue, type Value } from "../define/value.ts";
 import { isRecord } from "../define/views.ts";
+import { showValue } from "../trace/describe.ts";
 import type { Difference } from "./recording.ts";
 
 export function differenceText({ call, answer }: Difference, system: System<unknown>): string {
   if (answer === undefined) return "a step throws";
-  if (typeof call.method !== "string") return "an update computes a different value";
+  if (typeof call.method !== "string") {
+    const { effect, update, old } = call.method;
+    const [component = 0] = system.groups[call.group]?.expand(call.values, call.asked)[effect]?.updates[update] ?? [];
+    const name = system.components[component]?.name;
+    return `an update changes ${name} from ${shown(old)} to ${instead(call.answer[0], answer[0])}`;
+  }
   if (call.method !== "expand") return "a step reaches a bound or runs a handler at a different point";
   const before = byEvent(call.answer as readonly Effect[]);
   const after = byEvent(answer as readonly Effect[]);
@@ -20,6 +26,15 @@ export function differenceText({ call, answer }: Difference, system: System<unkn
   }
   return "a step has a different effect";
 }
+
+const MAX_VALUE = 60;
+
+function shown(value: Value): string {
+  const text = showValue(value);
+  return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE - 1)}…` : text;
+}
+
+const instead = (original: Value, changed: Value): string => `${shown(changed)} instead of ${shown(original)}`;
 
 /** The answer to a call is part of its event, but it is an effect of the step. */
 const byEvent = (effects: readonly Effect[]) =>
@@ -35,33 +50,54 @@ function subjectOf(event: Event): string {
 function changesBetween(original: Effect | undefined, changed: Effect | undefined, system: System<unknown>): string[] {
   if (changed === undefined) return ["no longer does anything"];
   if (original === undefined) return ["now takes a step"];
-  const fields = system.components.flatMap(({ name, definition }, component) => {
+  const state = system.components.flatMap(({ name, definition }, component) => {
     const [one, other] = [original, changed].map(({ writes }) => writes.find(([at]) => at === component)?.[1]);
     if (sameValue(one, other)) return [];
-    return definition !== undefined && isRecord(one) && isRecord(other) ? differingKeys(one, other) : [name];
+    if (definition === undefined) return [`sets ${name} to ${instead(one, other)}`];
+    return differingFields(one, other).map(({ field, values }) => `sets ${field} to ${values}`);
   });
-  const state = fields.length === 0 ? [] : [`sets ${fields.join(", ")} differently`];
-  const changes = [...state, ...messageChanges(original, changed)];
-  const keysOf = ({ updates }: Effect) => updates.map(([component, { key }]) => [component, key]);
-  if (changes.length > 0) return changes;
-  if (!sameValue(original.event, changed.event)) return ["gets a different answer"];
-  return sameValue(keysOf(original), keysOf(changed)) ? [] : ["records or updates something else"];
+  const changes = [...state, ...messageChanges(original, changed), ...updateChanges(original, changed, system)];
+  if (changes.length > 0) return [...new Set(changes)];
+  return sameValue(original.event, changed.event) ? [] : ["gets a different answer"];
 }
 
-const differingKeys = (one: Readonly<Record<string, Value>>, other: Readonly<Record<string, Value>>): string[] =>
-  Object.keys({ ...one, ...other }).filter((key) => !sameValue(one[key], other[key]));
+function differingFields(original: Value, changed: Value): { readonly field: string; readonly values: string }[] {
+  if (!isRecord(original) || !isRecord(changed)) return [];
+  return Object.keys({ ...original, ...changed })
+    .filter((field) => !sameValue(original[field], changed[field]))
+    .map((field) => ({ field, values: instead(original[field], changed[field]) }));
+}
+
+/** Describes the recorded events of a node, or the keys of an action's updates. */
+function updateChanges(original: Effect, changed: Effect, { components }: System<unknown>): string[] {
+  return components.flatMap(({ name, inboxOf }, component) => {
+    const [one = [], other = []] = [original, changed].map(({ updates }) =>
+      updates.flatMap(([at, { key }]) => (at === component ? [key] : [])),
+    );
+    if (inboxOf !== undefined || sameValue(one, other)) return [];
+    const isOfNode = original.event.kind !== "action";
+    // The key of an observer's update is the node, followed by its events.
+    const textOf = (keys: readonly Value[]) =>
+      (isOfNode ? keys.flatMap((key) => (key as [string, Value[]])[1]) : keys).map(shown).join(", ") || "nothing";
+    return [`${isOfNode ? "records" : `updates ${name} with`} ${textOf(other)} instead of ${textOf(one)}`];
+  });
+}
 
 function messageChanges(original: Effect, changed: Effect): string[] {
   const sentBy = ({ updates }: Effect) =>
     updates.flatMap(([to, { sends = [] }]) => sends.map(({ message }) => ({ to, message })));
   const onlyIn = (one: Effect, other: Effect) =>
-    sentBy(one)
-      .filter((sent) => !sentBy(other).some((each) => sameValue(each, sent)))
-      .map(({ message }) => message.type);
+    sentBy(one).filter((sent) => !sentBy(other).some((each) => sameValue(each, sent)));
   const missing = onlyIn(original, changed);
   const added = onlyIn(changed, original);
-  return [...new Set([...missing, ...added])].map((type) => {
-    if (!added.includes(type)) return `does not send ${type}`;
-    return missing.includes(type) ? `sends a different ${type}` : `also sends ${type}`;
+  if (missing.length + added.length === 0)
+    return sameValue(sentBy(original), sentBy(changed)) ? [] : ["sends its messages in another order or number"];
+  const types = new Set([...missing, ...added].map(({ message }) => message.type));
+  return [...types].map((type) => {
+    const [one, other] = [missing, added].map((all) => all.find(({ message }) => message.type === type)?.message);
+    if (other === undefined) return `does not send ${type}`;
+    if (one === undefined) return `also sends ${type}`;
+    const fields = differingFields(one, other).map(({ field, values }) => `${field} ${values}`);
+    return fields.length === 0 ? `sends ${type} to another node` : `sends ${type} with ${fields.join(", ")}`;
   });
 }

@@ -4,6 +4,7 @@
  */
 import { sum } from "../base/numbers.ts";
 import type { Baseline, Original } from "./original.ts";
+import type { Program } from "./program.ts";
 import { systemsOf } from "./recording.ts";
 import type { Edit } from "./source/mutators.ts";
 import { TRUTH } from "./source/outcomes.ts";
@@ -18,16 +19,27 @@ import {
   within,
   wrapped,
 } from "./source/syntax.ts";
+import { usedIn } from "./used.ts";
 
 /** Returns the edits in handlers, in the functions that handlers call, and in lists of durable fields. */
-export function protocolEdits(original: Original, baselines: readonly Baseline[]): Map<Source, readonly Edit[]> {
+export function protocolEdits(
+  program: Program,
+  original: Original,
+  baselines: readonly Baseline[],
+): Map<Source, readonly Edit[]> {
   // The code of a seeded bug runs only in configurations that expect a violation.
   const sound = baselines.filter(({ model }) => model.expect === undefined);
-  const handlers = handlersIn(original, sound, baselines);
+  const afterLoading = sound.flatMap(({ building, steps, elsewhere }) => [building, steps, elsewhere]);
+  const used = usedIn(
+    [...original.edits.keys()],
+    (source, specifier) => program.imported(source, specifier),
+    (syntax) => afterLoading.some((tally) => tally.count(original.probeOn(syntax)) > 0),
+  );
+  const handlers = handlersIn(original, used, sound, baselines);
   const durable = new Set(sound.flatMap(({ model }) => systemsOf(model)).flatMap(durableFieldsOf));
   /** A call that never ran is not known to return nothing. */
   const isVoid = (call: SyntaxNode) => {
-    const tallies = sound.flatMap(({ building, steps }) => [building, steps]);
+    const tallies = sound.flatMap(({ loading, building, steps }) => [loading, building, steps]);
     const count = (outcomes?: number[]) =>
       sum(tallies.map((each) => each.count(original.probeOn(call, "truth"), outcomes)));
     return count() > 0 && count([TRUTH.falsy]) === count();
@@ -35,6 +47,7 @@ export function protocolEdits(original: Original, baselines: readonly Baseline[]
   const files = [...original.edits].map(([source, edits]) => {
     const hasHandlers = [...within(source.root)].some((syntax) => handlers.has(syntax));
     const isWanted = ({ mutator, syntax, needsVoid }: Edit) => {
+      if (!used.has(syntax)) return false;
       if (mutator === "durable") return listsDurableFields(syntax, durable, hasHandlers);
       return [...around(syntax)].some((each) => handlers.has(each)) && (!needsVoid || isVoid(syntax));
     };
@@ -62,10 +75,15 @@ function listsDurableFields(
   return hasHandlers && areDurable && !NOT_DURABLE.includes(name);
 }
 
-function handlersIn(original: Original, sound: readonly Baseline[], all: readonly Baseline[]): ReadonlySet<SyntaxNode> {
+function handlersIn(
+  original: Original,
+  used: ReadonlySet<SyntaxNode>,
+  sound: readonly Baseline[],
+  all: readonly Baseline[],
+): ReadonlySet<SyntaxNode> {
   const hasRun = (syntax: SyntaxNode, phase: "steps" | "elsewhere", baselines = sound) =>
     baselines.some((baseline) => baseline[phase].count(original.probeOn(syntax)) > 0);
-  const files = [...original.edits.keys()].map(({ root }) => [...within(root)]);
+  const files = [...original.edits.keys()].map(({ root }) => [...within(root)].filter((each) => used.has(each)));
   const functions = files.flat().filter(isFunction);
   const tables = new Set(files.flatMap(tablesIn));
   const isInTable = (syntax: SyntaxNode) => [syntax, ...around(syntax)].some((each) => tables.has(each));

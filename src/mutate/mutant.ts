@@ -1,11 +1,13 @@
 /** A program with one edit applied, and the ways to run it. */
-import type { CheckResult } from "../check/result.ts";
+import { sum } from "../base/numbers.ts";
+import type { CheckResult, Counterexample } from "../check/result.ts";
 import { memoised } from "../define/memo.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";
 import type { SimulationResult } from "../simulate/result.ts";
+import { ModelError } from "../trace/exception.ts";
 import type { Budget } from "./budget.ts";
-import { built, nameOfTarget, type Original, type Tallies, type Target } from "./original.ts";
+import { built, nameOfTarget, type Original, phasesOf, type Tallies, type Target } from "./original.ts";
 import type { Instantiate, Program } from "./program.ts";
 import type { Failure } from "./result.ts";
 import { instrumented } from "./source/instrument.ts";
@@ -13,12 +15,19 @@ import { type Edit, edited } from "./source/mutators.ts";
 import { ANY_OUTCOME, Probes, type Tally } from "./source/outcomes.ts";
 import { isFunction, parsed, type Source, within } from "./source/syntax.ts";
 
-/** The unchanged files, with only their loops instrumented. */
-const guarded = new WeakMap<Source, string>();
+/** Returns a file whose functions and loops have probes only so that they can enforce the budget. */
+function guarded(source: Source): string {
+  const functions = [...within(source.root)].filter(isFunction);
+  return instrumented(source, new Map(functions.map((each) => [each, { ran: 0 }])));
+}
+
+const guardedFiles = new WeakMap<Source, string>();
 
 export class Mutant {
   readonly edit: Edit;
   readonly probe: number;
+  /** The run that shows the most recent failure, if there is one. */
+  failingRun: Counterexample | ModelError | undefined;
   private readonly source: Source;
   private readonly program: Program;
   private readonly original: Original;
@@ -33,8 +42,8 @@ export class Mutant {
   }
 
   /** Returns how often the edited code would have evaluated differently in a run of the original. */
-  differences({ building, steps, elsewhere }: Tallies): number {
-    return [building, steps, elsewhere].reduce((sum, tally) => sum + tally.count(this.probe, this.edit.differsOn), 0);
+  differences(tallies: Tallies): number {
+    return sum(phasesOf(tallies).map((tally) => tally.count(this.probe, this.edit.differsOn)));
   }
 
   /** Returns false only if the mutant would have done exactly the same while these outcomes were counted. */
@@ -50,7 +59,9 @@ export class Mutant {
     run: (model: Checkable) => Promise<Result> | Result,
   ): Promise<Ran<Result>> {
     this.instantiate ??= await this.program.compile((each) =>
-      each === this.source ? this.editedText() : memoised(guarded, each, instrumented),
+      each === this.source
+        ? guarded(parsed(each.path, edited(each, this.edit)))
+        : memoised(guardedFiles, each, guarded),
     );
     const probes = new Probes(this.original.longestLoop, () => budget.isOverdue());
     const configuration = nameOfTarget(target);
@@ -59,25 +70,25 @@ export class Mutant {
       const { sound: _, ...model } = built(await this.instantiate(probes), target);
       ran = { result: await run(model) };
     } catch (thrown) {
+      this.failingRun = thrown instanceof ModelError ? thrown : undefined;
       ran = { failure: { kind: "error", by: reasonOf(thrown), configuration } };
     }
     if (probes.hasEndlessLoop) return { failure: { kind: "endless", by: "a loop does not end", configuration } };
     return probes.wasStopped ? {} : ran;
   }
 
-  /** The functions of the edited file get probes only so that they can enforce the budget. */
-  private editedText(): string {
-    const source = parsed(this.source.path, edited(this.source, this.edit));
-    const functions = [...within(source.root)].filter(isFunction);
-    return instrumented(source, new Map(functions.map((each) => [each, { ran: 0 }])));
+  /** Returns the violation that a search or simulation of this mutant found, and keeps its counterexample. */
+  violationIn(result: CheckResult | SimulationResult): Failure | undefined {
+    const counterexample = counterexampleIn(result);
+    this.failingRun = counterexample;
+    return counterexample && { kind: "violated", by: counterexample.property, configuration: result.name };
   }
 }
 
 /** A run has a result or a failure, or neither if it was stopped. */
 export type Ran<Result> = { readonly result?: Result; readonly failure?: Failure };
 
-/** Returns the name of a property that a search or simulation found to be violated. */
-export function violatedIn(result: CheckResult | SimulationResult): string | undefined {
-  if ("failures" in result) return result.failures[0]?.counterexample.property;
-  return result.properties.find(({ status }) => status === "violated")?.name;
+export function counterexampleIn(result: CheckResult | SimulationResult): Counterexample | undefined {
+  if ("failures" in result) return result.failures[0]?.counterexample;
+  return result.properties.find(({ status }) => status === "violated")?.counterexample;
 }

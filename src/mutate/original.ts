@@ -4,8 +4,7 @@ import type { CheckResult } from "../check/result.ts";
 import { memoised } from "../define/memo.ts";
 import type { Checkable, Model } from "../define/model.ts";
 import type { Settings } from "../define/parameters.ts";
-import { reasonOf, SynodError } from "../errors.ts";
-import { check } from "../hunt/check.ts";
+import { SynodError } from "../errors.ts";
 import { cpuSeconds } from "./budget.ts";
 import type { Instantiate, Program } from "./program.ts";
 import { Recording, type Watcher, watched } from "./recording.ts";
@@ -41,13 +40,17 @@ export const built = (models: Models, target: Target): Checkable =>
 
 /** The outcomes of the probes during one run, by phase. */
 export interface Tallies {
-  /** While the modules load and the model is built. */
+  /** While the modules load, including those of other models. */
+  readonly loading: Tally;
+  /** While the configuration is built. */
   readonly building: Tally;
   /** While steps are computed. */
   readonly steps: Tally;
   /** At any other time, which is mostly in properties and observers. */
   readonly elsewhere: Tally;
 }
+
+export const phasesOf = ({ loading, building, steps, elsewhere }: Tallies) => [loading, building, steps, elsewhere];
 
 export interface Probed<Result> extends Tallies {
   readonly target: Target;
@@ -84,14 +87,21 @@ export class Original {
   }
 
   /** Runs a search or a simulation. The modules are run afresh, so that no cache of the model hides a call. */
-  async probed<Result>(target: Target, run: (model: Checkable) => Promise<Result>): Promise<Probed<Result>> {
+  async probed<Result>(
+    target: Target,
+    run: (model: Checkable, recording: Recording) => Promise<Result>,
+  ): Promise<Probed<Result>> {
     const instantiate = await this.instantiate;
     const startedAt = cpuSeconds();
-    const [building, steps, elsewhere] = [0, 1, 2].map(() => new Tally(this.probes)) as [Tally, Tally, Tally];
+    const newTally = () => new Tally(this.probes);
+    const tallies = { loading: newTally(), building: newTally(), steps: newTally(), elsewhere: newTally() };
+    const { loading, building, steps, elsewhere } = tallies;
     const probes = new Probes();
+    probes.tally = loading;
+    const models = await instantiate(probes);
     probes.tally = building;
     // The comparison with the sound model after a seeded bug is not part of the verdict.
-    const { sound: _, ...model } = built(await instantiate(probes), target);
+    const { sound: _, ...model } = built(models, target);
     const recording = new Recording(model);
     let noted = 0;
     const watcher: Watcher = {
@@ -110,24 +120,10 @@ export class Original {
       },
     };
     probes.tally = elsewhere;
-    const result = await run(watched(model, watcher));
+    const result = await run(watched(model, watcher), recording);
     probes.tally = undefined;
     this.longestLoop = Math.max(this.longestLoop, probes.longestLoop);
-    return { target, model, result, recording, building, steps, elsewhere, seconds: cpuSeconds() - startedAt };
-  }
-
-  /** Checks a configuration. Throws SYN025 unless it passes, since every mutant would then seem to be caught. */
-  async baseline(target: Target, options: Parameters<typeof check>[1]): Promise<Baseline> {
-    const fails = (how: string) =>
-      new SynodError("undecided", `${nameOfTarget(target)} ${how} without any change, so it cannot assess mutants`, {
-        hint: "Make `synod check` pass first.",
-      });
-    const baseline = await this.probed(target, (model) => check(model, options)).catch((thrown: unknown) => {
-      throw thrown instanceof SynodError && thrown.kind === "noModels" ? thrown : fails(`throws (${reasonOf(thrown)})`);
-    });
-    if (!baseline.result.asExpected)
-      throw fails(baseline.result.verdict === "inconclusive" ? "is inconclusive" : "fails");
-    return baseline;
+    return { target, model, result, recording, ...tallies, seconds: cpuSeconds() - startedAt };
   }
 
   private withProbes(source: Source): string {

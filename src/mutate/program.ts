@@ -3,7 +3,7 @@
  * into one function, which can be compiled for each mutant and then discarded. Packages are loaded once, as usual.
  */
 import { createRequire, isBuiltin } from "node:module";
-import { dirname, sep } from "node:path";
+import { dirname, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type BuildOptions, build, type Message, type OnResolveResult, type Plugin } from "esbuild";
 import { textIn } from "../base/text-in.ts";
@@ -29,6 +29,8 @@ const SCRIPT = /\.(?:[mc]?[jt]s|[jt]sx)$/;
 export class Program {
   /** The model's own files by path. They are read once, so that all mutants start from the same text. */
   readonly sources = new Map<string, Source>();
+  /** For each file, the paths that its imports refer to. */
+  private readonly imports = new Map<string, ReadonlyMap<string | undefined, string>>();
   private readonly entries: readonly string[];
   private readonly tsconfig: string | undefined;
   /** The exports of each imported package. */
@@ -40,6 +42,11 @@ export class Program {
     this.tsconfig = tsconfig;
   }
 
+  /** Returns the file that an import refers to, unless it is in a package. It is known after the first compilation. */
+  imported({ path }: Source, specifier: string): Source | undefined {
+    return this.sources.get(this.imports.get(path)?.get(specifier) ?? "");
+  }
+
   /** Compiles the model, with `textOf` supplying the text of each of its files. Throws SYN005 if that fails. */
   async compile(textOf: (source: Source) => string): Promise<Instantiate> {
     const imports = this.entries.map((path, at) => `import * as entry${at} from ${JSON.stringify(path)};`);
@@ -48,6 +55,8 @@ export class Program {
       stdin: { contents, resolveDir: sep },
       bundle: true,
       write: false,
+      metafile: this.imports.size === 0,
+      absWorkingDir: process.cwd(),
       format: "esm",
       platform: "node",
       target: `node${process.versions.node}`,
@@ -59,11 +68,13 @@ export class Program {
       plugins: [this.plugin(textOf)],
       ...(this.tsconfig !== undefined && { tsconfig: this.tsconfig }),
     } satisfies BuildOptions;
-    const { outputFiles } = await build(options).catch((failure: { errors?: Message[] }) => {
+    const { outputFiles, metafile } = await build(options).catch((failure: { errors?: Message[] }) => {
       const [first] = failure.errors ?? [];
       if (first?.detail instanceof SynodError) throw first.detail;
       throw new SynodError("noModels", `cannot compile the model's source: ${first?.text ?? reasonOf(failure)}`);
     });
+    for (const [file, input] of Object.entries(metafile?.inputs ?? {}))
+      this.imports.set(resolve(file), new Map(input.imports.map(({ original, path }) => [original, resolve(path)])));
     const run = new AsyncFunction(PROBES, "$packages", "$done", "require", `"use strict";${outputFiles[0]?.text}`);
     return async (probes) => {
       let modules: object[] = [];

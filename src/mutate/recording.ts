@@ -40,33 +40,48 @@ const MAX_CALLS = 1_000_000;
 export class Recording {
   readonly calls: Call[] = [];
   isComplete = true;
-  private readonly systems: readonly System<unknown>[];
-  private readonly effects = new Set<unknown>();
-  /** For each group, the values that it has read, other than inboxes. */
-  private readonly read: readonly (readonly Set<Value>[])[];
+  /** How often the search has computed all steps of a group. It does so once for each combination of values. */
+  expansions = 0;
+  private readonly groups: readonly (readonly GroupHistory[])[];
 
   constructor(model: Checkable) {
-    this.systems = systemsOf(model);
-    this.read = this.systems.map(({ groups }) => groups.map(() => new Set()));
+    this.groups = systemsOf(model).map(({ groups, components }) =>
+      groups.map(({ reads }) => new GroupHistory(reads.map((at) => components[at]?.inboxOf !== undefined))),
+    );
   }
 
-  /**
-   * Most calls only combine memoised reactions for another inbox. Such a call runs no code of the model and contains
-   * nothing new, so it cannot differ unless an earlier call does, and it is dropped.
-   */
   add(call: Call, hasRunModel: boolean): void {
+    if (call.method === "expand" && call.asked === undefined) this.expansions++;
     this.isComplete &&= this.calls.length < MAX_CALLS;
-    if (!this.isComplete) return;
-    const { system, group, method, values, answer } = call;
-    const { components = [], groups = [] } = this.systems[system] ?? {};
-    const read = this.read[system]?.[group] ?? new Set();
-    const known = read.size + this.effects.size;
-    if (method === "expand") {
-      for (const effect of answer) this.effects.add(effect);
-      for (const [index, component] of (groups[group]?.reads ?? []).entries())
-        if (components[component]?.inboxOf === undefined) read.add(values[index]);
-    }
-    if (hasRunModel || read.size + this.effects.size > known) this.calls.push({ ...call, values: [...values] });
+    if (this.isComplete && !this.groups[call.system]?.[call.group]?.isRepetition(call, hasRunModel))
+      this.calls.push({ ...call, values: [...call.values] });
+  }
+}
+
+/**
+ * Most calls only combine memoised deliveries for another inbox. Such a call runs no code of the model and contains
+ * nothing new, so it cannot differ unless an earlier call does. That is not so for other groups: what a restart
+ * does depends on the list of durable fields, even if it runs no code.
+ */
+class GroupHistory {
+  private readonly isInbox: readonly boolean[];
+  /** The effects so far, and the values that were read, other than inboxes. */
+  private readonly known = new Set<unknown>();
+  private wasRepetition = false;
+
+  constructor(isInbox: readonly boolean[]) {
+    this.isInbox = isInbox;
+  }
+
+  isRepetition({ method, values, answer }: Call, hasRunModel: boolean): boolean {
+    if (!this.isInbox.includes(true)) return false;
+    // The other methods report on the handlers that the preceding `expand` has run.
+    if (method !== "expand") return this.wasRepetition && !hasRunModel;
+    const { size } = this.known;
+    for (const effect of answer) this.known.add(effect);
+    for (const [at, value] of values.entries()) if (!this.isInbox[at]) this.known.add(value);
+    this.wasRepetition = !hasRunModel && this.known.size === size;
+    return this.wasRepetition;
   }
 }
 
@@ -163,14 +178,28 @@ export function firstDifference(
   };
   for (const [at, call] of calls.entries()) {
     if (at % 256 === 0 && isOver()) return "unknown";
-    const answer = repeated(call, systems[call.system]?.groups[call.group]);
+    const group = systems[call.system]?.groups[call.group];
+    const answer = repeated(call, group);
     const isSame = (each: unknown, index: number) =>
       call.method === "expand"
         ? isSameEffect(each as Effect, call.answer[index] as Effect)
         : sameValue(each, call.answer[index]);
-    if (answer?.length !== call.answer.length || !answer.every(isSame)) return { call, answer };
+    if (answer?.length === call.answer.length && answer.every(isSame)) continue;
+    if (answer === undefined || call.method !== "expand") return { call, answer };
+    const [original = [], changed = []] = [call.answer, answer].map((effects) =>
+      (effects as readonly Effect[]).map((effect) => withAllWrites(effect, group?.reads ?? [], call.values)),
+    );
+    const hasSameActions = original.every(({ action }, index) => action === changed[index]?.action);
+    if (!hasSameActions || !sameEffects(original, changed))
+      return { call: { ...call, answer: original }, answer: changed };
   }
   return "none";
+}
+
+/** Returns an effect that writes every component that was read, since writing the old value is the same as not writing. */
+function withAllWrites(effect: Effect, reads: readonly number[], values: readonly Value[]): Effect {
+  const writes = new Map([...reads.map((component, at) => [component, values[at]] as const), ...effect.writes]);
+  return { ...effect, writes: [...writes] };
 }
 
 function repeated({ method, values, asked }: Call, group: Group | undefined): readonly unknown[] | undefined {

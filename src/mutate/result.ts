@@ -10,6 +10,8 @@ export interface Position {
 
 /** One change to the source. */
 export interface Mutation {
+  /** The argument for `--mutant`, such as `lock.ts:40#2`. Shards of earlier versions have none. */
+  readonly name?: string;
   /** The path relative to the working directory, with forward slashes. */
   readonly file: string;
   readonly start: Position;
@@ -60,12 +62,29 @@ export type Outcome =
   | { readonly status: "caught"; readonly failure: Failure }
   /** The check passes, but a property fails in a larger configuration. */
   | { readonly status: "proven"; readonly proof: Proof }
-  /** Some step has a different effect, but the check passes. */
-  | { readonly status: "unnoticed"; readonly difference: string; readonly proposal?: Proposal }
-  /** No step in any checked configuration has a different effect. */
-  | { readonly status: "unexercised"; readonly reason: string; readonly neverRuns: boolean }
-  /** The check of the mutant did not finish within its budget. It may still be known to fail in a larger one. */
-  | { readonly status: "undecided"; readonly configuration: string; readonly proof?: Proof };
+  /** Some step has a different effect, but no property is violated. */
+  | {
+      readonly status: "unnoticed";
+      readonly difference: string;
+      readonly proposal?: Proposal;
+      /** Set if no step differs in the checked configurations, but only in these others. */
+      readonly exercisedIn?: readonly string[];
+    }
+  /** No step has a different effect in `configurations`. Shards of earlier versions do not name them. */
+  | {
+      readonly status: "unexercised";
+      readonly reason: string;
+      readonly neverRuns: boolean;
+      readonly configurations?: readonly string[];
+    }
+  /** A search did not finish within its limits. The mutant may still be known to fail in a larger configuration. */
+  | {
+      readonly status: "undecided";
+      readonly configuration: string;
+      readonly proof?: Proof;
+      /** A failure for which no command is known that passes without the change. */
+      readonly unconfirmed?: Failure & Pick<Proof, "set">;
+    };
 
 export type Status = Outcome["status"];
 
@@ -86,6 +105,8 @@ export interface DismissalComment {
 /** What is known before any mutant is checked. It is the same in every shard. */
 export interface Plan {
   readonly configurations: readonly string[];
+  /** The configurations that were left out because they are too large. */
+  readonly tooLarge?: readonly string[];
   /** A hash of all of the model's files, including those without mutants. */
   readonly digest: string;
   /** The text of each file that has mutants. */
@@ -94,11 +115,13 @@ export interface Plan {
   readonly comments: readonly DismissalComment[];
 }
 
+/** Returns whether a mutant has survived without being known to break a property. */
+export const lacksProof = (outcome: Outcome): boolean => outcome.status !== "caught" && proofOf(outcome) === undefined;
+
 export const proofOf = (outcome: Outcome): Proof | undefined => ("proof" in outcome ? outcome.proof : undefined);
 
 /** A comment cannot dismiss a change that is known to break a property. */
-export const isDismissed = (result: MutantResult): boolean =>
-  result.dismissed !== undefined && result.status !== "caught" && proofOf(result) === undefined;
+export const isDismissed = (result: MutantResult): boolean => result.dismissed !== undefined && lacksProof(result);
 
 /** Returns whether a mutant needs attention. */
 export const isOpen = (result: MutantResult): boolean => result.status !== "caught" && !isDismissed(result);

@@ -1,4 +1,5 @@
 /** Determines whether `synod check` would fail for a mutant, without repeating the searches that it cannot affect. */
+import { count } from "../base/numbers.ts";
 import type { CheckOptions } from "../check/options.ts";
 import type { CheckResult } from "../check/result.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
@@ -8,15 +9,21 @@ import { evidenceAtEnd, replay } from "../trace/replay.ts";
 import type { Budget } from "./budget.ts";
 import { differenceText } from "./difference.ts";
 import { Facts } from "./facts.ts";
-import { type Mutant, violatedIn } from "./mutant.ts";
-import type { Baseline } from "./original.ts";
-import { firstDifference, hasSameStartAndActions, systemsOf } from "./recording.ts";
+import type { Mutant } from "./mutant.ts";
+import { type Baseline, type Probed, phasesOf, type Target } from "./original.ts";
+import { type Call, firstDifference, hasSameStartAndActions, systemsOf } from "./recording.ts";
 import type { Failure, Outcome } from "./result.ts";
+
+/** How a mutant differs from the original. If a step differs, `at` is the call that computes it. */
+export interface Lead {
+  readonly text: string;
+  readonly at?: { readonly target: Target; readonly call: Call };
+}
 
 /** The check passes. `difference` is absent if every step is the same as before. */
 export interface Survival {
   readonly status: "survived";
-  readonly difference: string | undefined;
+  readonly difference: Lead | undefined;
   /** The local states and steps that the mutant has in sound configurations. */
   readonly facts: Facts;
 }
@@ -32,12 +39,12 @@ const usedDiagrams = ({ generated }: CheckResult): boolean => Number.isNaN(gener
  */
 const firstLimits = ({ result }: Baseline) => (usedDiagrams(result) ? {} : { maxStates: 2 * result.distinct + 3000 });
 
-const NOT_COMPARED = "a configuration has too many steps to compare, so they may or may not differ";
+const NOT_COMPARED = { text: "a configuration has too many steps to compare, so they may or may not differ" };
 
 /** Checks a mutant in the given configurations, which must be ordered by cost. */
 export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[], budget: Budget): Promise<Verdict> {
   const facts = new Facts();
-  let difference: string | undefined;
+  let difference: Lead | undefined;
   let isCompared = true;
   const postponed: Baseline[] = [];
 
@@ -54,23 +61,28 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
     const { result } = ran;
     if (result === undefined || result.inconclusive?.kind === "limit") return "unfinished";
     // An observer may have changed.
-    if (isSound && result.distinct !== baseline.result.distinct) difference ??= `${result.name} has different states`;
-    return result.asExpected ? "passed" : failureIn(result);
+    if (isSound && result.distinct !== baseline.result.distinct)
+      difference ??= {
+        text: `${result.name} has ${count(result.distinct)} states instead of ${count(baseline.result.distinct)}`,
+      };
+    return result.asExpected ? "passed" : failureIn(result, mutant);
   }
 
   for (const baseline of baselines) {
-    const { target, building, steps, elsewhere, model } = baseline;
-    if (!mutant.mayDifferIn(building, steps, elsewhere)) continue;
-    const compared = await mutant.run(target, budget, (changed) => comparison(baseline, changed, budget));
+    const { target, loading, building, elsewhere, model } = baseline;
+    if (!mutant.mayDifferIn(...phasesOf(baseline))) continue;
+    const compared = await mutant.run(target, budget, (changed): Comparison | undefined =>
+      stillViolates(baseline, changed) ? { isSettled: true } : comparison(baseline, changed, budget),
+    );
     if (compared.failure !== undefined) return { status: "caught", failure: compared.failure };
     if (compared.result === undefined) return { status: "undecided", configuration: model.name };
-    const { isSettled, text } = compared.result;
+    const { isSettled, lead } = compared.result;
     if (model.expect === undefined) {
-      difference ??= text;
-      isCompared &&= isSettled || text !== undefined;
+      difference ??= lead;
+      isCompared &&= isSettled || lead !== undefined;
     }
     // Code that also runs outside of steps can change a property, and so a verdict, without changing a step.
-    const mayChangeProperties = mutant.edit.mutator !== "durable" && mutant.mayDifferIn(building, elsewhere);
+    const mayChangeProperties = mutant.edit.mutator !== "durable" && mutant.mayDifferIn(loading, building, elsewhere);
     if (isSettled && !mayChangeProperties) continue;
     const found = await search(baseline, firstLimits(baseline), budget.limitedTo(3 * baseline.seconds + 1));
     if (found === "passed") continue;
@@ -98,23 +110,22 @@ async function failureAtRandom(mutant: Mutant, { target, model }: Baseline, budg
     const properties = changed.properties.filter(({ kind }) => kind === "always" || kind === "step");
     return simulate({ ...changed, properties }, { seed: 1, runs: 32, depth: 100, ...budget.limits });
   });
-  if (ran.failure !== undefined) return ran.failure;
-  const by = ran.result && violatedIn(ran.result);
-  return by === undefined ? undefined : ({ kind: "violated", by, configuration: model.name } satisfies Failure);
+  return ran.result === undefined ? ran.failure : mutant.violationIn(ran.result);
 }
 
-/** `isSettled` means that the configuration passes as before. `text` describes the first step that differs. */
-type Comparison = { readonly isSettled: boolean; readonly text?: string };
+/** `isSettled` means that the configuration passes as before. `lead` describes the first step that differs. */
+type Comparison = { readonly isSettled: boolean; readonly lead?: Lead };
 
-/** Returns undefined if the budget runs out. */
-function comparison(baseline: Baseline, mutant: Checkable, budget: Budget): Comparison | undefined {
-  const { model, recording } = baseline;
-  if (stillViolates(baseline, mutant)) return { isSettled: true };
-  if (!hasSameStartAndActions(model, mutant)) return { isSettled: false, text: "the initial state is different" };
+/** Compares a mutant's steps with those of a run of the original. Returns undefined if the budget runs out. */
+export function comparison(original: Probed<unknown>, mutant: Checkable, budget: Budget): Comparison | undefined {
+  const { target, model, recording } = original;
+  if (!hasSameStartAndActions(model, mutant))
+    return { isSettled: false, lead: { text: "the initial state is different" } };
   const found = firstDifference(recording.calls, mutant, () => budget.isSpent());
   if (found === "unknown") return undefined;
   if (found === "none") return { isSettled: recording.isComplete };
-  return { isSettled: false, text: differenceText(found, systemsOf(model)[found.call.system] ?? model.system) };
+  const text = differenceText(found, systemsOf(model)[found.call.system] ?? model.system);
+  return { isSettled: false, lead: { text, at: { target, call: found.call } } };
 }
 
 /**
@@ -135,11 +146,11 @@ function stillViolates({ result }: Baseline, mutant: Checkable): boolean {
   }
 }
 
-function failureIn(result: CheckResult): Failure {
+function failureIn(result: CheckResult, mutant: Mutant): Failure {
   const { name: configuration, expected, inconclusive } = result;
   if (expected !== undefined) return { kind: "unmet", by: expected, configuration };
-  const violated = violatedIn(result);
-  if (violated !== undefined) return { kind: "violated", by: violated, configuration };
+  const violation = mutant.violationIn(result);
+  if (violation !== undefined) return violation;
   const missed = inconclusive === undefined || inconclusive.kind === "limit" ? [] : [inconclusive];
   const names = missed.flatMap((each) => [
     ...each.witnesses,

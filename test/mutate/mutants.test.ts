@@ -60,36 +60,37 @@ describe("a model with holes", { timeout }, () => {
 
   test("prints the findings, the proven ones first", () => {
     expect(text.replace(/in [\d.]+ s\.$/m, "in … s.").replaceAll(/^::.*\n/gm, "")).toMatchInlineSnapshot(`
-      "These changes pass the check, but fail in a larger configuration
-        tally.ts:37  Math.max(self.highest, value) → value
-          violates keeps-the-highest in tally
-          synod check tally.ts --set clients=2
+      "Proven holes: each command passes now, and fails with any change below it
+      synod check tally.ts --set clients=2
+        tally.ts:37#4  Math.max(self.highest, value) → value
+          violates keeps-the-highest
 
       These changes alter behaviour, but violate no property
-        tally.ts:34  "received" → (not durable)
+        tally.ts:34#2  "received" → (not durable)
           on restart, server 0 now takes a step
           proposed: server: received never decreases
           (reports/proposed/server-received-never-decreases.ts)
-        tally.ts:38  self.received++ → (removed)
-          on submit, server 0 sets received differently
-        tally.ts:39  value === 1000 → true
-          on submit, server 0 sets isFull differently
+        tally.ts:38#1  self.received++ → (removed)
+          on submit, server 0 sets received to 0 instead of 1
+        tally.ts:39#1  value === 1000 → true
+          on submit, server 0 sets isFull to true instead of false
 
-      No configuration exercises this code
+      Not exercised in tally
         tally.ts:28  never runs: self.isFull = true
         tally.ts:39  never runs: overflow(self)
-        tally.ts:39  value === 1000 → false
+        tally.ts:39#2  value === 1000 → false
           the condition is never true
 
-      The check of these changes did not finish within its budget
-        tally.ts:17  hasSent → false
+      These changes were not decided within the limits
+        tally.ts:17#2  hasSent → false
           the search of tally did not finish
-        tally.ts:19  self.hasSent = true → (removed)
+        tally.ts:19#1  self.hasSent = true → (removed)
           the search of tally did not finish
 
       17 mutants: 8 caught, 1 proven hole, 3 unnoticed, 3 unexercised, 2 undecided
       Mutated tally.ts (17), checked in 1 configuration in … s.
       Caught by a violated property: 5; in another way, such as vacuity: 3.
+      --mutant NAME runs one again, with its trace.
       To dismiss one, write "// synod-dismiss: reason" above it.
       report: reports/mutation.json
       "

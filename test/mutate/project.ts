@@ -4,7 +4,12 @@ import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from
 import { dirname, join } from "node:path";
 import { root } from "../commands/started.ts";
 
-export const TALLY = readFileSync(join(import.meta.dirname, "tally.fixture.ts"), "utf8");
+export const fixture = (name: string): string => readFileSync(join(import.meta.dirname, `${name}.fixture.ts`), "utf8");
+
+export const TALLY = fixture("tally");
+
+/** In milliseconds. A command that ignores its limits must fail its test instead of hanging it. */
+const timeout = 60_000;
 
 /** Returns the number of the line that contains some text. */
 export const lineOf = (text: string, part: string): number => text.slice(0, text.indexOf(part)).split("\n").length;
@@ -21,7 +26,13 @@ export function projectIn(parent: string, files: Readonly<Record<string, string>
   const synod = (command: string) => {
     const args = [join(root, "dist/cli.cjs"), ...command.split(" ")];
     const env = { PATH: process.env.PATH, COLUMNS: "80" };
-    const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: folder, encoding: "utf8", env });
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+      cwd: folder,
+      encoding: "utf8",
+      env,
+      timeout,
+      killSignal: "SIGKILL",
+    });
     return { code: status, stdout, stderr };
   };
   const read = (file: string) => readFileSync(join(folder, file), "utf8");

@@ -13,6 +13,7 @@ import { mutationAnnotations } from "../../report/mutation/github.ts";
 import type { MutantsRun, SourceRun } from "../../report/mutation/run.ts";
 import { strykerText } from "../../report/mutation/stryker.ts";
 import { sourceRunText } from "../../report/mutation/text.ts";
+import { wrapped } from "../../report/parts/layout.ts";
 import { TOOL } from "../../report/run.ts";
 import { type MutantsShardFile, mutantsShardText, shardFileName } from "../../report/shard.ts";
 import type { Shard } from "../../simulate/result.ts";
@@ -39,7 +40,7 @@ export function indicesOfShard(all: number, { part, of }: Shard = { part: 1, of:
 /** Deletes the reports that this run will replace, so that they are not mistaken for its results if it fails. */
 export function removeStaleReports({ folder }: Terminal, options: Options, hasSource: boolean): void {
   const { out, shard } = options;
-  const whole = hasSource ? [STRYKER] : [];
+  const whole = hasSource && options.mutant === undefined ? [STRYKER] : [];
   const files = [...(shard === undefined ? whole : [shardName(shard)]), ...(writesJson(options) ? [JSON_REPORT] : [])];
   try {
     for (const file of files) rmSync(resolve(folder, out, file), { force: true });
@@ -69,8 +70,12 @@ export function printSeededEnding(terminal: Terminal, options: Options, run: Mut
   const extent = `interrupted after ${matrix.rows.length} of ${indicesOfShard(run.seeded.length, shard).length}`;
   const ending = signal.aborted ? extent : matrixEnding(matrix, layoutOf(terminal, options));
   if (isText) stdout.write(`${isApart ? "\n" : ""}${ending}\n`);
+  if (run.unfinished !== undefined) {
+    const warning = printable(`warning: no verdict for ${run.unfinished.join(", ")}`, 800);
+    terminal.stderr.write(`${wrapped(warning, layoutOf(terminal, options).width).join("\n")}\n`);
+  }
   if (signal.aborted || shard !== undefined) return;
-  const file = run.isWhole ? WHOLE_TABLE : PARTIAL_TABLE;
+  const file = run.isWhole && run.unfinished === undefined ? WHOLE_TABLE : PARTIAL_TABLE;
   const print = isText && !quiet && { print: `table: ${join(out, file)}\n` };
   writeReport({ files: { [file]: matrixMarkdown(matrix) }, ...print }, terminal, out);
 }
@@ -93,6 +98,7 @@ export function conclude(terminal: Terminal, options: Options, run: MutantsRun):
       ...matrixOf(run),
       source: source && sourceData(source),
       skipped,
+      unfinished: run.unfinished,
     });
     writeReport(writesJson(options) ? { files: { [JSON_REPORT]: text } } : { print: text }, terminal, out);
   }
@@ -103,7 +109,8 @@ function exitCodeOf(run: MutantsRun): number {
   if (!matrixOf(run).rows.every(isAsItShould)) return EXIT.violated;
   const open = run.failOnSurvivors && run.source ? resultsOf(run.source).filter(isOpen) : [];
   if (open.some((each) => each.status !== "undecided" || proofOf(each) !== undefined)) return EXIT.violated;
-  return open.length > 0 ? EXIT.inconclusive : EXIT.held;
+  const isUnfinished = run.unfinished !== undefined || (run.failOnSurvivors && run.source?.unfinished !== undefined);
+  return open.length > 0 || isUnfinished ? EXIT.inconclusive : EXIT.held;
 }
 
 function reportSource(terminal: Terminal, options: Options, source: SourceRun, followsTable: boolean): void {
@@ -114,9 +121,10 @@ function reportSource(terminal: Terminal, options: Options, source: SourceRun, f
   );
   const fileOf = (name: string) => join(PROPOSALS, `${name}.ts`);
   const files = Object.fromEntries(proposals.map(({ name, code }) => [fileOf(name), code]));
-  const isWhole = shard === undefined && !signal.aborted;
+  const isWhole = shard === undefined && !signal.aborted && options.mutant === undefined;
   writeReport({ files: { ...files, ...(isWhole && { [STRYKER]: strykerText(source) }) } }, terminal, out);
-  if (!isText) return;
+  // A named mutant has been printed with its trace.
+  if (!isText || (options.mutant !== undefined && resultsOf(source).length > 0)) return;
   const text = sourceRunText(source, layoutOf(terminal, options), (name) => join(out, fileOf(name)));
   stdout.write(followsTable ? `\n${text}` : text);
   const total = indicesOfShard(source.outcomes.length, shard).length;
@@ -128,6 +136,8 @@ function sourceData(source: SourceRun): object {
   const results = resultsOf(source);
   return {
     configurations: source.plan.configurations,
+    tooLarge: source.plan.tooLarge,
+    unfinished: source.unfinished,
     counts: countsOf(results),
     mutants: results.map((each) => ({ ...each, command: commandOf(each) })),
     warnings: commentWarnings(source),
@@ -158,13 +168,17 @@ export function mergeMutants(
   if (failOnSurvivors && first.source === undefined)
     throw new SynodError("badShards", "--fail-on-survivors needs source mutants, but these shards have none");
   const sources = runs.flatMap(({ source }) => source ?? []);
+  const mutantsLeft = sum(sources.map(({ unfinished = 0 }) => unfinished));
   const source = first.source && {
     plan: first.source.plan,
     outcomes: combined(sources.map(({ outcomes }) => outcomes)),
     seconds: sum(sources.map(({ seconds }) => seconds)),
+    ...(mutantsLeft > 0 && { unfinished: mutantsLeft }),
   };
   const seeded = combined(runs.map((run) => run.seeded));
-  const run: MutantsRun = { ...first, seeded, failOnSurvivors, ...(source && { source }) };
+  const bugsLeft = runs.flatMap(({ unfinished = [] }) => unfinished);
+  const unfinished = bugsLeft.length > 0 && { unfinished: bugsLeft };
+  const run: MutantsRun = { ...first, seeded, failOnSurvivors, ...unfinished, ...(source && { source }) };
   const made = seeded.filter((each) => each !== null);
   made.forEach(rowPrinter(terminal, options, matrixOf(run).rows));
   printSeededEnding(terminal, options, run);

@@ -10,12 +10,16 @@ import { checkSeeded, seededIn } from "./seeded.ts";
 
 export async function mutantsCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, signal } = terminal;
-  const { words, only, mutate, failOnSurvivors, shard } = options;
+  const { words, only, mutate, mutant, failOnSurvivors, shard } = options;
+  const until = Date.now() + 1000 * (options.limits.time ?? Number.POSITIVE_INFINITY);
   const entries = await entriesFor(folder, words);
-  const needsSource = only === "source" || mutate.length > 0 || failOnSurvivors;
+  const isOnlySource = only === "source" || mutate.length > 0 || mutant !== undefined;
+  const needsSource = isOnlySource || failOnSurvivors;
+  if (mutant !== undefined && (mutate.length > 0 || shard !== undefined))
+    throw new SynodError("unknownOption", "--mutant cannot be combined with --mutate or --shard");
   if (needsSource && only === "seeded")
-    throw new SynodError("unknownOption", "--mutate and --fail-on-survivors do not apply to seeded bugs");
-  const bugs = only === "source" || mutate.length > 0 ? [] : seededIn(entries);
+    throw new SynodError("unknownOption", "--mutate, --mutant and --fail-on-survivors do not apply to seeded bugs");
+  const bugs = isOnlySource ? [] : seededIn(entries);
   // Mutating the source of all bundled models takes hours, so it has to be requested.
   const isImplied = entries.some(hasSoundPart) && !(words.length === 0 && usesBundledModels(folder));
   const hasSource = needsSource || (only === undefined && isImplied);
@@ -25,17 +29,20 @@ export async function mutantsCommand(terminal: Terminal, options: Options): Prom
     });
   removeStaleReports(terminal, options, hasSource);
 
-  const seeded = await checkSeeded(terminal, options, bugs, indicesOfShard(bugs.length, shard));
-  const run: MutantsRun = { seeded, isWhole: words.length === 0, failOnSurvivors };
+  const seeded = await checkSeeded(terminal, options, bugs, indicesOfShard(bugs.length, shard), until);
+  const run: MutantsRun = { ...seeded, isWhole: words.length === 0, failOnSurvivors };
   printSeededEnding(terminal, options, run);
   if (!hasSource || signal.aborted) return conclude(terminal, options, run);
   const { mutateSource } = await import("./source.ts");
-  const found = await mutateSource(terminal, options, entries.filter(hasSoundPart)).then(
+  const found = await mutateSource(terminal, options, entries.filter(hasSoundPart), {
+    until,
+    isRequested: needsSource,
+  }).then(
     (source) => (source === undefined ? {} : { source }),
     (failure: unknown) => {
       // The verdict on the seeded bugs stands, unless the user asked for more.
       if (needsSource || bugs.length === 0 || !(failure instanceof SynodError)) throw failure;
-      return { skipped: failure.message };
+      return { skipped: [failure.message, failure.hint].filter(Boolean).join(". ") };
     },
   );
   return conclude(terminal, options, { ...run, ...found });

@@ -1,6 +1,7 @@
 /** The first part of `synod mutants`: which properties catch each seeded bug, and whether any flags a control. */
 import { type Effort, isAsItShould, type MadeRow, type Mutant, madeRow, mutantsOf } from "../../measure/mutants.ts";
 import { mutantText, nameWidth } from "../../report/mutants.ts";
+import type { MutantsRun } from "../../report/mutation/run.ts";
 import { awaitSignal } from "../exit.ts";
 import type { Options } from "../options.ts";
 import { type Entry, modelsIn, nameOf } from "../selection.ts";
@@ -25,24 +26,30 @@ export async function checkSeeded(
   options: Options,
   all: readonly Mutant[],
   share: readonly number[],
-): Promise<(MadeRow | null)[]> {
+  until: number,
+): Promise<Pick<MutantsRun, "seeded" | "unfinished">> {
   const { folder, signal } = terminal;
-  const { words, full, quiet, workers, limits } = options;
+  const { words, full, quiet, limits } = options;
   const mutants = share.map((at) => all[at] as Mutant);
   const { chances, maxStates } = full ? FULL_EFFORT : EFFORT;
-  const effort: Effort = { chances, maxStates: limits.maxStates ?? maxStates };
+  const effort: Effort = { chances, maxStates: limits.maxStates ?? maxStates, until, maxMemory: limits.maxMemory };
   const rows: (MadeRow | null)[] = all.map(() => null);
+  const unfinished: string[] = [];
   const status = new StatusLine(terminal, quiet);
   const print = rowPrinter(terminal, options, mutants);
   const data: SeededInput = { folder, words, share, effort };
   const make = (at: number, onProgress: OnProgress) => madeRow(mutants[at] as Mutant, effort, { signal, onProgress });
-  const work = sideBySide(signal, workers, { pieces: mutants.length, data, make });
+  const work = sideBySide(signal, workersFor(options), { pieces: mutants.length, data, make });
   try {
     for (const [at, { name }] of mutants.entries()) {
-      const made = await work.piece(at, (...news) => status.cover(name, ...news));
+      const made = Date.now() < until ? await work.piece(at, (...news) => status.cover(name, ...news)) : undefined;
       status.clear();
       await awaitSignal(signal);
       if (signal.aborted) break;
+      if (made === undefined || made.stoppedBy !== undefined) {
+        unfinished.push(`${name} (${made?.stoppedBy ?? "time"} limit)`);
+        continue;
+      }
       rows[share[at] as number] = made;
       print(made);
     }
@@ -50,8 +57,11 @@ export async function checkSeeded(
     status.clear();
     await work.end();
   }
-  return rows;
+  return { seeded: rows, ...(unfinished.length > 0 && { unfinished }) };
 }
+
+/** The memory limit applies to the whole process, so concurrent searches would affect each other's results. */
+export const workersFor = ({ workers, limits }: Options) => (limits.maxMemory === undefined ? workers : 1);
 
 /** Returns a function that prints a row, aligned with the others. */
 export function rowPrinter(terminal: Terminal, options: Options, all: readonly { readonly name: string }[]) {

@@ -1,27 +1,32 @@
 /** The second part of `synod mutants`: checks each source mutant, on several threads if that takes long. */
 import { existsSync, realpathSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
 import { count, seconds } from "../../base/numbers.ts";
-import { lookingAt } from "../../base/running.ts";
 import { PACKAGE } from "../../define/site.ts";
 import { canonicalText } from "../../define/value.ts";
 import { SynodError } from "../../errors.ts";
 import { Analysis, type Job, type Place } from "../../mutate/analysis.ts";
+import type { Size } from "../../mutate/baselines.ts";
+import { isOver } from "../../mutate/budget.ts";
 import type { Target } from "../../mutate/original.ts";
-import type { Outcome } from "../../mutate/result.ts";
+import { lacksProof, type Mutation, type Outcome, proofOf } from "../../mutate/result.ts";
+import { commandOf } from "../../report/mutation/findings.ts";
 import type { SourceRun } from "../../report/mutation/run.ts";
+import { mutantTraceText } from "../../report/mutation/trace.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
 import { awaitSignal } from "../exit.ts";
 import { fileOfModels, filesAbove } from "../models.ts";
 import type { Options } from "../options.ts";
 import type { Entry } from "../selection.ts";
 import { StatusLine } from "../status-line.ts";
-import type { Terminal } from "../terminal.ts";
+import { layoutOf, type Terminal } from "../terminal.ts";
 import { sideBySide } from "../threads/side-by-side.ts";
 import { tsconfigOf } from "../tsconfig.ts";
 import { indicesOfShard } from "./conclusion.ts";
+import { Progress } from "./progress.ts";
+import { workersFor } from "./seeded.ts";
 
 /** What a worker thread needs in order to repeat the analysis. */
 export interface SourceInput {
@@ -34,47 +39,39 @@ export interface SourceInput {
 /** A thread must check the unchanged model before it can help, which does not pay off for less work than this. */
 const SECONDS_WORTH_THREADS = 5;
 
+/** A few times the size of the largest routine configurations of the bundled models. */
+const SIZE: Size = { states: 3_000_000, expansions: 100_000 };
+
+interface Request {
+  /** The end of `--time`, in milliseconds since the Unix epoch. */
+  readonly until: number;
+  /** Whether an option asks for source mutants. */
+  readonly isRequested: boolean;
+}
+
 /** Returns undefined if the command is interrupted before the mutants are known. */
 export async function mutateSource(
   terminal: Terminal,
   options: Options,
   entries: readonly Entry[],
+  request: Request,
 ): Promise<SourceRun | undefined> {
   const { signal } = terminal;
   const startedAt = performance.now();
   const elapsed = () => (performance.now() - startedAt) / 1000;
   const status = new StatusLine(terminal, options.quiet);
-  // Each mutant has a budget of its own, so the command as a whole has no time limit.
-  lookingAt("");
   try {
-    const job = await jobFor(terminal.folder, options, entries);
-    const onProgress = () => status.show("checking the unchanged model", seconds(elapsed()), elapsed());
-    const analysis = await Analysis.of(job, { signal, onProgress });
-    const { plan } = analysis;
-    const share = indicesOfShard(plan.mutations.length, options.shard);
-    const outcomes: (Outcome | null)[] = plan.mutations.map(() => null);
-    const data: SourceInput = { job, share, digest: plan.digest };
-    const make = (at: number) => analysis.outcomeOf(share[at] as number);
-    const work = sideBySide(signal, options.workers, { pieces: share.length, data, make }, SECONDS_WORTH_THREADS);
-    let label = "";
-    let figures = "";
-    const redraw = setInterval(() => status.show(label, `${figures}  ${seconds(elapsed())}`, elapsed()), 100);
-    try {
-      for (const [at, index] of share.entries()) {
-        const { file, start } = plan.mutations[index] ?? { file: "" };
-        const caught = outcomes.filter((outcome) => outcome?.status === "caught").length;
-        label = `${basename(file)}:${start?.line}`;
-        figures = `${count(at)} of ${count(share.length)} mutants  ${count(caught)} caught`;
-        const outcome = await work.piece(at, () => undefined);
-        await awaitSignal(signal);
-        if (signal.aborted) break;
-        outcomes[index] = outcome;
-      }
-    } finally {
-      clearInterval(redraw);
-      await work.end();
-    }
-    return { plan, outcomes, seconds: elapsed() };
+    const job = await jobFor(terminal.folder, options, entries, request);
+    const analysis = await Analysis.of(job, signal, (done) => {
+      const figures = `${count(done)} of ${count(job.targets.length)} configurations  ${seconds(elapsed())}`;
+      status.show("checking the unchanged model", figures, elapsed());
+    });
+    const outcomes = analysis.plan.mutations.map(() => null);
+    const run: Run = { terminal, options, job, analysis, status, elapsed, outcomes };
+    const unchecked = options.mutant === undefined ? await checkShare(run) : await checkNamed(run);
+    const unfinished = unchecked + (await retrySurvivors(run));
+    const isLate = unfinished > 0 && !signal.aborted;
+    return { plan: analysis.plan, outcomes, seconds: elapsed(), ...(isLate && { unfinished }) };
   } catch (failure) {
     await awaitSignal(signal);
     if (signal.aborted) return undefined;
@@ -84,18 +81,101 @@ export async function mutateSource(
   }
 }
 
+interface Run {
+  readonly terminal: Terminal;
+  readonly options: Options;
+  readonly job: Job;
+  readonly analysis: Analysis;
+  readonly status: StatusLine;
+  readonly elapsed: () => number;
+  readonly outcomes: (Outcome | null)[];
+}
+
+/** Once the command is stopped, the latest outcome must be discarded, because its searches were cut short. */
+async function isStopped({ terminal: { signal }, job }: Run): Promise<boolean> {
+  await awaitSignal(signal);
+  return isOver({ ...job.limits, signal });
+}
+
+/** Checks the mutants of this shard, and returns how many were left unchecked. */
+async function checkShare(run: Run): Promise<number> {
+  const { terminal, options, job, analysis, status, elapsed, outcomes } = run;
+  const { plan, secondsOfCheck } = analysis;
+  const own = indicesOfShard(plan.mutations.length, options.shard);
+  // These mutants need no search in the checked configurations, so they are the quickest findings.
+  const first = own.filter((index) => analysis.isKnownToSurvive(index));
+  const share = [...new Set([...first, ...own])];
+  const data: SourceInput = { job, share, digest: plan.digest };
+  const make = async (at: number) => (await analysis.examine(share[at] as number)).outcome;
+  const pieces = share.length;
+  const work = sideBySide(terminal.signal, workersFor(options), { pieces, data, make }, SECONDS_WORTH_THREADS);
+  const { width } = layoutOf(terminal, options);
+  const progress = new Progress(status, { total: pieces, secondsOfCheck, width, elapsed });
+  let file = "";
+  const redraw = setInterval(() => progress.show(file), 100);
+  try {
+    for (const [at, index] of share.entries()) {
+      const mutation = plan.mutations[index] as Mutation;
+      file = mutation.file;
+      const outcome = await work.piece(at, () => undefined);
+      if (await isStopped(run)) return pieces - at;
+      outcomes[index] = outcome;
+      progress.add({ ...mutation, ...outcome });
+    }
+    return 0;
+  } finally {
+    clearInterval(redraw);
+    await work.end();
+  }
+}
+
+/** Checks the mutant that `--mutant` names, and prints its trace. Returns 1 if it was left unchecked. */
+async function checkNamed(run: Run): Promise<number> {
+  const { terminal, options, analysis, status, outcomes } = run;
+  const { outcome, trace } = await analysis.examine(0);
+  if (await isStopped(run)) return 1;
+  outcomes[0] = outcome;
+  if (!options.isText) return 0;
+  const result = { ...(analysis.plan.mutations[0] as Mutation), ...outcome };
+  const text = mutantTraceText(result, await trace(), layoutOf(terminal, options));
+  status.clear();
+  terminal.stdout.write(text);
+  return 0;
+}
+
+/** Tries every survivor on the commands of the proven holes, and returns how many were left untried. */
+async function retrySurvivors(run: Run): Promise<number> {
+  const { analysis, status, elapsed, outcomes } = run;
+  const byCommand = new Map(outcomes.flatMap((each) => (each ? [[commandOf(each), proofOf(each)] as const] : [])));
+  const proofs = [...byCommand.values()].filter((proof) => proof !== undefined);
+  if (proofs.length === 0) return 0;
+  const survivors = outcomes.flatMap((outcome, index) => (outcome && lacksProof(outcome) ? [{ outcome, index }] : []));
+  for (const [at, { outcome, index }] of survivors.entries()) {
+    const figures = `${count(at)} of ${count(survivors.length)} survivors  ${seconds(elapsed())}`;
+    status.show("trying the commands of proven holes", figures, elapsed());
+    outcomes[index] = await analysis.retried(index, outcome, proofs);
+    if (await isStopped(run)) return survivors.length - at;
+  }
+  return 0;
+}
+
 /** Serves the command's thread from a worker thread. */
 export async function joinAnalysis({ job, share, digest }: SourceInput): Promise<void> {
   const stop = new AbortController();
-  const analysis = await Analysis.of(job, { signal: stop.signal });
+  const analysis = await Analysis.of(job, stop.signal);
   if (analysis.plan.digest !== digest) throw new Error("the source has changed during the run");
-  joinPool<Outcome>((at, _, signal) => {
+  joinPool<Outcome>(async (at, _, signal) => {
     signal.onabort = () => stop.abort();
-    return analysis.outcomeOf(share[at] as number);
+    return (await analysis.examine(share[at] as number)).outcome;
   });
 }
 
-async function jobFor(folder: string, options: Options, selected: readonly Entry[]): Promise<Job> {
+function sizeFor({ full, limits: { maxStates } }: Options, { isRequested }: Request): Size {
+  if (maxStates !== undefined) return { states: maxStates, expansions: Number.POSITIVE_INFINITY };
+  return full || isRequested ? { states: 10 * SIZE.states, expansions: 10 * SIZE.expansions } : SIZE;
+}
+
+async function jobFor(folder: string, options: Options, selected: readonly Entry[], request: Request): Promise<Job> {
   const entries = [...new Set(selected.map((entry) => sourceOf(folder, entry)))];
   const all = selected.flatMap((entry): Target[] => {
     const { model, configuration, file } = entry;
@@ -112,9 +192,11 @@ async function jobFor(folder: string, options: Options, selected: readonly Entry
     });
   const [nearest] = filesAbove(dirname(first), "tsconfig.json");
   const tsconfig = process.env.TSX_TSCONFIG_PATH ?? (nearest && (await tsconfigOf(first, nearest)));
-  const places = options.mutate.map((text) => parsePlace(folder, text));
-  const { budget, full: isThorough } = options;
-  return { folder: realpathSync(folder), entries, tsconfig, targets, places, budget, isThorough };
+  const { mutate, mutant, budget, full: isThorough } = options;
+  const places = mutant === undefined ? mutate.map((text) => parsePlace(folder, text)) : [parseName(folder, mutant)];
+  const size = sizeFor(options, request);
+  const limits = { until: request.until, maxMemory: options.limits.maxMemory };
+  return { folder: realpathSync(folder), entries, tsconfig, targets, places, budget, isThorough, size, limits };
 }
 
 /** Returns the file that exports a model. For a bundled model, that is its source and not the build in dist/. */
@@ -124,6 +206,17 @@ function sourceOf(folder: string, { model, file }: Entry): string {
   const isBundled = path.startsWith(join(PACKAGE, "dist", "models")) || path === join(PACKAGE, "models", "index.ts");
   if (!isBundled) return path;
   return existsSync(bundled) ? bundled : join(PACKAGE, "models", "index.ts");
+}
+
+/** Parses `server.ts:40#2`. Throws SYN004 if it has another form, or if there is no such file. */
+function parseName(folder: string, text: string): Place {
+  const [, file = "", line, number] = /^(.+):(\d+)#(\d+)$/.exec(text) ?? [];
+  const path = resolve(folder, file);
+  if (number === undefined || !existsSync(path))
+    throw new SynodError("badParameter", `there is no mutant ${JSON.stringify(text)}`, {
+      hint: "--mutant takes a name from the report, such as protocols/lock.ts:40#2.",
+    });
+  return { path: realpathSync(path), from: Number(line), to: Number(line), number: Number(number) };
 }
 
 /** Parses `server.ts`, `server.ts:40` or `server.ts:40-60`. Throws SYN004 if there is no such file. */

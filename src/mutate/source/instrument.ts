@@ -13,7 +13,7 @@ export type Placed = ReadonlyMap<SyntaxNode, Partial<Record<ProbeKind, number>>>
 const isLoop = ({ node }: SyntaxNode): boolean => /^(?:For|ForIn|ForOf|While|DoWhile)Statement$/.test(node.type);
 
 /** Adds the given probes to a file, and a counter to each of its loops. */
-export function instrumented(source: Source, placed: Placed = new Map()): string {
+export function instrumented(source: Source, placed: Placed): string {
   const { text, root } = source;
 
   function withChildren(syntax: SyntaxNode): string {

@@ -2,6 +2,7 @@
  * Probes count how each instrumented expression turns out while the unchanged model runs. If an outcome on which a
  * mutant would compute something else never occurs, then the mutant behaves exactly like the original.
  */
+import { milliseconds } from "../budget.ts";
 
 /** What a probe observes: that code ran, the value of a condition, or the order of two operands. */
 export type ProbeKind = "ran" | "truth" | "order";
@@ -35,7 +36,8 @@ export class Tally {
 /** A loop in a mutant is cut off after this many iterations, unless the unchanged model has loops of that order. */
 const ITERATIONS = 10_000;
 const TIMES_LONGER = 100;
-const CALLS_PER_CHECK = 32;
+/** The milliseconds between two checks of the budget. A count of calls would not do, since each may take longer. */
+const CHECK_INTERVAL = 10;
 
 /** The object that instrumented code calls. Each instance of the model's modules has its own. */
 export class Probes {
@@ -44,22 +46,20 @@ export class Probes {
   longestLoop = 0;
   /** Whether a loop was cut off. The exception alone is not enough, because the model may catch it. */
   hasEndlessLoop = false;
-  /** Whether a call was cut off because the budget had long been spent. */
+  /** Whether a call was cut off because the budget was spent. */
   wasStopped = false;
-  private calls = 0;
+  private nextCheck = 0;
   private readonly mostIterations: number;
-  private readonly isOverdue: () => boolean;
+  private readonly isOverdue: (() => boolean) | undefined;
 
   /** `longestLoop` is that of the unchanged model. Without it, loops have no limit. */
-  constructor(longestLoop = Number.POSITIVE_INFINITY, isOverdue = () => false) {
+  constructor(longestLoop = Number.POSITIVE_INFINITY, isOverdue?: () => boolean) {
     this.isOverdue = isOverdue;
     this.mostIterations = Math.max(ITERATIONS, TIMES_LONGER * longestLoop);
   }
 
   ran(probe: number): undefined {
-    // A search checks its budget only between states, but one property may run handlers for minutes.
-    this.wasStopped ||= ++this.calls % CALLS_PER_CHECK === 0 && this.isOverdue();
-    if (this.wasStopped) throw new Error("the budget is spent");
+    this.requireBudget();
     this.tally?.note(probe, RAN);
   }
 
@@ -87,6 +87,17 @@ export class Probes {
       throw new Error("a loop does not end");
     }
     this.longestLoop = number;
+  }
+
+  /** A search checks its limits only after several states, but a mutant may double the cost of every step. */
+  private requireBudget(): void {
+    if (this.isOverdue === undefined) return;
+    const now = milliseconds();
+    if (now >= this.nextCheck) {
+      this.nextCheck = now + CHECK_INTERVAL;
+      this.wasStopped ||= this.isOverdue();
+    }
+    if (this.wasStopped) throw new Error("the budget is spent");
   }
 }
 

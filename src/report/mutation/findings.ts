@@ -8,9 +8,11 @@ import {
   isOpen,
   type MutantResult,
   type Outcome,
+  type Proof,
   proofOf,
   type Status,
 } from "../../mutate/result.ts";
+import { present } from "../parts/layout.ts";
 import type { SourceRun } from "./run.ts";
 
 export function resultsOf({ plan, outcomes }: SourceRun): MutantResult[] {
@@ -38,21 +40,34 @@ export function countsText(results: readonly MutantResult[]): string {
 /** Mutants with the same status on one line, or on adjacent lines that never run. The first represents them all. */
 export type Finding = readonly [MutantResult, ...MutantResult[]];
 
-export const HEADINGS = {
-  proven: "These changes pass the check, but fail in a larger configuration",
-  unnoticed: "These changes alter behaviour, but violate no property",
-  unexercised: "No configuration exercises this code",
-  undecided: "The check of these changes did not finish within its budget",
-} as const;
+export const nameOf = ({ name, file, start }: MutantResult): string => name ?? `${file}:${start.line}`;
+
+/** Returns the configurations in which a mutant is known to be unexercised, naming at most `most` of them. */
+export function unexercisedIn(result: MutantResult, most = 3): string {
+  const names = result.status === "unexercised" ? result.configurations : undefined;
+  if (names === undefined) return "the checked configurations";
+  return names.length > most
+    ? `${names.slice(0, most).join(", ")} and ${count(names.length - most)} more`
+    : names.join(", ");
+}
+
+/** Returns sentences on what the run has left out. */
+export function omissionsOf({ plan, unfinished }: SourceRun): string[] {
+  return present(
+    plan.tooLarge && `Left out as too large (see --max-states): ${plan.tooLarge.join(", ")}.`,
+    unfinished !== undefined && `The time limit left ${plural(unfinished, "mutant")} unfinished.`,
+  );
+}
 
 const neverRuns = (result: MutantResult): boolean => result.status === "unexercised" && result.neverRuns;
 
 /** Lower ranks are shown first. */
 function rankOf(result: MutantResult): number {
   if (proofOf(result) !== undefined) return 0;
-  if (result.status === "unnoticed") return result.proposal === undefined ? 2 : 1;
-  if (result.status === "unexercised") return result.neverRuns ? 3 : 4;
-  return 5;
+  if (result.status === "undecided" && result.unconfirmed !== undefined) return 1;
+  if (result.status === "unnoticed") return result.proposal === undefined ? 3 : 2;
+  if (result.status === "unexercised") return result.neverRuns ? 4 : 5;
+  return 6;
 }
 
 /** Returns the findings in order of importance. */
@@ -69,6 +84,7 @@ export function findingsIn(results: readonly MutantResult[]): Finding[] {
 
 function belongTogether(earlier: MutantResult, later: MutantResult): boolean {
   if (earlier.file !== later.file || earlier.status !== later.status) return false;
+  if (commandOf(earlier) !== commandOf(later)) return false;
   if (neverRuns(earlier) && neverRuns(later)) return later.start.line <= earlier.end.line + 1;
   return earlier.start.line === later.start.line && neverRuns(earlier) === neverRuns(later);
 }
@@ -101,6 +117,12 @@ export function commandOf(outcome: Outcome): string | undefined {
   return `synod ${random === undefined ? "check" : "simulate"} ${quoted(selector)}${settings.join("")}${runs}`;
 }
 
+function unconfirmedText(failure: Failure & Pick<Proof, "set">): string {
+  const settings = Object.entries(failure.set).map(([name, value]) => `${name}=${value}`);
+  const where = settings.length === 0 ? "" : ` with ${settings.join(", ")}`;
+  return `${failureText(failure)}${where}, but no command was found there that the unchanged model passes`;
+}
+
 /** Explains a mutant's status. */
 export function explanationOf(result: MutantResult): string {
   switch (result.status) {
@@ -109,10 +131,13 @@ export function explanationOf(result: MutantResult): string {
     case "proven":
       return failureText(result.proof);
     case "unnoticed":
-      return result.difference;
+      return result.exercisedIn === undefined
+        ? result.difference
+        : `${result.difference}; this happens only in ${result.exercisedIn.join(", ")}, where no property noticed it`;
     case "unexercised":
-      return result.reason;
+      return `${result.reason} in ${unexercisedIn(result)}`;
     case "undecided": {
+      if (result.unconfirmed !== undefined) return unconfirmedText(result.unconfirmed);
       const known = result.proof === undefined ? "" : `, but the change ${failureText(result.proof)}`;
       return `the search of ${result.configuration} did not finish${known}`;
     }

@@ -6,7 +6,16 @@ import { ANNOTATIONS, command, placeIn } from "../github.ts";
 import { present } from "../parts/layout.ts";
 import { plainText } from "../parts/markup.ts";
 import type { Report, Setting } from "../run.ts";
-import { changeOf, commandOf, countsText, explanationOf, type Finding, findingsIn, resultsOf } from "./findings.ts";
+import {
+  changeOf,
+  commandOf,
+  countsText,
+  explanationOf,
+  type Finding,
+  findingsIn,
+  omissionsOf,
+  resultsOf,
+} from "./findings.ts";
 import type { SourceRun } from "./run.ts";
 
 const ROWS = 200;
@@ -14,7 +23,7 @@ const ROWS = 200;
 const TITLES = {
   proven: "Caught only in a larger configuration",
   unnoticed: "No property notices this change",
-  unexercised: "No configuration exercises this code",
+  unexercised: "Not exercised in the checked configurations",
   undecided: "Undecided within the budget",
   caught: "Caught",
 } as const;
@@ -32,12 +41,15 @@ export function mutationAnnotations(run: SourceRun, isFailing: boolean, setting:
   });
   const more = findings.length - shown.length;
   if (more > 0) commands.push(command(level, {}, `${plural(more, "more finding")}: see the job summary`));
+  const omissions = omissionsOf(run).map((sentence) => printable(sentence, 1000));
+  commands.push(...omissions.map((sentence) => command("warning", {}, sentence)));
+  const notes = omissions.map((sentence) => `${plainText(sentence, 1000)}\n\n`);
   const items = findings.slice(0, ROWS).map((finding) => {
     const [{ file, start }] = finding;
     return `- ${plainText(`${file}:${start.line}: ${sentencesOf(finding).join("; ")}`, 1000)}\n`;
   });
   const omitted = findings.length > ROWS ? `- and ${plural(findings.length - ROWS, "more finding")}\n` : "";
-  const text = `## ${countsText(results)}\n\n${items.join("")}${omitted}\n`;
+  const text = `## ${countsText(results)}\n\n${notes.join("")}${items.join("")}${omitted}\n`;
   const { GITHUB_STEP_SUMMARY: path = "" } = setting.env;
   const summary = path === "" ? { files: { "mutants.summary.md": text } } : { append: { [path]: text } };
   return { commands: commands.join(""), ...summary };

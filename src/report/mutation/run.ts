@@ -1,6 +1,6 @@
 /**
  * The results of `synod mutants`, as plain JSON. A result is null if it belongs to another shard, or if the command
- * was interrupted before it was known.
+ * was interrupted or reached a limit before it was known.
  */
 import type { MadeRow } from "../../measure/mutants.ts";
 import type { Outcome, Plan } from "../../mutate/result.ts";
@@ -10,10 +10,14 @@ export interface SourceRun {
   /** In the order of `plan.mutations`. */
   readonly outcomes: readonly (Outcome | null)[];
   readonly seconds: number;
+  /** The number of mutants that the time limit left unchecked, or not tried on the commands of the proven holes. */
+  readonly unfinished?: number;
 }
 
 export interface MutantsRun {
   readonly seeded: readonly (MadeRow | null)[];
+  /** The seeded bugs and controls that a limit left without a verdict, each followed by that limit. */
+  readonly unfinished?: readonly string[];
   /** Whether all models were selected, so that the table of seeded bugs is complete. */
   readonly isWhole: boolean;
   readonly source?: SourceRun;
