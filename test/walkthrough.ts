@@ -84,8 +84,8 @@ function requireSuccess(command: string, project: Project): void {
   if (status !== 0) throw new Error(`${command} failed\n${text}`);
 }
 
-/** The progress line that a search prints every ten seconds. It appears only on a slow or busy machine. */
-const HEARTBEAT = /^\S+ {2}.* (?:queued|steps\/s|caught) {2}.*\n/gm;
+/** The progress lines of a command that takes more than ten seconds. They appear only on a slow or busy machine. */
+const HEARTBEAT = /^(?:\S+ {2}.* (?:queued|steps\/s|mutants) {2}|checking \d+ source |(?:survives|proven) {2}).*\n/gm;
 
 /** Runs a command and returns its output as a 100-column terminal would show it. */
 function ranOf(

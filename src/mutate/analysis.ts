@@ -108,17 +108,19 @@ export class Analysis {
     this.larger = new LargerConfigurations(original, this.baselines, facts, this.seconds.shared, limits);
   }
 
-  /** Returns whether the probes alone show that a mutant survives. `index` refers to `plan.mutations`. */
-  isKnownToSurvive(index: number): boolean {
-    return !this.mutantAt(index).mayDifferIn(...this.baselines.flatMap(phasesOf));
+  /** Returns how often the code of a mutant would evaluate differently. `index` refers to `plan.mutations`. */
+  differencesOf(index: number): number {
+    const mutant = this.mutantAt(index);
+    return sum(this.baselines.map((baseline) => mutant.differences(baseline)));
   }
 
-  /** Checks the mutant with this index in `plan.mutations`. */
-  async examine(index: number): Promise<Examined> {
+  /** Checks a mutant. `onSurvival` is called if it passes the routine check, before the larger configurations. */
+  async examine(index: number, onSurvival = () => {}): Promise<Examined> {
     const mutant = this.mutantAt(index);
     const failing = (outcome: Outcome): Examined => ({ outcome, trace: async () => mutant.failingRun });
     const verdict = await routineCheck(mutant, this.baselines, new Budget(this.seconds.routine, this.limits));
     if (verdict.status === "caught") return failing(verdict);
+    if (verdict.status === "survived") onSurvival();
     const wantsLeads = verdict.status === "survived" && verdict.difference === undefined;
     const budget = new Budget(this.seconds.larger, this.limits);
     const { proof, unconfirmed, leads } = await this.larger.revealedAbout(mutant, budget, { wantsLeads });

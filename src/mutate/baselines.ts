@@ -32,6 +32,10 @@ export async function baselinesOf(
   const checked: Baseline[] = [];
   const tooLarge: string[] = [];
   for (const [done, target] of targets.entries()) {
+    if (isOver(limits))
+      throw new SynodError("undecided", "the command reached the time limit before the unchanged model was checked", {
+        hint: "Raise --time.",
+      });
     const baseline = await baselineOf(original, target, size, limits, () => onProgress(done));
     if (baseline === undefined) tooLarge.push(nameOfTarget(target));
     else checked.push(baseline);
@@ -74,6 +78,7 @@ async function baselineOf(
     throw thrown instanceof SynodError && thrown.kind === "noModels" ? thrown : fails(`throws (${reasonOf(thrown)})`);
   });
   const { result, recording } = baseline;
+  if (result.verdict === "violated" && !result.asExpected) throw fails("fails");
   if (exceeds(size, result, recording)) return undefined;
   if (result.asExpected) return baseline;
   if (result.inconclusive?.kind !== "limit")

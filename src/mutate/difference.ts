@@ -29,12 +29,23 @@ export function differenceText({ call, answer }: Difference, system: System<unkn
 
 const MAX_VALUE = 60;
 
-function shown(value: Value): string {
-  const text = showValue(value);
-  return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE - 1)}…` : text;
+/** The characters that are kept before the first difference between two long values. */
+const CONTEXT = 20;
+
+function excerpt(text: string, from = 0): string {
+  const rest = from > 0 ? `…${text.slice(from)}` : text;
+  return rest.length > MAX_VALUE ? `${rest.slice(0, MAX_VALUE - 1)}…` : rest;
 }
 
-const instead = (original: Value, changed: Value): string => `${shown(changed)} instead of ${shown(original)}`;
+const shown = (value: Value): string => excerpt(showValue(value));
+
+function instead(original: Value, changed: Value): string {
+  const [one, other] = [showValue(original), showValue(changed)];
+  let common = 0;
+  while (common < one.length && one[common] === other[common]) common++;
+  const from = common > MAX_VALUE - CONTEXT ? common - CONTEXT : 0;
+  return `${excerpt(other, from)} instead of ${excerpt(one, from)}`;
+}
 
 /** The answer to a call is part of its event, but it is an effect of the step. */
 const byEvent = (effects: readonly Effect[]) =>

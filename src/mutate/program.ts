@@ -3,7 +3,7 @@
  * into one function, which can be compiled for each mutant and then discarded. Packages are loaded once, as usual.
  */
 import { createRequire, isBuiltin } from "node:module";
-import { dirname, resolve, sep } from "node:path";
+import { resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type BuildOptions, build, type Message, type OnResolveResult, type Plugin } from "esbuild";
 import { textIn } from "../base/text-in.ts";
@@ -23,7 +23,6 @@ type Compiled = (probes: Probes, packages: object, done: (entries: object[]) => 
 const AsyncFunction = (async () => undefined).constructor as new (...parts: string[]) => Compiled;
 
 const PACKAGE = "package";
-const META = "$importMeta";
 const SCRIPT = /\.(?:[mc]?[jt]s|[jt]sx)$/;
 
 export class Program {
@@ -61,7 +60,6 @@ export class Program {
       platform: "node",
       target: `node${process.versions.node}`,
       keepNames: true,
-      define: { "import.meta": META },
       // Imports may be there only for their side effects, whatever package.json claims.
       ignoreAnnotations: true,
       logLevel: "silent",
@@ -102,7 +100,7 @@ export class Program {
         bundler.onLoad({ filter: /./, namespace: PACKAGE }, ({ path }) => ({ contents: this.standInFor(path) }));
         bundler.onLoad({ filter: SCRIPT, namespace: "file" }, ({ path }) => {
           const source = memoised(this.sources, path, () => parsed(path, textIn(path)));
-          return { contents: withMeta(path, textOf(source)), loader: "default" };
+          return { contents: textOf(source), loader: "default" };
         });
       },
     };
@@ -121,13 +119,6 @@ export class Program {
     const exports = names.map((name, at) => `const value${at} = all[${name}]; export { value${at} as ${name} };`);
     return [`const all = $packages[${JSON.stringify(specifier)}];`, ...exports].join("\n");
   }
-}
-
-/** Gives a file its own `import.meta`, which a function does not have. No line moves. */
-function withMeta(path: string, text: string): string {
-  if (!text.includes("import.meta")) return text;
-  const meta = { url: pathToFileURL(path).href, filename: path, dirname: dirname(path) };
-  return `const ${META} = ${JSON.stringify(meta)};${text.replace(/^#!.*/, "")}`;
 }
 
 function modelsIn(module: { default?: unknown }): Model[] {

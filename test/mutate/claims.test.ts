@@ -84,6 +84,13 @@ test("an unnoticed mutant comes with the values that differ", { timeout }, () =>
   ]);
 });
 
+test("long values are shown from where they differ", { timeout }, () => {
+  const model = TALLY.replace("self.received++;", 'self.note = "-".repeat(99).concat(value + 1);');
+  expect(mutantsOn(model, ["self.note"]).at(-1)).toMatchObject({
+    difference: expect.stringMatching(/sets note to …-+10 instead of …-+11$/),
+  });
+});
+
 describe("the command of a proven hole", { timeout }, () => {
   /** Counts to 3, or to `end` with size 2. The guards keep the counter from going wrong at 5 and just before the end. */
   const counter = (end: number, witness = "n > 0") => `

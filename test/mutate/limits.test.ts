@@ -85,6 +85,8 @@ describe("progress", () => {
     const status = { keep: (line: string) => void lines.push(line), show: () => undefined };
     const progress = new Progress(status, { total: 100, secondsOfCheck, width: 80, elapsed: () => 1 });
     progress.show("lock.ts");
+    progress.addSurvivor(survivor);
+    progress.show("lock.ts");
     progress.add(survivor);
     progress.show("lock.ts");
     return lines;
@@ -93,7 +95,7 @@ describe("progress", () => {
   test("a long run begins with an estimate, and prints each finding at once", () => {
     expect(linesOf(6)).toEqual([
       "checking 100 source mutants, about 4 min left",
-      "unnoticed  lock.ts:7#1  a < b → true",
+      "survives  lock.ts:7#1  a < b → true",
     ]);
   });
 

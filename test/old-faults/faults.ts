@@ -355,4 +355,11 @@ export const oldFaults: readonly OldFault[] = [
     wrong: "",
     test: "test/simulate/in-place.test.ts",
   },
+  {
+    what: "a restart that ran no code was not recorded, so the loss of a durable field was called unexercised",
+    file: "src/mutate/recording.ts",
+    right: "if (!this.isInbox.includes(true)) return false;",
+    wrong: "",
+    test: "test/mutate/claims.test.ts",
+  },
 ];

@@ -68,7 +68,9 @@ export function printSeededEnding(terminal: Terminal, options: Options, run: Mut
   const matrix = matrixOf(run);
   const isApart = matrix.rows.length > 0 && !(quiet && matrix.rows.every(isAsItShould));
   const extent = `interrupted after ${matrix.rows.length} of ${indicesOfShard(run.seeded.length, shard).length}`;
-  const ending = signal.aborted ? extent : matrixEnding(matrix, layoutOf(terminal, options));
+  // What a property catches is not known until every seeded bug has a verdict.
+  const known = run.unfinished === undefined ? matrix : { ...matrix, catches: [] };
+  const ending = signal.aborted ? extent : matrixEnding(known, layoutOf(terminal, options));
   if (isText) stdout.write(`${isApart ? "\n" : ""}${ending}\n`);
   if (run.unfinished !== undefined) {
     const warning = printable(`warning: no verdict for ${run.unfinished.join(", ")}`, 800);

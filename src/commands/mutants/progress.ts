@@ -2,7 +2,7 @@
 import { basename } from "node:path";
 import { count, plural, seconds } from "../../base/numbers.ts";
 import { printable } from "../../base/printable.ts";
-import { isOpen, type MutantResult } from "../../mutate/result.ts";
+import { isOpen, type MutantResult, type Mutation } from "../../mutate/result.ts";
 import { changeOf, nameOf } from "../../report/mutation/findings.ts";
 import { fitted } from "../../report/parts/layout.ts";
 import type { StatusLine } from "../status-line.ts";
@@ -28,7 +28,9 @@ export class Progress {
   private readonly startedAt: number;
   private done = 0;
   private isAnnounced = false;
-  private readonly unprinted: MutantResult[] = [];
+  /** A line for each finding, and how many of them have been printed. */
+  private readonly lines = new Set<string>();
+  private printed = 0;
 
   constructor(status: Pick<StatusLine, "show" | "keep">, setting: Setting) {
     this.status = status;
@@ -38,7 +40,17 @@ export class Progress {
 
   add(result: MutantResult): void {
     this.done++;
-    if (isOpen(result)) this.unprinted.push(result);
+    if (!isOpen(result)) return;
+    this.note(result.status === "proven" || result.status === "undecided" ? result.status : "survives", result);
+  }
+
+  /** Notes a mutant that has passed the routine check, and has yet to be tried in larger configurations. */
+  addSurvivor(mutation: Mutation): void {
+    if (mutation.dismissed === undefined) this.note("survives", mutation);
+  }
+
+  private note(label: string, mutation: Mutation): void {
+    this.lines.add(printable(`${label}  ${nameOf(mutation)}  ${changeOf(mutation).join(" → ")}`));
   }
 
   /** Prints what is new. `file` is that of the mutant that is being checked. */
@@ -53,9 +65,10 @@ export class Progress {
       status.keep(`checking ${plural(total, "source mutant")}, ${estimate}`);
       this.isAnnounced = true;
     }
-    if (this.isAnnounced)
-      for (const result of this.unprinted.splice(0))
-        status.keep(fitted(printable(`${result.status}  ${nameOf(result)}  ${changeOf(result).join(" → ")}`), width));
+    if (this.isAnnounced) {
+      for (const line of [...this.lines].slice(this.printed)) status.keep(fitted(line, width));
+      this.printed = this.lines.size;
+    }
     status.show(basename(file), `${count(done)} of ${count(total)} mutants  ${seconds(now)}  ${estimate}`, now);
   }
 }

@@ -102,11 +102,14 @@ async function checkShare(run: Run): Promise<number> {
   const { terminal, options, job, analysis, status, elapsed, outcomes } = run;
   const { plan, secondsOfCheck } = analysis;
   const own = indicesOfShard(plan.mutations.length, options.shard);
-  // These mutants need no search in the checked configurations, so they are the quickest findings.
-  const first = own.filter((index) => analysis.isKnownToSurvive(index));
-  const share = [...new Set([...first, ...own])];
+  // The mutants that rarely make a difference are the likeliest to survive, so they give the earliest findings.
+  const differences = new Map(own.map((index) => [index, analysis.differencesOf(index)]));
+  const share = own.toSorted((a, b) => (differences.get(a) ?? 0) - (differences.get(b) ?? 0));
   const data: SourceInput = { job, share, digest: plan.digest };
-  const make = async (at: number) => (await analysis.examine(share[at] as number)).outcome;
+  const make = async (at: number) => {
+    const index = share[at] as number;
+    return (await analysis.examine(index, () => progress.addSurvivor(plan.mutations[index] as Mutation))).outcome;
+  };
   const pieces = share.length;
   const work = sideBySide(terminal.signal, workersFor(options), { pieces, data, make }, SECONDS_WORTH_THREADS);
   const { width } = layoutOf(terminal, options);

@@ -7,6 +7,7 @@ import {
   isDismissed,
   isOpen,
   type MutantResult,
+  type Mutation,
   type Outcome,
   type Proof,
   proofOf,
@@ -40,7 +41,7 @@ export function countsText(results: readonly MutantResult[]): string {
 /** Mutants with the same status on one line, or on adjacent lines that never run. The first represents them all. */
 export type Finding = readonly [MutantResult, ...MutantResult[]];
 
-export const nameOf = ({ name, file, start }: MutantResult): string => name ?? `${file}:${start.line}`;
+export const nameOf = ({ name, file, start }: Mutation): string => name ?? `${file}:${start.line}`;
 
 /** Returns the configurations in which a mutant is known to be unexercised, naming at most `most` of them. */
 export function unexercisedIn(result: MutantResult, most = 3): string {
@@ -92,7 +93,7 @@ function belongTogether(earlier: MutantResult, later: MutantResult): boolean {
 const oneLine = (code: string): string => code.replaceAll(/\s+/g, " ").replace(/;$/, "");
 
 /** Returns the code before and after a change. */
-export function changeOf({ original, replacement, mutator }: MutantResult): readonly [string, string] {
+export function changeOf({ original, replacement, mutator }: Mutation): readonly [string, string] {
   const removed = mutator === "durable" ? "not durable" : "removed";
   return [oneLine(original), replacement === "" ? `(${removed})` : oneLine(replacement)];
 }
