@@ -68,7 +68,8 @@ type Place = (state: Holder) => readonly [holder: Holder, key: string];
 function placesIn(plan: Plan["of"], { components }: System<unknown>): Place[] {
   if (!("network" in plan))
     return components.map(({ name }) => (state) => [state, name]);
-  const nodeIn = (state: Holder, role: string, at: number) => (state.nodes as Record<string, Holder[]>)[role]![at]!;
+  const nodeIn = (state: Holder, role: string, at: number) =>
+    (state.nodes as Record<string, Holder[]>)[role]?.[at] as Holder;
   return [
     ...Object.entries(plan.nodes).flatMap(([role, nodes]) =>
       nodes.flatMap((_, at) =>
@@ -88,7 +89,8 @@ function placesIn(plan: Plan["of"], { components }: System<unknown>): Place[] {
 function propertyOf(probe: Probe, name: string, all: readonly Place[], isDerived: boolean): Property<Holder> {
   const apply = FUNCTIONS[probe.apply];
   const read = isDerived ? derived(apply) : (holder: Holder, key: string) => apply(holder[key]);
-  const resultsIn = (state: Holder) => probe.places.map((at) => read(...all[at % all.length]!(state)));
+  const resultsIn = (state: Holder) =>
+    probe.places.map((at) => read(...(all[at % all.length] as (typeof all)[0])(state)));
   const decides = (...states: Holder[]) => {
     const seen = textOf(states.map(resultsIn));
     if (fingerprint(seen, probe.seed) % probe.oddsOfThrowing === 0) throw new Error("no such result");

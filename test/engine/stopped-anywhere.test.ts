@@ -23,8 +23,8 @@ const STATES = 10_000;
 const DEPTH = 36;
 const MAX_MEMORY = 2 ** 40;
 
-const valuesIn = (state: Components) => ENDS.map((_, at) => state[`counter ${at}`] as number);
-const sumIn = (state: Components) => valuesIn(state).reduce((sum, value) => sum + value);
+const valueIn = (state: Components, at: number) => state[`counter ${at}`] as number;
+const sumIn = (state: Components) => ENDS.reduce((sum, _, at) => sum + valueIn(state, at), 0);
 
 /** Whether a property has returned a violation in the current check. */
 let hasFound = false;
@@ -35,8 +35,8 @@ function found() {
 }
 
 const sound: Property<Components>[] = [
-  always("in range", (state) => (valuesIn(state)[0]! + valuesIn(state)[1]! > 18 ? found() : undefined)),
-  step("grows", (before, after) => (after["counter 2"]! < before["counter 2"]! ? found() : undefined)),
+  always("in range", (state) => (valueIn(state, 0) + valueIn(state, 1) > 18 ? found() : undefined)),
+  step("grows", (before, after) => (valueIn(after, 2) < valueIn(before, 2) ? found() : undefined)),
   possible("can finish", (state) => state["counter 3"] === 9),
 ];
 const deep = always<Components>("deep", (state) => (sumIn(state) === 27 ? found() : undefined));

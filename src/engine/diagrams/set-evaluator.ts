@@ -67,8 +67,15 @@ export class SetEvaluator<State> {
     const { parts } = evaluator;
     const isOpen = ({ decidedAt, property }: TrackedProperty<State>) =>
       decidedAt < 0 && (subject === "states" || property.kind === "step");
+    if (!evaluator.properties.some(isOpen)) return;
+    for (const [before, after] of this.samplesOf(set.node, subject))
+      for (const tracked of evaluator.properties.filter(isOpen)) {
+        if (!this.warmUp(tracked, before, after)) continue;
+        tracked.decidedAt = 0;
+        const work = onHit(tracked.property, this.hitAt(before, after));
+        if (work !== undefined) yield* work;
+      }
     const open = [...parts.keys()].filter((part) => isOpen(parts[part]!.tracked));
-    this.warmUp(set.node, subject, evaluator.properties.filter(isOpen));
     const everything = () => (subject === "states" ? set.node : sets.image(set.node, pairs.labelling));
     // One projection for all parts is much smaller than the set, so each part's own projection starts from it.
     let joint: Quotient | undefined;
@@ -121,7 +128,7 @@ export class SetEvaluator<State> {
   *satisfying(set: number): Work<number> {
     const { store, levels } = this.sets;
     const { evaluator } = this;
-    this.warmUp(set, "states", evaluator.properties);
+    for (const [state] of this.samplesOf(set, "states")) this.warmUp(evaluator.properties[0]!, state, state);
     for (;;) {
       const quotient = new Quotient(this.sets, evaluator.parts[0]!.reads).dropConstantLevels();
       const locate = (paths: number) => store.pathIn(quotient.restrict(store, set, paths));
@@ -131,22 +138,36 @@ export class SetEvaluator<State> {
     }
   }
 
-  private warmUp(set: number, subject: "states" | "steps", properties: readonly TrackedProperty<State>[]): void {
-    const { sets, evaluator } = this;
-    if (properties.length === 0) return;
-    for (const before of sets.sampleOf(set, this.warmUpStates)) {
+  /** Returns some whole states of a set, each as a stuttering step, or else all steps from those states. */
+  private samplesOf(set: number, subject: "states" | "steps"): (readonly [Int32Array, Int32Array])[] {
+    const { sets } = this;
+    return sets.sampleOf(set, this.warmUpStates).flatMap((before) => {
       const ends = subject === "states" ? [before] : sets.successorsOf(before).map((each) => sets.space.idsOf(each));
-      for (const after of ends)
-        for (const tracked of properties) {
-          sets.checkLimits();
-          try {
-            evaluator.fails(tracked, before, 0, after, 0);
-          } catch (thrown) {
-            // Any other exception is thrown again during the walk, which can tell where.
-            if (thrown instanceof SynodError && thrown.kind === "impure") throw thrown;
-          }
-        }
+      return ends.map((after) => [before, after] as const);
+    });
+  }
+
+  /** Evaluates a property on a sample, to learn what it reads. Returns whether the sample decides it. */
+  private warmUp(tracked: TrackedProperty<State>, before: Int32Array, after: Int32Array): boolean {
+    this.sets.checkLimits();
+    try {
+      return this.evaluator.fails(tracked, before, 0, after, 0);
+    } catch (thrown) {
+      // Any other exception is thrown again during the walk, which can tell where.
+      if (thrown instanceof SynodError && thrown.kind === "impure") throw thrown;
+      return false;
     }
+  }
+
+  private hitAt(before: Int32Array, after: Int32Array): Hit {
+    const { levels, pairs, space, store } = this.sets;
+    const source = levels.pathOf(space.valuesOf(before));
+    const target = levels.pathOf(space.valuesOf(after));
+    const isStep = source.some((label, at) => label !== target[at]);
+    return {
+      locate: () => source.map((label, at) => pairs.of(label, target[at]!)),
+      runEnd: () => ({ states: store.setOf(source), ...(isStep && { successors: store.setOf(target) }) }),
+    };
   }
 }
 
