@@ -4,7 +4,7 @@ import type { Effect, System } from "../define/system.ts";
 import { canonicalText, sameValue, type Value } from "../define/value.ts";
 import { isRecord } from "../define/views.ts";
 import { showValue } from "../trace/describe.ts";
-import type { Difference } from "./recording.ts";
+import type { Call, Difference } from "./recording.ts";
 
 export function differenceText({ call, answer }: Difference, system: System<unknown>): string {
   if (answer === undefined) return "a step throws";
@@ -20,9 +20,12 @@ export function differenceText({ call, answer }: Difference, system: System<unkn
   for (const key of new Set([...before.keys(), ...after.keys()])) {
     const original = before.get(key);
     const changed = after.get(key);
+    const effect = (original ?? changed) as Effect;
+    const subject = subjectOf(effect.event);
+    if (original === undefined) return `${subject} now takes ${stepText(effect, call, system)}`;
+    if (changed === undefined) return `${subject} no longer takes ${stepText(effect, call, system)}`;
     const changes = changesBetween(original, changed, system);
-    const event = (original ?? changed)?.event;
-    if (event !== undefined && changes.length > 0) return `${subjectOf(event)} ${changes.join(", ")}`;
+    if (changes.length > 0) return `${subject} ${changes.join(", ")}`;
   }
   return "a step has a different effect";
 }
@@ -58,9 +61,18 @@ function subjectOf(event: Event): string {
   return `on ${event.kind === "act" ? event.action : event.kind}, ${event.node}`;
 }
 
-function changesBetween(original: Effect | undefined, changed: Effect | undefined, system: System<unknown>): string[] {
-  if (changed === undefined) return ["no longer does anything"];
-  if (original === undefined) return ["now takes a step"];
+/** Describes a step that only one version takes, by comparing it with a step that changes nothing. */
+function stepText(effect: Effect, { group, values }: Call, system: System<unknown>): string {
+  const reads = system.groups[group]?.reads ?? [];
+  // The event already implies what happens to the node's inbox and to the fault budgets.
+  const isShown = (component: number) =>
+    effect.event.kind === "action" || system.components[component]?.definition !== undefined;
+  const writes = effect.writes.map(([at, value]) => [at, isShown(at) ? values[reads.indexOf(at)] : value] as const);
+  const changes = changesBetween({ ...effect, writes, updates: [] }, effect, system).join(", ");
+  return changes === "" ? "a step" : `a step that ${changes.replace(/^also /, "")}`;
+}
+
+function changesBetween(original: Effect, changed: Effect, system: System<unknown>): string[] {
   const state = system.components.flatMap(({ name, definition }, component) => {
     const [one, other] = [original, changed].map(({ writes }) => writes.find(([at]) => at === component)?.[1]);
     if (sameValue(one, other)) return [];

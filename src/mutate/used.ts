@@ -25,19 +25,23 @@ export function usedIn(
     // One statement may define several models.
     if (used.has(syntax) || (isFunction(syntax) && nameOf(syntax) === "build" && !hasRun(syntax))) return;
     used.add(syntax);
-    if (syntax.node.type === "Identifier" && !isPropertyName(syntax)) follow(syntax.node.name, source);
+    if (syntax.node.type === "Identifier" && !isPropertyName(syntax))
+      follow(syntax.node.name, source, memberReadFrom(syntax));
     for (const child of syntax.children) use(child, source);
   }
 
-  function follow(name: string, source: Source | undefined): void {
+  /** `member` is the export that is wanted if `name` turns out to be a namespace. */
+  function follow(name: string, source: Source | undefined, member = ALL): void {
     if (source === undefined) return;
     const names = memoised(followed, source, () => new Set());
-    if (names.has(name)) return;
-    names.add(name);
+    if (names.has(`${name}.${member}`)) return;
+    names.add(`${name}.${member}`);
     for (const statement of source.root.children) {
       const { node } = statement;
       const from = "source" in node && node.source ? resolve(source, nameIn(node.source) ?? "") : source;
-      for (const origin of originsIn(node, name)) follow(origin, from);
+      for (const origin of originsIn(node, name))
+        if (origin === ALL && name !== ALL) follow(member, from);
+        else follow(origin, from, member);
       if (declares(statement, name)) use(statement, source);
     }
   }
@@ -53,6 +57,12 @@ function isPropertyName({ node, parent }: SyntaxNode): boolean {
   const holder = parent?.node;
   if (holder === undefined || !("computed" in holder) || holder.computed) return false;
   return "key" in holder ? holder.key === node : "property" in holder && holder.property === node;
+}
+
+/** Returns `name` if an identifier is the `object` in `object.name`. Any other use may need all of its members. */
+function memberReadFrom({ node, parent }: SyntaxNode): string {
+  const holder = parent?.node;
+  return (holder?.type === "MemberExpression" && holder.object === node && nameIn(holder)) || ALL;
 }
 
 /** Returns the names that `name` stands for, if a statement imports it or exports it from elsewhere. */

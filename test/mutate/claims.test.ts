@@ -27,6 +27,15 @@ describe("only the chosen model's code is mutated", { timeout }, () => {
     expect(originals({ "models.ts": both }, "models.ts/lamp")).toEqual(["self.isOn = true;"]);
   });
 
+  test("if it imports a file with the nodes of both models as a namespace", () => {
+    const start = both.indexOf("export const lamp");
+    const nodes = both.slice(0, start).replaceAll("\nconst", "\nexport const");
+    const imports =
+      'import { actorSystem, bag, defineModel, sometimes } from "synod"; import * as all from "./nodes.ts";';
+    const models = `${imports}\n${both.slice(start).replaceAll(/\w+Node/g, "all.$&")}`;
+    expect(originals({ "nodes.ts": nodes, "models.ts": models }, "models.ts/lamp")).toEqual(["self.isOn = true;"]);
+  });
+
   test("if an index exports two models whose files use the same names", () => {
     const node = (name: string) => `
 import { defineNode } from "synod";
@@ -82,6 +91,19 @@ test("an unnoticed mutant comes with the values that differ", { timeout }, () =>
     { difference: "on submit, server 0 sets received to 0 instead of 1" },
     { difference: "on submit, server 0 records 10 instead of 10, 0" },
   ]);
+});
+
+test("a step that disappears is described by its effect", { timeout }, () => {
+  const model = `
+import { action, always, defineModel, transitionSystem } from "synod";
+const add = action({ name: "add", reads: ["n"], next: ({ n }) => n <= 1 && { n: n + 1 } });
+export default defineModel({ name: "counter", about: "counts", build: () => ({
+  system: transitionSystem({ initial: { n: 0 }, actions: [add] }),
+  properties: [always("fine", () => undefined)],
+}) });`;
+  expect(mutantsOn(model, ["const add"]).find(({ replacement }) => replacement === "n < 1")).toMatchObject({
+    difference: "add no longer takes a step that sets n to 2 instead of 1",
+  });
 });
 
 test("long values are shown from where they differ", { timeout }, () => {
@@ -167,10 +189,12 @@ describe("--mutant", { timeout }, () => {
   test("shows the run that leads to the step that differs", () => {
     expect(named("durable", 2).stdout).toMatchInlineSnapshot(`
       "  tally.ts:34#2  "received" → (not durable)
-          unnoticed: on restart, server 0 now takes a step
+          unnoticed: on restart, server 0 now takes a step that sets received to 0
+          instead of 1
 
       ? unnoticed  tally.ts:34#2  a step differs after 2 steps
-          next: on restart, server 0 now takes a step
+          next: on restart, server 0 now takes a step that sets received to 0 instead
+          of 1
 
          1  client 0             submit            hasSent: false → true
          2  client 0 → server 0  submit value 10   highest: 0 → 10; received: 0 → 1

@@ -67,7 +67,7 @@ describe("a model with holes", { timeout }, () => {
 
       These changes alter behaviour, but violate no property
         tally.ts:34#2  "received" → (not durable)
-          on restart, server 0 now takes a step
+          on restart, server 0 now takes a step that sets received to 0 instead of 1
           proposed: server: received never decreases
           (reports/proposed/server-received-never-decreases.ts)
         tally.ts:38#1  self.received++ → (removed)
