@@ -9,7 +9,7 @@ import { SynodError } from "../errors.ts";
 import { sha256 } from "../trace/encoding.ts";
 import type { ModelError } from "../trace/exception.ts";
 import { approachTo } from "./approach.ts";
-import { type Baselines, baselinesOf, type Size } from "./baselines.ts";
+import { type Baselines, baselinesOf, type LeftOut, type Size } from "./baselines.ts";
 import { Budget, type CommandLimits } from "./budget.ts";
 import { Facts } from "./facts.ts";
 import { protocolEdits } from "./handlers.ts";
@@ -72,6 +72,7 @@ export class Analysis {
   private readonly original: Original;
   private readonly baselines: readonly Baseline[];
   private readonly sound: readonly Baseline[];
+  private readonly tooLarge: readonly LeftOut[];
   private readonly changes: readonly Change[];
   private readonly seconds: ReturnType<typeof budgetsFor>;
   private readonly larger: LargerConfigurations;
@@ -96,9 +97,11 @@ export class Analysis {
     const isSeeded = ({ model }: Baseline) => Number(model.expect !== undefined);
     this.baselines = checked.toSorted((a, b) => isSeeded(a) - isSeeded(b) || a.result.distinct - b.result.distinct);
     this.sound = checked.filter(({ model }) => model.expect === undefined);
+    this.tooLarge = tooLarge;
     this.changes = changesIn(protocolEdits(program, original, checked), original, job);
     const digest = digestOf(program, job.folder);
-    this.plan = { ...planOf(this.changes, checked, job), digest, ...(tooLarge.length > 0 && { tooLarge }) };
+    const omitted = tooLarge.length > 0 && { tooLarge: tooLarge.map(({ name }) => name) };
+    this.plan = { ...planOf(this.changes, checked, job), digest, ...omitted };
     this.secondsOfCheck = sum(checked.map(({ seconds }) => seconds));
     this.seconds = budgetsFor(this.secondsOfCheck, job);
     const facts = new Facts();
@@ -124,7 +127,7 @@ export class Analysis {
     const wantsLeads = verdict.status === "survived" && verdict.difference === undefined;
     const budget = new Budget(this.seconds.larger, this.limits);
     const { proof, unconfirmed, leads } = await this.larger.revealedAbout(mutant, budget, { wantsLeads });
-    if (proof !== undefined) return failing(withProof(verdict, proof));
+    if (proof !== undefined) return failing(this.withProof(verdict, proof));
     const traceless = (outcome: Outcome): Examined => ({ outcome, trace: async () => undefined });
     if (verdict.status === "undecided") return traceless(verdict);
     if (unconfirmed) return traceless({ status: "undecided", configuration: unconfirmed.configuration, unconfirmed });
@@ -147,9 +150,20 @@ export class Analysis {
     const mutant = this.mutantAt(index);
     for (const other of proofs) {
       const proof = await this.larger.proofLike(other, mutant);
-      if (proof !== undefined) return withProof(outcome, proof);
+      if (proof !== undefined) return this.withProof(outcome, proof);
     }
     return outcome;
+  }
+
+  private withProof(outcome: Outcome | Survival, proof: Proof): Outcome {
+    const { kind, by, configuration, set, random } = proof;
+    const leftOut = this.tooLarge.find(({ name }) => name === configuration && Object.keys(set).length === 0);
+    // `synod check` includes that configuration, so this is no hole, unless a random run has gone beyond its stages.
+    if (leftOut !== undefined && (random === undefined || !leftOut.isStaged))
+      return { status: "caught", failure: { kind, by, configuration } };
+    // A mutant whose routine check did not finish stays undecided, since that check might catch it.
+    const isUnfinished = outcome.status === "undecided" && outcome.unconfirmed === undefined;
+    return isUnfinished ? { ...outcome, proof } : { status: "proven", proof };
   }
 
   private mutantAt(index: number): Mutant {
@@ -170,12 +184,6 @@ export class Analysis {
     const reason = neverRuns ? "this code never runs" : occurs(edit.differsOn) ? NO_EFFECT : missingOutcome(edit);
     return { status: "unexercised", reason, neverRuns, configurations: this.sound.map(({ result }) => result.name) };
   }
-}
-
-/** A mutant whose routine check did not finish stays undecided, since that check might catch it. */
-function withProof(outcome: Outcome | Survival, proof: Proof): Outcome {
-  const isUnfinished = outcome.status === "undecided" && outcome.unconfirmed === undefined;
-  return isUnfinished ? { ...outcome, proof } : { status: "proven", proof };
 }
 
 const NO_EFFECT = "the change makes no difference to any step";

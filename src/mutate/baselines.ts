@@ -17,9 +17,15 @@ export interface Size {
   readonly expansions: number;
 }
 
+/** A configuration of the routine check that is too large to check once for each mutant. */
+export interface LeftOut {
+  readonly name: string;
+  readonly isStaged: boolean;
+}
+
 export interface Baselines {
   readonly checked: readonly Baseline[];
-  readonly tooLarge: readonly string[];
+  readonly tooLarge: readonly LeftOut[];
 }
 
 /** Throws SYN025 unless a sound configuration is small enough, and SYN005 if there is no sound configuration. */
@@ -30,35 +36,35 @@ export async function baselinesOf(
   onProgress: (done: number) => void,
 ): Promise<Baselines> {
   const checked: Baseline[] = [];
-  const tooLarge: string[] = [];
+  const tooLarge: LeftOut[] = [];
   for (const [done, target] of targets.entries()) {
     if (isOver(limits))
       throw new SynodError("undecided", "the command reached the time limit before the unchanged model was checked", {
         hint: "Raise --time.",
       });
     const baseline = await baselineOf(original, target, size, limits, () => onProgress(done));
-    if (baseline === undefined) tooLarge.push(nameOfTarget(target));
-    else checked.push(baseline);
+    if ("result" in baseline) checked.push(baseline);
+    else tooLarge.push(baseline);
   }
   if (checked.some(({ model }) => model.expect === undefined)) return { checked, tooLarge };
   if (tooLarge.length === 0)
     throw new SynodError("noModels", "there is no configuration without a seeded bug in which to check mutants", {
       hint: "Name one; `synod list` lists them all.",
     });
-  const subject = tooLarge.length === 1 ? `${tooLarge[0]} is` : `${plural(tooLarge.length, "configuration")} are`;
+  const subject = tooLarge.length === 1 ? `${tooLarge[0]?.name} is` : `${plural(tooLarge.length, "configuration")} are`;
   throw new SynodError("undecided", `${subject} too large to check once for each mutant`, {
     hint: "Bound the model, name a smaller configuration, or set a higher --max-states.",
   });
 }
 
-/** Returns undefined if the configuration is too large. Throws SYN025 if it fails: every mutant would seem caught. */
+/** Throws SYN025 if the configuration fails, since every mutant would seem caught. */
 async function baselineOf(
   original: Original,
   target: Target,
   size: Size,
   limits: CommandLimits,
   onProgress: () => void,
-): Promise<Baseline | undefined> {
+): Promise<Baseline | LeftOut> {
   const name = nameOfTarget(target);
   const fails = (how: string) =>
     new SynodError("undecided", `${name} ${how} without any change, so it cannot assess mutants`, {
@@ -77,9 +83,9 @@ async function baselineOf(
   const baseline = await original.probed(target, run).catch((thrown: unknown) => {
     throw thrown instanceof SynodError && thrown.kind === "noModels" ? thrown : fails(`throws (${reasonOf(thrown)})`);
   });
-  const { result, recording } = baseline;
+  const { model, result, recording } = baseline;
   if (result.verdict === "violated" && !result.asExpected) throw fails("fails");
-  if (exceeds(size, result, recording)) return undefined;
+  if (exceeds(size, result, recording)) return { name, isStaged: model.stages !== undefined };
   if (result.asExpected) return baseline;
   if (result.inconclusive?.kind !== "limit")
     throw fails(result.verdict === "inconclusive" ? "is inconclusive" : "fails");

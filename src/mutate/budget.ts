@@ -1,6 +1,8 @@
 /** Budgets of CPU time. Wall time would make the results depend on what else the machine is doing. */
 import { existsSync, readFileSync } from "node:fs";
 import { performance } from "node:perf_hooks";
+import { getHeapStatistics } from "node:v8";
+import { limitsFrom } from "../engine/limits.ts";
 
 // Budgets are also checked inside handlers, where an audit moves the clocks (define/purity/audit.ts).
 const { now: timeOfDay } = Date;
@@ -37,25 +39,33 @@ export const isOver = ({ signal, until }: CommandLimits): boolean => signal.abor
 const GRACE_SECONDS = 0.25;
 /** The bytes that work may allocate even if earlier work has left the process above its memory limit. */
 const LITTLE = 2 ** 25;
+/**
+ * The bytes by which the heap may grow between two checks. V8 aborts the process if an array reaches about four times
+ * that size, however much memory is free.
+ */
+const MOST_HEAP_GROWTH = 2 ** 28;
+
+const heapUsed = (): number => getHeapStatistics().used_heap_size;
 
 export class Budget {
   /** Options for `check` and `simulate` that stop them once the budget is spent or the command reaches a limit. */
-  readonly limits: { readonly signal: AbortSignal; readonly onProgress: () => void; readonly maxMemory?: number };
+  readonly limits: { readonly signal: AbortSignal; readonly onProgress: () => void; readonly maxMemory: number };
   private deadline: number;
   private readonly command: CommandLimits;
   private readonly mostMemory: number;
   private memory = process.memoryUsage.rss();
+  private heap = heapUsed();
 
   constructor(seconds: number, command: CommandLimits) {
-    const { maxMemory } = command;
+    const { maxMemory = limitsFrom().maxMemory } = command;
     this.deadline = cpuSeconds() + seconds;
     this.command = command;
-    this.mostMemory = Math.max(maxMemory ?? Number.POSITIVE_INFINITY, this.memory + LITTLE);
+    this.mostMemory = Math.max(maxMemory, this.memory + LITTLE);
     const stop = new AbortController();
     const onProgress = () => {
       if (this.isSpent()) stop.abort();
     };
-    this.limits = { signal: stop.signal, onProgress, ...(maxMemory !== undefined && { maxMemory }) };
+    this.limits = { signal: stop.signal, onProgress, maxMemory };
   }
 
   isSpent(): boolean {
@@ -70,10 +80,12 @@ export class Budget {
   /** Returns whether the work has gone past its limits, and must be cut off in the middle of a step. */
   isOverdue(): boolean {
     if (isOver(this.command) || cpuSeconds() > this.deadline + GRACE_SECONDS) return true;
-    const before = this.memory;
+    const { memory, heap } = this;
     this.memory = process.memoryUsage.rss();
+    this.heap = heapUsed();
+    if (this.heap - heap > MOST_HEAP_GROWTH) return true;
     // A single step cannot be stopped, so leave room for one that needs twice as much as the last.
-    const growth = this.memory - before;
+    const growth = this.memory - memory;
     return this.memory + (growth > LITTLE ? 2 * growth : 0) > this.mostMemory;
   }
 

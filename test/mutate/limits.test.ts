@@ -4,7 +4,7 @@ import { Progress } from "../../src/commands/mutants/progress.ts";
 import type { MutantResult } from "../../src/mutate/result.ts";
 import { Probes } from "../../src/mutate/source/outcomes.ts";
 import { temporaryFolder } from "../folder.ts";
-import { fixture, projectIn, TALLY } from "./project.ts";
+import { fixture, lineOf, projectIn, TALLY } from "./project.ts";
 
 const parent = temporaryFolder("mutant-limits");
 /** In milliseconds. Each command starts a process. */
@@ -46,13 +46,24 @@ test("a configuration that is too large is left out, and named", { timeout }, ()
   expect(mutate("laps.ts --max-states 5")).toMatchObject({ configurations: ["laps"], tooLarge: ["laps/large"] });
 });
 
-test("mutants that --time leaves unfinished do not pass --fail-on-survivors, even after a merge", { timeout }, () => {
+test("a mutant that a left-out configuration catches is not a hole", { timeout }, () => {
+  const configurations = `configurations: [{ name: "", about: "one" }, { name: "two", about: "two", set: { clients: 2 } }]`;
+  const model = TALLY.replace("parameters:", `${configurations}, parameters:`);
+  const name = `tally.ts:${lineOf(model, "self.highest = ")}#4`;
+  expect(projectIn(parent, { "tally.ts": model }).mutate(`tally.ts --mutant ${name} --max-states 8`)).toMatchObject({
+    tooLarge: ["tally/two"],
+    mutants: [{ status: "caught", failure: { kind: "violated", configuration: "tally/two" } }],
+  });
+});
+
+test("mutants that --time leaves unfinished make the run inconclusive, even after a merge", { timeout }, () => {
   // The only mutant of the line has infinitely many states, so only --time can end its check.
-  const line = TALLY.split("\n").findIndex((each) => each.includes("self.hasSent = true")) + 1;
-  const { synod } = projectIn(parent, { "tally.ts": TALLY });
+  const line = lineOf(TALLY, "self.hasSent = true");
+  const { synod, read } = projectIn(parent, { "tally.ts": TALLY });
   const ran = synod(`mutants tally.ts --mutate tally.ts:${line} --budget 1h --time 5s --shard 1/1`);
-  expect(ran).toMatchObject({ code: 0, stdout: expect.stringContaining("The time limit left 1 mutant unfinished.") });
-  expect(synod("merge reports/mutants-shard-1-of-1.json --fail-on-survivors").code).toBe(3);
+  expect(ran).toMatchObject({ code: 3, stdout: expect.stringContaining("The time limit left 1 mutant unfinished.") });
+  expect(synod("merge reports/mutants-shard-1-of-1.json").code).toBe(3);
+  expect(JSON.parse(read("reports/mutation.json")).files["tally.ts"].mutants).toMatchObject([{ status: "Pending" }]);
 });
 
 describe("a mutant that doubles an array", { timeout }, () => {
@@ -60,17 +71,27 @@ describe("a mutant that doubles an array", { timeout }, () => {
     expect(() => new Probes(0, () => true).ran(0)).toThrow("the budget is spent");
   });
 
-  test("stays within --max-memory, and does not end the command", () => {
+  const inSteps = "const grown = (list) => (list.length > 2 ? list : [...list, ...list]);";
+  const inLoop = `function grown(list) {
+  for (let i = 0; i < 2; i = i + 1) list = [...list, ...list];
+  return list.slice(0, 3);
+}`;
+
+  test.each([
+    ["in every step stays within --max-memory", inSteps, "--mutant double.ts:3#2 --max-memory 400M"],
+    ["in a loop stays within --max-memory", inLoop, "--mutant double.ts:4#3 --max-memory 400M"],
+    ["in a loop does not exhaust the heap", inLoop, "--mutant double.ts:4#3"],
+  ])("%s", (_, grown, options) => {
     const model = `
 import { action, always, defineModel, transitionSystem } from "synod";
-const grown = (list) => (list.length > 2 ? list : [...list, ...list]);
+${grown}
 const grow = action({ name: "grow", reads: ["list"], next: ({ list }) => ({ list: grown(list) }) });
 export default defineModel({ name: "double", about: "doubles", build: () => ({
   system: transitionSystem({ initial: { list: [0] }, actions: [grow] }),
   properties: [always("fine", () => undefined)],
 }) });`;
-    const ran = projectIn(parent, { "double.ts": model }).synod("mutants double.ts --budget 1h --max-memory 400M");
-    expect(ran).toMatchObject({ code: 0, stdout: expect.stringContaining("5 mutants") });
+    const ran = projectIn(parent, { "double.ts": model }).synod(`mutants double.ts --budget 1h ${options}`);
+    expect(ran).toMatchObject({ code: 0, stdout: expect.stringContaining("undecided: the search of double") });
   });
 });
 

@@ -111,7 +111,9 @@ function exitCodeOf(run: MutantsRun): number {
   if (!matrixOf(run).rows.every(isAsItShould)) return EXIT.violated;
   const open = run.failOnSurvivors && run.source ? resultsOf(run.source).filter(isOpen) : [];
   if (open.some((each) => each.status !== "undecided" || proofOf(each) !== undefined)) return EXIT.violated;
-  const isUnfinished = run.unfinished !== undefined || (run.failOnSurvivors && run.source?.unfinished !== undefined);
+  // The verdict on the seeded bugs stands, unless the user asked for more.
+  const needsSource = run.failOnSurvivors || run.seeded.length === 0;
+  const isUnfinished = run.unfinished !== undefined || (needsSource && run.source?.unfinished !== undefined);
   return open.length > 0 || isUnfinished ? EXIT.inconclusive : EXIT.held;
 }
 

@@ -3,6 +3,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
+import { isDeepStrictEqual } from "node:util";
 import { count, seconds } from "../../base/numbers.ts";
 import { PACKAGE } from "../../define/site.ts";
 import { canonicalText } from "../../define/value.ts";
@@ -11,7 +12,7 @@ import { Analysis, type Job, type Place } from "../../mutate/analysis.ts";
 import type { Size } from "../../mutate/baselines.ts";
 import { isOver } from "../../mutate/budget.ts";
 import type { Target } from "../../mutate/original.ts";
-import { lacksProof, type Mutation, type Outcome, proofOf } from "../../mutate/result.ts";
+import { lacksProof, type Mutation, type Outcome, type Plan, proofOf } from "../../mutate/result.ts";
 import { commandOf } from "../../report/mutation/findings.ts";
 import type { SourceRun } from "../../report/mutation/run.ts";
 import { mutantTraceText } from "../../report/mutation/trace.ts";
@@ -32,8 +33,8 @@ import { workersFor } from "./seeded.ts";
 export interface SourceInput {
   readonly job: Job;
   readonly share: readonly number[];
-  /** The hash of the files that the command's thread read, to detect later changes. */
-  readonly digest: string;
+  /** What the command's thread found. `share` refers to its mutants. */
+  readonly expected: Plan;
 }
 
 /** A thread must check the unchanged model before it can help, which does not pay off for less work than this. */
@@ -105,7 +106,7 @@ async function checkShare(run: Run): Promise<number> {
   // The mutants that rarely make a difference are the likeliest to survive, so they give the earliest findings.
   const differences = new Map(own.map((index) => [index, analysis.differencesOf(index)]));
   const share = own.toSorted((a, b) => (differences.get(a) ?? 0) - (differences.get(b) ?? 0));
-  const data: SourceInput = { job, share, digest: plan.digest };
+  const data: SourceInput = { job, share, expected: plan };
   const make = async (at: number) => {
     const index = share[at] as number;
     return (await analysis.examine(index, () => progress.addSurvivor(plan.mutations[index] as Mutation))).outcome;
@@ -163,10 +164,11 @@ async function retrySurvivors(run: Run): Promise<number> {
 }
 
 /** Serves the command's thread from a worker thread. */
-export async function joinAnalysis({ job, share, digest }: SourceInput): Promise<void> {
+export async function joinAnalysis({ job, share, expected }: SourceInput): Promise<void> {
   const stop = new AbortController();
   const analysis = await Analysis.of(job, stop.signal);
-  if (analysis.plan.digest !== digest) throw new Error("the source has changed during the run");
+  // A file may have changed since, or a configuration near the size limit may have been left out by only one thread.
+  if (!isDeepStrictEqual(analysis.plan, expected)) throw new Error("this thread has found different mutants");
   joinPool<Outcome>(async (at, _, signal) => {
     signal.onabort = () => stop.abort();
     return (await analysis.examine(share[at] as number)).outcome;

@@ -81,6 +81,7 @@ export class Probes {
   }
 
   iteration(number: number): void {
+    this.requireBudget();
     if (number <= this.longestLoop) return;
     if (number > this.mostIterations) {
       this.hasEndlessLoop = true;
@@ -89,7 +90,7 @@ export class Probes {
     this.longestLoop = number;
   }
 
-  /** A search checks its limits only after several states, but a mutant may double the cost of every step. */
+  /** A search checks its limits only after several states, but a mutant may double the cost of each iteration. */
   private requireBudget(): void {
     if (this.isOverdue === undefined) return;
     const now = milliseconds();

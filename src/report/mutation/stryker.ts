@@ -1,12 +1,12 @@
 /** The report format of Stryker's mutation-testing-elements (schema version 2), whose viewer shows the source. */
-import { isDismissed, type MutantResult } from "../../mutate/result.ts";
+import { isDismissed, type MutantResult, type Mutation, type Outcome } from "../../mutate/result.ts";
 import { present } from "../parts/layout.ts";
-import { commandOf, explanationOf, resultsOf } from "./findings.ts";
+import { commandOf, explanationOf } from "./findings.ts";
 import type { SourceRun } from "./run.ts";
 
-export function strykerText(run: SourceRun): string {
-  const mutants = resultsOf(run).map((result, id) => ({ file: result.file, mutant: mutantOf(result, id) }));
-  const files = Object.entries(run.plan.sources).map(([file, source]) => {
+export function strykerText({ plan, outcomes }: SourceRun): string {
+  const mutants = plan.mutations.map((each, id) => ({ file: each.file, mutant: mutantOf(each, outcomes[id], id) }));
+  const files = Object.entries(plan.sources).map(([file, source]) => {
     const language = file.endsWith("ts") ? "typescript" : "javascript";
     return [file, { language, source, mutants: mutants.flatMap((each) => (each.file === file ? each.mutant : [])) }];
   });
@@ -20,13 +20,13 @@ export function strykerText(run: SourceRun): string {
   return `${JSON.stringify(report, null, 2)}\n`;
 }
 
-function mutantOf(result: MutantResult, id: number) {
-  const { mutator, replacement, start, end, dismissed } = result;
+function mutantOf(mutation: Mutation, outcome: Outcome | null | undefined, id: number) {
+  const { mutator, replacement, start, end, dismissed } = mutation;
+  const common = { id: String(id), mutatorName: mutator, replacement, location: { start, end } };
+  if (!outcome) return { ...common, status: "Pending", statusReason: "the time limit left it unchecked" };
+  const result = { ...mutation, ...outcome };
   return {
-    id: String(id),
-    mutatorName: mutator,
-    replacement,
-    location: { start, end },
+    ...common,
     status: statusOf(result),
     statusReason: isDismissed(result) ? dismissed : present(explanationOf(result), commandOf(result)).join(": "),
   };
