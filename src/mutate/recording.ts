@@ -196,7 +196,7 @@ export function firstDifference(
   return "none";
 }
 
-/** Returns an effect that writes every component that was read, since writing the old value is the same as not writing. */
+/** Returns an effect that writes every component that was read, since writing the old value changes nothing. */
 function withAllWrites(effect: Effect, reads: readonly number[], values: readonly Value[]): Effect {
   const writes = new Map([...reads.map((component, at) => [component, values[at]] as const), ...effect.writes]);
   return { ...effect, writes: [...writes] };

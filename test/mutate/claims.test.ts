@@ -114,7 +114,7 @@ test("long values are shown from where they differ", { timeout }, () => {
 });
 
 describe("the command of a proven hole", { timeout }, () => {
-  /** Counts to 3, or to `end` with size 2. The guards keep the counter from going wrong at 5 and just before the end. */
+  /** Counts to 3, or to `end` with size 2. The guards keep it from going wrong at 5 and just before the end. */
   const counter = (end: number, witness = "n > 0") => `
 import { action, always, defineModel, integer, sometimes, transitionSystem, violation } from "synod";
 function checked(n) {
