@@ -18,7 +18,7 @@ import { resultOf } from "./conclusion.ts";
 import { type CheckContext, SLICE } from "./context.ts";
 import { thrownIn } from "./counterexample.ts";
 import { coverageOf } from "./diagram-findings.ts";
-import { DiagramRun, Rival } from "./diagrams.ts";
+import { DiagramRun, Rival, searchWithDiagrams } from "./diagrams.ts";
 import { type Findings, findingsOf, withEarlier } from "./findings.ts";
 import { afterFirstStates, FIRST_STATES } from "./first-states.ts";
 import { LongSearch } from "./growth.ts";
@@ -149,7 +149,7 @@ async function searchAlone<State>(
     each === "messages" ? reduce === true : reduce && !goal.isPart,
   );
   const suitsDiagrams = part.system.components.length > 0;
-  if (suitsDiagrams && options.engine === "diagrams") return searchWithDiagrams(part, goal, context);
+  if (suitsDiagrams && options.engine === "diagrams") return searchAfterFirstStates(part, goal, context);
   const search = (reduction?: Reduction<State>) => {
     const explicit = new Search(part.system, part.properties, { ...goal, limits: context.limits(), reduction });
     const hasRival = suitsDiagrams && !reduce && leavesChoice(options);
@@ -159,14 +159,15 @@ async function searchAlone<State>(
   return reducible.length === 0 ? (await search())! : foundInRounds(part, reducible, search);
 }
 
-async function searchWithDiagrams<State>(part: Part<State>, goal: Goal, context: CheckContext): Promise<Findings> {
+async function searchAfterFirstStates<State>(part: Part<State>, goal: Goal, context: CheckContext): Promise<Findings> {
   const limits = context.limits();
   const few = { ...limits, maxStates: Math.min(limits.maxStates, FIRST_STATES) };
-  const explicit = new Search(part.system.fresh(), part.properties, { ...goal, limits: few });
+  const properties = part.properties.filter((each) => !isLiveness(each));
+  const explicit = new Search(part.system.fresh(), properties, { ...goal, limits: few, isPreliminary: true });
   // An unreduced, single-threaded search always returns findings.
   const first = (await finished(await foundBy(explicit, context, undefined)))!;
   context.setAside?.(first);
-  return afterFirstStates(first, part, (rest) => new DiagramRun(rest, goal, context).finish());
+  return afterFirstStates(first, part, (rest) => searchWithDiagrams(rest, goal, context));
 }
 
 /** Returns whether diagrams and guided runs may join the explicit search. A limit on states or depth rules them out. */

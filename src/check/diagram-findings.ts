@@ -5,7 +5,7 @@ import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { Coverage } from "../engine/limits.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { eventsAlong, reproduced } from "./counterexample.ts";
-import { blamingImpurity, type Findings, uselessBounds, warningsOn } from "./findings.ts";
+import { blamingImpurity, type Findings, uselessBounds, warningsOn, withoutTrace } from "./findings.ts";
 import { exploredBy, growthIn } from "./growth.ts";
 import type { PropertyResult, WitnessResult } from "./result.ts";
 import { slownessOf } from "./slowness.ts";
@@ -49,7 +49,7 @@ export function diagramFindings<State>(
     covered: space.covered.steps,
     vacuous: search.progress.vacuous,
     warnings: [
-      ...unexplained.map(([{ name }]) => `${name} fails in some state, but the search stopped before it had a trace`),
+      ...unexplained.map(([{ name }]) => withoutTrace(name)),
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete && !isPart ? uselessBounds(space, all.filter(isEnding), open) : []),
       ...(isFine ? mistakesInViews(evaluator, sampleOf) : []),

@@ -17,6 +17,7 @@ import { type CheckContext, SLICE } from "./context.ts";
 import { eventsAlong } from "./counterexample.ts";
 import { diagramFindings } from "./diagram-findings.ts";
 import type { Findings } from "./findings.ts";
+import { ignoringExceptionsIn } from "./first-states.ts";
 
 type Goal = Omit<DiagramOptions, "limits">;
 
@@ -89,6 +90,16 @@ export class DiagramRun<State> {
   }
 }
 
+/** No stack holds this many levels, and merely preparing them takes quadratic time. */
+const FAR_TOO_MANY_LEVELS = 10_000;
+
+/** Runs a search with decision diagrams alone. */
+export function searchWithDiagrams<State>(part: Part<State>, goal: Goal, context: CheckContext): Promise<Findings> {
+  const { length } = part.system.components;
+  if (length > FAR_TOO_MANY_LEVELS) throw tooManyLevels(length);
+  return new DiagramRun(part, goal, context).finish();
+}
+
 function tooManyLevels(levels: number): SynodError {
   const problem = `the decision diagrams need ${levels.toLocaleString("en")} levels, more than the stack can hold`;
   return new SynodError("tooLarge", problem, { hint: "Use the explicit engine, or combine variables." });
@@ -143,8 +154,7 @@ export class Rival<State> {
   async takeTurn(): Promise<DiagramRun<State> | undefined> {
     if (this.start === "due") {
       this.start = "done";
-      // A system records the bounds that were reached, and how far the diagrams got must not show in the other result.
-      this.run = new DiagramRun({ ...this.part, system: this.part.system.fresh() }, this.goal, this.context);
+      this.run = this.newRun();
     }
     const { run } = this;
     if (run === undefined) return undefined;
@@ -176,6 +186,15 @@ export class Rival<State> {
     run.inheritedLimit = stoppedBy;
     const knowsMore = run.hasAnswer || run.search.knowsViolation || run.search.checked > explicit.visited.size;
     return (knowsMore || (isOvertaken && !run.isOvertaken)) && stoppedBy !== undefined ? run : undefined;
+  }
+
+  private newRun(): DiagramRun<State> {
+    const { part, explicit } = this;
+    const decided = explicit.evaluator.properties.filter(({ decidedAt }) => decidedAt >= 0);
+    const names = decided.map(({ property }) => property.name);
+    // A system records the bounds that were reached, and how far the diagrams got must not show in the other result.
+    const own = { system: part.system.fresh(), properties: ignoringExceptionsIn(names, part.properties) };
+    return new DiagramRun(own, this.goal, this.context);
   }
 
   private looksTooLarge(): boolean {

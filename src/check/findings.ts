@@ -72,13 +72,18 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
 export function withEarlier(findings: Findings, earlier: Findings): Findings {
   if (findings.stoppedBy === undefined) return findings;
   const violated = earlier.properties.filter(({ status }) => status === "violated");
-  return {
-    ...findings,
-    properties: findings.properties.map((each) =>
-      each.status === "violated" ? each : (violated.find(({ name }) => name === each.name) ?? each),
-    ),
-    warnings: [...new Set([...findings.warnings, ...earlier.warnings])],
-  };
+  const properties = findings.properties.map((each) => {
+    const isFinal = each.status === "violated" && each.isShortest !== false;
+    return isFinal ? each : (violated.find(({ name }) => name === each.name) ?? each);
+  });
+  const obsolete = violated.map(({ name }) => withoutTrace(name));
+  const warnings = [...new Set([...findings.warnings, ...earlier.warnings])];
+  return { ...findings, properties, warnings: warnings.filter((warning) => !obsolete.includes(warning)) };
+}
+
+/** The warning for a violation that a limit has left without a counterexample. */
+export function withoutTrace(property: string): string {
+  return `${property} fails in some state, but the search stopped before it had a trace`;
 }
 
 type Outcome = Pick<PropertyResult, "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty">;

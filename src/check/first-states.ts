@@ -1,10 +1,11 @@
 /**
- * Where model code throws, the order of a search decides the outcome: a search ends at its first violation, and does not
- * evaluate a witness that it has reached. Diagrams have no such order, so they follow an explicit search of the first
- * states, whose outcome counts.
+ * Where model code throws, the order of a search decides the outcome: a search ends at its first violation, and does
+ * not evaluate a property that it has decided. Diagrams have no such order, so they follow an explicit search of the
+ * first states, whose outcome counts.
  */
 import type { Property } from "../define/property.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
+import { SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
 import type { Findings } from "./findings.ts";
 
@@ -17,25 +18,41 @@ export async function afterFirstStates<State>(
   { system, properties }: Part<State>,
   search: (part: Part<State>) => Promise<Findings>,
 ): Promise<Findings> {
-  const reached = first.witnesses.filter((each) => each.reached).map(({ name }) => name);
-  const tolerant = properties.map((each) => (reached.includes(each.name) ? falseIfThrowing(each) : each));
+  const violated = first.properties.filter(({ status }) => status === "violated");
+  const decided = [...violated, ...first.witnesses.filter(({ reached }) => reached)].map(({ name }) => name);
   try {
-    return await search({ system, properties: tolerant });
+    return await search({ system, properties: ignoringExceptionsIn(decided, properties) });
   } catch (thrown) {
+    const isTooLarge = thrown instanceof SynodError && thrown.kind === "tooLarge";
+    const isMoot = thrown instanceof ThrownAfter || (isTooLarge && violated.length > 0);
     // The explicit search had its answer before it came to this exception.
-    if (thrown instanceof ThrownAfter && first.stoppedBy === undefined) return first;
+    if (isMoot && first.stoppedBy === undefined) return first;
     throw thrown;
   }
 }
 
-function falseIfThrowing<State>(property: Property<State>): Property<State> {
-  if (property.kind !== "sometimes") return property;
-  const check = (state: State) => {
+/** Makes the properties that an explicit search has decided skip the states in which they throw. */
+export function ignoringExceptionsIn<State>(
+  decided: readonly string[],
+  properties: readonly Property<State>[],
+): Property<State>[] {
+  return properties.map((property) => (decided.includes(property.name) ? ignoringExceptions(property) : property));
+}
+
+function ignoringExceptions<State>(property: Property<State>): Property<State> {
+  if (property.kind === "sometimes") return { ...property, check: orElse(false, property.check) };
+  if (property.kind !== "always" && property.kind !== "step") return property;
+  const { check, each } = property;
+  const members = each && { count: orElse(0, each.count), check: orElse(undefined, each.check) };
+  return { ...property, check: orElse(undefined, check), each: members } as Property<State>;
+}
+
+function orElse<Result>(fallback: Result, evaluate: (...args: never) => Result) {
+  return (...args: unknown[]): Result => {
     try {
-      return property.check(state);
+      return evaluate(...(args as never));
     } catch {
-      return false;
+      return fallback;
     }
   };
-  return { ...property, check };
 }

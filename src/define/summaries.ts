@@ -3,7 +3,7 @@
  * able to tell the restored result from the original, so one that cannot be restored faithfully gets no summary.
  */
 import { freeze } from "./purity/freeze.ts";
-import { largestCollectionIn, ordersFor, reordered } from "./purity/orders.ts";
+import { largestCollectionIn, type Order, ordersFor, reordered } from "./purity/orders.ts";
 import { pathFrom, sameValue, shapeOf, type Value } from "./value.ts";
 
 /**
@@ -26,18 +26,19 @@ export class Summaries {
   /** Returns the summary of the result for a source, if it has one. The engine also asks for sources that throw. */
   of(source: Value): Summary | undefined {
     try {
-      const result = this.compute(source);
-      // Whatever a second call returns again is not new.
-      const summary = this.summaryOf(result, this.compute(source), source, new Set());
-      return this.dependsOnOrder(source, result) ? undefined : summary;
+      const summary = this.summaryFor(source);
+      const size = largestCollectionIn(source);
+      // The audit cannot reorder the entries of a summary, so they must not depend on the order of the source.
+      const isAlikeIn = (order: Order) => sameValue(summary, this.summaryFor(reordered(source, order)));
+      return size <= 1 || ordersFor(size).every(isAlikeIn) ? summary : undefined;
     } catch {
       return undefined;
     }
   }
 
-  private dependsOnOrder(source: Value, result: Value): boolean {
-    const size = largestCollectionIn(source);
-    return size > 1 && ordersFor(size).some((order) => !areEqual(result, this.compute(reordered(source, order))));
+  private summaryFor(source: Value): Summary {
+    // Whatever a second call returns again is not new.
+    return this.summaryOf(this.compute(source), this.compute(source), source, new Set());
   }
 
   /** Throws if the value has no summary. `seen` has the new objects so far, since a copy could not share them. */
@@ -75,7 +76,6 @@ export class Summaries {
 }
 
 const isComposite = (value: Value): value is object => typeof value === "object" && value !== null;
-const areEqual = (some: Value, other: Value) => some === other || sameValue(some, other);
 
 /** Returns the members of an array or Set, or the keys and values of an object or Map in turn. */
 function partsOf(value: object): Value[] {

@@ -181,6 +181,7 @@ export class Search<State> {
 
   /** Runs the final audit. If a limit cuts the audit short, the search counts as stopped by that limit. */
   audit(): void {
+    if (this.options.isPreliminary) return;
     const exceeded = this.guard.forAudit();
     let limit: LimitKind | undefined;
     this.space.audit.end(() => {
@@ -255,8 +256,8 @@ export class Search<State> {
       count = this.successors(this.cursor);
     } catch (thrown) {
       this.batch.size = size;
-      // A violation in a state found earlier takes precedence.
-      if (this.takeAll() || !this.isViolated) throw thrown;
+      // A violation in a state found earlier takes precedence, and so does a limit that may have hidden one.
+      if (this.takeAll()) throw thrown;
       return;
     }
     if (count === TOO_NARROW) {
@@ -420,6 +421,8 @@ export interface SearchOptions<State = unknown> {
   readonly until?: readonly string[] | undefined;
   /** Whether this is one stage of a staged search. */
   readonly isPart?: boolean;
+  /** Whether another search follows, whose final audit is the one that counts. */
+  readonly isPreliminary?: boolean;
   readonly batch?: number;
   /** Also builds the successors that sleep sets would skip as already visited. */
   readonly buildAll?: boolean;

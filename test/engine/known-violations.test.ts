@@ -13,7 +13,7 @@ import {
   transitionSystem,
   violation,
 } from "synod";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { resultOf } from "../../src/check/conclusion.ts";
 import { diagramFindings } from "../../src/check/diagram-findings.ts";
 import { DiagramRun, Rival } from "../../src/check/diagrams.ts";
@@ -152,18 +152,23 @@ describe("beside an explicit search with more states", () => {
   async function afterTurns(sharedMemory: number, stoppedBy: "time" | undefined) {
     const model = modelOf(digits(), neverFull);
     const explicit = {
+      evaluator: { properties: [] },
       visited: { size: 2 ** 25 },
       widths: { last: 1, previous: 1 },
       seconds: Number.POSITIVE_INFINITY,
       stoppedBy,
     } as unknown as Search<Components>;
     let limits = limitsFrom({ maxMemory: sharedMemory });
-    const rival = new Rival(explicit, model, {}, { seconds: () => 0, limits: () => limits, onTurn: async () => false });
+    const setAside = vi.fn();
+    const context = { seconds: () => 0, limits: () => limits, onTurn: async () => false, setAside };
+    const rival = new Rival(explicit, model, {}, context);
     limits = limitsFrom(HALF);
     expect(rival.mustStart()).toBe(true);
     expect(await rival.takeTurn()).toBeUndefined();
     const left = rival.leave(false);
-    return left instanceof DiagramRun ? left.finish() : left;
+    if (left instanceof DiagramRun) return left.finish();
+    // Findings that were set aside count only at a limit.
+    return stoppedBy && setAside.mock.lastCall?.[0];
   }
 
   describe.each([

@@ -29,6 +29,10 @@ function modelOf<State>(system: System<State>, ...properties: Property<State>[])
   return { name: "model", parameters: {}, system, properties };
 }
 
+function boom(): never {
+  throw new Error("boom");
+}
+
 const halfOf = derived((count: unknown) => Math.ceil(Number(count) / 2));
 /** The second step changes the counter, but not its half. */
 const halfGrows = step<Components>("half grows", (before, after) =>
@@ -85,6 +89,26 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
       return state["counter 0"] === holdsAt && state["counter 1"] === 3;
     });
 
+  test("a derived Set does not hide that a property depends on order", async () => {
+    const copyOf = derived((votes: ReadonlySet<string>) => new Set(votes));
+    const first = always<Votes>("a is first", (state) =>
+      [...copyOf(state, "votes")][0] === "b" ? violation("b is first") : undefined,
+    );
+    await expect(check(modelOf(voting(), first), { engine })).rejects.toMatchObject({ code: "SYN013" });
+  });
+
+  test("a property that is violated may throw afterwards, while the search goes on", async () => {
+    const early = always<Components>("early", (state) => {
+      if (state["counter 0"] === 1) return violation("the first counter has moved");
+      return state["counter 1"] === 1 && state["counter 0"] === 0 ? boom() : undefined;
+    });
+    const late = always<Components>("late", (state) =>
+      state["counter 0"] === 80 && state["counter 1"] === 80 ? violation("both are full") : undefined,
+    );
+    const { properties } = await check(modelOf(counters([80, 80]), early, late), { engine, until: ["late"] });
+    expect(properties.map(({ status }) => status)).toEqual(["violated", "violated"]);
+  });
+
   test("a witness that would throw after it is reached does not", async () => {
     const result = await check(modelOf(counters([9, 3]), witness(8, 2)), { engine });
     expect(result).toMatchObject({ verdict: "held", distinct: 40, witnesses: [{ reached: true }] });
@@ -135,15 +159,56 @@ test("a value that doubles in every step is refused with a trace of bounded size
   expect(run.steps.at(-2).changes).toHaveLength(1);
 });
 
+test("a limit does not turn a violation into an exception that comes after it", async () => {
+  const system = transitionSystem<{ x: number; y: number }>({
+    initial: { x: 0, y: 0 },
+    actions: [
+      { name: "x", reads: ["x"], next: ({ x }) => ({ x: x + 1 }) },
+      { name: "y", reads: ["y"], next: ({ y }) => (y === 1 ? boom() : { y: y + 1 }) },
+    ],
+  });
+  const small = always<{ x: number }>("small", ({ x }) => (x === 2 ? violation("x is 2") : undefined));
+  expect((await check(modelOf(system, small), { engine: "explicit" })).verdict).toBe("violated");
+  expect((await check(modelOf(system, small), { maxStates: 3 })).verdict).toBe("inconclusive");
+});
+
 describe("decision diagrams", () => {
-  test("refuse a model with more levels than the stack can hold", async () => {
-    const names = Array.from({ length: 12_000 }, (_, at) => `c${at}`);
-    const system = transitionSystem<Record<string, number>>({
+  function wide(levels: number) {
+    const names = Array.from({ length: levels }, (_, at) => `c${at}`);
+    const last = `c${levels - 1}`;
+    return transitionSystem<Record<string, number>>({
       initial: Object.fromEntries(names.map((name) => [name, 0])),
-      actions: [{ name: "set", reads: ["c0", "c11999"], next: () => ({ c0: 1, c11999: 1 }) }],
+      actions: [{ name: "set", reads: ["c0", last], next: () => ({ c0: 1, [last]: 1 }) }],
     });
-    const checking = check(modelOf(system), { engine: "diagrams" });
-    await expect(checking).rejects.toMatchObject({ code: "SYN015", message: expect.stringContaining("12,000 levels") });
+  }
+
+  test.each([9_500, 12_000])("refuse a model with %d levels, which the stack cannot hold", async (levels) => {
+    const message = expect.stringContaining(`${levels.toLocaleString("en")} levels`);
+    await expect(check(modelOf(wide(levels)), { engine: "diagrams" })).rejects.toMatchObject({
+      code: "SYN015",
+      message,
+    });
+  });
+
+  test("report a shallow violation in a model with too many levels", async () => {
+    const zero = always<Record<string, number>>("zero", ({ c0 }) => (c0 === 0 ? undefined : violation("it is set")));
+    expect((await check(modelOf(wide(10_001), zero), { engine: "diagrams" })).verdict).toBe("violated");
+  });
+
+  test("keep a violation that the layers have found at the time limit", async () => {
+    const now = performance.now.bind(performance);
+    const deep = always<Components>("deep", (state) => {
+      if (Object.values(state).some((value) => value !== 15)) return undefined;
+      performance.now = () => now() + 1e6;
+      return violation("all are 15");
+    });
+    onTestFinished(() => void Reflect.deleteProperty(performance, "now"));
+    const result = await check(modelOf(counters([20, 20, 20, 20]), deep), {
+      engine: "diagrams",
+      maxDepth: 99,
+      time: 500,
+    });
+    expect(result.properties[0]?.counterexample?.steps).toHaveLength(60);
   });
 
   test("check the time limit before each evaluation of a property", async () => {
@@ -198,6 +263,7 @@ describe("decision diagrams", () => {
       eventually<Components>("counts", (state) => state["counter 0"] === 9),
     );
     const explicit = {
+      evaluator: { properties: [] },
       visited: { size: 2 ** 25 },
       widths: { last: 1, previous: 1 },
       seconds: Number.POSITIVE_INFINITY,

@@ -45,8 +45,8 @@ function errorOf({ kind, message, hint }: Lost): SynodError {
 }
 
 /**
- * Copies a value for `postMessage`, skipping getters. The getters resolve source locations, which is slow. A shared part
- * stays shared, because a state may refer to one object millions of times.
+ * Copies a value for `postMessage`, skipping getters. The getters resolve source locations, which is slow. A shared
+ * part stays shared, because a state may refer to one object millions of times.
  */
 function plain(value: unknown, copies = new Map<unknown, unknown>()): unknown {
   if (Array.isArray(value)) return memoised(copies, value, () => value.map((item) => plain(item, copies)));

@@ -202,6 +202,8 @@ export class DiagramSearch<State> {
   /** Returns whether all reachable states have been examined without finding the violations that stop the search. */
   private *searchBySaturation(): Work<boolean> {
     const { sets, reached, options } = this;
+    // Reordering the levels would leave the result of an earlier search in layers dangling.
+    reached.node = EMPTY;
     try {
       reached.node = yield* explore(sets, options.firstCheckpoint ?? FIRST_CHECKPOINT, (...all) =>
         this.examine(...all),
@@ -239,7 +241,7 @@ export class DiagramSearch<State> {
   /** Evaluates the invariants on some states, and step properties and ends on `sources`. Returns whether to stop. */
   private *examine(states: Handle, sources: Handle): Work<boolean> {
     const count = this.sets.count(states.node);
-    yield* this.properties.findHits(states, "states", this.noting(states));
+    yield* this.findHits(states, "states", states);
     if (!this.isViolated) yield* this.examineSteps(sources, states);
     if (count > this.checked) this.noteChecked(count);
     this.needed = this.checked;
@@ -253,10 +255,18 @@ export class DiagramSearch<State> {
       if (!isEnding(property) || decided.has(property)) continue;
       const ends = yield* progress.violatingEndsIn(sources.node, property);
       if (ends === EMPTY) continue;
-      if (within instanceof Layers) decided.set(property, { run: within.runTo(sets.store.pathIn(ends)) });
+      if (within instanceof Layers) this.noteShortest(property, within, () => sets.store.pathIn(ends));
       else yield* this.noteViolation(property, within, () => ({ states: ends }));
     }
-    if (!this.isViolated) yield* this.properties.findHits(sources, "steps", this.noting(within));
+    if (!this.isViolated) yield* this.findHits(sources, "steps", within);
+  }
+
+  /** Records the properties that a set, or the steps from it, decide. */
+  private *findHits(set: Handle, subject: "states" | "steps", within: Layers | Handle): Work {
+    const hasViolation = this.properties.warmUp(set.node, subject);
+    const work = this.properties.findHits(set, subject, this.noting(within));
+    // A violation in the sample has been found, so a limit must leave time to record it.
+    yield* hasViolation ? this.stopper.withGrace(work) : work;
   }
 
   private noteChecked(states: bigint): void {
@@ -269,10 +279,17 @@ export class DiagramSearch<State> {
     return (property, { locate, runEnd }) => {
       if (property.kind === "sometimes")
         this.decided.set(property, within instanceof Layers ? { depth: within.all.length - 1 } : {});
-      else if (within instanceof Layers) this.decided.set(property, { run: within.runTo(locate()) });
+      else if (within instanceof Layers) this.noteShortest(property, within, locate);
       else return this.noteViolation(property, within, runEnd);
       return undefined;
     };
+  }
+
+  /** Records a violation in the last of some layers, with a shortest run to it. */
+  private noteShortest(property: Property<State>, layers: Layers, locate: () => number[]): void {
+    // This counts if the grace period is too short.
+    this.decided.set(property, this.fallback?.decided.get(property) ?? {});
+    this.decided.set(property, { run: this.stopper.graciously(() => layers.runTo(locate())) });
   }
 
   /** Records a violation with some run to it. This cannot wait, because reordering the levels discards the set. */
@@ -345,7 +362,7 @@ export class DiagramSearch<State> {
     try {
       do {
         last.node = layers.last;
-        yield* holding(this.properties.findHits(last, "states", this.noting(layers)));
+        yield* holding(this.findHits(last, "states", layers));
         if (isEnough()) return false;
         if (layers.all.length > this.options.limits.maxDepth) throw new Stopped("depth");
         next.node = this.nextLayer(layers);

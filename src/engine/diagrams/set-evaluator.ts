@@ -65,16 +65,7 @@ export class SetEvaluator<State> {
     const { sets, evaluator } = this;
     const { store, pairs } = sets;
     const { parts } = evaluator;
-    const isOpen = ({ decidedAt, property }: TrackedProperty<State>) =>
-      decidedAt < 0 && (subject === "states" || property.kind === "step");
-    if (!evaluator.properties.some(isOpen)) return;
-    for (const [before, after] of this.samplesOf(set.node, subject))
-      for (const tracked of evaluator.properties.filter(isOpen)) {
-        if (!this.warmUp(tracked, before, after)) continue;
-        tracked.decidedAt = 0;
-        const work = onHit(tracked.property, this.hitAt(before, after));
-        if (work !== undefined) yield* work;
-      }
+    const isOpen = isOpenIn(subject);
     const open = [...parts.keys()].filter((part) => isOpen(parts[part]!.tracked));
     const everything = () => (subject === "states" ? set.node : sets.image(set.node, pairs.labelling));
     // One projection for all parts is much smaller than the set, so each part's own projection starts from it.
@@ -128,7 +119,7 @@ export class SetEvaluator<State> {
   *satisfying(set: number): Work<number> {
     const { store, levels } = this.sets;
     const { evaluator } = this;
-    for (const [state] of this.samplesOf(set, "states")) this.warmUp(evaluator.properties[0]!, state, state);
+    this.warmUp(set, "states");
     for (;;) {
       const quotient = new Quotient(this.sets, evaluator.parts[0]!.reads).dropConstantLevels();
       const locate = (paths: number) => store.pathIn(quotient.restrict(store, set, paths));
@@ -138,38 +129,32 @@ export class SetEvaluator<State> {
     }
   }
 
-  /** Returns some whole states of a set, each as a stuttering step, or else all steps from those states. */
-  private samplesOf(set: number, subject: "states" | "steps"): (readonly [Int32Array, Int32Array])[] {
-    const { sets } = this;
-    return sets.sampleOf(set, this.warmUpStates).flatMap((before) => {
+  /** Evaluates the undecided properties on a sample, to learn what they read. Returns whether one is violated. */
+  warmUp(set: number, subject: "states" | "steps"): boolean {
+    const { sets, evaluator } = this;
+    const properties = evaluator.properties.filter(isOpenIn(subject));
+    if (properties.length === 0) return false;
+    for (const before of sets.sampleOf(set, this.warmUpStates)) {
       const ends = subject === "states" ? [before] : sets.successorsOf(before).map((each) => sets.space.idsOf(each));
-      return ends.map((after) => [before, after] as const);
-    });
-  }
-
-  /** Evaluates a property on a sample, to learn what it reads. Returns whether the sample decides it. */
-  private warmUp(tracked: TrackedProperty<State>, before: Int32Array, after: Int32Array): boolean {
-    this.sets.checkLimits();
-    try {
-      return this.evaluator.fails(tracked, before, 0, after, 0);
-    } catch (thrown) {
-      // Any other exception is thrown again during the walk, which can tell where.
-      if (thrown instanceof SynodError && thrown.kind === "impure") throw thrown;
-      return false;
+      for (const after of ends)
+        for (const tracked of properties) {
+          sets.checkLimits();
+          try {
+            if (evaluator.fails(tracked, before, 0, after, 0) && tracked.property.kind !== "sometimes") return true;
+          } catch (thrown) {
+            // Any other exception is thrown again during the walk, which can tell where.
+            if (thrown instanceof SynodError && thrown.kind === "impure") throw thrown;
+          }
+        }
     }
-  }
-
-  private hitAt(before: Int32Array, after: Int32Array): Hit {
-    const { levels, pairs, space, store } = this.sets;
-    const source = levels.pathOf(space.valuesOf(before));
-    const target = levels.pathOf(space.valuesOf(after));
-    const isStep = source.some((label, at) => label !== target[at]);
-    return {
-      locate: () => source.map((label, at) => pairs.of(label, target[at]!)),
-      runEnd: () => ({ states: store.setOf(source), ...(isStep && { successors: store.setOf(target) }) }),
-    };
+    return false;
   }
 }
+
+const isOpenIn =
+  (subject: "states" | "steps") =>
+  <State>({ decidedAt, property }: TrackedProperty<State>): boolean =>
+    decidedAt < 0 && (subject === "states" || property.kind === "step");
 
 /** A depth-first walk over one projection for one part. It keeps its own stack, so that it can pause. */
 class Walk<State> {

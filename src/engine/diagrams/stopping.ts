@@ -28,7 +28,8 @@ export function isOverflow(thrown: unknown, levels: number): boolean {
 
 export class Stopper {
   private readonly exceeded: () => LimitKind | undefined;
-  private isGracious = false;
+  /** The number of computations under way that get the grace period. */
+  private graces = 0;
   /** The first limit that was reached, and when. */
   private reached: { readonly limit: LimitKind; readonly at: number } | undefined;
 
@@ -39,7 +40,7 @@ export class Stopper {
   /** The limit at which the search must stop now, if any. */
   get due(): LimitKind | undefined {
     const { reached } = this;
-    return reached === undefined || (this.isGracious && performance.now() < reached.at + GRACE)
+    return reached === undefined || (this.graces > 0 && performance.now() < reached.at + GRACE)
       ? undefined
       : reached.limit;
   }
@@ -59,11 +60,21 @@ export class Stopper {
 
   /** Does some work, which may continue for the grace period after a limit is reached. */
   *withGrace<Result>(work: Work<Result>): Work<Result> {
-    this.isGracious = true;
+    this.graces++;
     try {
       return yield* work;
     } finally {
-      this.isGracious = false;
+      this.graces--;
+    }
+  }
+
+  /** Like `withGrace`, for a computation that does not pause. */
+  graciously<Result>(compute: () => Result): Result {
+    this.graces++;
+    try {
+      return compute();
+    } finally {
+      this.graces--;
     }
   }
 }
