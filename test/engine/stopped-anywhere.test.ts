@@ -21,6 +21,8 @@ const POINTS = process.env.SYNOD_FULL ? 200 : 12;
 const ENDS = [9, 9, 9, 9];
 const STATES = 10_000;
 const DEPTH = 36;
+/** The milliseconds per reading of the clock. */
+const TICK = 0.1;
 const MAX_MEMORY = 2 ** 40;
 
 const valueIn = (state: Components, at: number) => state[`counter ${at}`] as number;
@@ -48,14 +50,14 @@ const CASES: readonly (readonly [string, readonly Property<Components>[], CheckO
   ["a violation that does not end the search", [...sound, shallow], { until: ["in range"] }],
 ];
 
-/** Replaces the clock with one that gains a millisecond whenever it is read, and calls `onTick` with its time. */
+/** Replaces the clock with one that advances whenever it is read, and calls `onTick` with its time. */
 function tickingClock(onTick: (ticks: number) => void = () => {}) {
   let ticks = 0;
   const start = performance.now();
   // A spy would record millions of calls.
   const read = () => {
     onTick(++ticks);
-    return start + ticks;
+    return start + ticks * TICK;
   };
   vi.spyOn(performance, "now");
   performance.now = read;
@@ -68,7 +70,7 @@ const LIMITS: Readonly<Record<string, (share: number, ticks: number) => CheckOpt
   depth: (share) => ({ maxDepth: Math.floor(share * DEPTH) }),
   time(share, ticks) {
     tickingClock();
-    return { time: (share * ticks) / 1000 };
+    return { time: (share * ticks * TICK) / 1000 };
   },
   memory(share, ticks) {
     const now = tickingClock();

@@ -263,10 +263,17 @@ export class DiagramSearch<State> {
 
   /** Records the properties that a set, or the steps from it, decide. */
   private *findHits(set: Handle, subject: "states" | "steps", within: Layers | Handle): Work {
-    const hasViolation = this.properties.warmUp(set.node, subject);
+    const violated = this.properties.warmUp(set.node, subject);
     const work = this.properties.findHits(set, subject, this.noting(within));
-    // A violation in the sample has been found, so a limit must leave time to record it.
-    yield* hasViolation ? this.stopper.withGrace(work) : work;
+    if (violated === undefined) return yield* work;
+    // The violation has been found, so a limit must leave time to find a run to it.
+    this.notePending(violated);
+    yield* this.stopper.withGrace(work);
+  }
+
+  /** Records a violation whose run has yet to be found. This counts if the grace period is too short for that. */
+  private notePending(property: Property<State>): void {
+    this.decided.set(property, this.fallback?.decided.get(property) ?? {});
   }
 
   private noteChecked(states: bigint): void {
@@ -287,8 +294,7 @@ export class DiagramSearch<State> {
 
   /** Records a violation in the last of some layers, with a shortest run to it. */
   private noteShortest(property: Property<State>, layers: Layers, locate: () => number[]): void {
-    // This counts if the grace period is too short.
-    this.decided.set(property, this.fallback?.decided.get(property) ?? {});
+    this.notePending(property);
     this.decided.set(property, { run: this.stopper.graciously(() => layers.runTo(locate())) });
   }
 

@@ -129,25 +129,26 @@ export class SetEvaluator<State> {
     }
   }
 
-  /** Evaluates the undecided properties on a sample, to learn what they read. Returns whether one is violated. */
-  warmUp(set: number, subject: "states" | "steps"): boolean {
+  /** Evaluates the undecided properties on a sample, to learn what they read. Returns one that is violated. */
+  warmUp(set: number, subject: "states" | "steps"): Property<State> | undefined {
     const { sets, evaluator } = this;
     const properties = evaluator.properties.filter(isOpenIn(subject));
-    if (properties.length === 0) return false;
+    if (properties.length === 0) return undefined;
     for (const before of sets.sampleOf(set, this.warmUpStates)) {
       const ends = subject === "states" ? [before] : sets.successorsOf(before).map((each) => sets.space.idsOf(each));
       for (const after of ends)
         for (const tracked of properties) {
           sets.checkLimits();
           try {
-            if (evaluator.fails(tracked, before, 0, after, 0) && tracked.property.kind !== "sometimes") return true;
+            const isDecided = evaluator.fails(tracked, before, 0, after, 0);
+            if (isDecided && tracked.property.kind !== "sometimes") return tracked.property;
           } catch (thrown) {
             // Any other exception is thrown again during the walk, which can tell where.
             if (thrown instanceof SynodError && thrown.kind === "impure") throw thrown;
           }
         }
     }
-    return false;
+    return undefined;
   }
 }
 
