@@ -163,7 +163,7 @@ function isTrue(name: string, evaluate: () => unknown): boolean {
 const BLAME = {
   thrown: "propertyThrew",
   frozen: "the state",
-  hint: "The state is shared between properties, so modify a copy: [...list].sort(), not list.sort().",
+  hint: "The state and derived values are shared between properties, so modify a copy: [...list].sort(), not list.sort().",
 } as const;
 
 let evaluations = 0;

@@ -101,7 +101,10 @@ export class Analysis {
     this.changes = changesIn(protocolEdits(program, original, checked), original, job);
     const digest = digestOf(program, job.folder);
     const omitted = tooLarge.length > 0 && { tooLarge: tooLarge.map(({ name }) => name) };
-    this.plan = { ...planOf(this.changes, checked, job), digest, ...omitted };
+    const partial = checked
+      .filter(({ model }) => model.stages !== undefined || model.startsFrom !== undefined)
+      .map(({ model }) => model.name);
+    this.plan = { ...planOf(this.changes, checked, job), digest, ...omitted, ...(partial.length > 0 && { partial }) };
     this.secondsOfCheck = sum(checked.map(({ seconds }) => seconds));
     this.seconds = budgetsFor(this.secondsOfCheck, job);
     const facts = new Facts();

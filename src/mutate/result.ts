@@ -107,6 +107,8 @@ export interface Plan {
   readonly configurations: readonly string[];
   /** The configurations that were left out because they are too large. */
   readonly tooLarge?: readonly string[];
+  /** The checked configurations that begin at a stage's witness or in a prepared state. */
+  readonly partial?: readonly string[];
   /** A hash of all of the model's files, including those without mutants. */
   readonly digest: string;
   /** The text of each file that has mutants. */

@@ -57,7 +57,8 @@ function wordsOf(result: Result, missing: string | undefined): string {
     if (verdict === "inconclusive") return inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
     return missing ?? "violated";
   }
-  const runs = `in ${plural(result.runs, "run")}`;
+  const start = result.startsFrom === undefined ? "" : ` from ${printable(result.startsFrom, 100)}`;
+  const runs = `in ${plural(result.runs, "run")}${start}`;
   if (inconclusive === undefined) return verdict === "violated" ? "violated" : `no failure ${runs}`;
   if (inconclusive.kind === "missed") return `${missing} ${runs}`;
   if (inconclusive.kind === "vacuous") return `vacuous: no failure ${runs}`;

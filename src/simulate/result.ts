@@ -67,6 +67,8 @@ export interface RoundFigures {
 export interface SimulationResult extends CommonResult {
   readonly verdict: SimulationVerdict;
   readonly inconclusive?: SimulationInconclusive;
+  /** The prepared state in which the runs began, if any. */
+  readonly startsFrom?: string;
   readonly seed: number;
   readonly strategy: string;
   readonly shard: Shard;

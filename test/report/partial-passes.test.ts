@@ -51,6 +51,15 @@ test("a configuration that is selected by name is not reported as skipped", asyn
   expect(stdout).not.toContain("skipped");
 });
 
+test("a simulation names its prepared state", async () => {
+  const { stdout } = await run(folder, ["simulate", `${file}/prepared`, "--runs", "20", "--seed", "1"]);
+  expect(stdout).toContain("no failure in 20 runs from the left branch");
+});
+
+test("the title of the page is qualified", () => {
+  expect(report("check.html")).toContain("<title>Synod: held, in part from a later state</title>");
+});
+
 test("JSON keeps its verdicts, and adds the prepared state and the skipped configurations", () => {
   expect(JSON.parse(report("check.json"))).toMatchObject({
     verdict: "held",

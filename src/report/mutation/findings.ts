@@ -13,6 +13,7 @@ import {
   proofOf,
   type Status,
 } from "../../mutate/result.ts";
+import { FROM_A_LATER_STATE } from "../page/survey.ts";
 import { present } from "../parts/layout.ts";
 import type { SourceRun } from "./run.ts";
 
@@ -46,7 +47,10 @@ export const nameOf = ({ name, file, start }: Mutation): string => name ?? `${fi
 /** Returns the configurations in which a mutant is known to be unexercised, naming at most `most` of them. */
 export function unexercisedIn(result: MutantResult, most = 3): string {
   const names = result.status === "unexercised" ? result.configurations : undefined;
-  if (names === undefined) return "the checked configurations";
+  return names === undefined ? "the checked configurations" : listed(names, most);
+}
+
+function listed(names: readonly string[], most: number): string {
   return names.length > most
     ? `${names.slice(0, most).join(", ")} and ${count(names.length - most)} more`
     : names.join(", ");
@@ -56,6 +60,7 @@ export function unexercisedIn(result: MutantResult, most = 3): string {
 export function omissionsOf({ plan, unfinished }: SourceRun): string[] {
   return present(
     plan.tooLarge && `Left out as too large (see --max-states): ${plan.tooLarge.join(", ")}.`,
+    plan.partial && `Checked only ${FROM_A_LATER_STATE}: ${listed(plan.partial, 3)}.`,
     unfinished !== undefined && `The time limit left ${plural(unfinished, "mutant")} unfinished.`,
   );
 }
