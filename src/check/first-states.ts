@@ -23,10 +23,10 @@ export async function afterFirstStates<State>(
   try {
     return await search({ system, properties: ignoringExceptionsIn(decided, properties) });
   } catch (thrown) {
-    const isTooLarge = thrown instanceof SynodError && thrown.kind === "tooLarge";
-    const isMoot = thrown instanceof ThrownAfter || (isTooLarge && violated.length > 0);
-    // The explicit search had its answer before it came to this exception.
-    if (isMoot && first.stoppedBy === undefined) return first;
+    const isOfModel = thrown instanceof ThrownAfter || (thrown instanceof SynodError && thrown.kind === "tooLarge");
+    // The explicit search had its violation before it came to this exception. Its pass would not count, because it has
+    // no final audit and no liveness properties.
+    if (isOfModel && violated.length > 0 && first.stoppedBy === undefined) return first;
     throw thrown;
   }
 }

@@ -211,6 +211,49 @@ describe("decision diagrams", () => {
     expect(result.properties[0]?.counterexample?.steps).toHaveLength(60);
   });
 
+  test("do not take a pass from the explicit search of the first states, which skips liveness", async () => {
+    const evaluated = new Set<unknown>();
+    const once = always<Components>("once", ({ "counter 0": count }) => {
+      if (count === 3 && evaluated.has(count)) boom();
+      evaluated.add(count);
+      return undefined;
+    });
+    const never = eventually<Components>("never", () => false);
+    const checking = check(modelOf(counters([3]), once, never), { engine: "diagrams" });
+    await expect(checking).rejects.toMatchObject({ code: "SYN016" });
+  });
+
+  test("name a violated property if the grace period ends before they have a trace", async () => {
+    let time = performance.now();
+    const deep = always<Components>("deep", (state) => {
+      if (Object.values(state).reduce((sum: number, value) => sum + Number(value), 0) < 60) return undefined;
+      performance.now = () => (time += 1e6);
+      return violation("the sum is 60");
+    });
+    onTestFinished(() => void Reflect.deleteProperty(performance, "now"));
+    const result = await check(modelOf(counters([30, 30, 30, 30]), deep), { engine: "diagrams", time: 500 });
+    expect(result).toMatchObject({
+      inconclusive: { kind: "limit", limit: "time" },
+      warnings: ["deep fails in some state, but the search stopped before it had a trace"],
+    });
+  });
+
+  test("ignore the exceptions of a witness that the explicit search beside them has reached", async () => {
+    const reached = sometimes<Components>("reached", (state) => (state["counter 0"] === 0 ? boom() : true));
+    const explicit = {
+      evaluator: { properties: [{ property: reached, decidedAt: 1 }] },
+      visited: { size: 2 ** 25 },
+      widths: { last: 1, previous: 1 },
+      seconds: Number.POSITIVE_INFINITY,
+      stoppedBy: "time",
+    } as unknown as Search<Components>;
+    const context = { seconds: () => 0, limits: limitsFrom, onTurn: async () => false };
+    const rival = new Rival(explicit, modelOf(counters([9]), reached), {}, context);
+    rival.mustStart();
+    await rival.takeTurn();
+    expect(await rival.leave(false)?.finish()).toMatchObject({ witnesses: [{ reached: true }] });
+  });
+
   test("check the time limit before each evaluation of a property", async () => {
     let now = performance.now();
     const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
