@@ -15,7 +15,7 @@ const layers = {
   shrink: ["define", "trace", "engine", "check", "simulate"],
   hunt: ["define", "threads", "trace", "engine", "check", "simulate", "shrink"],
   measure: ["define", "trace", "engine", "check", "simulate", "shrink", "hunt"],
-  mutate: ["define", "trace", "engine", "check", "simulate", "hunt"],
+  mutate: ["define", "trace", "check", "simulate", "hunt"],
   report: ["define", "trace", "engine", "check", "simulate", "shrink", "measure", "mutate"],
   testing: ["define", "trace", "engine", "check", "simulate", "shrink", "hunt", "report"],
   commands: [

@@ -78,7 +78,7 @@ async function baselineOf(
       onProgress();
       if (isOver(limits) || exceeds(size, coverage, recording)) stop.abort();
     };
-    return check(model, { ...(maxMemory !== undefined && { maxMemory }), signal: stop.signal, onProgress: watch });
+    return check(model, { maxMemory, signal: stop.signal, onProgress: watch });
   };
   const baseline = await original.probed(target, run).catch((thrown: unknown) => {
     throw thrown instanceof SynodError && thrown.kind === "noModels" ? thrown : fails(`throws (${reasonOf(thrown)})`);

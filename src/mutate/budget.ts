@@ -2,7 +2,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
-import { limitsFrom } from "../engine/limits.ts";
 
 // Budgets are also checked inside handlers, where an audit moves the clocks (define/purity/audit.ts).
 const { now: timeOfDay } = Date;
@@ -30,7 +29,7 @@ export interface CommandLimits {
   readonly signal: AbortSignal;
   /** The end of `--time`, in milliseconds since the Unix epoch, so that all threads agree on it. */
   readonly until: number;
-  readonly maxMemory: number | undefined;
+  readonly maxMemory: number;
 }
 
 export const isOver = ({ signal, until }: CommandLimits): boolean => signal.aborted || timeOfDay() >= until;
@@ -57,7 +56,7 @@ export class Budget {
   private heap = heapUsed();
 
   constructor(seconds: number, command: CommandLimits) {
-    const { maxMemory = limitsFrom().maxMemory } = command;
+    const { maxMemory } = command;
     this.deadline = cpuSeconds() + seconds;
     this.command = command;
     this.mostMemory = Math.max(maxMemory, this.memory + LITTLE);

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { count, seconds } from "../../base/numbers.ts";
 import { PACKAGE } from "../../define/site.ts";
 import { canonicalText } from "../../define/value.ts";
+import { limitsFrom } from "../../engine/limits.ts";
 import { SynodError } from "../../errors.ts";
 import { Analysis, type Job, type Place } from "../../mutate/analysis.ts";
 import type { Size } from "../../mutate/baselines.ts";
@@ -200,7 +201,7 @@ async function jobFor(folder: string, options: Options, selected: readonly Entry
   const { mutate, mutant, budget, full: isThorough } = options;
   const places = mutant === undefined ? mutate.map((text) => parsePlace(folder, text)) : [parseName(folder, mutant)];
   const size = sizeFor(options, request);
-  const limits = { until: request.until, maxMemory: options.limits.maxMemory };
+  const limits = { until: request.until, maxMemory: limitsFrom(options.limits).maxMemory };
   return { folder: realpathSync(folder), entries, tsconfig, targets, places, budget, isThorough, size, limits };
 }
 
