@@ -17,6 +17,7 @@ import { describe, expect, test, vi } from "vitest";
 import { resultOf } from "../../src/check/conclusion.ts";
 import { diagramFindings } from "../../src/check/diagram-findings.ts";
 import { DiagramRun, Rival } from "../../src/check/diagrams.ts";
+import { withEarlier } from "../../src/check/findings.ts";
 import { type DiagramOptions, DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import type { Search } from "../../src/engine/search.ts";
@@ -167,8 +168,9 @@ describe("beside an explicit search with more states", () => {
     expect(await rival.takeTurn()).toBeUndefined();
     const left = rival.leave(false);
     if (left instanceof DiagramRun) return left.finish();
-    // Findings that were set aside count only at a limit.
-    return stoppedBy && setAside.mock.lastCall?.[0];
+    const own = { stoppedBy, properties: [{ name: neverFull.name, status: "unknown" }], warnings: [] };
+    const found = setAside.mock.calls.flat().reduce(withEarlier, own);
+    return found === own ? undefined : found;
   }
 
   describe.each([

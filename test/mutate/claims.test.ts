@@ -213,3 +213,10 @@ describe("--mutant", { timeout }, () => {
     });
   });
 });
+
+test("the report names a configuration that begins in a prepared state", { timeout }, () => {
+  const model = TALLY.replace("properties: [", 'startsFrom: "a warm start", properties: [');
+  const { synod } = projectIn(parent, { "tally.ts": model });
+  const { stdout } = synod(`mutants ./tally.ts --mutate tally.ts:${lineOf(model, "self.received++")}`);
+  expect(stdout).toContain("Checked only from a later state: tally.");
+});

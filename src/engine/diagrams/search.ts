@@ -295,7 +295,7 @@ export class DiagramSearch<State> {
   /** Records a violation in the last of some layers, with a shortest run to it. */
   private noteShortest(property: Property<State>, layers: Layers, locate: () => number[]): void {
     this.notePending(property);
-    this.decided.set(property, { run: this.stopper.graciously(() => layers.runTo(locate())) });
+    this.decided.set(property, { run: this.stopper.withGraceSync(() => layers.runTo(locate())) });
   }
 
   /** Records a violation with some run to it. This cannot wait, because reordering the levels discards the set. */

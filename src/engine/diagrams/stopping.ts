@@ -28,7 +28,7 @@ export function isOverflow(thrown: unknown, levels: number): boolean {
 
 export class Stopper {
   private readonly exceeded: () => LimitKind | undefined;
-  /** The number of computations under way that get the grace period. */
+  /** The number of nested computations that may use the grace period. */
   private graces = 0;
   /** The first limit that was reached, and when. */
   private reached: { readonly limit: LimitKind; readonly at: number } | undefined;
@@ -69,7 +69,7 @@ export class Stopper {
   }
 
   /** Like `withGrace`, for a computation that does not pause. */
-  graciously<Result>(compute: () => Result): Result {
+  withGraceSync<Result>(compute: () => Result): Result {
     this.graces++;
     try {
       return compute();
