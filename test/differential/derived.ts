@@ -72,8 +72,9 @@ function placesIn(plan: Plan["of"], { components }: System<unknown>): Place[] {
     (state.nodes as Record<string, Holder[]>)[role]?.[at] as Holder;
   return [
     ...Object.entries(plan.nodes).flatMap(([role, nodes]) =>
-      nodes.flatMap((_, at) =>
-        ["at", "list", "extra"].map(
+      nodes.flatMap(({ isList }, at) =>
+        // On a state that is an array, `at` would be a method.
+        (isList ? ["0", "1", "2"] : ["at", "list", "extra"]).map(
           (field): Place =>
             (state) => [nodeIn(state, role, at), field],
         ),

@@ -2,11 +2,11 @@
 import { type Action, type System, transitionSystem } from "synod";
 import type { Components } from "./random-systems.ts";
 
-export function counters(ends: readonly number[]): System<Components> {
+export function counters(ends: readonly number[], more: readonly Action<Components>[] = []): System<Components> {
   const names = ends.map((_, at) => `counter ${at}`);
   return transitionSystem<Components>({
     initial: Object.fromEntries(names.map((name) => [name, 0])),
-    actions: names.map((name, at) => counter(name, ends[at] as number)),
+    actions: [...names.map((name, at) => counter(name, ends[at] as number)), ...more],
   });
 }
 

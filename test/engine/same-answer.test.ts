@@ -1,5 +1,6 @@
 // An engine, a cache or a derived value may change how long an answer takes, but never the answer.
 import {
+  type Action,
   actorSystem,
   always,
   bag,
@@ -109,6 +110,19 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
     expect(properties.map(({ status }) => status)).toEqual(["violated", "violated"]);
   });
 
+  test("a witness is not evaluated in the states after the one that satisfies it", async () => {
+    type Jobs = { readonly paused: boolean; readonly queue: readonly number[] };
+    const system = transitionSystem<Jobs>({
+      initial: { paused: false, queue: [1, 2] },
+      actions: [
+        { name: "pause", reads: ["paused"], next: ({ paused }) => !paused && { paused: true } },
+        { name: "take", reads: ["queue"], next: ({ queue }) => queue.length > 0 && { queue: queue.slice(1) } },
+      ],
+    });
+    const pausedEarly = sometimes<Jobs>("paused early", ({ paused, queue }) => (queue[0] ?? boom()) === 1 && paused);
+    expect((await check(modelOf(system, pausedEarly), { engine })).verdict).toBe("held");
+  });
+
   test("a witness that would throw after it is reached does not", async () => {
     const result = await check(modelOf(counters([9, 3]), witness(8, 2)), { engine });
     expect(result).toMatchObject({ verdict: "held", distinct: 40, witnesses: [{ reached: true }] });
@@ -196,19 +210,26 @@ describe("decision diagrams", () => {
   });
 
   test("keep a violation that the layers have found at the time limit", async () => {
+    // A step that spans all levels makes tracing the run costly enough for the limits to be checked.
+    const back: Action<Components> = {
+      name: "back",
+      reads: ["counter 0", "counter 5"],
+      next: ({ "counter 0": first, "counter 5": last }) =>
+        first !== 0 && last !== 0 && { "counter 0": Number(first) - 1, "counter 5": Number(last) - 1 },
+    };
     const now = performance.now.bind(performance);
     const deep = always<Components>("deep", (state) => {
-      if (Object.values(state).some((value) => value !== 15)) return undefined;
+      if (Object.keys(state).some((name) => state[name] !== 15)) return undefined;
       performance.now = () => now() + 1e6;
       return violation("all are 15");
     });
     onTestFinished(() => void Reflect.deleteProperty(performance, "now"));
-    const result = await check(modelOf(counters([20, 20, 20, 20]), deep), {
+    const result = await check(modelOf(counters([20, 20, 20, 20, 20, 20], [back]), deep), {
       engine: "diagrams",
       maxDepth: 99,
       time: 500,
     });
-    expect(result.properties[0]?.counterexample?.steps).toHaveLength(60);
+    expect(result.properties[0]?.counterexample?.steps).toHaveLength(90);
   });
 
   test("do not take a pass from the explicit search of the first states, which skips liveness", async () => {
