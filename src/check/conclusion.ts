@@ -27,7 +27,7 @@ export function resultOf<State>(
   const inconclusive = violated ? undefined : whyInconclusive(model, findings, neverEnabled);
   const verdict: Verdict = violated ? "violated" : inconclusive === undefined ? "held" : "inconclusive";
   // A single stage reaches no witness, so nothing else in the result would show that it may restrict the model.
-  const startsFrom = model.stages?.length === 1 ? "the start of its only stage" : model.startsFrom;
+  const startsFrom = model.stages?.length === 1 ? "the start of its only stage" : (model.startsFrom ?? undefined);
   const result = {
     name,
     parameters,
@@ -129,10 +129,15 @@ export function withSaved(result: CheckResult, retried: readonly Retried[]): Che
   return { ...rest, properties, verdict: "violated", asExpected: isMet(properties, result.expected) };
 }
 
+/** Returns whether a search began at a stage's witness or in a prepared state, and so may have skipped states. */
+export function isPartial({ stages, startsFrom }: CheckResult): boolean {
+  return stages.length > 0 || startsFrom !== undefined;
+}
+
 /** Marks saved runs that no longer replay as fixed, provided that the property held in an exhaustive search. */
-export function settledBy({ properties, stages }: CheckResult, retried: readonly Retried[]): readonly Retried[] {
-  // A staged search covers only part of the model.
-  if (stages.length > 0) return retried;
+export function settledBy(result: CheckResult, retried: readonly Retried[]): readonly Retried[] {
+  if (isPartial(result)) return retried;
+  const { properties } = result;
   const held = new Set(properties.filter(({ status }) => status === "held").map(({ name }) => name));
   return retried.map((each) => {
     if (each.outcome !== "lost" || !held.has(each.property)) return each;

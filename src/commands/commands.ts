@@ -130,9 +130,10 @@ are also written to mutation.json in --out, in Stryker's report format.
 --full spends ten times the effort on seeded bugs and in larger configurations.
 Exit codes: 0 success, 1 a seeded bug survives or a control is flagged,
             2 usage or internal error, 3 the unchanged model does not pass,
-            or a limit cuts the run short, 130 interrupted, 143 SIGTERM
+            or a limit leaves a seeded bug undecided (in a run without seeded
+            bugs, a source mutant unchecked), 130 interrupted, 143 SIGTERM
 With --fail-on-survivors: 1 if a source mutant survives, else 3 if one is
-            undecided or unchecked`,
+            undecided or unchecked, or a configuration is too large`,
     load: async () => (await import("./mutants/mutants.ts")).mutantsCommand,
   },
   costs: {

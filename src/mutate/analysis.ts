@@ -2,8 +2,10 @@
  * Mutation testing of a model's source. The unchanged model is checked once. Each mutant is then checked in the
  * configurations that it may affect, and if it survives, in larger ones.
  */
+
 import { relative, sep } from "node:path";
 import { sum } from "../base/numbers.ts";
+import { isPartial } from "../check/conclusion.ts";
 import type { Counterexample } from "../check/result.ts";
 import { SynodError } from "../errors.ts";
 import { sha256 } from "../trace/encoding.ts";
@@ -101,9 +103,7 @@ export class Analysis {
     this.changes = changesIn(protocolEdits(program, original, checked), original, job);
     const digest = digestOf(program, job.folder);
     const omitted = tooLarge.length > 0 && { tooLarge: tooLarge.map(({ name }) => name) };
-    const partial = checked
-      .filter(({ model }) => model.stages !== undefined || model.startsFrom !== undefined)
-      .map(({ model }) => model.name);
+    const partial = checked.filter(({ result }) => isPartial(result)).map(({ result }) => result.name);
     this.plan = { ...planOf(this.changes, checked, job), digest, ...omitted, ...(partial.length > 0 && { partial }) };
     this.secondsOfCheck = sum(checked.map(({ seconds }) => seconds));
     this.seconds = budgetsFor(this.secondsOfCheck, job);
@@ -233,7 +233,7 @@ function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, original: Origin
       });
     const lines = Number.isFinite(unused.to) ? " on those lines" : "";
     throw new SynodError("badParameter", `${relative(folder, unused.path)} has no handler code to mutate${lines}`, {
-      hint: `There is some in ${[...new Set(all.map(({ source }) => fileOf(source, folder)))].join(", ")}.`,
+      hint: `Handler code is in ${[...new Set(all.map(({ source }) => fileOf(source, folder)))].join(", ")}.`,
     });
   }
   return all.filter((change) => places.length === 0 || places.some((place) => isAt(change, place)));

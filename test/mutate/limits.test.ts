@@ -46,6 +46,14 @@ test("a configuration that is too large is left out, and named", { timeout }, ()
   expect(mutate("laps.ts --max-states 5")).toMatchObject({ configurations: ["laps"], tooLarge: ["laps/large"] });
 });
 
+test("--fail-on-survivors does not pass if a configuration was left out", { timeout }, () => {
+  const configurations = `configurations: [{ name: "", about: "one" }, { name: "two", about: "two", set: { clients: 2 } }]`;
+  const model = TALLY.replace("parameters:", `${configurations}, parameters:`);
+  const name = `tally.ts:${lineOf(model, "self.highest = ")}#4`;
+  const { synod } = projectIn(parent, { "tally.ts": model });
+  expect(synod(`mutants tally.ts --mutant ${name} --max-states 8 --fail-on-survivors`).code).toBe(3);
+});
+
 test("a mutant that a left-out configuration catches is not a hole", { timeout }, () => {
   const configurations = `configurations: [{ name: "", about: "one" }, { name: "two", about: "two", set: { clients: 2 } }]`;
   const model = TALLY.replace("parameters:", `${configurations}, parameters:`);

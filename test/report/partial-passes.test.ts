@@ -1,11 +1,12 @@
 // Every report distinguishes a pass that covers all runs from one that begins in a later state.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { defineModel } from "synod";
+import { check, defineModel, simulate } from "synod";
 import "synod/vitest";
 import { beforeAll, expect, test } from "vitest";
 import { leaderElection } from "../../models/leader-election/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
+import { settledBy } from "../../src/check/conclusion.ts";
 import { fork } from "../commands/fixtures/fork.ts";
 import { type Ran, run } from "../commands/run.ts";
 import { temporaryFolder } from "../folder.ts";
@@ -49,6 +50,21 @@ test("a configuration that is selected by name is not reported as skipped", asyn
   const { stdout } = await run(folder, ["check", file, `${file}/large`]);
   expect(stdout).toContain("1 failed: fork/large");
   expect(stdout).not.toContain("skipped");
+});
+
+test.each([
+  ["fixed", "fixed"],
+  ["one-stage", "lost"],
+  ["prepared", "lost"],
+])("after a pass of %s, a saved trace that no longer replays is %s", async (configuration, outcome) => {
+  const lost = { path: "traces/old.json", property: "safe", outcome: "lost", reason: "a step is gone" } as const;
+  expect(settledBy(await check(fork.configured(configuration)), [lost])).toMatchObject([{ outcome }]);
+});
+
+test("null means that there is no prepared state", async () => {
+  const model = { ...fork.configured("fixed"), startsFrom: null as never };
+  expect(await check(model)).not.toHaveProperty("startsFrom");
+  expect(await simulate(model, { runs: 5, seed: 1 })).not.toHaveProperty("startsFrom");
 });
 
 test("a simulation names its prepared state", async () => {

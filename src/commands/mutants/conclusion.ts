@@ -114,7 +114,9 @@ function exitCodeOf(run: MutantsRun): number {
   // The verdict on the seeded bugs stands, unless the user asked for more.
   const needsSource = run.failOnSurvivors || run.seeded.length === 0;
   const isUnfinished = run.unfinished !== undefined || (needsSource && run.source?.unfinished !== undefined);
-  return open.length > 0 || isUnfinished ? EXIT.inconclusive : EXIT.held;
+  // The unchanged model may fail in a configuration that was left out.
+  const hasOmission = run.failOnSurvivors && run.source?.plan.tooLarge !== undefined;
+  return open.length > 0 || isUnfinished || hasOmission ? EXIT.inconclusive : EXIT.held;
 }
 
 function reportSource(terminal: Terminal, options: Options, source: SourceRun, followsTable: boolean): void {
@@ -141,6 +143,7 @@ function sourceData(source: SourceRun): object {
   return {
     configurations: source.plan.configurations,
     tooLarge: source.plan.tooLarge,
+    partial: source.plan.partial,
     unfinished: source.unfinished,
     counts: countsOf(results),
     mutants: results.map((each) => ({ ...each, command: commandOf(each) })),
