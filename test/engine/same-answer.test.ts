@@ -115,8 +115,12 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
     const system = transitionSystem<Jobs>({
       initial: { paused: false, queue: [1, 2] },
       actions: [
-        { name: "pause", reads: ["paused"], next: ({ paused }) => !paused && { paused: true } },
-        { name: "take", reads: ["queue"], next: ({ queue }) => queue.length > 0 && { queue: queue.slice(1) } },
+        { name: "pause", reads: ["paused"], next: ({ paused }) => (paused ? undefined : { paused: true }) },
+        {
+          name: "take",
+          reads: ["queue"],
+          next: ({ queue }) => (queue.length > 0 ? { queue: queue.slice(1) } : undefined),
+        },
       ],
     });
     const pausedEarly = sometimes<Jobs>("paused early", ({ paused, queue }) => (queue[0] ?? boom()) === 1 && paused);
@@ -215,7 +219,7 @@ describe("decision diagrams", () => {
       name: "back",
       reads: ["counter 0", "counter 5"],
       next: ({ "counter 0": first, "counter 5": last }) =>
-        first !== 0 && last !== 0 && { "counter 0": Number(first) - 1, "counter 5": Number(last) - 1 },
+        first === 0 || last === 0 ? undefined : { "counter 0": Number(first) - 1, "counter 5": Number(last) - 1 },
     };
     const now = performance.now.bind(performance);
     const deep = always<Components>("deep", (state) => {
