@@ -13,6 +13,7 @@ const layers = {
   follow: ["define", "trace", "engine"],
   torture: ["threads", "host", "simulate"],
   shrink: ["define", "trace", "engine", "check", "simulate"],
+  refine: ["define", "trace"],
   hunt: ["define", "threads", "trace", "engine", "check", "simulate", "shrink"],
   measure: ["define", "trace", "engine", "check", "simulate", "shrink", "hunt"],
   mutate: ["define", "trace", "check", "simulate", "hunt"],

@@ -21,7 +21,7 @@ const STAGE: Fields = { optional: { reach: "a string", set: "an object" } };
 
 const BUILT: Fields = {
   required: { system: "an object", properties: "a list" },
-  optional: { idle: "a list", landmarks: "a list", startsFrom: "a string", warnings: "a list" },
+  optional: { view: "a function", idle: "a list", landmarks: "a list", startsFrom: "a string", warnings: "a list" },
   // `build` may return another instantiated model, which has `name` and the fields listed after it.
   harmless: [
     "idle",
@@ -31,6 +31,7 @@ const BUILT: Fields = {
     "parameters",
     "changed",
     "expect",
+    "added",
     "stages",
     "sound",
     "definedAt",

@@ -4,7 +4,6 @@
  */
 import { reasonOf, SynodError } from "../errors.ts";
 import { type CostTable, requireCosts } from "./costs.ts";
-import type { Finding } from "./evidence.ts";
 import { validateBuilt, validateModel } from "./model-validation.ts";
 import { nameGivenTwice, requireKnown, suggestion } from "./names.ts";
 import {
@@ -15,7 +14,8 @@ import {
   type Settings,
   type Values,
 } from "./parameters.ts";
-import { checkingAll, type Property } from "./property.ts";
+import { over, type Property } from "./property.ts";
+import { withFinalProperties } from "./property-list.ts";
 import { requireFinished } from "./purity/call.ts";
 import { callersOf, type Sites } from "./site.ts";
 import type { System } from "./system.ts";
@@ -28,9 +28,11 @@ export interface Expectation {
 }
 
 /** The return value of a model's `build` function. */
-export interface Built<State> {
+export interface Built<State, View = unknown> {
   readonly system: System<State>;
   readonly properties: readonly Property<State>[];
+  /** The view on which `withProperties` and `--with` evaluate added properties. By default, they read the state. */
+  view?(state: State): View;
   /**
    * Actions that can never be enabled with these parameters. Every other action must be enabled at least once, or the
    * check is vacuous. If an idle action does become enabled, the report points it out.
@@ -52,6 +54,8 @@ export interface Built<State> {
 export interface Checkable<State = any> extends Built<State>, SetTo {
   readonly name: string;
   readonly expect?: Expectation;
+  /** The names of the properties that `withProperties` has added. */
+  readonly added?: readonly string[];
   /** Restrictions of the model that are searched in order, each starting where the previous one ended. */
   readonly stages?: readonly BuiltStage<State>[];
   /** Returns the same model without its seeded bug. */
@@ -93,7 +97,7 @@ export interface Configuration<P extends Parameters = Parameters> {
 }
 
 /** The argument of `defineModel`: a model's parameters and configurations, and the function that builds it. */
-export interface Definition<P extends Parameters, State> {
+export interface Definition<P extends Parameters, State, View = State> {
   readonly name: string;
   readonly about: string;
   readonly source?: string;
@@ -101,24 +105,49 @@ export interface Definition<P extends Parameters, State> {
   readonly configurations?: readonly Configuration<P>[];
   /** The tables that `synod costs` prints. */
   readonly costs?: readonly CostTable<P>[];
-  build(values: Values<P>): Built<State>;
+  build(values: Values<P>): Built<State, View>;
 }
+
+/** Properties to add to a model, or a function that returns them for given parameter values. */
+export type Addition<P extends Parameters, View> =
+  | Property<View>
+  | readonly Property<View>[]
+  | ((values: Values<P>) => Property<View> | readonly Property<View>[]);
 
 /** A model created by `defineModel`. Call it with parameter values to get a `Checkable`. */
 // biome-ignore lint/suspicious/noExplicitAny: see Checkable
-export interface Model<P extends Parameters = Parameters, State = any>
+export interface Model<P extends Parameters = Parameters, State = any, View = any>
   extends Required<Omit<Definition<P, State>, "name" | "build">> {
   (values?: Partial<Values<P>>): Checkable<State>;
   readonly modelName: string;
   /** Instantiates a named configuration. Overriding any parameter drops its expected violation. */
   configured(configuration: string, overrides?: Settings): Checkable<State>;
+  /**
+   * Returns the same model, with the same configurations, and with more properties. They read the model's view.
+   *
+   * @example
+   * await expect(multiPaxos.withProperties(noNegativeSlot).configured("duel")).toHold();
+   */
+  withProperties(...additions: readonly Addition<P, View>[]): Model<P, State, View>;
 }
 
 /** Defines a model. Names must be kebab-case, because they are used on the command line and in file names. */
-export function defineModel<const P extends Parameters = Record<never, never>, State = unknown>(
-  definition: Omit<Definition<P, State>, "parameters"> & { readonly parameters?: P },
-): Model<P, State> {
-  const warnings = validateModel(definition);
+export function defineModel<const P extends Parameters = Record<never, never>, State = unknown, View = State>(
+  definition: Given<P, State, View>,
+): Model<P, State, View> {
+  return modelFrom(definition, validateModel(definition), callersOf(defineModel), []);
+}
+
+type Given<P extends Parameters, State, View> = Omit<Definition<P, State, View>, "parameters"> & {
+  readonly parameters?: P;
+};
+
+function modelFrom<P extends Parameters, State, View>(
+  definition: Given<P, State, View>,
+  warnings: readonly string[],
+  definedAt: Sites | undefined,
+  additions: readonly Addition<P, View>[],
+): Model<P, State, View> {
   const { name, about, source = "", parameters = {} as P, costs = [] } = definition;
   const { configurations = [{ name: "", about: "the default parameters" }] } = definition;
   requireNames(name, configurations);
@@ -128,10 +157,10 @@ export function defineModel<const P extends Parameters = Record<never, never>, S
     for (const settings of [set, ...stages.map((stage) => stage.set ?? {})])
       resolveParameters(part === "" ? name : `${name}/${part}`, parameters, settings as Settings);
 
-  const definedAt = callersOf(defineModel);
+  const builtWith = (values: Values<P>) => withAdditions(name, builtFrom(definition, values), additions, values);
   const build = (label: string, given: Settings, expect: Expectation | undefined): Checkable<State> => {
     const values = resolveParameters(name, parameters, given);
-    const built = withWarnings(builtFrom(definition, values), warnings);
+    const built = withWarnings(builtWith(values), warnings);
     if (expect !== undefined) requireExpected(label, expect, built.properties);
     const repair = repairOf(parameters, configurations, values);
     let repaired: Checkable<State> | undefined;
@@ -151,14 +180,53 @@ export function defineModel<const P extends Parameters = Record<never, never>, S
     if (configuration.stages === undefined) return built;
     const stages = configuration.stages.map(({ reach, set }, position) => {
       const values = resolveParameters(name, parameters, settings(set));
-      const { system, properties, landmarks = [] } = builtFrom(definition, values);
+      const { system, properties, landmarks = [] } = builtWith(values);
       requireNarrower(`stage ${position + 1} of ${built.name}`, built.system, system);
       const goals = landmarks.filter((landmark) => landmark.name === reach);
       return { system, properties: [...properties, ...goals], ...(reach !== undefined && { reach }) };
     });
     return { ...built, stages };
   };
-  return Object.assign(model, { modelName: name, about, source, parameters, configurations, costs, configured });
+  const withProperties = (...more: readonly Addition<P, View>[]) => {
+    for (const each of more) if (typeof each !== "function") propertiesIn(name, each);
+    return modelFrom(definition, warnings, definedAt, [...additions, ...more]);
+  };
+  const fields = { modelName: name, about, source, parameters, configurations, costs };
+  return Object.assign(model, { ...fields, configured, withProperties });
+}
+
+/** Adds properties to a built model. Throws SYN006 if a name is taken, since results could not tell them apart. */
+function withAdditions<P extends Parameters, State, View>(
+  model: string,
+  built: Built<State, View>,
+  additions: readonly Addition<P, View>[],
+  values: Values<P>,
+): Built<State, View> & Pick<Checkable, "added"> {
+  if (additions.length === 0) return built;
+  const given = additions.flatMap((each) =>
+    propertiesIn<View>(model, typeof each === "function" ? defining(model, () => each(values)) : each),
+  );
+  // Without a view, `View` is `State`.
+  const lifted = built.view === undefined ? (given as unknown as Property<State>[]) : over(built.view, given);
+  const listed: Built<State> = { system: built.system, properties: lifted };
+  const { properties, warnings = [] } = withFinalProperties(listed);
+  const added = properties.map(({ name }) => name);
+  const taken = built.properties.find(({ name }) => added.includes(name));
+  if (taken !== undefined)
+    throw new SynodError("badDefinition", `${model} already has a property called ${taken.name}`, {
+      hint: "Give the added property another name.",
+    });
+  return withWarnings({ ...built, properties: [...built.properties, ...properties], added }, warnings);
+}
+
+/** Throws SYN006 unless `given` is a property or an array of them. */
+function propertiesIn<View>(model: string, given: unknown): Property<View>[] {
+  const all = [given].flat();
+  const at = all.findIndex((each) => !isProperty(each));
+  if (at < 0) return all as Property<View>[];
+  throw new SynodError("badDefinition", `${whatIs(all[at])} cannot be added to ${model} as a property`, {
+    hint: "Pass the result of always, step, sometimes, refines, …",
+  });
 }
 
 /**
@@ -199,21 +267,28 @@ function requireExpected(label: string, { violates }: Expectation, properties: r
 }
 
 /** Calls `build`. Throws SYN006 if it throws or does not return a system and properties. */
-function builtFrom<P extends Parameters, State>(
-  definition: Pick<Definition<P, State>, "name" | "build">,
+function builtFrom<P extends Parameters, State, View>(
+  definition: Pick<Definition<P, State, View>, "name" | "build">,
   values: Values<P>,
-): Built<State> {
+): Built<State, View> {
   const { name } = definition;
-  try {
+  return defining(name, () => {
     const built = requireFinished(`${name}: build`, definition.build(values));
     const fault = faultIn(built);
-    if (fault === undefined) return withOwnNames(withWarnings(built, validateBuilt(name, built)));
+    if (fault === undefined) return withFinalProperties(withWarnings(built, validateBuilt(name, built)));
     throw new SynodError("badDefinition", `${name} cannot be built: ${fault}`, {
       hint: "As in: build: () => ({ system: actorSystem({ … }), properties: [agreement] })",
     });
+  });
+}
+
+/** Runs a part of a model's definition. Throws SYN006 if that throws. */
+function defining<Result>(model: string, run: () => Result): Result {
+  try {
+    return run();
   } catch (thrown) {
     if (thrown instanceof SynodError) throw thrown;
-    throw new SynodError("badDefinition", `${name} cannot be built: ${reasonOf(thrown)}`, { cause: thrown });
+    throw new SynodError("badDefinition", `${model} cannot be built: ${reasonOf(thrown)}`, { cause: thrown });
   }
 }
 
@@ -237,7 +312,7 @@ export const NO_PROPERTIES = "there are no properties to check";
 export function preparedModel<State>(model: Checkable<State>, warnings: readonly string[]): Checkable<State> {
   // A bare system is often checked without properties on purpose, but a model from `defineModel` is not.
   const lacksProperties = model.properties.length === 0 && model.definedAt !== undefined;
-  return withWarnings(withOwnNames(model), lacksProperties ? [...warnings, NO_PROPERTIES] : warnings);
+  return withWarnings(withFinalProperties(model), lacksProperties ? [...warnings, NO_PROPERTIES] : warnings);
 }
 
 function faultIn(built: unknown, isAccepted = isProperty): string | undefined {
@@ -272,65 +347,8 @@ export function isSystem(value: unknown): value is System<unknown> {
 
 const KINDS: readonly unknown[] = ["always", "step", "sometimes", "possible", "eventually", "ending"];
 
-function isProperty(value: unknown): boolean {
+export function isProperty(value: unknown): boolean {
   return isObject(value) && typeof value.name === "string" && KINDS.includes(value.kind);
-}
-
-/**
- * Makes property names unique, because results and traces identify properties by name. Invariants that share a name are
- * merged into their conjunction. Other properties are numbered instead, since two witnesses, for example, may be
- * reached in different states. Numbering causes a warning unless all of the properties are witnesses.
- */
-function withOwnNames<State, Model extends Pick<Built<State>, "properties" | "warnings">>(
-  model: Model & Pick<Built<State>, "properties" | "warnings">,
-): Model {
-  const named = new Map<string, Set<Property<State>>>();
-  for (const property of model.properties)
-    named.set(property.name, (named.get(property.name) ?? new Set()).add(property));
-  if (named.size === model.properties.length) return model;
-  const all = [...named.values()].map((alike) =>
-    joined([...alike]).map((each, at) => (at === 0 ? each : { ...each, name: `${each.name} (${at + 1})` })),
-  );
-  const shared = all.filter(([first, second]) => second !== undefined && first?.kind !== "sometimes");
-  const warnings = shared.map(
-    (alike) => `properties with the same name are reported as ${alike.map(({ name }) => name).join(", ")}`,
-  );
-  return { ...model, properties: all.flat(), warnings: [...(model.warnings ?? []), ...warnings] };
-}
-
-/** Merges the state invariants into one property and the step properties into another. Witnesses are listed last. */
-function joined<State>(alike: readonly Property<State>[]): readonly Property<State>[] {
-  return [
-    ...inTurn(alike.filter((each) => each.kind === "always")),
-    ...inTurn(alike.filter((each) => each.kind === "step")),
-    ...alike.filter(({ kind }) => kind !== "always" && kind !== "step" && kind !== "sometimes"),
-    ...alike.filter(({ kind }) => kind === "sometimes"),
-  ];
-}
-
-/** A state invariant or a step property. */
-interface Invariant<Views extends readonly unknown[]> {
-  check(...views: Views): Finding;
-  readonly each?: { count(view: Views[0]): number; check(member: number, ...views: Views): Finding } | undefined;
-}
-
-/** Returns the conjunction of several invariants. Their members stay separate, since results are cached per member. */
-function inTurn<Views extends readonly [unknown, ...unknown[]], I extends Invariant<Views>>(
-  all: readonly (I & Invariant<Views>)[],
-): readonly I[] {
-  const [first, ...others] = all;
-  if (first === undefined || others.length === 0) return all;
-  const each = {
-    count: (view: Views[0]) => all.length * Math.max(...all.map((one) => one.each?.count(view) ?? 1)),
-    // Interleave the members. If an index depended on the length of another array, the check would read that array too.
-    check(member: number, ...views: Views): Finding {
-      const one = all[member % all.length] as I;
-      const place = Math.floor(member / all.length);
-      if (one.each !== undefined) return one.each.check(place, ...views);
-      return place === 0 ? one.check(...views) : undefined;
-    },
-  };
-  return [{ ...first, check: checkingAll(each), each }];
 }
 
 /**

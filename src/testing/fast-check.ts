@@ -12,6 +12,7 @@ import type { Counterexample } from "../check/result.ts";
 import type { Event } from "../define/event.ts";
 import { emitWarnings, validateFields } from "../define/fields.ts";
 import { type Checkable, isSystem, requireCheckable } from "../define/model.ts";
+import { withFinalProperties } from "../define/property-list.ts";
 import type { System } from "../define/system.ts";
 import { exceptionText } from "../report/parts/failure.ts";
 import { PAGE } from "../report/parts/layout.ts";
@@ -58,10 +59,11 @@ export function schedules<State>(
   model: Checkable<State> | System<State>,
   options: ScheduleOptions = {},
 ): fc.Arbitrary<Run<State>> {
-  const checkable = (
+  const given = (
     isSystem(model) ? { name: "a system", parameters: {}, system: model, properties: [] } : model
   ) as Checkable<State>;
-  requireCheckable("schedules", checkable);
+  requireCheckable("schedules", given);
+  const checkable = withFinalProperties(given);
   const fields = { optional: { strategy: "a string", depth: "a value" } } as const;
   emitWarnings(validateFields("the options argument of schedules", options, fields));
   emitWarnings([...(checkable.warnings ?? []), ...(checkable.system.oversights ?? [])]);

@@ -1,0 +1,85 @@
+/** Brings a model's list of properties into the form in which it is checked. */
+import type { Finding } from "./evidence.ts";
+import { checkingAll, type Property } from "./property.ts";
+import { freeze } from "./purity/freeze.ts";
+import type { System } from "./system.ts";
+import type { Value } from "./value.ts";
+
+interface Listing<State> {
+  readonly system: System<State>;
+  readonly properties: readonly Property<State>[];
+  readonly warnings?: readonly string[];
+}
+
+/** Tells refinements the initial states, and makes the names unique. Doing so again changes nothing. */
+export function withFinalProperties<State, Model extends Listing<State>>(model: Model & Listing<State>): Model {
+  return withOwnNames(withStartsKnown(model));
+}
+
+function withStartsKnown<State, Model extends Listing<State>>(model: Model & Listing<State>): Model & Listing<State> {
+  const { system, properties } = model;
+  if (!properties.some((each) => "startingIn" in each)) return model;
+  const stateOf = (values: readonly Value[]) =>
+    system.state((component, projection) => {
+      const value = freeze(values[component], true);
+      return projection === undefined ? value : projection.of(value);
+    });
+  const initial = system.initial.map(stateOf);
+  const replaced = (each: Property<State>) => (each.kind === "step" && each.startingIn?.(initial)) || [each];
+  return { ...model, properties: properties.flatMap(replaced) };
+}
+
+/**
+ * Makes property names unique, because results and traces identify properties by name. Invariants that share a name are
+ * merged into their conjunction. Other properties are numbered instead, since two witnesses, for example, may be
+ * reached in different states. Numbering causes a warning unless all of the properties are witnesses.
+ */
+function withOwnNames<State, Model extends Listing<State>>(model: Model & Listing<State>): Model {
+  const named = new Map<string, Set<Property<State>>>();
+  for (const property of model.properties)
+    named.set(property.name, (named.get(property.name) ?? new Set()).add(property));
+  if (named.size === model.properties.length) return model;
+  const all = [...named.values()].map((alike) =>
+    joined([...alike]).map((each, at) => (at === 0 ? each : { ...each, name: `${each.name} (${at + 1})` })),
+  );
+  const shared = all.filter(([first, second]) => second !== undefined && first?.kind !== "sometimes");
+  const warnings = shared.map(
+    (alike) => `properties with the same name are reported as ${alike.map(({ name }) => name).join(", ")}`,
+  );
+  return { ...model, properties: all.flat(), warnings: [...(model.warnings ?? []), ...warnings] };
+}
+
+/** Merges the state invariants into one property and the step properties into another. Witnesses are listed last. */
+function joined<State>(alike: readonly Property<State>[]): readonly Property<State>[] {
+  return [
+    ...inTurn(alike.filter((each) => each.kind === "always")),
+    ...inTurn(alike.filter((each) => each.kind === "step")),
+    ...alike.filter(({ kind }) => kind !== "always" && kind !== "step" && kind !== "sometimes"),
+    ...alike.filter(({ kind }) => kind === "sometimes"),
+  ];
+}
+
+/** A state invariant or a step property. */
+interface Invariant<Views extends readonly unknown[]> {
+  check(...views: Views): Finding;
+  readonly each?: { count(view: Views[0]): number; check(member: number, ...views: Views): Finding } | undefined;
+}
+
+/** Returns the conjunction of several invariants. Their members stay separate, since results are cached per member. */
+function inTurn<Views extends readonly [unknown, ...unknown[]], I extends Invariant<Views>>(
+  all: readonly (I & Invariant<Views>)[],
+): readonly I[] {
+  const [first, ...others] = all;
+  if (first === undefined || others.length === 0) return all;
+  const each = {
+    count: (view: Views[0]) => all.length * Math.max(...all.map((one) => one.each?.count(view) ?? 1)),
+    // Interleave the members. If an index depended on the length of another array, the check would read that array too.
+    check(member: number, ...views: Views): Finding {
+      const one = all[member % all.length] as I;
+      const place = Math.floor(member / all.length);
+      if (one.each !== undefined) return one.each.check(place, ...views);
+      return place === 0 ? one.check(...views) : undefined;
+    },
+  };
+  return [{ ...first, check: checkingAll(each), each }];
+}
