@@ -33,6 +33,8 @@ import { proposer } from "./proposer.ts";
 import { type Rules, soundRules } from "./rules.ts";
 import { type PaxosState, type PaxosView, viewOf } from "./view.ts";
 
+export type { PaxosView as BasicPaxosView };
+
 type Options = Values<typeof parameters>;
 
 export const basicPaxos = defineModel({
@@ -43,9 +45,11 @@ export const basicPaxos = defineModel({
   configurations,
   costs,
   build(options) {
+    const view = viewOf(options);
     return {
       system: systemOf(options),
-      properties: over<PaxosState, PaxosView>(viewOf(options), [
+      view,
+      properties: over<PaxosState, PaxosView>(view, [
         ...safety,
         // A proposer learns of other proposers' epochs only through nacks.
         ...(options.nacks ? [proposersNeverGoBack] : []),

@@ -15,6 +15,8 @@ import {
 import { type Components, initialState } from "./state.ts";
 import { type LamportView, viewOf } from "./view.ts";
 
+export type { LamportView as LamportPaxosView };
+
 export const lamportPaxos = defineModel({
   name: "lamport-paxos",
   about: "Lamport's TLA+ specification of Paxos: one decision, ballots without leaders",
@@ -35,17 +37,21 @@ export const lamportPaxos = defineModel({
       simulateOnly: true,
     },
   ],
-  build: (size) => ({
-    system: transitionSystem<Components>({ initial: initialState(size), actions: actionsOf(size) }),
-    properties: over<Components, LamportView>(viewOf(size), [
-      agreement,
-      onceChosenAlwaysChosen,
-      votesWereProposed,
-      votesAreBehindPromises,
-      aValueIsChosen,
-      laterBallotProposesEarlierVote,
-    ]),
-  }),
+  build(size) {
+    const view = viewOf(size);
+    return {
+      system: transitionSystem<Components>({ initial: initialState(size), actions: actionsOf(size) }),
+      view,
+      properties: over<Components, LamportView>(view, [
+        agreement,
+        onceChosenAlwaysChosen,
+        votesWereProposed,
+        votesAreBehindPromises,
+        aValueIsChosen,
+        laterBallotProposesEarlierVote,
+      ]),
+    };
+  },
 });
 
 export default lamportPaxos;

@@ -17,6 +17,8 @@ import { recounted } from "./recounted.ts";
 import { server, soundRules } from "./server.ts";
 import { type ElectionState, type ElectionView, progress, shown, viewOf } from "./view.ts";
 
+export type { ElectionView as LeaderElectionView };
+
 const SERVERS = 3;
 
 const parameters = {
@@ -134,9 +136,11 @@ export const leaderElection = defineModel({
       bounds: { epochs },
       show: shown,
     });
+    const view = viewOf({ ...options, enough: enoughEpochs(options) });
     return {
       system: isLoop ? withClock(system, (state) => recounted(state, SERVERS, rules)) : withClock(system),
-      properties: over<ElectionState, ElectionView>(viewOf({ ...options, enough: enoughEpochs(options) }), [
+      view,
+      properties: over<ElectionState, ElectionView>(view, [
         isLoop ? aValueIsChosenAtLast : electionsComeToAnEnd,
         progressIsPossible,
         aValueIsChosen,

@@ -20,6 +20,8 @@ import { shown } from "./seen/shown.ts";
 import { type MultiPaxosState, type MultiPaxosView, viewOf } from "./seen/view.ts";
 import { partitioned } from "./variants/partition.ts";
 
+export type { MultiPaxosView };
+
 export const multiPaxos = defineModel({
   name: "multi-paxos",
   about: "a catalogue of variants of the replicated log",
@@ -28,13 +30,15 @@ export const multiPaxos = defineModel({
   configurations,
   costs,
   build(options) {
+    const view = viewOf(options);
     return {
       system: systemOf(options),
+      view,
       properties: [
-        ...over<MultiPaxosState, MultiPaxosView>(viewOf(options), propertiesIn(options)),
+        ...over<MultiPaxosState, MultiPaxosView>(view, propertiesIn(options)),
         ...over(faultFreeViewOf(options, systemOf), faultFreePropertiesIn(options)),
       ],
-      landmarks: over<MultiPaxosState, MultiPaxosView>(viewOf(options), [...landmarks, ...costWitnesses(options)]),
+      landmarks: over<MultiPaxosState, MultiPaxosView>(view, [...landmarks, ...costWitnesses(options)]),
       idle: idleIn(options),
       startsFrom: options.bootstrap === "born" ? "an established leader" : undefined,
     };

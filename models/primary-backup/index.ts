@@ -52,7 +52,8 @@ export const primaryBackup = defineModel({
         },
         network: bag({ noop: "leave" }),
       }),
-      properties: over<State, View>(viewOf, [
+      view: viewOf,
+      properties: over<State, PrimaryBackupView>(viewOf, [
         agreement,
         decidesOnce,
         aValueIsDecided,
@@ -64,7 +65,7 @@ export const primaryBackup = defineModel({
 
 /** Holds only with one primary, because a second one may overwrite the value. */
 const committedIsStored = (enough: number) =>
-  always<View>(
+  always<PrimaryBackupView>(
     "committed-is-stored",
     ({ learned, stored }) => {
       const lost = learned.find(({ value }) => stored.filter((each) => each === value).length < enough);
@@ -90,4 +91,4 @@ function viewOf({ nodes }: State) {
   };
 }
 
-type View = ReturnType<typeof viewOf>;
+export type PrimaryBackupView = ReturnType<typeof viewOf>;

@@ -263,14 +263,14 @@ export const ccfMatchOnNack = defineModel({
       set: { servers: 5, terms: 8, entries: 6, timeouts: 20, faults: 2 },
     },
   ],
-  build: (options) => ({
-    system: actorSystem({
+  build(options) {
+    const system = actorSystem({
       nodes: { server: Array<ReturnType<typeof server>>(options.servers).fill(server(options)) },
       network: bag({ noop: "leave" }),
       faults: { timeout: options.timeouts, loss: options.faults, duplication: options.faults },
       bounds: { terms: options.terms },
       observers: { committed },
-    }),
-    properties: [agreement, commits],
-  }),
+    });
+    return { system, view: (state: ReturnType<typeof system.state>) => state, properties: [agreement, commits] };
+  },
 });

@@ -182,8 +182,8 @@ export const craqDeletedVersion = defineModel({
     { name: "natural", about: "three replicas, two clients with two operations each" },
     { name: "large", about: "five replicas and three clients", set: { replicas: 5, clients: 3, operations: 3 } },
   ],
-  build: (options) => ({
-    system: actorSystem({
+  build(options) {
+    const system = actorSystem({
       nodes: {
         client: Array<ReturnType<typeof client>>(options.clients).fill(client(options)),
         replica: Array<ReturnType<typeof replica>>(options.replicas).fill(replica(options)),
@@ -191,7 +191,7 @@ export const craqDeletedVersion = defineModel({
       // Chain replication requires reliable, ordered links.
       network: fifo(),
       observers: { history: history(options) },
-    }),
-    properties: [readsAreCurrent, overlaps],
-  }),
+    });
+    return { system, view: (state: ReturnType<typeof system.state>) => state, properties: [readsAreCurrent, overlaps] };
+  },
 });

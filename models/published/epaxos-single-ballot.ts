@@ -257,13 +257,17 @@ export const epaxosSingleBallot = defineModel({
     { name: "natural", about: "three replicas with one command each, five recoveries" },
     { name: "large", about: "five replicas and faults", set: { replicas: 5, timeouts: 12, faults: 2 } },
   ],
-  build: (options) => ({
-    system: actorSystem({
+  build(options) {
+    const system = actorSystem({
       nodes: { replica: Array<ReturnType<typeof replica>>(options.replicas).fill(replica(options)) },
       network: bag({ noop: "leave" }),
       faults: { timeout: options.timeouts, loss: options.faults, duplication: options.faults },
       observers: { committed: committed(options) },
-    }),
-    properties: [agreement, commitsDependency],
-  }),
+    });
+    return {
+      system,
+      view: (state: ReturnType<typeof system.state>) => state,
+      properties: [agreement, commitsDependency],
+    };
+  },
 });

@@ -2,14 +2,41 @@
  * Models of published bugs, which README.md lists. They are not in the list of models that `synod check` runs by
  * default, because their checks are meant to fail and some of them take long.
  */
+import type { Model } from "synod";
+import { ccfMatchOnNack } from "./ccf-match-on-nack.ts";
+import { chordSmallRing } from "./chord-small-ring.ts";
+import { craqDeletedVersion } from "./craq-deleted-version.ts";
+import { epaxosSingleBallot } from "./epaxos-single-ballot.ts";
+import { kafkaEpochTruncation } from "./kafka-epoch-truncation.ts";
+import { lwtSerialRead } from "./lwt-serial-read.ts";
+import { mongodbCommitPoint } from "./mongodb-commit-point.ts";
+import { raftSingleServerChange } from "./raft-single-server-change.ts";
+import { vrDisklessRecovery } from "./vr-diskless-recovery.ts";
+import { zabEpochBeforeHistory } from "./zab-epoch-before-history.ts";
 
-export { ccfMatchOnNack } from "./ccf-match-on-nack.ts";
-export { chordSmallRing } from "./chord-small-ring.ts";
-export { craqDeletedVersion } from "./craq-deleted-version.ts";
-export { epaxosSingleBallot } from "./epaxos-single-ballot.ts";
-export { kafkaEpochTruncation } from "./kafka-epoch-truncation.ts";
-export { lwtSerialRead } from "./lwt-serial-read.ts";
-export { mongodbCommitPoint } from "./mongodb-commit-point.ts";
-export { raftSingleServerChange } from "./raft-single-server-change.ts";
-export { vrDisklessRecovery } from "./vr-diskless-recovery.ts";
-export { zabEpochBeforeHistory } from "./zab-epoch-before-history.ts";
+export {
+  ccfMatchOnNack,
+  chordSmallRing,
+  craqDeletedVersion,
+  epaxosSingleBallot,
+  kafkaEpochTruncation,
+  lwtSerialRead,
+  mongodbCommitPoint,
+  raftSingleServerChange,
+  vrDisklessRecovery,
+  zabEpochBeforeHistory,
+};
+
+/** The view of each of these models is its whole state. */
+type ViewOf<Given> = Given extends Model<infer _Parameters, infer _State, infer View> ? View : never;
+
+export type CcfMatchOnNackView = ViewOf<typeof ccfMatchOnNack>;
+export type ChordSmallRingView = ViewOf<typeof chordSmallRing>;
+export type CraqDeletedVersionView = ViewOf<typeof craqDeletedVersion>;
+export type EpaxosSingleBallotView = ViewOf<typeof epaxosSingleBallot>;
+export type KafkaEpochTruncationView = ViewOf<typeof kafkaEpochTruncation>;
+export type LwtSerialReadView = ViewOf<typeof lwtSerialRead>;
+export type MongodbCommitPointView = ViewOf<typeof mongodbCommitPoint>;
+export type RaftSingleServerChangeView = ViewOf<typeof raftSingleServerChange>;
+export type VrDisklessRecoveryView = ViewOf<typeof vrDisklessRecovery>;
+export type ZabEpochBeforeHistoryView = ViewOf<typeof zabEpochBeforeHistory>;

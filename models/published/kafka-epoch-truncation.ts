@@ -204,15 +204,15 @@ export const kafkaEpochTruncation = defineModel({
     { name: "natural", about: "three brokers, four epochs, two records" },
     { name: "large", about: "five brokers and all faults", set: { brokers: 5, epochs: 8, records: 4, faults: 2 } },
   ],
-  build: (options) => ({
-    system: actorSystem({
+  build(options) {
+    const system = actorSystem({
       nodes: {
         controller: [controller(options)],
         broker: Array<ReturnType<typeof broker>>(options.brokers).fill(broker(options)),
       },
       network: bag({ noop: "leave" }),
       faults: { restart: options.faults, loss: options.faults, duplication: options.faults },
-    }),
-    properties: [agreement, commits],
-  }),
+    });
+    return { system, view: (state: ReturnType<typeof system.state>) => state, properties: [agreement, commits] };
+  },
 });

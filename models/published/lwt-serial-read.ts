@@ -246,8 +246,8 @@ export const lwtSerialRead = defineModel({
       set: { replicas: 5, clients: 3, operations: 3, ballots: 12, timeouts: 4, faults: 3 },
     },
   ],
-  build: (options) => ({
-    system: actorSystem({
+  build(options) {
+    const system = actorSystem({
       nodes: {
         coordinator: Array<ReturnType<typeof coordinator>>(options.clients).fill(coordinator(options)),
         replica: Array<typeof replica>(options.replicas).fill(replica),
@@ -256,7 +256,7 @@ export const lwtSerialRead = defineModel({
       faults: { timeout: options.timeouts, loss: options.faults, duplication: options.faults },
       bounds: { ballots: options.ballots },
       observers: { quiet },
-    }),
-    properties: [readsAgree, seesWrite],
-  }),
+    });
+    return { system, view: (state: ReturnType<typeof system.state>) => state, properties: [readsAgree, seesWrite] };
+  },
 });

@@ -239,13 +239,17 @@ export const mongodbCommitPoint = defineModel({
       set: { members: 7, terms: 6, entries: 5, timeouts: 30, faults: 2 },
     },
   ],
-  build: (options) => ({
-    system: actorSystem({
+  build(options) {
+    const system = actorSystem({
       nodes: { member: Array<ReturnType<typeof member>>(options.members).fill(member(options)) },
       network: bag({ noop: "leave" }),
       faults: { timeout: options.timeouts, restart: options.faults, loss: options.faults, duplication: options.faults },
       bounds: { terms: options.terms },
-    }),
-    properties: [readsAgree, secondaryReads],
-  }),
+    });
+    return {
+      system,
+      view: (state: ReturnType<typeof system.state>) => state,
+      properties: [readsAgree, secondaryReads],
+    };
+  },
 });

@@ -268,14 +268,14 @@ export const vrDisklessRecovery = defineModel({
       set: { replicas: 5, views: 4, operations: 4, crashes: 6, faults: 2 },
     },
   ],
-  build: (options) => ({
-    system: actorSystem({
+  build(options) {
+    const system = actorSystem({
       nodes: { replica: Array<ReturnType<typeof replica>>(options.replicas).fill(replica(options)) },
       network: bag({ noop: "leave" }),
       faults: { restart: options.crashes, loss: options.faults, duplication: options.faults },
       bounds: { views: options.views },
       observers: { committed },
-    }),
-    properties: [agreement, commits],
-  }),
+    });
+    return { system, view: (state: ReturnType<typeof system.state>) => state, properties: [agreement, commits] };
+  },
 });

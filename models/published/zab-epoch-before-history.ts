@@ -242,14 +242,14 @@ export const zabEpochBeforeHistory = defineModel({
       set: { servers: 5, epochs: 8, transactions: 4, crashes: 4, faults: 2 },
     },
   ],
-  build: (options) => ({
-    system: actorSystem({
+  build(options) {
+    const system = actorSystem({
       nodes: { server: Array<ReturnType<typeof server>>(options.servers).fill(server(options)) },
       network: bag({ noop: "leave" }),
       faults: { restart: options.crashes, loss: options.faults, duplication: options.faults },
       bounds: { epochs: options.epochs },
       observers: { committed },
-    }),
-    properties: [agreement, commits],
-  }),
+    });
+    return { system, view: (state: ReturnType<typeof system.state>) => state, properties: [agreement, commits] };
+  },
 });

@@ -6,6 +6,8 @@ import { landmarks, propertiesIn } from "./properties.ts";
 import { server, soundRules } from "./server.ts";
 import { committed, type RaftState, type RaftView, viewOf } from "./view.ts";
 
+export type { RaftView };
+
 /** This is far more than a search can cover, but `synod follow` needs bounds large enough for a real cluster's log. */
 const MOST = 1_000_000;
 
@@ -117,6 +119,7 @@ export const raft = defineModel({
         observers: { committed },
         bounds: { terms, commands, commandsPerTerm },
       }),
+      view: viewOf,
       properties: over<RaftState, RaftView>(viewOf, propertiesIn(bounds)),
       landmarks: over<RaftState, RaftView>(viewOf, landmarks),
       idle: [...(commands === 0 ? ["server: command"] : []), ...(timeouts === 1 ? ["server: heartbeat"] : [])],

@@ -82,6 +82,7 @@ export function viewOf({ nodes, network, observed }: RaftState) {
         ...this.learners.flatMap(({ name, learned }) => learned.map((each) => ({ by: name, ...each }))),
       ];
     },
+    network,
     get sent() {
       return network.ofType("appendEntries").map(({ message }) => message);
     },

@@ -10,6 +10,8 @@ import { rememberingTheLastDelivery } from "./last-delivery.ts";
 import { server } from "./server.ts";
 import { aValueIsChosen, type RegisterState, type RegisterView, UNWRITTEN, viewOf } from "./view.ts";
 
+export type { RegisterView as RegisterPaxosView };
+
 const parameters = {
   servers: integer({ default: 3, min: 2, max: 7, about: "servers" }),
   clients: integer({ default: 2, min: 1, max: 9, about: "clients; each writes once, then reads once" }),
@@ -47,6 +49,7 @@ export const registerPaxos = defineModel({
   ],
   build: (values) => ({
     system: systemOf(values),
+    view: viewOf,
     properties: over<RegisterState, RegisterView>(viewOf, [
       agreement,
       linearizable(register(UNWRITTEN)),

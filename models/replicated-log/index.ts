@@ -14,6 +14,8 @@ import { stabilityIn } from "./stability.ts";
 import { systemOf } from "./system.ts";
 import { type LogState, type LogView, viewOf } from "./view.ts";
 
+export type { LogView as ReplicatedLogView };
+
 export const replicatedLog = defineModel({
   name: "replicated-log",
   about: "Multi-Paxos: prepare once, then one round of voting per log slot",
@@ -24,6 +26,7 @@ export const replicatedLog = defineModel({
     const view = viewOf(options);
     return {
       system: systemOf(options),
+      view,
       properties: [
         ...over<LogState, LogView>(view, propertiesIn(options)),
         ...livenessIn(options),

@@ -6,14 +6,14 @@
  */
 import { type Action, action, type Change } from "synod";
 
-interface ResourceManager {
+export interface ResourceManager {
   /** rmState[i] */
   readonly state: "working" | "prepared" | "committed" | "aborted";
   /** Whether Prepared(i) is in the message set. It stays there after the RM changes state. */
   readonly sentPrepared: boolean;
 }
 
-interface TransactionManager {
+export interface TransactionManager {
   /** tmState. The message set contains Commit exactly when this is "committed", and Abort when it is "aborted". */
   readonly state: "init" | "committed" | "aborted";
   /** tmPrepared */

@@ -56,7 +56,7 @@ export function viewOf(options: Options) {
     const acceptorViews = acceptors.map(acceptorView);
     const leaderViews = leaders.map((leader) => leaderView(leader, options.window));
     const clientViews = clients.map(clientView);
-    const replicaViews = together.map(replicaView);
+    const replicaViews = leaders.map(replicaView);
     let learnerViews: ReturnType<typeof learnerView>[] | undefined;
     const votesCast = historiesOf(
       observed,
@@ -179,7 +179,7 @@ export function viewOf(options: Options) {
         );
         return learnerViews;
       },
-      /** The servers that are both acceptor and learner. */
+      /** The nodes that execute the log, with what they keep on disk. */
       get replicas() {
         return replicaViews;
       },
