@@ -3,26 +3,46 @@ import { types } from "node:util";
 import { memoised } from "../define/memo.ts";
 import { isSystem } from "../define/model.ts";
 import { insteadOf } from "../define/names.ts";
-import { freeze } from "../define/purity/freeze.ts";
+import { asStored } from "../define/stored-form.ts";
 import type { System } from "../define/system.ts";
-import { canonicalText, isKind, isObject, mapParts, pathFrom, shapeOf, type Value, whatIs } from "../define/value.ts";
+import {
+  canonicalText,
+  isKind,
+  isObject,
+  mapParts,
+  type Path,
+  pathFrom,
+  shapeOf,
+  transientText,
+  type Value,
+  whatIs,
+} from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import { type Enabled, enabledIn, type Values } from "../trace/interpret.ts";
 
 /** The number of abstract states whose successors are cached. */
 const MOST_CACHED = 100_000;
 
+/**
+ * A specification is part of a property, so it is audited like one: in the first `AUDITED_FIRST` states, in one of
+ * every `AUDITED_ONE_OF` after that, and for every violation.
+ */
+const AUDITED_FIRST = 256;
+const AUDITED_ONE_OF = 64;
+
 export class Specification {
   readonly system: System<unknown>;
   /** The names of the variables. */
   readonly variables: readonly string[];
   private readonly property: string;
+  private readonly unaudited: System<unknown>;
   private readonly successors = new Map<string, ReadonlySet<string>>();
 
   /** Throws SYN006 unless `given` is a transition system without constraints, or a model that has one. */
   constructor(property: string, given: unknown) {
     this.property = property;
     this.system = systemIn(property, given);
+    this.unaudited = this.system.fresh("trusting");
     this.variables = this.system.components.map(({ name }) => name);
   }
 
@@ -36,7 +56,7 @@ export class Specification {
       throw this.badMapping(`returns the unknown variable ${unknown}${insteadOf(unknown, variables)}`);
     const missing = variables.find((name) => !Object.hasOwn(fields, name));
     if (missing !== undefined) throw this.badMapping(`returns no ${missing}`);
-    return Object.freeze(variables.map((name) => snapshotOf(fields[name], name)));
+    return variables.map((name) => snapshotOf(fields[name], pathFrom(name)));
   }
 
   /** Returns a state as an object, as a mapping would return it. */
@@ -50,15 +70,20 @@ export class Specification {
 
   /** Returns whether the specification stutters or has a step between two states. */
   allows(before: Values, after: Values): boolean {
-    const [from, to] = [canonicalText(before), canonicalText(after)];
+    const [from, to] = [textOf(before), textOf(after)];
     if (from === to) return true;
     if (this.successors.size >= MOST_CACHED) this.successors.clear();
-    const successorsOf = () => new Set(this.stepsFrom(before).map((step) => canonicalText(step.after)));
-    return memoised(this.successors, from, successorsOf).has(to);
+    return memoised(this.successors, from, () => this.successorsOf(before)).has(to);
+  }
+
+  private successorsOf(state: Values): ReadonlySet<string> {
+    const { size } = this.successors;
+    const system = size < AUDITED_FIRST || size % AUDITED_ONE_OF === 0 ? this.system : this.unaudited;
+    return new Set(enabledIn(system, state.map(asStored)).map(({ after }) => textOf(after)));
   }
 
   stepsFrom(state: Values): Enabled[] {
-    return enabledIn(this.system, state);
+    return enabledIn(this.system, state.map(asStored));
   }
 
   private badMapping(problem: string): SynodError {
@@ -66,6 +91,14 @@ export class Specification {
       hint: `Return an object with the variables of the specification: ${this.variables.join(", ")}.`,
     });
   }
+}
+
+/** Identifies a state. Most values of its variables are new objects, whose strings are not worth caching. */
+function textOf(state: Values): string {
+  let text = "";
+  for (const value of state)
+    text += `${typeof value === "object" && value !== null ? transientText(value) : canonicalText(value)};`;
+  return text;
 }
 
 function systemIn(property: string, given: unknown): System<unknown> {
@@ -84,18 +117,21 @@ function systemIn(property: string, given: unknown): System<unknown> {
 const constants = new WeakSet<object>();
 
 /** Copies a value as it is now. A view only points to the current state, even if it is frozen. */
-function snapshotOf(value: Value, variable: string, depth = 0): Value {
+function snapshotOf(value: Value, path: Path): Value {
   if (typeof value === "object" && value !== null && constants.has(value)) return value;
   // This throws for anything but plain data, and for a cycle, which is too deep.
-  if (shapeOf(value, { ...pathFrom(variable), depth }) === "primitive") return value;
+  if (shapeOf(value, path) === "primitive") return value;
   const object = value as object;
   let isConstant = !types.isProxy(object) && Object.isFrozen(object) && !hasGetters(object);
-  const copy = mapParts(object, (part) => {
-    const snapshot = snapshotOf(part, variable, depth + 1);
+  const deeper = { up: path.up, key: path.key, depth: path.depth + 1 };
+  const snapshotOfPart = (part: Value) => {
+    const snapshot = snapshotOf(part, deeper);
     isConstant &&= snapshot === part;
     return snapshot;
-  });
-  if (!isConstant) return freeze(copy);
+  };
+  // `mapParts` also fills holes, which is slower and makes no difference here.
+  const copy = Array.isArray(object) ? object.map(snapshotOfPart) : mapParts(object, snapshotOfPart);
+  if (!isConstant) return copy;
   constants.add(object);
   return object;
 }
