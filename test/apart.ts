@@ -19,6 +19,7 @@ export const starting = [
   "testing/concurrent",
   "host/host",
   "writing-invariants",
+  "refine/guide",
   "defining",
   "commands/against",
   "commands/against-clones",

@@ -14,14 +14,14 @@ import {
   upTo,
   type Value,
   type Vote,
+  valuesUpTo,
 } from "./state.ts";
 
-export function actionsOf({ acceptors, values, ballots }: Size): Action<Components>[] {
-  const quorums = quorumsOf(acceptors);
+export function actionsOf({ acceptors, values, ballots }: Size, quorums = quorumsOf(acceptors)): Action<Components>[] {
   return upTo(ballots).flatMap((b) => [
     phase1a(b),
     ...upTo(acceptors).flatMap((a) => [phase1b(a, b), phase2b(a, b)]),
-    ...upTo(values).map((v) => phase2a(b, `v${v + 1}`, quorums)),
+    ...valuesUpTo(values).map((v) => phase2a(b, v, quorums)),
   ]);
 }
 

@@ -79,3 +79,8 @@ export function become<Name extends keyof Components>(
 export function upTo(count: number): number[] {
   return Array.from({ length: count }, (_, each) => each);
 }
+
+/** The TLA+ constant Value. */
+export function valuesUpTo(count: number): Value[] {
+  return upTo(count).map((at) => `v${at + 1}` as const);
+}

@@ -68,6 +68,11 @@ const sound: readonly Configuration<typeof parameters>[] = [
     ],
   },
   {
+    name: "state-machine",
+    about: "Like pipelining, and the servers must implement one sequential state machine.",
+    set: { requests: 2, outstanding: 2, refinement: true },
+  },
+  {
     name: "re-election",
     about: "A leader of two servers times out and leads again, while votes for its first epoch are in flight.",
     set: { servers: 2, timeouts: 1, impatient: "server 0", ownVotes: "apart" },

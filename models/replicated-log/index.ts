@@ -10,11 +10,13 @@ import { idleIn } from "./idle.ts";
 import { livenessIn } from "./liveness.ts";
 import { parameters } from "./parameters.ts";
 import { landmarksIn, propertiesIn } from "./properties.ts";
+import { refinesStateMachine } from "./refinement.ts";
 import { stabilityIn } from "./stability.ts";
 import { systemOf } from "./system.ts";
 import { type LogState, type LogView, viewOf } from "./view.ts";
 
-export type { LogView as ReplicatedLogView };
+export { type StateMachine, stateMachine } from "./state-machine.ts";
+export { type LogView as ReplicatedLogView, refinesStateMachine };
 
 export const replicatedLog = defineModel({
   name: "replicated-log",
@@ -29,6 +31,7 @@ export const replicatedLog = defineModel({
       view,
       properties: [
         ...over<LogState, LogView>(view, propertiesIn(options)),
+        ...over<LogState, LogView>(view, options.refinement ? [refinesStateMachine(options)] : []),
         ...livenessIn(options),
         ...stabilityIn(options),
       ],

@@ -52,6 +52,10 @@ export const parameters = {
     default: false,
     about: "whether to check a fault-free run from every state, which suits only small state spaces",
   }),
+  refinement: flag({
+    default: false,
+    about: "whether to check that the log implements one sequential state machine",
+  }),
   bug: choice({ default: "none", of: ["none", ...(Object.keys(bugs) as BugName[])], about: "a seeded bug" }),
 } as const;
 

@@ -15,25 +15,33 @@ type Fields = Readonly<Record<string, unknown>>;
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 const sections = read("docs/reference/views.md").split("\n## ");
 
+const sectionOf = (name: string) => sections.find((each) => each.startsWith(`\`${name}\``)) ?? "";
+
 function documented({ modelName }: Model) {
-  const section = sections.find((each) => each.startsWith(`\`${modelName}\``)) ?? "";
+  const [, owner = modelName] = /^The view is that of \[`(.+?)`/m.exec(sectionOf(modelName)) ?? [];
+  const section = sectionOf(owner);
   const rows = [...section.matchAll(/^\| `(.+?)` \| `(.+?)` \|/gm)].map(([, path = "", shape = ""]) => ({
     path,
     shape,
   }));
   const [, rest = ""] = section.split("For the built-in properties:");
-  return { section, rows, others: [...rest.matchAll(/`(\w+)`/g)].map(([, name]) => name) };
+  return { rows, others: [...rest.matchAll(/`(\w+)`/g)].map(([, name]) => name) };
+}
+
+interface Sample {
+  readonly parameters: Fields;
+  readonly view: Fields;
 }
 
 /** Returns the views at the start, in the middle and at the end of some random runs of each configuration. */
-function viewsOf({ configurations, configured }: Model): Fields[] {
+function samplesOf({ configurations, configured }: Model): Sample[] {
   const numRuns = Math.ceil(40 / configurations.length);
   return configurations.flatMap(({ name }) => {
-    const { system, view } = configured(name);
+    const { system, view, parameters } = configured(name);
     return fc
       .sample(schedules(system, { depth: 60 }), { seed: 1, numRuns })
       .flatMap(({ states }) => [states[0], states[states.length >> 1], states.at(-1)])
-      .map((state) => view?.(state) as Fields);
+      .map((state) => ({ parameters, view: (view?.(state) ?? state) as Fields }));
   });
 }
 
@@ -46,15 +54,52 @@ function valuesAt(path: string, views: readonly Fields[]): unknown[] {
 
 const namesIn = (shape: string): string[] => shape.match(/\w+\??/g) ?? [];
 
+type Constant = readonly [path: string, value: unknown, applies: (parameters: Fields) => boolean];
+
+const unless =
+  (...extensions: readonly unknown[]) =>
+  ({ extension }: Fields) =>
+    !extensions.includes(extension);
+
+/** What the page's last column says. */
+const constants: Readonly<Record<string, readonly Constant[]>> = {
+  "multi-paxos": [
+    ["acceptors[].base", 0, ({ snapshots }) => snapshots === "never"],
+    ["acceptors[].isRecovering", false, ({ destroys, roles }) => destroys === 0 || roles === "apart"],
+    ["leaders[].kept", 0, ({ backlog }) => backlog === 0],
+    ["learners[].position", 0, ({ snapshots, joins }) => snapshots === "never" && joins === "at-once"],
+    ["replicas[].votes", [], ({ roles }) => roles === "apart"],
+    ["promisesInFlight", [], (p) => p.epochs === 1 && p.bootstrap === "born" && p.prepareWindow === 0],
+    ["history", {}, ({ watched }) => !watched],
+    ["changes", [], ({ spares }) => spares === 0],
+    ["membersIn", undefined, ({ spares }) => spares === 0],
+  ],
+  "replicated-log": [
+    ["acceptors[].base", 0, unless("snapshots", "all", "members", "served")],
+    ["acceptors[].isRecovering", false, unless("recovery", "all", "served")],
+    ["leaders[].leader", null, unless("served")],
+    ["learners[].left", undefined, unless("served")],
+    ["refusals", [], unless("served")],
+  ],
+  raft: [["proposals", [], () => true]],
+};
+
 describe.each(models.map((model) => [model.modelName, model] as const))("the view of %s", (name, model) => {
-  const { section, rows, others } = documented(model);
-  let sampled: Fields[] | undefined;
-  const views = () => (sampled ??= viewsOf(model));
+  const { rows, others } = documented(model);
+  let sampled: Sample[] | undefined;
+  const samples = () => (sampled ??= samplesOf(model));
+  const views = () => samples().map(({ view }) => view);
+
+  test.for(constants[name] ?? [])("has a constant %s under the documented parameters", ([path, value, applies]) => {
+    const affected = samples().flatMap(({ parameters, view }) => (applies(parameters) ? [view] : []));
+    expect(affected).not.toEqual([]);
+    for (const found of valuesAt(path, affected)) expect(found).toEqual(value);
+  });
 
   test("is exported under the documented name", () => {
     const type = `${name.replaceAll(/(?:^|-)(\w)/g, (_, letter) => letter.toUpperCase())}View`;
-    expect(section).toMatch(new RegExp(`import { type ${type}, \\w+ } from "synod/models/${name}"`));
-    expect(read(`models/${name}/index.ts`)).toMatch(new RegExp(`^export (type|interface) .*\\b${type}\\b`, "m"));
+    expect(sectionOf(name)).toMatch(new RegExp(`import { type ${type}, \\w+ } from "synod/models/${name}"`));
+    expect(read(`models/${name}/index.ts`)).toMatch(new RegExp(`^export (type|interface|\\{) .*\\b${type}\\b`, "m"));
   });
 
   test("has the documented fields in every configuration", () => {

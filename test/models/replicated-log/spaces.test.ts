@@ -19,6 +19,7 @@ const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]
   gap: [410_568, 24],
   "two-takeovers": [2_263_137, 29],
   "third-leader": [10_518, 24],
+  "state-machine": [10_152, 18],
   "re-election": [233, 18],
   reordering: [178, 9],
   impatience: [37_296, 18],

@@ -341,6 +341,36 @@ const twoPhaseCommit: ChangedModel = {
   ],
 };
 
+const consensus: ChangedModel = {
+  entry: "models/consensus/index.ts",
+  exported: "consensus",
+  changes: [
+    {
+      what: "a value is chosen in addition to an earlier one",
+      file: "models/consensus/index.ts",
+      right: "chosen.size === 0 ? { chosen: new Set([v]) }",
+      wrong: "true ? { chosen: new Set([...chosen, v]) }",
+      configuration: "",
+      fails: "at-most-one-value",
+    },
+  ],
+};
+
+const transactionCommit: ChangedModel = {
+  entry: "models/transaction-commit/index.ts",
+  exported: "transactionCommit",
+  changes: [
+    {
+      what: "a participant aborts after another has committed",
+      file: "models/transaction-commit/index.ts",
+      right: "notCommitted(rmState)",
+      wrong: "true",
+      configuration: "",
+      fails: "consistent",
+    },
+  ],
+};
+
 const payments: ChangedModel = {
   entry: "services/examples/payments.ts",
   exported: "payments",
@@ -410,6 +440,8 @@ export const changedModels: readonly ChangedModel[] = [
   lamportPaxos,
   primaryBackup,
   twoPhaseCommit,
+  consensus,
+  transactionCommit,
   payments,
   lock,
 ];

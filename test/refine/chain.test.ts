@@ -1,0 +1,68 @@
+// The built-in refinements have the state counts that TLC finds, and fail for a seeded bug and for a wrong mapping.
+import { type Checkable, check, refines, simulate } from "synod";
+import { commitRefinement, refinesTransactionCommit } from "synod/models/commit-refinement";
+import { consensus } from "synod/models/consensus";
+import { type LamportPaxosView, lamportPaxos } from "synod/models/lamport-paxos";
+import { paxosRefinement, refinesVoting } from "synod/models/paxos-refinement";
+import { transactionCommit } from "synod/models/transaction-commit";
+import { type TwoPhaseCommitView, twoPhaseCommit } from "synod/models/two-phase-commit";
+import { type VotingView, voting } from "synod/models/voting";
+import { describe, expect, test } from "vitest";
+
+const engines = ["explicit", "diagrams"] as const;
+
+const sound: readonly (readonly [name: string, states: number, model: () => Checkable])[] = [
+  ["consensus", 4, () => consensus()],
+  ["voting", 6752, () => voting()],
+  ["paxos-refinement", 3921, () => paxosRefinement()],
+  ["transaction-commit", 34, () => transactionCommit()],
+  ["commit-refinement", 288, () => commitRefinement()],
+  ["commit-refinement/six", 50_816, () => commitRefinement.configured("six")],
+  ["lamport-paxos with the refinement", 3921, () => lamportPaxos.withProperties(refinesVoting)()],
+  ["two-phase-commit with the refinement", 288, () => twoPhaseCommit.withProperties(refinesTransactionCommit)()],
+];
+
+describe.each(sound)("%s", (_, distinct, model) => {
+  test.each(engines)(`holds in ${distinct} states with the engine %s`, async (engine) => {
+    expect(await check(model(), { engine })).toMatchObject({ verdict: "held", distinct, warnings: [] });
+  });
+
+  // Few random runs let six managers all prepare, and without a commit the simulation is vacuous.
+  test.skipIf(distinct === 50_816)("passes random runs", async () => {
+    expect(await simulate(model(), { seed: 1, runs: 200 })).toMatchObject({ verdict: "no-failure" });
+  });
+});
+
+const anyVoteChooses = refines("wrong", consensus({ values: 2 }), ({ votes }: VotingView) => ({
+  chosen: new Set(votes.flat().map(({ value }) => value)),
+}));
+
+const onlyLatestVotes = refines("wrong", voting({ ballots: 2 }), ({ acceptors }: LamportPaxosView) => ({
+  votes: acceptors.map(({ votes }) => votes.slice(-1)),
+  maxBal: acceptors.map(({ maxBal }) => maxBal),
+}));
+
+const allCommitAtOnce = refines("wrong", transactionCommit(), ({ participants, tm }: TwoPhaseCommitView) => ({
+  rmState: participants.map(({ state }) => (tm.state === "committed" ? "committed" : state)),
+}));
+
+const broken: readonly (readonly [name: string, property: string, steps: number, model: () => Checkable])[] = [
+  ["voting with its bug", "refines-consensus", 4, () => voting({ bug: "votes-for-any-value" })],
+  ["Paxos with its bug", "refines-voting", 4, () => paxosRefinement({ bug: "one-promise-is-enough" })],
+  ["TwoPhase with its bug", "refines-transaction-commit", 6, () => commitRefinement({ bug: "one-vote-is-missing" })],
+  ["voting, if any vote chooses", "wrong", 4, () => voting.withProperties(anyVoteChooses)()],
+  ["Paxos, if earlier votes are forgotten", "wrong", 10, () => lamportPaxos.withProperties(onlyLatestVotes)()],
+  ["TwoPhase, if all commit at once", "wrong", 7, () => twoPhaseCommit.withProperties(allCommitAtOnce)()],
+];
+
+describe.each(broken)("%s", (_, property, steps, model) => {
+  test.each(engines)(`violates ${property} in ${steps} steps with the engine %s`, async (engine) => {
+    const { properties } = await check(model(), { engine });
+    expect(properties.find(({ name }) => name === property)?.counterexample?.steps).toHaveLength(steps);
+  });
+
+  test("fails in random runs", async () => {
+    const { failures } = await simulate(model(), { seed: 1, runs: 2000 });
+    expect(failures).toMatchObject([{ counterexample: { property } }]);
+  });
+});
