@@ -1,6 +1,6 @@
 /**
- * `synod init`: creates a protocol, a property, a test and a CI workflow. It never overwrites a file, and it writes
- * either all of the files or none.
+ * `synod init`: creates a protocol, a property, a test and a CI workflow, and makes git ignore the reports. It never
+ * overwrites a file, and it writes either all of the files or none.
  */
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
@@ -12,6 +12,7 @@ import { printable } from "../report/parts/layout.ts";
 import { TOOL } from "../report/run.ts";
 import { writeWhole } from "../trace/trace-file.ts";
 import { EXIT } from "./exit.ts";
+import { type GitignoreChange, gitignoreChange } from "./gitignore.ts";
 import { filesAbove, jsonIn } from "./models.ts";
 import type { Options } from "./options.ts";
 import type { Terminal } from "./terminal.ts";
@@ -20,6 +21,7 @@ import type { Terminal } from "./terminal.ts";
 const TOOLS = { typescript: "^7.0.0", vitest: "^4.1.0" };
 
 const TSCONFIG = "tsconfig.json";
+const GITIGNORE = ".gitignore";
 const WORKFLOW = ".github/workflows/synod.yml";
 
 /** The files from `starter/` that every project gets, with their descriptions. */
@@ -72,9 +74,12 @@ export async function initCommand({ folder, stdout }: Terminal, { words, service
   const synod = ownRange(folder);
   const text = isNew ? newManifest(folder) : textIn(path);
   const manifest = completed(path, text, models, { synod, ...TOOLS });
-  writeAll(folder, paths, () => manifest.text !== text && writeWhole(path, manifest.text));
+  // Without the slash, the rule would also hide existing code in a directory such as src/reports.
+  const gitignore = gitignoreChange(join(folder, GITIGNORE), hasCode(folder) ? "/reports/" : "reports/");
+  writeAll(folder, paths, gitignore, () => manifest.text !== text && writeWhole(path, manifest.text));
   const rows = [
     ...missing,
+    ...(gitignore === undefined ? [] : [[GITIGNORE, gitignore.about]]),
     ...[...(isNew ? ["is new"] : []), ...manifest.changes].map((each) => ["package.json", each]),
   ];
   const width = Math.max(...rows.map(([name = ""]) => name.length));
@@ -135,16 +140,22 @@ function requireFree(folder: string, paths: readonly string[]): void {
   });
 }
 
-/** Whether the project may contain code that depends on the `type` field of package.json. */
+/** Whether the project may already contain code. */
 function hasCode(folder: string): boolean {
   return readdirSync(folder, { withFileTypes: true }).some((entry) =>
     entry.isDirectory() ? !/^(?:\..*|node_modules)$/.test(entry.name) : /\.[jt]sx?$/.test(entry.name),
   );
 }
 
-/** Writes the starter files, and removes them again on failure. Throws SYN030. */
-function writeAll(folder: string, paths: readonly string[], last: () => void): void {
+/** Writes the starter files and .gitignore, and reverts them on failure. Throws SYN030. */
+function writeAll(
+  folder: string,
+  paths: readonly string[],
+  gitignore: GitignoreChange | undefined,
+  last: () => void,
+): void {
   const written: string[] = [];
+  let changed: GitignoreChange | undefined;
   try {
     for (const path of paths) {
       const file = join(folder, path);
@@ -152,8 +163,11 @@ function writeAll(folder: string, paths: readonly string[], last: () => void): v
       written.push(mkdirSync(dirname(file), { recursive: true }) ?? file);
       writeWhole(file, starterText(path));
     }
+    gitignore?.write();
+    changed = gitignore;
     last();
   } catch (failure) {
+    changed?.undo();
     for (const path of written) rmSync(path, { recursive: true, force: true });
     const reason = failure instanceof SynodError ? failure.message : `cannot write in ${folder}: ${reasonOf(failure)}`;
     throw new SynodError("cannotWrite", reason, { hint: "Nothing was written." });

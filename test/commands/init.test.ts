@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { threadId } from "node:worker_threads";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { run } from "./run.ts";
 
@@ -38,6 +39,7 @@ test("creates a protocol, a property, a test, a workflow and a package.json in a
   );
   expect(written()).toEqual([
     ".github/workflows/synod.yml",
+    ".gitignore",
     "package.json",
     "protocols/lock.test.ts",
     "protocols/lock.ts",
@@ -170,6 +172,68 @@ test("leaves no files behind if one cannot be written", async () => {
   expect(stderr).toMatch(/^error SYN030: cannot write [^\n]+\n {6}Nothing was written\.\n$/);
   expect(written()).toEqual([".github"]);
   expect(existsSync(join(folder, "protocols"))).toBe(false);
+});
+
+const gitignore = () => readFileSync(join(folder, ".gitignore"), "latin1");
+
+test("creates a .gitignore for the reports and the dependencies, and does not repeat itself", async () => {
+  expect((await init()).stdout).toMatch(/^\.gitignore +ignores node_modules\/ and reports\/$/m);
+  expect((await init("--services")).stdout).not.toContain(".gitignore");
+  expect(gitignore()).toBe("node_modules/\nreports/\n");
+});
+
+test.each([
+  ["", "reports/\n"],
+  ["dist\n", "dist\nreports/\n"],
+  ["dist", "dist\nreports/\n"],
+  ["dist\r\n", "dist\r\nreports/\r\n"],
+  ["dist\r\nlib", "dist\r\nlib\r\nreports/\r\n"],
+  ["# reports/\ntest-reports/\n", "# reports/\ntest-reports/\nreports/\n"],
+  ["# caf\xe9\n", "# caf\xe9\nreports/\n"],
+])("appends reports/ to the .gitignore %j", async (before, after) => {
+  writeFileSync(join(folder, ".gitignore"), before, "latin1");
+  expect((await init()).stdout).toMatch(/^\.gitignore +gains reports\/$/m);
+  expect(gitignore()).toBe(after);
+});
+
+test.each([
+  "reports",
+  "/reports/ \r\n",
+  "**/reports/\n",
+  "\xef\xbb\xbfreports/\n",
+  "reports/*\n!reports/kept.md\n",
+  "!reports/\n",
+])("leaves the .gitignore %j unchanged", async (text) => {
+  writeFileSync(join(folder, ".gitignore"), text, "latin1");
+  expect((await init()).stdout).not.toContain(".gitignore");
+  expect(gitignore()).toBe(text);
+});
+
+test("ignores only the top-level reports in a project that has code", async () => {
+  mkdirSync(join(folder, "src/reports"), { recursive: true });
+  await init();
+  expect(gitignore()).toBe("node_modules/\n/reports/\n");
+});
+
+test("does not append to a UTF-16 .gitignore, and reports that", async () => {
+  writeFileSync(join(folder, ".gitignore"), "\ufeffdist\r\n", "utf16le");
+  expect((await init()).stdout).toMatch(/^\.gitignore +is not UTF-8: convert it and add reports\/$/m);
+  expect(readFileSync(join(folder, ".gitignore"), "utf16le")).toBe("\ufeffdist\r\n");
+});
+
+test("does not write through a .gitignore that is a symlink, and reports that", async () => {
+  symlinkSync(join(folder, "nowhere"), join(folder, ".gitignore"));
+  expect((await init()).stdout).toMatch(/^\.gitignore +is not a regular file: ignore reports\/ yourself$/m);
+  expect(existsSync(join(folder, "nowhere"))).toBe(false);
+});
+
+test.each([undefined, "dist"])("restores the .gitignore %j if package.json cannot be written", async (text) => {
+  if (text !== undefined) writeFileSync(join(folder, ".gitignore"), text);
+  // A directory takes the place of the temporary file.
+  mkdirSync(join(folder, `package.json.${process.pid}.${threadId}.tmp`));
+  expect((await init()).code).toBe(2);
+  expect(written()).toEqual(text === undefined ? [] : [".gitignore"]);
+  if (text !== undefined) expect(gitignore()).toBe(text);
 });
 
 test("rejects arguments and reporters", async () => {
