@@ -15,7 +15,7 @@ import { changesBy } from "./change-text.ts";
 import { describeEvent, detailsOf, eventWords } from "./describe.ts";
 import { differences } from "./difference.ts";
 import { choicesIn, type Enabled, startOf, stateOf, stepsWith, type Values } from "./interpret.ts";
-import { enabledHint, type ReplayedStep, replay, type TraceStep } from "./replay.ts";
+import { type ReplayedStep, replay, type TraceStep } from "./replay.ts";
 import { lanesOfLast } from "./requests.ts";
 import { textOfEvents } from "./retrace.ts";
 import { baseOf } from "./saved.ts";
@@ -108,14 +108,17 @@ function outcomeFor(
   if (one === undefined) {
     const nearestFirst = outcomes.toSorted((a, b) => sharedLength(wanted, b.words) - sharedLength(wanted, a.words));
     const problem = `step ${step} of the scenario is not possible: ${wanted}`;
-    throw new SynodError("stepNotEnabled", problem, { hint: enabledHint(nearestFirst.map(({ shown }) => shown)) });
+    // List every step, because the author of a scenario has no other way to see them.
+    const enabled = [...new Set(nearestFirst.map(({ shown }) => describeEvent(shown)))];
+    const hint = enabled.length === 0 ? "No step is enabled." : `Enabled steps: ${enabled.join("; ")}.`;
+    throw new SynodError("stepNotEnabled", problem, { hint });
   }
   // A system may offer the same step twice.
   if (others.every(({ event, after }) => sameEvent(event, one.event) && sameValue(after, one.after))) return one;
   const texts = new Set([one, ...others].map((each) => describeEvent(each.shown)));
   const withAll = [one, ...others].map(({ shown, changes }) => [describeEvent(shown), ...changes].join(" "));
   throw new SynodError("stepNotEnabled", `step ${step} of the scenario is ambiguous: ${wanted}`, {
-    hint: `It may be ${(texts.size > 1 ? [...texts] : withAll).slice(0, 6).join("; or ")}.`,
+    hint: `It may be ${(texts.size > 1 ? [...texts] : withAll).join("; or ")}.`,
   });
 }
 

@@ -107,6 +107,16 @@ describe("a scenario stops and reports the step number", () => {
     });
   });
 
+  test.each([
+    ["impossible", "elect id 10"],
+    ["ambiguous", "elect"],
+  ])("at an %s step, without leaving any step out of the list", (_, line) => {
+    const ids = Array.from({ length: 10 }, (_, id) => id);
+    const actions = ids.map((id) => ({ name: "elect", args: { id }, reads: [], next: () => ({ last: id }) }));
+    const { hint = "" } = failure(line, transitionSystem({ initial: { last: -1 }, actions }) as never) ?? {};
+    expect(hint.match(/elect id \d/g)?.sort()).toEqual(ids.map((id) => `elect id ${id}`));
+  });
+
   test("at an ambiguous step, listing the candidates", () => {
     expect(failure("shelf 0 -> shelf 1 parcel item")).toEqual({
       code: "SYN022",
