@@ -177,8 +177,20 @@ function whyOpen(result: Result, kind: keyof typeof OPEN): string {
   return `decision diagrams cannot check liveness, so check it in a configuration that the explicit search can hold; the properties marked ✓ hold in all ${statesText(result)}${fromText(result)}`;
 }
 
+interface Gap {
+  readonly property?: string;
+  readonly message: string;
+  /** Source code that follows the message, as a comma-separated list. A line may break only between its items. */
+  readonly code?: readonly string[];
+}
+
+function idleDeclaration(actions: readonly string[]): string[] {
+  const last = actions.length - 1;
+  return actions.map((name, at) => `${at === 0 ? "idle: [" : ""}${JSON.stringify(name)}${at === last ? "]" : ""}`);
+}
+
 /** Returns the reasons a result is inconclusive. Some refer to a specific property or witness. */
-export function gapsIn(result: Result): { readonly property?: string; readonly message: string }[] {
+export function gapsIn(result: Result): Gap[] {
   const { inconclusive } = result;
   switch (inconclusive?.kind) {
     case undefined:
@@ -203,10 +215,10 @@ export function gapsIn(result: Result): { readonly property?: string; readonly m
         const reason = result.properties.find((each) => each.name === name)?.saysNothing;
         return reason === undefined ? `no state satisfies ${name}` : `${name} is vacuous: ${reason}`;
       };
-      const never = `never enabled: ${actions.join(", ")} (declare it idle if that is intended)`;
+      const never = `never enabled: ${actions.join(", ")}; if that is intended, declare it idle next to \`properties\`:`;
       return [
         ...witnesses.map((name) => ({ property: name, message: why(name) })),
-        ...(actions.length > 0 ? [{ message: never }] : []),
+        ...(actions.length > 0 ? [{ message: never, code: idleDeclaration(actions) }] : []),
       ];
     }
     case "unjudged":

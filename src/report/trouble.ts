@@ -50,9 +50,10 @@ export function troublesOf(outcome: Found | Broken): Trouble[] {
         render: () => failureText({ result, traces, replays, explanations }, failure, PAGE),
       };
     }),
-    ...(inconclusive?.kind === "missed" ? [] : gapsIn(result)).map(({ property, message }) =>
-      trouble(result, inconclusive?.kind === "vacuous" ? "vacuous" : "limit", [`${message} (${extent})`], property),
-    ),
+    ...(inconclusive?.kind === "missed" ? [] : gapsIn(result)).map(({ property, message, code }) => {
+      const text = code === undefined ? message : `${message} ${code.join(", ")}`;
+      return trouble(result, inconclusive?.kind === "vacuous" ? "vacuous" : "limit", [`${text} (${extent})`], property);
+    }),
   ];
 }
 
