@@ -4,6 +4,7 @@ import type { Ending } from "../define/liveness.ts";
 import { nearest } from "../define/names.ts";
 import type { Property } from "../define/property.ts";
 import { located } from "../define/site.ts";
+import { fieldsAmong } from "../define/value.ts";
 import type { CoveredStep } from "../engine/covered.ts";
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";
 import type { Coverage, LimitKind } from "../engine/limits.ts";
@@ -210,7 +211,7 @@ function absentFields<State>({ projections, domains, system }: Space<State>, has
     const role = roles[component];
     const states = domains.flatMap(({ values }, at) => (roles[at] === role ? values : [])).map(Object);
     if (states.some((state) => Object.hasOwn(state, field))) return [];
-    const meant = nearest(field, Object.keys(states[0] ?? {}));
+    const meant = nearest(field, fieldsAmong(states));
     return meant === undefined
       ? []
       : [

@@ -39,7 +39,9 @@ function shapeOfObject(value: object, path: Path): Shape {
   if (prototype === Object.prototype || prototype === null) return "object";
   if (prototype === Map.prototype) return "map";
   if (prototype === Set.prototype) return "set";
-  throw notAValue(`an instance of ${value.constructor?.name ?? "a class"}`, path);
+  const name = value.constructor?.name ?? "a class";
+  const isBuiltIn = name in globalThis && Reflect.get(globalThis, name) === value.constructor;
+  throw notAValue(`an instance of ${name}`, path, isBuiltIn ? PLAIN_DATA : `${PLAIN_DATA} ${FOR_CLASSES}`);
 }
 
 /** A path into a value, stored as a linked list. It is formatted only when an error is thrown. */
@@ -58,6 +60,7 @@ export function into(path: Path, key: string | number): Path {
 }
 
 const PLAIN_DATA = "Use null, booleans, finite numbers, strings, arrays, plain objects, Map or Set.";
+const FOR_CLASSES = "To check an existing class, see node_modules/synod/docs/reference/models.md#extracting-a-reducer";
 
 function notAValue(what: string, path: Path, hint = PLAIN_DATA): SynodError {
   return new SynodError("notAValue", `${pathText(path)} is ${what}, which cannot be part of a state`, { hint });
@@ -146,6 +149,13 @@ export function definedKeys(record: Readonly<Record<string, Value>>): string[] {
   return Object.keys(record)
     .filter((key) => record[key] !== undefined)
     .sort();
+}
+
+/** Returns the fields that any of the states has. The variants of a union have different ones. */
+export function fieldsAmong(states: readonly object[]): string[] {
+  const fields = new Set<string>();
+  for (const state of states) for (const field of Object.keys(state)) fields.add(field);
+  return [...fields];
 }
 
 /** Compares two values structurally, as the checker compares states. Most calls avoid building canonical strings. */

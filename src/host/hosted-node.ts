@@ -12,8 +12,8 @@ import {
   type Reaction,
   reactInFull,
   type Stimulus,
-  survivorOf,
 } from "../define/nodes/reaction.ts";
+import { survivorOf } from "../define/nodes/variants.ts";
 import type { Value } from "../define/value.ts";
 import { toJson } from "../trace/encoding.ts";
 import type { Letter } from "./caller.ts";
@@ -135,7 +135,7 @@ export class HostedNode {
       return react(state, { what: `${event.node}: ${event.kind}`, run });
     }
     const initial = inPlace ? definition.initial(identity.index) : this.initial;
-    const before = event.kind === "restart" ? survivorOf(initial, state, definition.durable) : initial;
+    const before = event.kind === "restart" ? survivorOf(initial, state, definition) : initial;
     return react(before, beginningOf(event.node, definition, event.kind, this.initial));
   }
 }

@@ -21,6 +21,7 @@ import {
   plansOfRequests,
   plansOfSystems,
   plansOfTwins,
+  plansOfUnions,
 } from "./subjects.ts";
 import { walkedAlike } from "./walked.ts";
 
@@ -47,6 +48,10 @@ export const kinds = {
   "searches of equal requests": fc.asyncProperty(plansOfRequests, hows, searchedAlike),
   "reduced searches of equal requests": fc.asyncProperty(plansOfRequests, reducedAlike),
   "reduced searches of repeated calls": fc.asyncProperty(repeatedPlans, repeatedAlike),
+  "searches of unions": fc.asyncProperty(plansOfUnions, hows, searchedAlike),
+  "reduced searches of unions": fc.asyncProperty(plansOfUnions, reducedAlike),
+  "random runs of unions": fc.asyncProperty(plansOfUnions, fc.nat(), runRightly),
+  "guided runs of unions": fc.asyncProperty(plansOfUnions, fc.nat(), guidedRightly),
   "messages that are sent": fc.asyncProperty(sentPlans, sentAlike),
   "searches in stages": fc.asyncProperty(stagedPlans, stagedAlike),
   "liveness and terminal states": fc.asyncProperty(livenessPlans, compareLiveness),
@@ -62,6 +67,7 @@ export const kinds = {
   "diagrams of actors": fc.asyncProperty(plansOfActors, stresses, enginesAgree),
   "diagrams of transition systems": fc.asyncProperty(plansOfSystems, stresses, enginesAgree),
   "diagrams of extended nodes": fc.asyncProperty(fc.oneof(plansOfExtensions, plansOfRequests), stresses, enginesAgree),
+  "diagrams of unions": fc.asyncProperty(plansOfUnions, stresses, enginesAgree),
   "diagrams of services": fc.asyncProperty(servicePlans, stresses, enginesAgreeOnServices),
   "diagrams and terminal states": fc.asyncProperty(livenessPlans, stresses, enginesAgreeOnEnds),
   "derived values and exceptions": fc.asyncProperty(derivedPlans, fc.nat(), stresses, derivedAlike),

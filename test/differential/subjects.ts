@@ -23,6 +23,7 @@ import {
   type SystemPlan,
   systemPlans,
 } from "../engine/random-systems.ts";
+import { asUnions } from "../engine/union-actors.ts";
 import { Actors } from "../oracle/actors.ts";
 import type { Claim, Machine } from "../oracle/explorer.ts";
 import { transitions } from "../oracle/transitions.ts";
@@ -54,6 +55,16 @@ export const plansOfSystems: fc.Arbitrary<Plan> = fc.record({ of: systemPlans(),
 export const plansOfExtensions: fc.Arbitrary<Plan> = fc.noBias(
   fc.record({ of: extendedPlans, properties: propertyPlans }),
 );
+const unionPlans = fc.record({
+  style: fc.constantFrom("changes", "returns"),
+  durable: fc.subarray(["variant", "onlyFirst", "copy"]),
+});
+export const plansOfUnions: fc.Arbitrary<Plan> = fc.noBias(
+  fc.record({
+    of: fc.tuple(actorPlans, unionPlans).map(([plan, union]) => ({ ...plan, union })),
+    properties: propertyPlans,
+  }),
+);
 /** Equal messages from different senders, with a property that reads them late or with a goal. */
 export const plansOfRequests: fc.Arbitrary<Plan> = fc.noBias(
   fc.record({
@@ -81,12 +92,15 @@ function withProperties<View extends object>(properties: readonly PropertyPlan[]
 }
 
 function actorsOf(plan: ActorPlan, properties: readonly PropertyPlan[]): Subject<World, View> {
-  const { extension } = plan;
-  const machine = new Actors(extension ? extendedByHand(definedActors(plan), extension) : definedActors(plan));
+  const { extension, union } = plan;
+  // The naive explorer ignores what a handler returns.
+  const mutating = union ? asUnions(definedActors(plan), { ...union, style: "changes" }) : definedActors(plan);
+  const machine = new Actors(extension ? extendedByHand(mutating, extension) : mutating);
   const [initial] = machine.initial as [World];
   const definition = () => {
     if (extension) return withExtensions(definedActors(plan), extension);
-    return plan.inLayers ? inLayers(definedActors(plan)) : definedActors(plan);
+    const actors = union ? asUnions(definedActors(plan), union) : definedActors(plan);
+    return plan.inLayers ? inLayers(actors) : actors;
   };
   const system = () => actorSystem(definition());
   const names = system().components.map(({ name }) => name);

@@ -61,6 +61,13 @@ export interface ExtensionPlan {
   readonly layers: number;
 }
 
+export interface UnionPlan {
+  /** Whether handlers switch to another variant by changing `self` or by returning it. */
+  readonly style: "changes" | "returns";
+  /** The durable fields among the discriminant and the fields of single variants. */
+  readonly durable: readonly string[];
+}
+
 export interface ActorPlan {
   readonly network: "bag leave" | "bag consume" | "fifo leave" | "fifo consume" | "set";
   readonly faults: { readonly [Fault in "loss" | "duplication" | "restart" | "destroy" | "timeout"]?: Allowance };
@@ -73,6 +80,8 @@ export interface ActorPlan {
   readonly inLayers?: boolean;
   /** An extension of every node (extended-actors.ts). */
   readonly extension?: ExtensionPlan;
+  /** Makes the states discriminated unions (union-actors.ts). */
+  readonly union?: UnionPlan;
   readonly observers: readonly { readonly of?: string; readonly kind: "fold" | "last" | "all" | "count" | "some" }[];
 }
 

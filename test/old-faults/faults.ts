@@ -72,7 +72,7 @@ export const oldFaults: readonly OldFault[] = [
   },
   {
     what: "a crash turned an array state into an object",
-    file: "src/define/nodes/reaction.ts",
+    file: "src/define/nodes/variants.ts",
     right: "if (!isRecord(initial)) return initial;",
     wrong: "",
     test: "test/define/actors.test.ts",
@@ -131,8 +131,8 @@ export const oldFaults: readonly OldFault[] = [
   {
     what: "a state returned by a reducer was ignored",
     file: "src/define/nodes/reaction.ts",
-    right: "returned === undefined ? drafted",
-    wrong: "returned !== null ? drafted",
+    right: "if (returned === undefined) return outcomeWith(drafted);",
+    wrong: "if (returned !== null) return outcomeWith(drafted);",
     test: "test/define/returned.test.ts",
   },
   {

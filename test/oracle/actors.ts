@@ -175,7 +175,12 @@ export class Actors implements Machine<World, View> {
     const { node, index, address } = member;
     if (node.durable === undefined || !this.mayStrike("restart", world, member)) return [];
     const survivor = node.initial(index) as Record<string, unknown>;
-    for (const field of node.durable) survivor[field] = (world.locals[address] as Record<string, unknown>)[field];
+    const before = world.locals[address] as Record<string, unknown>;
+    const { discriminant, durable } = node;
+    const isOtherVariant = discriminant !== undefined && before[discriminant] !== survivor[discriminant];
+    for (const field of durable) if (!isOtherVariant || before[field] !== undefined) survivor[field] = before[field];
+    if (isOtherVariant && durable.includes(discriminant))
+      for (const field of Object.keys(survivor)) if (before[field] === undefined) delete survivor[field];
     const crashed = withLocal(world, address, survivor);
     const deed = this.doing(crashed, member, (self, context) => node.restart?.(self, context));
     return struck("restart", world, member, deed);

@@ -4,10 +4,12 @@
  */
 import { type Draft, isDraft } from "immer";
 import { SynodError } from "../../errors.ts";
-import type { Message, OfType } from "../event.ts";
+import { type Message, type OfType, roleOf } from "../event.ts";
+import { wasExchanged } from "../purity/returned.ts";
 import { isObject } from "../value.ts";
 import type { AnyNode } from "./actors.ts";
 import type { Context, Delivery, Done, NodeDefinition, Spontaneous } from "./node.ts";
+import { changedDiscriminants, doubtAbout } from "./variants.ts";
 
 /** Calls the overridden function of the base node, if there is one, and applies its changes to `self`. */
 type Plain = () => void;
@@ -99,9 +101,7 @@ function writingToSelf(node: AnyNode): AnyNode {
       try {
         const returned = reducer.call(this, self, ...rest);
         if (!mayBeState(returned, self)) return returned;
-        const { index } = rest[placeOfContext] as unknown as Context;
-        const isState = hasAllFields(returned, self, node.initial(index), outermost.initial(index));
-        return isState ? Object.assign(self, returned) : returned;
+        return adopted(returned, self, rest[placeOfContext] as unknown as Context, node, outermost);
       } finally {
         running.pop();
       }
@@ -126,15 +126,29 @@ function mapValues<T>(object: Readonly<Record<string, T>>, map: (value: T) => T)
   return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, map(value)]));
 }
 
-/** Rules out values that concise arrow functions return by accident: `self`, a part of `self`, or a message. */
+/** Rules out values that concise arrow functions return by accident, such as `self` or a part of it. */
 function mayBeState(returned: unknown, self: object): returned is object {
   if (!isObject(returned) || returned === self || isDraft(returned) || Object.isFrozen(self)) return false;
-  return Object.getPrototypeOf(returned) === Object.prototype && (!("type" in returned) || "type" in self);
+  return Object.getPrototypeOf(returned) === Object.prototype;
 }
 
-/** Returns whether a layer returned a complete state. It may omit only the fields added by outer extensions. */
-function hasAllFields(returned: object, self: object, initialOfLayer: object, initialOfAll: object): boolean {
+/**
+ * Copies a state that a layer returned into `self`, and returns `self`. Returns any other object unchanged. The state
+ * may omit the fields added by outer extensions, and those that it loses by switching to another variant.
+ */
+function adopted(returned: object, self: object, context: Context, layer: AnyNode, outermost: AnyNode): object {
+  const isMessage = "type" in returned && !("type" in self);
+  if (isMessage && layer.discriminant === undefined) return returned;
+  const [initialOfLayer, initialOfAll] = [layer.initial(context.index), outermost.initial(context.index)];
   const isAdded = (field: string) => !Object.hasOwn(initialOfLayer, field) && Object.hasOwn(initialOfAll, field);
-  const required = Object.keys(self).filter((field) => !isAdded(field));
-  return required.length > 0 && required.every((field) => Object.hasOwn(returned, field));
+  const fields = Object.keys(self).filter((field) => !isAdded(field));
+  const missing = fields.filter((field) => !Object.hasOwn(returned, field));
+  if (!isMessage && fields.length > 0 && missing.length === 0) return Object.assign(self, returned);
+
+  const own = Object.fromEntries(fields.map((field) => [field, Reflect.get(self, field)]));
+  if (changedDiscriminants(own, returned, layer).length === 0 || wasExchanged(returned, context)) return returned;
+  const doubt = doubtAbout(own, returned, layer, () => initialOfLayer);
+  if (doubt !== undefined) context.warn?.(`a handler of ${roleOf(context.self)} ${doubt}`);
+  for (const field of missing) Reflect.deleteProperty(self, field);
+  return Object.assign(self, returned);
 }

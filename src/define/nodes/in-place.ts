@@ -5,6 +5,7 @@
  */
 import type { Address, Event, Message } from "../event.ts";
 import { callUserCode } from "../purity/call.ts";
+import { EXCHANGED, type Exchanging } from "../purity/returned.ts";
 import type { InPlace, MutableState, Reacted } from "../system.ts";
 import type { Value } from "../value.ts";
 import type { Delivery } from "./node.ts";
@@ -27,7 +28,10 @@ export function inPlace(steps: NodeSteps, kinds: readonly Event["kind"][], share
     const recorded: Value[] = [];
     let isCutOff = false;
     let hasWarned = false;
-    const contextFor = (from: Address): Delivery => ({
+    const heard = event.kind === "deliver" ? event.message : undefined;
+    const exchanged = () => [heard, ...toSelf, ...sent.map(({ message }) => message), ...recorded];
+    const contextFor = (from: Address): Delivery & Exchanging => ({
+      [EXCHANGED]: exchanged,
       from,
       self: address,
       index,

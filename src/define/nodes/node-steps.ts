@@ -22,9 +22,9 @@ import {
   reactInFull,
   type Sent,
   type Stimulus,
-  survivorOf,
   trustedReaction,
 } from "./reaction.ts";
+import { doubtAboutCrash, survivorOf } from "./variants.ts";
 
 /** The parts of a system that all of its nodes share. */
 export interface Surroundings {
@@ -222,8 +222,11 @@ export class NodeSteps {
 
   /** Returns the response of the node when it crashes in a state and restarts. */
   restarted(before: Value): Response {
-    const { definition, identity, initial } = this.node;
-    const survivor = survivorOf(initial, before, definition.durable);
+    const { definition, identity, initial, role } = this.node;
+    const doubt = doubtAboutCrash(initial, before, definition);
+    if (doubt !== undefined)
+      memoised(this.shared.findings.warnings, `${role}: ${doubt}`, () => `${identity.address} ${doubt}`);
+    const survivor = survivorOf(initial, before, definition);
     return this.respond(survivor, beginningOf(identity.address, definition, "restart"));
   }
 

@@ -131,10 +131,20 @@ export interface Call {
   choose<T>(options: readonly T[]): T;
 }
 
+/** The fields of any variant of a state. */
+type FieldOf<Local> = Local extends unknown ? keyof Local & string : never;
+
 /** The behaviour of a node: its initial state, message handlers, timers, actions and crash recovery. */
 export interface NodeDefinition<Local, M extends Message, Recorded = unknown> {
   readonly name: string;
   initial(index: number): Local;
+  /**
+   * The field that tells the variants apart, if the state is a union. A returned state may omit fields only if it
+   * changes this field, which by default is any string field. If the discriminant is durable, the node restarts in the
+   * variant that crashed, without the fields that only the initial variant has. Otherwise it restarts in the initial
+   * variant, and a durable field that the crashed variant lacks has its initial value.
+   */
+  readonly discriminant?: keyof Local & string;
   /** Runs before the first step, typically to send the initial messages. */
   start?(self: Draft<Local>, context: Context<M, Recorded>): Done;
   /** The handler for each message type. A message that has no handler is never delivered. */
@@ -156,7 +166,7 @@ export interface NodeDefinition<Local, M extends Message, Recorded = unknown> {
   /**
    * The fields that survive a crash. All others are reset to their initial values. If omitted, the node never crashes.
    */
-  readonly durable?: readonly (keyof Local & string)[];
+  readonly durable?: readonly ((keyof Local & string) | FieldOf<Local>)[];
   /** Runs after a crash, once the volatile fields have been reset. */
   restart?(self: Draft<Local>, context: Context<M, Recorded>): Done;
   /**

@@ -4,7 +4,7 @@
  */
 import { insteadOf, nearest } from "../names.ts";
 import type { ValuesOf } from "../system.ts";
-import { sameValue, shortText } from "../value.ts";
+import { fieldsAmong, sameValue, shortText } from "../value.ts";
 import type { Node, PlacedObserver } from "./actors.ts";
 import { type Budget, FAULTS, type Faults } from "./faults.ts";
 import type { Inbox } from "./network.ts";
@@ -111,7 +111,8 @@ function missingIn(role: string, nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: b
   if (durable.size === 0) return [];
   const states = nodes.flatMap(({ local }) => valuesOf(local)) as object[];
   const missing = [...durable].filter((field) => !states.some((state) => Object.hasOwn(state, field)));
-  const known = Object.keys(states[0] ?? {});
+  if (missing.length === 0) return [];
+  const known = fieldsAmong(states);
   if (hasSeenAll)
     return missing.map((field) => `no ${role} ever has the durable field ${field}${insteadOf(field, known)}`);
   const lost = known.filter((field) => !durable.has(field));

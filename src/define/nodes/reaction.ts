@@ -1,21 +1,29 @@
 /** Runs reducers on frozen states. This is the only place where model code modifies a state. */
 import { type Draft, enableMapSet, Immer } from "immer";
 import { SynodError } from "../../errors.ts";
-import type { Address, Answer, Message } from "../event.ts";
+import { type Address, type Answer, type Message, roleOf } from "../event.ts";
 import { audited } from "../purity/audit.ts";
 import { callUserCode } from "../purity/call.ts";
 import { freeze } from "../purity/freeze.ts";
 import { type Order, UNCHANGED } from "../purity/orders.ts";
 import { PlainAudit } from "../purity/plain-audit.ts";
 import { messageCopy, type PlainCopy } from "../purity/plain-copy.ts";
-import { detached, isAsyncNothing, type Returned, returnedBy, stateLeft } from "../purity/returned.ts";
+import {
+  detached,
+  EXCHANGED,
+  type Exchanging,
+  isAsyncNothing,
+  type Returned,
+  returnedBy,
+  stateLeft,
+} from "../purity/returned.ts";
 import { changed, isTrusted } from "../purity/trusted.ts";
 import { printable } from "../shown.ts";
 import { asKept, isObject, pathFrom, requireValue, sameValue, type Value } from "../value.ts";
-import { isRecord } from "../views.ts";
 import type { AnyNode, Identity } from "./actors.ts";
 import type { Envelope } from "./network.ts";
 import type { Call, Delivery } from "./node.ts";
+import { changedDiscriminants, doubtAbout, requireDiscriminant } from "./variants.ts";
 
 enableMapSet();
 const { produce } = new Immer({ autoFreeze: false });
@@ -62,6 +70,12 @@ export interface Stimulus {
   runWith?(draft: Draft<object>, context: Delivery, message: Message): unknown;
 }
 
+/** The node that a reducer runs on. */
+interface Reacting {
+  readonly identity: Identity;
+  readonly definition: Pick<AnyNode, "discriminant" | "initial">;
+}
+
 type Beginning = "start" | "restart" | "replace";
 
 /** Returns the stimulus for delivering a message to a node. */
@@ -82,17 +96,22 @@ export function beginningOf(node: Address, definition: AnyNode, kind: Beginning,
 
 /** Returns the reaction to a single event. The audit has no knowledge of the node's earlier steps. */
 export function react(identity: Identity, local: Value, stimulus: Stimulus): Reaction {
-  return reactionOf(identity, local, stimulus, new PlainAudit(() => undefined));
+  return reactionOf(
+    { identity, definition: { initial: () => local } },
+    local,
+    stimulus,
+    new PlainAudit(() => undefined),
+  );
 }
 
 /**
  * Returns the reaction to an event. Throws SYN010 if the reducer throws, and SYN011 if it mutates a frozen value. When
  * auditing, also throws SYN012 for an invalid value, and SYN013 if a second run gives a different result.
  */
-function reactionOf(identity: Identity, local: Value, stimulus: Stimulus, audit: PlainAudit | undefined): Reaction {
+function reactionOf(node: Reacting, local: Value, stimulus: Stimulus, audit: PlainAudit | undefined): Reaction {
   const base = freeze(local as object, true);
   const run = (state: object) => {
-    const outcome = runOnDraft(identity, state, stimulus);
+    const outcome = runOnDraft(node, state, stimulus);
     if (audit !== undefined) requireValues(stimulus.what, state, outcome);
     return outcome;
   };
@@ -104,7 +123,7 @@ function reactionOf(identity: Identity, local: Value, stimulus: Stimulus, audit:
     hasOtherInput: stimulus.hasOtherInput,
     result: outcome,
     run,
-    mutate: (copy, order) => runOnCopy(identity, base, copy, stimulus, order),
+    mutate: (copy, order) => runOnCopy(node, base, copy, stimulus, order),
     leaves: ({ local }) => [local],
     differenceBetween,
   });
@@ -127,7 +146,7 @@ function reactionFrom(base: Value, outcome: Outcome): Reaction {
 
 const BLAME = { hint: "It may change only `self`." };
 
-function runOnDraft(identity: Identity, base: object, stimulus: Stimulus): Outcome {
+function runOnDraft({ identity, definition }: Reacting, base: object, stimulus: Stimulus): Outcome {
   const { what, run } = stimulus;
   const { context, warnings, outcomeWith, exchanged } = recorderOf(identity, stimulus);
   let returned: Returned | undefined;
@@ -140,15 +159,21 @@ function runOnDraft(identity: Identity, base: object, stimulus: Stimulus): Outco
     callUserCode(what, () => produce(base, recipe), BLAME),
     true,
   );
-  return outcomeWith(
-    returned === undefined ? drafted : stateLeft(what, base, { drafted, exchanged: exchanged() }, returned),
-  );
+  if (returned === undefined) return outcomeWith(drafted);
+  const left = stateLeft(what, base, { drafted, exchanged: exchanged() }, returned, otherVariantThan(base, definition));
+  const initial = () => definition.initial(identity.index);
+  const doubt = left === drafted ? undefined : doubtAbout(base, left, definition, initial);
+  if (doubt !== undefined) warnings.push([`${roleOf(identity.address)}: ${doubt}`, `${what} ${doubt}`]);
+  return outcomeWith(left);
 }
 
+const otherVariantThan = (base: object, definition: Reacting["definition"]) => (state: object) =>
+  changedDiscriminants(base, state, definition).length > 0;
+
 /** Runs the reducer on a plain copy. The resulting state is not frozen, and its parts keep their identity. */
-function runOnCopy(identity: Identity, base: object, copy: PlainCopy, stimulus: Stimulus, order: Order): Outcome {
+function runOnCopy(node: Reacting, base: object, copy: PlainCopy, stimulus: Stimulus, order: Order): Outcome {
   const { what, run, runWith, heard } = stimulus;
-  const { context, outcomeWith, exchanged } = recorderOf(identity, stimulus);
+  const { context, outcomeWith, exchanged } = recorderOf(node.identity, stimulus);
   const message = heard && order !== UNCHANGED ? messageCopy(heard, order) : undefined;
   let itself: unknown;
   callUserCode(what, () => {
@@ -162,6 +187,7 @@ function runOnCopy(identity: Identity, base: object, copy: PlainCopy, stimulus: 
     base,
     { drafted, exchanged: exchanged() },
     { itself: itself as object, copy: itself as object },
+    otherVariantThan(base, node.definition),
   );
   return outcomeWith(left === base ? copy.state : left);
 }
@@ -181,7 +207,9 @@ function recorderOf(identity: Identity, { from, heard, call }: Stimulus) {
   const reached: string[] = [];
   const warnings: [string, string][] = [];
   let answer: Answer | undefined = call && {};
-  const context: Delivery = {
+  const exchanged = () => [heard, ...sent.map(({ message }) => message), ...recorded];
+  const context: Delivery & Exchanging = {
+    [EXCHANGED]: exchanged,
     from: from ?? address,
     self: address,
     index,
@@ -201,7 +229,6 @@ function recorderOf(identity: Identity, { from, heard, call }: Stimulus) {
     };
     Object.assign(context, { call: { connection, choose: call.choose(), answer: reply } });
   }
-  const exchanged = () => [heard, ...sent.map(({ message }) => message), ...recorded];
   const outcomeWith = (local: Value): Outcome => ({ local, sent, recorded, reached, warnings, answer });
   return { context, warnings, exchanged, outcomeWith };
 }
@@ -241,13 +268,14 @@ export const MOST_AT_ONCE = 10_000;
  * Throws SYN006 if the node never stops sending them.
  */
 export function reactInFull(
-  { identity, definition }: { readonly identity: Identity; readonly definition: AnyNode },
+  node: { readonly identity: Identity; readonly definition: AnyNode },
   before: Value,
   stimulus: Stimulus,
   audit: PlainAudit | undefined,
 ): Reaction {
-  const { address } = identity;
-  const first = reactionOf(identity, before, stimulus, audit);
+  const { definition } = node;
+  const { address } = node.identity;
+  const first = reactionOf(node, before, stimulus, audit);
   const isHandled = ({ to, message }: Sent) => to === address && handlesAtOnce(definition, message);
   if (!first.sent.some(isHandled)) return first;
   let { local } = first;
@@ -269,7 +297,7 @@ export function reactInFull(
         hint: 'With toSelf: "at once", they are all handled in one step, so there must be finitely many.',
       });
     const { message } = each;
-    const reaction = reactionOf(identity, local, deliveryTo(address, definition, { from: address, message }), audit);
+    const reaction = reactionOf(node, local, deliveryTo(address, definition, { from: address, message }), audit);
     if (!reaction.isNoop) handledAtOnce.push(message.type);
     sent.push(...reaction.sent);
     recorded.push(...reaction.recorded);
@@ -282,8 +310,12 @@ export function reactInFull(
   return { local: isNoop ? before : local, sent: toOthers, recorded, reached, warnings, answer, isNoop, handledAtOnce };
 }
 
-/** Returns a node's initial state. Throws SYN017 if it is not an object, and SYN013 if it is not deterministic. */
-export function initialStateOf({ initial }: AnyNode, address: Address, index: number): Value {
+/**
+ * Returns a node's initial state. Throws SYN017 if it is not an object, SYN013 if it is not deterministic, and SYN006
+ * if it lacks the declared discriminant.
+ */
+export function initialStateOf(definition: AnyNode, address: Address, index: number): Value {
+  const { initial } = definition;
   const what = `${address}: initial`;
   const state = audited("checked", what, [], () => {
     const returned: Value = callUserCode(what, () => initial(index));
@@ -294,15 +326,6 @@ export function initialStateOf({ initial }: AnyNode, address: Address, index: nu
     requireValue(returned, pathFrom(address));
     return returned;
   });
+  requireDiscriminant(address, state as object, definition);
   return freeze(state, true);
-}
-
-/** Returns the state after a crash. Durable fields keep their values, and the rest are reset to the initial state. */
-export function survivorOf(initial: Value, before: Value, durable: readonly string[] = []): Value {
-  if (!isRecord(initial)) return initial;
-  const survivor: Record<string, Value> = { ...(initial as object) };
-  for (const field of durable)
-    if (Object.hasOwn(before as object, field)) survivor[field] = (before as Record<string, Value>)[field];
-    else delete survivor[field];
-  return survivor;
 }

@@ -21,6 +21,7 @@ const NODE: Fields = {
     actions: "an object",
     sequential: "an object",
     durable: "a list",
+    discriminant: "a string",
     optional: "a list",
     toSelf: "a value",
   },

@@ -2,13 +2,13 @@
  * Interprets reducer return values. As in Immer and Redux Toolkit, a reducer may return a new state instead of mutating
  * its draft. Concise arrow functions also return values by accident, such as the assigned value in `(self, { vote }) =>
  * (self.vote = vote)`, the result of a `map`, or a message that they received or sent. These are recognised by their
- * fields and ignored.
+ * fields and ignored. A returned state may omit fields only if it is another variant of a union.
  */
 import { inspect, isDeepStrictEqual } from "node:util";
 import { current, isDraft, isDraftable } from "immer";
 import { SynodError } from "../../errors.ts";
 import { memoised } from "../memo.ts";
-import { mapParts, type Value } from "../value.ts";
+import { definedKeys, mapParts, type Value } from "../value.ts";
 import { requireFinished } from "./call.ts";
 import { freeze } from "./freeze.ts";
 
@@ -37,26 +37,50 @@ export interface Done {
   readonly exchanged: readonly unknown[];
 }
 
+/**
+ * The key of a context's function that returns the messages and events exchanged so far. It is a registered symbol,
+ * because a model may import another copy of Synod than the one that runs it.
+ */
+export const EXCHANGED = Symbol.for("synod.exchanged");
+
+/** A context that keeps track of what its reducer has received, sent and recorded. */
+export interface Exchanging {
+  readonly [EXCHANGED]: () => readonly unknown[];
+}
+
+/** Returns whether a returned object is one of the step's messages or events. */
+export function wasExchanged(returned: object, context: object): boolean {
+  const exchanged = (context as Partial<Exchanging>)[EXCHANGED]?.() ?? [];
+  const copy = detached(returned);
+  return exchanged.some((each) => isDeepStrictEqual(each, copy));
+}
+
 /** Returns the state after a reducer has run. Throws SYN017 if it is ambiguous which state the reducer intended. */
 export function stateLeft(
   what: string,
   before: object,
   { drafted, exchanged }: Done,
   { itself, copy }: Returned,
+  isOtherVariant: (state: object) => boolean,
 ): object {
   if (Object.getPrototypeOf(copy) !== Object.getPrototypeOf(before) || isIn(drafted, itself)) return drafted;
   if ([drafted, ...exchanged].some((each) => isDeepStrictEqual(each, copy))) return drafted;
-  const fields = Array.isArray(copy) ? [] : Object.keys(before);
+  const fields = Array.isArray(copy) ? [] : definedKeys(before as Record<string, Value>);
   const missing = fields.filter((field) => !Object.hasOwn(copy, field));
   if (fields.length > 0 && missing.length === fields.length) return drafted;
-  if (drafted === before && missing.length === 0) return copy;
-  if (drafted !== before && missing.length > 0 && !isPartOf(before, copy)) return drafted;
-  const trouble =
-    drafted === before ? `returns an object without ${missing.join(", ")}` : "changes its state and returns another";
-  throw new SynodError("badReturn", `${what} ${trouble}`, {
-    hint: "Either change `self` and return nothing, or return the whole new state. An arrow function that returns nothing needs braces.",
-  });
+  const isWhole = missing.length === 0 || isOtherVariant(copy);
+  if (drafted === before) {
+    if (isWhole) return copy;
+    throw new SynodError("badReturn", `${what} returns an object without ${missing.join(", ")}`, {
+      hint: `${ONE_WAY} A union may lose fields only when the node's \`discriminant\` changes, which by default is any string field.`,
+    });
+  }
+  if (!isWhole && !isPartOf(before, copy)) return drafted;
+  throw new SynodError("badReturn", `${what} changes its state and returns another`, { hint: ONE_WAY });
 }
+
+const ONE_WAY =
+  "Either change `self` and return nothing, or return the whole new state. An arrow function that returns nothing needs braces.";
 
 /** Returns whether an object is a partial state, like the change returned by a `transitionSystem` action. */
 function isPartOf(state: object, copy: object): boolean {
