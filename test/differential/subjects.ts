@@ -61,7 +61,9 @@ const unionPlans = fc.record({
 });
 export const plansOfUnions: fc.Arbitrary<Plan> = fc.noBias(
   fc.record({
-    of: fc.tuple(actorPlans, unionPlans).map(([plan, union]) => ({ ...plan, union })),
+    of: fc
+      .tuple(actorPlans, unionPlans)
+      .map(([plan, union]) => ({ ...plan, faults: { ...plan.faults, restart: 1 }, union })),
     properties: propertyPlans,
   }),
 );

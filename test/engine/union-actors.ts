@@ -35,9 +35,9 @@ function asUnion(node: RandomNode, { style, durable }: UnionPlan): RandomNode {
     ...node,
     discriminant: "variant",
     initial: (index) => tagged(node.initial(index) as Fields),
-    on: mapped(node.on as Record<string, Reducer>, wrap),
+    on: mapped(node.on, (handler) => handler && wrap(handler)),
     timers: wrapSteps(node.timers),
     actions: wrapSteps(node.actions),
-    ...(node.durable && { durable: [...node.durable, ...durable] }),
-  } as RandomNode;
+    durable: [...(node.durable ?? []), ...durable],
+  };
 }
