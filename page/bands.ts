@@ -1,6 +1,7 @@
 /** Computes the coloured bands that show how one field of each node changes during the run. */
 import { roleOf } from "../src/define/event.ts";
 import { isLane, type Picture } from "../src/report/page/picture.ts";
+import { type Colour, colourOf } from "./colours.ts";
 import { fieldsOf } from "./fields.ts";
 import { FEW } from "./layout.ts";
 import type { Values } from "./values.ts";
@@ -13,6 +14,7 @@ export interface Band {
   readonly text: string;
   /** The colour intensity, from 0 to 1. */
   readonly tint: number;
+  readonly colour: Colour;
 }
 
 /** For each role, the path of the field that its lanes show. */
@@ -62,7 +64,8 @@ export function bandsOf({ lanes, parts, states }: Picture, values: Values, chose
       });
     });
     const tintOf = tintsOf(bands);
-    return bands.map((band) => ({ ...band, tint: tintOf(band.text) }));
+    const colour = colourOf({ lanes }, role);
+    return bands.map((band) => ({ ...band, tint: tintOf(band.text), colour }));
   });
 }
 
@@ -71,7 +74,7 @@ export function bandsOf({ lanes, parts, states }: Picture, values: Values, chose
  * initial value has no tint, and any other initial value, such as that of the initial leader, has the strongest. Labels
  * with the same prefix, such as `leads epoch 1` and `leads epoch 2`, share a tint.
  */
-function tintsOf(bands: readonly Omit<Band, "tint">[]): (text: string) => number {
+function tintsOf(bands: readonly Omit<Band, "tint" | "colour">[]): (text: string) => number {
   const areNumbers = bands.every(({ text }) => !Number.isNaN(Number(text)));
   const kindOf = (text: string) => (areNumbers ? text : (text.split(" ")[0] ?? ""));
   const begins = new Map<string, number>();

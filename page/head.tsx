@@ -59,10 +59,11 @@ export function Head({ picture, select }: { readonly picture: Picture; readonly 
             step === undefined ? (
               <Text key={at} text={text} limit={600} />
             ) : (
-              <button key={at} type="button" class="made" title={`set in step ${step}`} onClick={() => select(step)}>
-                <Brief text={text} limit={120} />
-                {/* The order of the sentence is not that of the steps. */}
-                <sup>{step}</sup>
+              <button key={at} type="button" class="made" onClick={() => select(step)}>
+                <span>
+                  <Brief text={text} limit={120} />
+                </span>{" "}
+                <small>(step {step})</small>
               </button>
             ),
           )}

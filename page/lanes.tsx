@@ -144,12 +144,12 @@ function Bands({ bands, places, window: { first, last } }: InSight & Pick<Drawn,
     <>
       {bands
         .filter((band) => band.last + 1 >= first && band.first <= last)
-        .map(({ lane, first: from, last: to, text, tint }) => {
+        .map(({ lane, first: from, last: to, text, tint, colour }) => {
           const top = start(Math.max(from, first - 1));
           const end = places.isLast(to) ? places.top(to + 1) - 4 : start(Math.min(to, last) + 1);
           const rows = Array.from({ length: Math.ceil((to - from + 1) / REPEAT) }, (_, at) => from + at * REPEAT);
           return (
-            <g key={`${lane} ${from}`} class="band">
+            <g key={`${lane} ${from}`} class="band" style={colour}>
               <rect x={places.x(lane) - broad / 2} y={top} width={broad} height={end - top} fill-opacity={tint * 0.6} />
               {rows
                 .filter((row) => row >= first && row <= last && (end - start(row) > 24 || row === 0))

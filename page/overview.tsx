@@ -26,7 +26,7 @@ export function Overview({ picture, bands, selected, select }: Overview) {
   const still = useMemo(
     () => (
       <>
-        {bands.map(({ lane, first, last, tint }) => {
+        {bands.map(({ lane, first, last, tint, colour }) => {
           // Darker bands are also drawn wider.
           const broad = 1.5 + 8 * tint;
           const x = (lane + 0.5) * LANE - broad / 2;
@@ -35,6 +35,7 @@ export function Overview({ picture, bands, selected, select }: Overview) {
             <rect
               key={`${lane} ${first}`}
               class={tint > 0 ? "value" : ""}
+              style={colour}
               fill-opacity={tint > 0 ? 0.3 + tint * 0.7 : 1}
               x={x}
               y={first}

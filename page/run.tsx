@@ -3,9 +3,11 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { roleOf } from "../src/define/event.ts";
 import type { Flight, Picture } from "../src/report/page/picture.ts";
+import { AbstractSteps } from "./abstract-steps.tsx";
 import { rememberStep, stepInAddress } from "./address.ts";
 import { bandsOf, type Chosen, chosenAtFirst } from "./bands.ts";
 import { Cause } from "./cause.tsx";
+import { colourOf } from "./colours.ts";
 import { type Complete, completing } from "./completing.ts";
 import { findIn } from "./find.ts";
 import { Finder } from "./finder.tsx";
@@ -89,6 +91,7 @@ export function Run({ picture, beside, shown, onShow }: RunOf) {
           <Now picture={picture} at={selected} />
           {cause?.step === selected && <Cause {...cause} />}
           {selected === last && <Afterwards steps={picture.afterwards} />}
+          {selected === last && picture.abstractSteps && <AbstractSteps {...picture.abstractSteps} />}
           {beside?.(selected, complete)}
           <State picture={picture} values={values} at={selected} chosen={chosen} choose={choose} />
           <Rules picture={picture} at={selected} select={select} />
@@ -105,7 +108,10 @@ function legendOf(picture: Picture, chosen: Chosen) {
   const cause = steps.findIndex(({ isCause }) => isCause) + 1;
   const isAnyBroken = brokenIn(picture).length > 0;
   const roles = [...new Set(lanes.map(roleOf))].filter((role) => chosen[role] !== undefined);
-  const fields = roles.map((role) => [role, ...(chosen[role] ?? [])].join(" "));
+  const fields = roles.map((role) => ({
+    name: [role, ...(chosen[role] ?? [])].join(" "),
+    colour: colourOf(picture, role),
+  }));
   const requests = requestLanes.map(({ lane, about }) => `${lanes[lane]} = ${about}`);
   return (
     <Legend
@@ -158,6 +164,11 @@ function Now({ picture: { steps, start }, at }: { readonly picture: Picture; rea
           {origin !== "" && (
             <small class="origin">
               <Text text={origin} limit={200} />
+            </small>
+          )}
+          {step.recorded.length > 0 && (
+            <small class="recorded">
+              <Text text={step.recorded.join("; ")} limit={400} />
             </small>
           )}
           {step.throws !== undefined && (

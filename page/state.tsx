@@ -7,6 +7,7 @@ import { printable } from "../src/base/printable.ts";
 import { roleOf } from "../src/define/event.ts";
 import type { Part, Picture } from "../src/report/page/picture.ts";
 import type { Chosen } from "./bands.ts";
+import { colourOf } from "./colours.ts";
 import { type Field, fieldsOf } from "./fields.ts";
 import { Brief, Value } from "./value.tsx";
 import type { Values } from "./values.ts";
@@ -31,9 +32,15 @@ export function State({ picture, values, at, chosen, choose }: Shown & Choice) {
   const nodes = parts.filter(({ kind }) => kind === "node");
   const roles = [...new Set(nodes.map(({ name }) => roleOf(name)))];
   const variables = parts.filter(({ kind }) => kind === "variable");
-  const beside = parts.filter(({ kind }) => kind === "observer" || kind === "budget");
+  const abstract = parts.filter(({ kind }) => kind === "abstract");
+  const read = parts.flatMap((part) => (part.isRead ? [{ ...part, name: `observed ${part.name}` }] : []));
+  const beside = parts.filter(({ kind, isRead }) => (kind === "observer" && !isRead) || kind === "budget");
+  const list = (label: string, some: readonly Column[]) =>
+    some.length > 0 && <List picture={picture} values={values} at={at} label={label} parts={some} />;
   return (
     <>
+      {list("Abstract state", abstract)}
+      {list("Observers that the property reads", read)}
       {roles.map((role) => (
         <Nodes
           key={role}
@@ -46,11 +53,11 @@ export function State({ picture, values, at, chosen, choose }: Shown & Choice) {
           columns={nodes.filter(({ name }) => roleOf(name) === role)}
         />
       ))}
-      {variables.length > 0 && <List picture={picture} values={values} at={at} parts={variables} />}
+      {list("State", variables)}
       {beside.length > 0 && (
         <details>
-          <summary>Observers and remaining fault budgets</summary>
-          <List picture={picture} values={values} at={at} parts={beside} />
+          <summary>{read.length > 0 ? "Other observers" : "Observers"} and remaining fault budgets</summary>
+          {list("Auxiliary state", beside)}
         </details>
       )}
     </>
@@ -69,6 +76,7 @@ function Nodes({ picture, values, at, role, columns, chosen, choose }: NodesOf) 
   const moving = fields.filter(({ changes }) => changes);
   const still = fields.filter(({ changes }) => !changes);
   const hasMessages = picture.flights.some(({ to }) => columns.some(({ name }) => picture.lanes[to] === name));
+  const style = { minWidth: `${(columns.length + 1) * NARROWEST}px`, ...colourOf(picture, role) };
   const rows = (some: readonly Field[]) => (
     <Fields
       picture={picture}
@@ -84,7 +92,7 @@ function Nodes({ picture, values, at, role, columns, chosen, choose }: NodesOf) 
     <>
       {(moving.length > 0 || hasMessages) && (
         <Frame label={`State of each ${role}`} at={at}>
-          <table class="nodes" style={{ minWidth: `${(columns.length + 1) * NARROWEST}px` }}>
+          <table class="nodes" style={style}>
             <Names picture={picture} at={at} columns={columns} />
             <tbody>
               {rows(moving)}
@@ -100,7 +108,7 @@ function Nodes({ picture, values, at, role, columns, chosen, choose }: NodesOf) 
             this run does not change
           </summary>
           <Frame label={`Unchanged fields of each ${role}`}>
-            <table class="nodes" style={{ minWidth: `${(columns.length + 1) * NARROWEST}px` }}>
+            <table class="nodes" style={style}>
               <Names picture={picture} at={0} columns={columns} />
               <tbody>{rows(still)}</tbody>
             </table>
@@ -251,11 +259,16 @@ function Underway({ picture: { flights, lanes }, at, columns }: Pick<NodesOf, "p
   );
 }
 
-function List({ picture, values, at, parts }: Shown & { readonly parts: readonly Column[] }) {
+interface ListOf extends Shown {
+  readonly label: string;
+  readonly parts: readonly Column[];
+}
+
+function List({ picture, values, at, label, parts }: ListOf) {
   const before = picture.states[Math.max(0, at - 1)] ?? [];
   const after = picture.states[at] ?? [];
   return (
-    <Frame label={parts[0]?.kind === "variable" ? "State" : "Auxiliary state"}>
+    <Frame label={label}>
       <table>
         <tbody>
           {parts.map(({ name, place }) => (

@@ -130,7 +130,7 @@ function Row({ picture, row, isSelected, isFound, select, places, drawn, marks }
       style={{ top: `${top}px`, height: `${end - top}px`, paddingRight: `${drawn}px` }}
       onClick={() => select(row)}
     >
-      <span class="number" title={step?.isCause ? "Changed the underlined value above" : undefined}>
+      <span class="number" title={step?.isCause ? "Produced an underlined value above" : undefined}>
         <span>{row}</span>
       </span>
       <Words picture={picture} row={row} tags={tagsOf(picture, row, marks)} />
@@ -158,7 +158,7 @@ function Words({ picture, row, tags }: WordsOf) {
       {textsOf(picture, row).map(
         (text, at) =>
           text !== "" && (
-            <small key={at} class={at === 0 ? "" : "changes"} title={printable(text, 2000)}>
+            <small key={at} class={["", "changes", "history"][at]} title={printable(text, 2000)}>
               <Brief text={text} limit={300} />
             </small>
           ),
@@ -167,10 +167,10 @@ function Words({ picture, row, tags }: WordsOf) {
   );
 }
 
-/** Returns the source line and message fields of a step, and its state changes. Either text may be empty. */
-function textsOf({ steps, start = "" }: Picture, row: number): readonly [string, string] {
-  const { source, details, changes } = steps[row - 1] ?? { details: start, changes: [] };
-  return [[source, details].filter(Boolean).join(" · "), changes.join("; ")];
+/** Returns the source line and message fields of a step, its state changes, and its history. Each may be empty. */
+function textsOf({ steps, start = "" }: Picture, row: number): readonly [string, string, string] {
+  const { source, details, changes, history } = steps[row - 1] ?? { details: start, changes: [], history: [] };
+  return [[source, details].filter(Boolean).join(" · "), changes.join("; "), history.join("; ")];
 }
 
 /** Returns the tags that appear between the event and the details of a row, one per line. */

@@ -1,5 +1,6 @@
 /** The symbols for events in the lanes. Each has a distinct shape, so the diagram does not rely on colour. */
 import type { PictureStep } from "../src/report/page/picture.ts";
+import type { Colour } from "./colours.ts";
 import type { Point } from "./layout.ts";
 import { Brief } from "./value.tsx";
 
@@ -59,8 +60,8 @@ const FORMS = {
 } as const;
 
 interface Explained {
-  /** The fields that the lanes show. */
-  readonly fields: readonly string[];
+  /** The fields that the lanes show, each with the colour of its role. */
+  readonly fields: readonly { readonly name: string; readonly colour: Colour }[];
   /** Says which requests each of their lanes shows. */
   readonly requests: readonly string[];
   readonly signs: ReadonlySet<Sign>;
@@ -68,19 +69,19 @@ interface Explained {
   readonly isAnyLeft: boolean;
   /** Whether the diagram has any violation bars. */
   readonly isAnyBroken: boolean;
-  /** The first step that changed an underlined part of the evidence, or 0 if unknown. */
+  /** The first step that the evidence refers to, or 0 if there is none. */
   readonly cause: number;
 }
 
 export function Legend({ fields, requests, signs, isAnyLeft, isAnyBroken, cause }: Explained) {
   return (
     <ul class="legend">
-      {fields.map((field) => (
-        <li key={field} class="band">
+      {fields.map(({ name, colour }) => (
+        <li key={name} class="band" style={colour}>
           <svg width="12" height="14" aria-hidden="true">
             <rect width="12" height="14" fill-opacity="0.6" />
           </svg>
-          <Brief text={field} limit={60} />
+          <Brief text={name} limit={60} />
         </li>
       ))}
       {requests.map((text) => (
@@ -120,7 +121,7 @@ export function Legend({ fields, requests, signs, isAnyLeft, isAnyBroken, cause 
           <span class="number">
             <span>{cause}</span>
           </span>
-          changed the underlined value above
+          produced an underlined value above
         </li>
       )}
     </ul>

@@ -13,6 +13,7 @@ import { sameIds } from "../engine/single-steps.ts";
 import type { Space } from "../engine/space.ts";
 import { IMPURE, reasonOf, SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
+import { withHistory } from "../trace/history.ts";
 import { enabledIn, stateOf, stepAt } from "../trace/interpret.ts";
 import { evidenceAtEnd, type Replay, replay } from "../trace/replay.ts";
 import type { Events } from "../trace/retrace.ts";
@@ -78,8 +79,15 @@ export function reproduced<State>(
   try {
     const run = replay(system, initial, steps, loop);
     const evidence = evidenceOf(system, property, run);
-    const known = { property: property.name, initial, start: run.start, steps: run.steps };
-    if (evidence !== undefined) return { ...known, evidence, ...(loop !== undefined && { loop }) };
+    if (evidence !== undefined) {
+      const known = { property: property.name, initial, start: run.start };
+      return {
+        ...known,
+        steps: withHistory(system, property, run).steps,
+        evidence,
+        ...(loop !== undefined && { loop }),
+      };
+    }
     if (isLiveness(property) && loop !== undefined)
       reason = String(livenessViolation(system, property, { ...run, loop }));
   } catch (thrown) {

@@ -10,6 +10,7 @@ import { callersOf } from "../define/site.ts";
 import type { System } from "../define/system.ts";
 import { canonicalText, requireKind } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
+import { changesBy } from "../trace/change-text.ts";
 import { describeEvent, showValue } from "../trace/describe.ts";
 import { type Change, differences } from "../trace/difference.ts";
 import type { Values } from "../trace/interpret.ts";
@@ -83,35 +84,37 @@ function rethrow(thrown: unknown): never {
 function startViolation(abstract: Specification, state: Values): Finding {
   const [first = [], ...others] = abstract.system.initial;
   const from = abstract.fieldsOf(state);
-  const problem =
-    others.length === 0
-      ? `has ${changesText(abstract, first, state, (expected, actual) => `${actual} instead of ${expected}`)}`
-      : `is ${showValue(from)}`;
+  const wrong = changesIn(abstract, first, state).map(
+    (change) => `${placeOf(change)} ${showValue(change.after)} instead of ${showValue(change.before)}`,
+  );
+  const problem = others.length === 0 ? `has ${wrong.join(", ")}` : `is ${showValue(from)}`;
   return violation(`the specification cannot start here: the mapped initial state ${problem}`, { from });
 }
 
+/** Stands for any step of a specification, none of which belongs to a node. */
+const ACTION = { kind: "action", action: "", args: {} } as const;
+
 function stepViolation(abstract: Specification, from: Values, to: Values): Finding {
-  const changes = (after: Values) => changesText(abstract, from, after, (old, now) => `${old} → ${now}`);
-  const possible = abstract.stepsFrom(from).filter(({ after }) => canonicalText(after) !== canonicalText(from));
-  return violation(`no step of the specification changes ${changes(to)}`, {
+  const changes = (before: Values, after: Values) => changesBy(ACTION, changesIn(abstract, before, after));
+  const possible = abstract
+    .stepsFrom(from)
+    .filter(({ after }) => canonicalText(after) !== canonicalText(from))
+    .map((each) => ({ ...each, distance: changes(each.after, to).length }))
+    .sort((a, b) => a.distance - b.distance);
+  return violation(`no step of the specification makes this change: ${changes(from, to).join("; ")}`, {
     from: abstract.fieldsOf(from),
     to: abstract.fieldsOf(to),
     possibleSteps: possible
       .slice(0, MOST_LISTED)
-      .map(({ event, after }) => `${describeEvent(event)}: ${changes(after)}`),
+      .map(({ event, after }) => `${describeEvent(event)} (${changes(from, after).join("; ")})`),
     possibleCount: possible.length,
   });
 }
 
-function changesText(
-  { system }: Specification,
-  before: Values,
-  after: Values,
-  contrast: (before: string, after: string) => string,
-): string {
-  return differences(system.components, before, after)
-    .map((change) => `${placeOf(change)} ${contrast(showValue(change.before), showValue(change.after))}`)
-    .join(", ");
+/** Compares all variables, including any that the specification hides in its own traces. */
+function changesIn({ variables }: Specification, before: Values, after: Values): Change[] {
+  const components = variables.map((name) => ({ name }));
+  return differences(components, before, after);
 }
 
 function placeOf({ component, path }: Change): string {

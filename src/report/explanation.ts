@@ -14,6 +14,7 @@ import { canonicalText, sameValue } from "../define/value.ts";
 import { changesBy, sentText } from "../trace/change-text.ts";
 import { answerWords, describeEvent } from "../trace/describe.ts";
 import { type Change, differences } from "../trace/difference.ts";
+import { History, observerTexts } from "../trace/history.ts";
 import { type Enabled, enabledIn, type Values } from "../trace/interpret.ts";
 import type { Replay } from "../trace/replay.ts";
 import { Flights, sendingTexts } from "../trace/sent.ts";
@@ -89,6 +90,8 @@ function causeOf<State>(
     // States can only be compared if both models have the same components.
     if (sound?.components.map(({ name }) => name).join() !== system.components.map(({ name }) => name).join())
       return undefined;
+    const subject = properties.find(({ name }) => name === property);
+    const versions = { system, sound, history: new History(system, subject, states) };
     const differing = steps.slice(0, until).flatMap(({ event, choice }, at): Otherwise[] => {
       const before = states[at] as Values;
       const outcomes = outcomesOf(sound, before, event);
@@ -110,20 +113,27 @@ function causeOf<State>(
     if (found === undefined || step === undefined) {
       // The correct model allows this run too. If the run also fails there, the bug is not the cause.
       const own = right && evaluationsOf(right, states).find(({ name }) => name === property);
-      return /[vt]$/.test(own?.marks ?? "") ? undefined : causeAfter(system, sound, run);
+      return /[vt]$/.test(own?.marks ?? "") ? undefined : causeAfter(versions, run);
     }
     const { at, expected } = found;
     const happened = { event: step.event, after: states[at + 1] as Values };
     return {
       step: at + 1,
       event: describeEvent(step.shown) + sentText(step),
-      ...contrast(system, states[at] as Values, happened, expected),
+      ...contrast(versions, states[at] as Values, happened, expected),
       isSufficient: sufficient !== undefined,
     };
   } catch {
     // The correct model may throw on these states.
     return undefined;
   }
+}
+
+/** The systems with and without the bug, and the history that the violated property reads. */
+interface Versions<State> {
+  readonly system: System<State>;
+  readonly sound: System<unknown>;
+  readonly history: History<State>;
 }
 
 /** A step's index and its outcome in the correct model. */
@@ -161,7 +171,8 @@ function breaksNothing<State>(
 /** The maximum number of states to search beyond the end of the run. */
 const MOST_STATES = 1_000;
 
-function causeAfter(system: System<unknown>, sound: System<unknown>, { states, steps }: Replay): Cause | undefined {
+function causeAfter<State>(versions: Versions<State>, { states, steps }: Replay): Cause | undefined {
+  const { system, sound } = versions;
   const reached = new Map([["", states.at(-1) as Values]]);
   for (const end of reached.values()) {
     for (const expected of enabledIn(sound, end)) {
@@ -170,7 +181,7 @@ function causeAfter(system: System<unknown>, sound: System<unknown>, { states, s
       if (sameValue(end, after) || own.some((each) => sameValue(each.after, after))) continue;
       const happened = withResultOf(event, own)[0] ?? own[0] ?? { event, after: end };
       const words = describeEvent(shownEvent(happened.event, system.show));
-      return { step: steps.length, event: words, isNext: true, ...contrast(system, end, happened, expected) };
+      return { step: steps.length, event: words, isNext: true, ...contrast(versions, end, happened, expected) };
     }
     if (reached.size < MOST_STATES)
       for (const { after } of enabledIn(system, end)) reached.set(canonicalText(after), after);
@@ -178,12 +189,13 @@ function causeAfter(system: System<unknown>, sound: System<unknown>, { states, s
   return undefined;
 }
 
-/** Describes the results, state changes and messages that differ between two outcomes of a step. */
-function contrast(
-  system: System<unknown>,
+/** Describes the results, state changes, history and messages that differ between two outcomes of a step. */
+function contrast<State>(
+  versions: Versions<State>,
   before: Values,
   ...outcomes: readonly [happened: Enabled, expected: Enabled]
 ): Pick<Cause, "happened" | "expected"> {
+  const { system } = versions;
   const { components, show } = system;
   const sent = outcomes.map(({ event, after }) =>
     sendingTexts(system, event, new Flights(components, before).step(event, after).sent, true),
@@ -194,7 +206,8 @@ function contrast(
   const changesIn = (parts: readonly Component[]) =>
     unlike(outcomes.map(({ after }) => differences(parts, before, after)));
   const changes = changesIn(components);
-  const isHidden = [...changes, ...news].flat().length === 0;
+  const histories = historyContrast(versions, before, outcomes);
+  const isHidden = [...changes, ...histories, ...news].flat().length === 0;
   // If only hidden fields differ, showing one is enough to distinguish the outcomes.
   const all = isHidden
     ? changesIn(components.map((each) => (each.inboxOf ? each : { name: each.name }))).map((own) => own.slice(0, 1))
@@ -202,9 +215,30 @@ function contrast(
   const hasSameResult = sameEvent(outcomes[0].event, outcomes[1].event);
   const [happened = [], expected = []] = outcomes.map(({ event }, side) => {
     const shown = shownEvent(event, show);
-    return [...changesBy(shown, all[side] ?? []), ...(sends[side] ?? []), ...(hasSameResult ? [] : [resultOf(shown)])];
+    const result = hasSameResult ? [] : [resultOf(shown)];
+    return [...changesBy(shown, all[side] ?? []), ...(histories[side] ?? []), ...(sends[side] ?? []), ...result];
   });
   return { happened, expected };
+}
+
+/** Describes how two outcomes differ in the observers that the property reads, or in the abstract state. */
+function historyContrast<State>(versions: Versions<State>, before: Values, outcomes: readonly Enabled[]): string[][] {
+  const { system, sound, history } = versions;
+  const observed = unlike(outcomes.map(({ after }) => history.observerChanges(before, after)));
+  const abstract = unlike(outcomes.map(({ after }) => history.abstractChanges(before, after)));
+  const changes = outcomes.map(({ event }, side) => [
+    ...observerTexts(event, observed[side] ?? []),
+    ...changesBy(event, abstract[side] ?? []),
+  ]);
+  if (observed.flat().length === 0) return changes;
+  const events = outcomes.map((outcome, side) => {
+    const recorded = history.recordedIn(side === 0 ? system : sound, before, outcome);
+    return history.unstoredTexts(recorded, before, outcome);
+  });
+  return changes.map((own, side) => {
+    const news = events[side]?.filter((text) => !events[1 - side]?.includes(text)) ?? [];
+    return [...news, ...own];
+  });
 }
 
 /** Describes the answer to a call, or the alternative that an action took. */

@@ -105,8 +105,8 @@ export function replayJson(
     start,
     loop,
     evidence: evidence && writable(evidence),
-    steps: steps.map(({ event, changes, throws, request, calledAt }) => {
-      return { event, changes, throws, request, calledAt: calledAt && placeIn([calledAt], folder) };
+    steps: steps.map(({ event, changes, recorded, throws, request, calledAt }) => {
+      return { event, changes, recorded, throws, request, calledAt: calledAt && placeIn([calledAt], folder) };
     }),
     ...(shrunk && { before, isShortest, stoppedBy, trace, tries, timings: { seconds } }),
   });

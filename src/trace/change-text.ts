@@ -11,15 +11,21 @@ import { type Change, ifFew, itemsOf, turnoverOf } from "./difference.ts";
 import type { ReplayedStep } from "./replay.ts";
 
 /**
- * Describes a step's outcome: its state changes or, failing that, its messages, its exception or the changes to
- * observers.
+ * Describes a step's outcome: its exception, or its state changes or else its messages. These are followed by the part
+ * of its history that the property reads. A step that would otherwise appear to do nothing shows all of its history.
  */
-export function outcomeTexts(step: ReplayedStep): readonly string[] {
-  const { shown, changes, sends = [], observed = [], throws, changed } = step;
+export function outcomeTexts(step: ReplayedStep, { verbose = false }: Verbosity = {}): readonly string[] {
+  const { shown, changes, sends = [], observed = [], history, throws, changed } = step;
   if (changed !== undefined) return changed;
-  if (throws === undefined) return sends.length > 0 ? sends : changesBy(shown, [...changes, ...observed]);
-  return [throws === "" ? "fails" : printable(`throws: ${throws}`, 240)];
+  if (throws !== undefined) return [throws === "" ? "fails" : printable(`throws: ${throws}`, 240)];
+  const own = sends.length > 0 ? sends : changesBy(shown, changes);
+  const brief = [...own, ...(history?.read ?? [])];
+  const all = [...own, ...(history?.recorded ?? []), ...(history?.observed ?? [])];
+  const texts = verbose || brief.length === 0 ? all : brief;
+  return texts.length > 0 ? texts : changesBy(shown, observed);
 }
+
+type Verbosity = { readonly verbose?: boolean };
 
 /** Returns a note such as ` (sent in step 3)` if the message is not the most recent one from its sender. */
 export function sentText({ sentIn }: ReplayedStep): string {

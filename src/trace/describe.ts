@@ -74,7 +74,7 @@ function fields(record: Readonly<Record<string, unknown>>): string {
   return fieldTexts(record).join(", ");
 }
 
-function fieldTexts(record: Readonly<Record<string, unknown>>): string[] {
+export function fieldTexts(record: Readonly<Record<string, unknown>>): string[] {
   return Object.entries(record).map(([name, value]) => `${name} ${showValue(value)}`);
 }
 

@@ -11,6 +11,7 @@ import { authorsOf, type Site } from "../define/site.ts";
 import type { System } from "../define/system.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { describeEvent } from "./describe.ts";
+import { withHistory } from "./history.ts";
 import { choicesIn } from "./interpret.ts";
 import { evidenceAtEnd, type Replay, type ReplayedStep, replay, type TraceStep } from "./replay.ts";
 import { type Events, type Retraced, retrace } from "./retrace.ts";
@@ -108,14 +109,15 @@ function* exceptionsAt<State>(model: Checkable<State>, { initial, steps, random 
     return { failure, run: { ...known, initial, start, steps: made } };
   };
   const end = thrownIn(run.states.at(-1) ?? []);
-  if (end !== undefined) return yield found(run.steps, end.failure);
+  if (end !== undefined) return yield found(withHistory(watched, undefined, run).steps, end.failure);
   for (const property of properties) {
     const evidence = evidenceAtEnd(system, withoutThrowing(property, run.steps.length), run);
-    if (evidence !== undefined) yield found(run.steps, evidence.details.thrown, property.name);
+    if (evidence !== undefined)
+      yield found(withHistory(system, property, run).steps, evidence.details.thrown, property.name);
   }
   const next = choicesIn(watched, run.states.at(-1) ?? []).find(({ after }) => thrownIn(after) !== undefined);
   if (next === undefined) return;
-  const { steps: made, states } = replay(watched, initial, [...steps, next]);
+  const { steps: made, states } = withHistory(watched, undefined, replay(watched, initial, [...steps, next]));
   yield found(made, thrownIn(states.at(-1) ?? [])?.failure);
 }
 

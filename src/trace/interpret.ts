@@ -6,7 +6,7 @@ import type { Views } from "../define/evaluate.ts";
 import { askingFor, type Event, sameEvent } from "../define/event.ts";
 import { freeze } from "../define/purity/freeze.ts";
 import { asStored } from "../define/stored-form.ts";
-import type { Asked, Effect, Read, System } from "../define/system.ts";
+import type { Asked, Effect, Group, Read, System } from "../define/system.ts";
 import { sameValue, type Value } from "../define/value.ts";
 import { frozen } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
@@ -27,12 +27,20 @@ export type Enabled = { readonly event: Event; readonly after: Values };
 
 /** Returns the enabled steps in definition order. If `asked` is given, steps for other events may be omitted. */
 export function enabledIn({ groups }: System<unknown>, values: Values, asked?: Asked): Enabled[] {
-  return groups.flatMap(({ reads, expand }) =>
-    expand(
-      reads.map((component) => values[component]),
-      asked,
-    ).map((effect) => ({ event: effect.event, after: applied(effect, values) })),
+  return groups.flatMap((group) =>
+    effectsOf(group, values, asked).map((effect) => ({ event: effect.event, after: applied(effect, values) })),
   );
+}
+
+/** Returns the effects of the enabled steps for an event. */
+export function effectsWith({ groups }: System<unknown>, values: Values, event: Event): Effect[] {
+  const asked = askingFor(event);
+  return groups.flatMap((group) => effectsOf(group, values, asked)).filter((each) => sameEvent(each.event, event));
+}
+
+function effectsOf({ reads, expand }: Group, values: Values, asked?: Asked): readonly Effect[] {
+  const read = reads.map((component) => values[component]);
+  return expand(read, asked);
 }
 
 /** Returns the state after an effect. */

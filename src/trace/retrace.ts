@@ -10,6 +10,7 @@ import { isEvaluable, type Property } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { canonicalText } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
+import { withHistory } from "./history.ts";
 import { startOf, stepsWith, type Values } from "./interpret.ts";
 import { evidenceAtEnd, type Replay, replay, type TraceStep } from "./replay.ts";
 
@@ -41,14 +42,16 @@ export function retrace<State>(
   events: Events,
   mostStates?: number,
 ): Retraced {
+  const replayed = (initial: number, steps: readonly TraceStep[]) =>
+    withHistory(system, property, replay(system, initial, steps, events.loop));
   for (const way of ["as given", "any"] as const)
     for (const { initial, steps, states } of waysInto(system, events, way)) {
       if (steps.length < events.steps.length && !isEvaluable(property)) continue;
       const evidence = evidenceAtEnd(system, property, { states, steps, loop: events.loop }, mostStates);
-      if (evidence !== undefined) return { initial, run: replay(system, initial, steps, events.loop), evidence };
+      if (evidence !== undefined) return { initial, run: replayed(initial, steps), evidence };
     }
-  const { initial, steps, loop } = events;
-  return { initial, run: replay(system, initial, steps, loop), evidence: undefined };
+  const { initial, steps } = events;
+  return { initial, run: replayed(initial, steps), evidence: undefined };
 }
 
 /** Returns a key that is equal for runs with the same initial state and the same events. */

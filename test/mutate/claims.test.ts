@@ -176,8 +176,10 @@ describe("--mutant", { timeout }, () => {
 
          1  client 0             submit            hasSent: false → true
          2  client 1             submit            hasSent: false → true
-         3  client 1 → server 0  submit value 20   highest: 0 → 20; received: 0 → 1
-         4  client 0 → server 0  submit value 10   highest: 20 → 10; received: 1 → 2
+         3  client 1 → server 0  submit value 20   highest: 0 → 20; received: 0 → 1;
+                                                   observed seen: 0 → 20
+         4  client 0 → server 0  submit value 10   highest: 20 → 10; received: 1 → 2;
+                                                   records 10
       "
     `);
   });

@@ -7,6 +7,7 @@ import { raft } from "../../models/raft/index.ts";
 import { pageOf } from "../../src/report/page/page.ts";
 import { adders } from "../commands/fixtures/adders.ts";
 import { hostile } from "../commands/fixtures/hostile.ts";
+import { reads, till } from "../commands/fixtures/stale.ts";
 import { run } from "../commands/run.ts";
 import { temporaryFolder } from "../folder.ts";
 import { walk } from "../trace/walk.ts";
@@ -117,6 +118,37 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
   test("shows what a step changes, even if its message has fields", async () => {
     const { page } = await opened(failure);
     expect(await page.locator("#step-5 small").allInnerTexts()).toEqual(["value b", "value: a → b"]);
+  });
+
+  test("shows recorded events and the observer that the property reads, and names the step of a value", async () => {
+    const { page, isAt } = await opened(await brokenBy(reads.configured("stale"), "no-stale-read"));
+    expect(await page.locator("#step-3").innerText()).toContain(
+      "records returned version 40; observed versions gains 40",
+    );
+    expect(await page.getByRole("row", { name: /^observed versions/ }).innerText()).toContain("[41, 40]");
+    expect(await page.locator("header sup").count()).toBe(0);
+    await page.getByRole("button", { name: "version 41 (step 2)" }).click();
+    await isAt(2);
+    expect(await page.locator(".now").innerText()).toContain("records returned version 41");
+  });
+
+  test("shows the abstract state and the possible abstract steps", async () => {
+    const { page } = await opened(await brokenBy(till(), "basket"));
+    expect(await page.locator("#step-2").innerText()).toContain("abstract items gains a");
+    expect(await page.getByRole("row", { name: "abstract total" }).locator("ins").innerText()).toBe("3");
+    expect(await page.locator("section.possible").innerText()).toMatch(/closest first\s+add b .*1 more/s);
+    expect(await foundByAxe(page)).toEqual([]);
+  });
+
+  test.each(["light", "dark"] as const)("gives each role in the legend the colour of its lanes: %s", async (scheme) => {
+    const { page } = await opened(failure, { scheme });
+    const fillsOf = async (selector: string) =>
+      new Set<string>(
+        await page.evaluate(`[...document.querySelectorAll("${selector}")].map((each) => getComputedStyle(each).fill)`),
+      );
+    const legend = await fillsOf(".legend .band rect");
+    expect(legend.size).toBe(2);
+    expect(await fillsOf(".lanes .band rect")).toEqual(legend);
   });
 
   test("does not mark a property as passing if the run violates it", async () => {

@@ -78,6 +78,13 @@ test("the report for a replay is valid", async () => {
   expect(faultsOf(document)).toEqual([]);
 });
 
+test("the report for a replay with recorded events is valid", async () => {
+  await run(folder, ["check", `${fixture("stale.ts")}/reads/stale`]);
+  const document = await documentOf("replay", "reports/traces/reads.stale.no-stale-read.json", fixture("stale.ts"));
+  expect(JSON.stringify(document)).toContain('"recorded"');
+  expect(faultsOf(document)).toEqual([]);
+});
+
 test("the reports for merged shards are valid", async () => {
   const lock = fixture("lock.ts");
   await run(folder, ["check", lock, "--shard", "1/1"]);

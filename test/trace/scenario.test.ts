@@ -159,7 +159,8 @@ test("uses the system's formatting for values in steps and changes", () => {
     [
       "   1  shelf 0 → shelf 1  parcel item the book, to a",
       "         items gains the book",
-      "   2  shelf 1            clear            items: [the book] → []",
+      "   2  shelf 1            clear",
+      "         items: [the book] → []",
     ].join("\n"),
   );
   const whole = scenario(shelves(false), "shelf 0 -> shelf 1 parcel item (id 10");
@@ -195,7 +196,8 @@ test.each(["skip-prepare", "lose-log", "exec-skips-gap"])(
     expect(steps.length).toBeGreaterThan(3);
     for (const columns of [60, 80, 120]) {
       const pasted = scenario(model.system, stepsText(steps, columns));
-      expect(pasted.steps).toEqual(steps);
+      // A scenario has no property, and so no history.
+      expect(pasted.steps).toEqual(steps.map(({ recorded: _, history: __, ...step }) => step));
     }
   },
 );

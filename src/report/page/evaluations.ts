@@ -1,9 +1,7 @@
-/** Evaluates a model's properties in every state of a run, and finds the steps that contributed to a violation. */
-import { findingOf, isReached, missingIn, type Views, WHOLE } from "../../define/evaluate.ts";
+/** Evaluates a model's properties in every state of a run. */
+import { findingOf, isReached, type Views, WHOLE } from "../../define/evaluate.ts";
 import type { Checkable } from "../../define/model.ts";
-import { type Evaluable, isEvaluable, type Property } from "../../define/property.ts";
-import type { Projection, System } from "../../define/system.ts";
-import { sameValue } from "../../define/value.ts";
+import { type Evaluable, isEvaluable } from "../../define/property.ts";
 import { reasonOf } from "../../errors.ts";
 import { type Values, viewsOf } from "../../trace/interpret.ts";
 import type { Evaluation } from "./picture.ts";
@@ -56,47 +54,4 @@ function verdictOn<State>(property: Evaluable<State>, views: Views<State>): Verd
   } catch (thrown) {
     return { mark: "t", message: reasonOf(thrown) };
   }
-}
-
-/**
- * Returns the parts of the last state that a property reads. Each comes with its node or variable and the step that
- * last changed it (0 for the initial state).
- */
-export function causesOf<State>(system: System<State>, property: Property<State>, states: readonly Values[]) {
-  const reads = new Map<string, readonly [component: number, projection: Projection | undefined]>();
-  const recording: System<State> = {
-    ...system,
-    state: (read) =>
-      system.state((component, projection) => {
-        reads.set(`${component} ${projection?.name ?? ""}`, [component, projection]);
-        return read(component, projection);
-      }),
-  };
-  const end = states.at(-1) ?? [];
-  const before = property.kind === "step" ? (states.at(-2) ?? end) : end;
-  const views = viewsOf(recording, before, end);
-  // Array elements are checked in order, so the last one checked is the one that fails.
-  const begin = () => {
-    reads.clear();
-    views.begin();
-  };
-  try {
-    if ("missing" in property) missingIn(property, views.after);
-    else if (property.kind !== "sometimes") findingOf(property, WHOLE, { ...views, begin });
-  } catch {
-    // The property throws in the last state.
-    return [];
-  }
-  return [...reads.values()].map(([component, projection]) => {
-    const valueAt = (state: number) => {
-      const value = states[state]?.[component];
-      return projection === undefined ? value : projection.of(value);
-    };
-    const isChange = (step: number) =>
-      states[step]?.[component] !== states[step - 1]?.[component] && !sameValue(valueAt(step), valueAt(step - 1));
-    let step = states.length - 1;
-    while (step > 0 && !isChange(step)) step--;
-    const { name, inboxOf } = system.components[component] ?? {};
-    return { owner: inboxOf ?? name, step };
-  });
 }

@@ -10,22 +10,17 @@ import { definedKeys, type Value } from "../../define/value.ts";
 import { Interner } from "../../engine/interner.ts";
 import { changesBy } from "../../trace/change-text.ts";
 import { eventWords } from "../../trace/describe.ts";
+import { History, withHistory } from "../../trace/history.ts";
 import { inLanes, type Lane, laneName, lanesIn, type UsedLane } from "../../trace/lanes.ts";
 import type { Replay, ReplayedStep } from "../../trace/replay.ts";
 import { type Copy, flightsOf, messageWords } from "../../trace/sent.ts";
 import { explanationOf } from "../explanation.ts";
+import { abstractStepsIn } from "../parts/abstract-steps.ts";
 import { sourceTexts } from "../parts/source-lines.ts";
 import { TOOL } from "../run.ts";
-import { causesOf, evaluationsOf } from "./evaluations.ts";
-import {
-  type Evaluation,
-  isLane,
-  type Part,
-  type Phrase,
-  type Picture,
-  type PooledValue,
-  type RequestLane,
-} from "./picture.ts";
+import { evaluationsOf } from "./evaluations.ts";
+import { type Evaluation, isLane, type Part, type Picture, type PooledValue, type RequestLane } from "./picture.ts";
+import { phrasesIn } from "./references.ts";
 
 interface Drawing<State> extends Partial<Pick<Picture, "notes" | "stages" | "replay">> {
   readonly model: Checkable<State>;
@@ -37,30 +32,31 @@ interface Drawing<State> extends Partial<Pick<Picture, "notes" | "stages" | "rep
 
 /** Returns all of the data for a run's page. */
 export function pictureOf<State>(drawing: Drawing<State>): Picture {
-  const { model, run, property, verdict, evidence, notes = [], stages = [], replay } = drawing;
+  const { model, property, verdict, evidence, notes = [], stages = [], replay } = drawing;
   const { system, properties, name, parameters } = model;
-  const parts = partsOf(system.components);
+  const defined = properties.find((each) => each.name === property.name);
+  const run = withHistory(system, defined, drawing.run);
+  const history = new History(system, defined, run.states);
+  const parts = partsOf(system.components).map((part) =>
+    history.observersRead.includes(part.component) ? { ...part, isRead: true } : part,
+  );
+  const abstractions = run.states.map((values) => history.abstractionOf(values));
+  const abstract = Object.keys(abstractions.find((each) => each !== undefined) ?? {});
   const requests = lanesIn(run.steps);
   const lanes = parts
     .filter(isLane)
     .flatMap((part) => [part.name, ...requests.filter(({ node }) => node === part.name).map((lane) => lane.name)]);
-  const defined = properties.find((each) => each.name === property.name);
-  const causes = evidence !== undefined && defined !== undefined ? causesOf(system, defined, run.states) : [];
-  const { steps, flights } = stepsOf(system, run, lanes, new Set(causes.map(({ step }) => step)));
+  const phrases = phrasesIn(evidence?.message ?? "", system, defined, run, history);
+  const { steps, flights } = stepsOf(system, run, lanes, new Set(phrases.flatMap(({ step }) => step ?? [])));
   const interner = new Interner();
   const numberOf = (value: Value) => interner.intern(value);
-  const states = run.states.map((values) =>
-    parts.map(({ component: at }) => numberOf(shownIn(system, at, values[at]))),
-  );
+  const states = run.states.map((values, step) => [
+    ...parts.map(({ component: at }) => numberOf(shownIn(system, at, values[at]))),
+    ...abstract.map((variable) => numberOf(abstractions[step]?.[variable])),
+  ]);
   const judgements = evaluationsOf(model, run.states).map((each) =>
     each.name === property.name ? withEnding(each, evidence, run.loop) : each,
   );
-  const texts = steps.map(({ what, details, changes }) => [what, details, ...changes].join("; "));
-  // A node name links to the last step that changed the part of that node which the property reads.
-  const stepOf = (words: string) => {
-    if (!lanes.includes(words)) return firstStepWith(words, texts);
-    return Math.max(0, ...causes.filter(({ owner }) => owner === words).map(({ step }) => step));
-  };
   return {
     tool: TOOL,
     model: name,
@@ -68,7 +64,7 @@ export function pictureOf<State>(drawing: Drawing<State>): Picture {
     property: property.name,
     about: property.about,
     verdict,
-    evidence: phrasesIn(evidence?.message ?? "", stepOf),
+    evidence: phrases,
     start: run.start,
     replay,
     notes,
@@ -76,13 +72,14 @@ export function pictureOf<State>(drawing: Drawing<State>): Picture {
     loop: run.loop,
     lanes,
     requestLanes: requests.map((each) => requestLaneOf(each, lanes)).sort((a, b) => a.lane - b.lane),
-    parts,
+    parts: [...parts, ...abstract.map((variable): Part => ({ name: `abstract ${variable}`, kind: "abstract" }))],
     pool: interner.values.map((value) => pooled(value, numberOf)),
     states,
     steps,
     flights,
     judgements,
     afterwards: afterwardsIn(evidence?.details),
+    abstractSteps: abstractStepsIn(evidence?.details),
     explanation: evidence && explanationOf(model, run, property.name, evidence),
   };
 }
@@ -100,19 +97,21 @@ export function partsOf(components: readonly Component[]): (Part & { readonly co
   });
 }
 
-/** `causes` contains the numbers of the steps that changed something the evidence refers to. */
+/** `causes` contains the numbers of the steps that the evidence refers to. */
 function stepsOf(system: System<unknown>, run: Replay, lanes: readonly string[], causes: ReadonlySet<number>) {
   const columns = partsOf(system.components).filter(isLane);
   const sources = sourceTexts(run.steps.map(({ calledAt }) => calledAt));
   const { all, copies } = flightsOf(system.components, run);
   const numbers = new Map(all.map((copy, at) => [copy, at]));
-  const steps = run.steps.map(({ shown, changes, throws, request, lanes: own }, at) => {
+  const steps = run.steps.map(({ shown, changes, history, throws, request, lanes: own }, at) => {
     const [before = [], after = []] = run.states.slice(at, at + 2);
     return {
       kind: shown.kind,
       lane: shown.kind === "action" ? undefined : lanes.indexOf(laneName(shown.node, own?.node)),
       ...eventWords(inLanes(shown, own)),
       changes: changesBy(shown, changes),
+      recorded: history?.recorded ?? [],
+      history: [...(history?.read ?? []), ...(history?.abstract ?? [])],
       touches: columns.flatMap(({ component, name }) =>
         before[component] === after[component] ? [] : lanes.indexOf(name),
       ),
@@ -166,42 +165,6 @@ function withEnding(evaluation: Evaluation, evidence: Evidence | undefined, loop
     marks: marks.slice(0, since) + "v".repeat(marks.length - since),
     findings: [{ step: since, message: evidence.message }],
   };
-}
-
-/**
- * Matches a word followed by a number, or a word containing a digit. Matches are anchored to the start of a word to
- * keep the running time linear.
- */
-const NUMBERED = /(?<![\p{L}_-])[\p{L}_-]+ \d+(?![\p{L}\d])|(?<![\p{L}#@/_.-])[\p{L}#@/_.-]*\d[\p{L}\d#@/_.-]*/gu;
-
-/**
- * Links phrases in the evidence, such as `server 0` or `epoch 1`, to their steps. `stepOf` returns 0 if there is no
- * such step.
- */
-function phrasesIn(message: string, stepOf: (words: string) => number): Phrase[] {
-  const phrases: Phrase[] = [];
-  let end = 0;
-  for (const { 0: text, index } of message.matchAll(NUMBERED)) {
-    const step = stepOf(text);
-    if (step === 0) continue;
-    if (index > end) phrases.push({ text: message.slice(end, index) });
-    phrases.push({ text, step });
-    end = index + text.length;
-  }
-  return end < message.length ? [...phrases, { text: message.slice(end) }] : phrases;
-}
-
-/**
- * Returns the 1-based number of the first step that contains the text as a whole word, or 0. Bare numbers are too
- * ambiguous to match.
- */
-function firstStepWith(text: string, steps: readonly string[]): number {
-  if (/^\d+$/.test(text)) return 0;
-  const at = steps.findIndex((step) => {
-    const place = step.indexOf(text);
-    return place >= 0 && !/[\p{L}\d]/u.test(`${step[place - 1] ?? ""}${step[place + text.length] ?? ""}`);
-  });
-  return at + 1;
 }
 
 /** Encodes a value with its children replaced by their indices in the pool. */

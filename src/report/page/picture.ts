@@ -37,6 +37,8 @@ export interface Picture {
   readonly judgements: readonly Evaluation[];
   /** A description of what happens after the last state, if that is where the failure lies. */
   readonly afterwards: readonly string[];
+  /** If the last step violates a refinement, the steps that the specification allowed instead. */
+  readonly abstractSteps?: AbstractSteps | undefined;
   /** Absent unless the run fails. */
   readonly explanation?: Explanation | undefined;
   /** The witnesses of a staged search, with the number of steps after which each was reached. */
@@ -63,7 +65,19 @@ export interface RequestLane {
 /** A fragment of a sentence, and the step it refers to. */
 export type Phrase = { readonly text: string; readonly step?: number };
 
-export type Part = { readonly name: string; readonly kind: "node" | "variable" | "observer" | "budget" };
+export interface Part {
+  readonly name: string;
+  /** An `abstract` part is a variable of the specification that the model must refine. */
+  readonly kind: "node" | "variable" | "observer" | "budget" | "abstract";
+  /** Set for an observer that the property reads. */
+  readonly isRead?: boolean;
+}
+
+export interface AbstractSteps {
+  /** Descriptions of the steps, starting with the closest to what happened. There may be fewer than `count`. */
+  readonly listed: readonly string[];
+  readonly count: number;
+}
 
 /** Returns whether a part has its own column, which is true of nodes and of the variables of a system without nodes. */
 export const isLane = ({ kind }: Part): boolean => kind === "node" || kind === "variable";
@@ -76,11 +90,15 @@ export interface PictureStep {
   readonly what: string;
   readonly details: string;
   readonly changes: readonly string[];
+  /** All events that the step records. */
+  readonly recorded: readonly string[];
+  /** The recorded events and changes to observers that the property reads, or the changes to the abstract state. */
+  readonly history: readonly string[];
   /** The index of the step's message in `flights`. */
   readonly flight?: number | undefined;
   /** The lanes whose state the step changes. */
   readonly touches: readonly number[];
-  /** Whether the step changes something that the evidence refers to. */
+  /** Whether a phrase of the evidence refers to the step. */
   readonly isCause: boolean;
   readonly throws?: string | undefined;
   /** For a step of sequential code, the request that takes it and its source line, such as `service.ts:14`. */

@@ -12,6 +12,7 @@ import { inLanes, type Lane, laneName, lanesIn, letterOf } from "../../trace/lan
 import type { Replay, ReplayedStep } from "../../trace/replay.ts";
 import { breakTexts, causeTexts } from "../explanation.ts";
 import type { Explanation } from "../page/picture.ts";
+import { abstractStepLines } from "./abstract-steps.ts";
 import type { Layout, Paint, Style } from "./layout.ts";
 import { columnsOf, fitted, flowed, indented, PAGE, padded, present, printable, widest, wrapped } from "./layout.ts";
 import { type Listed, leastRoomFor, sourceTexts, withSources } from "./source-lines.ts";
@@ -55,6 +56,7 @@ export function traceText(view: TraceView, options: Layout): string {
     "",
     ...stepLines(steps, options, verbose ? undefined : marked),
     ...(loop === undefined || steps.length === 0 ? [] : [repetitionText(steps.length, loop)]),
+    ...abstractStepLines(evidence?.details, steps.length, options),
     ...afterwardsLines(afterwardsIn(evidence?.details), width),
     ...(steps.length > 0 ? [""] : []),
     // Keep the location on one line so that terminals can turn it into a link.
@@ -146,7 +148,11 @@ const GAP = "  ";
 const NAME = 60;
 /** The indentation of changes that are printed on their own lines. */
 const BELOW = " ".repeat(9);
-/** The maximum fractions of a line used by the event and by its actor. */
+/** Starts a line about the abstract state. It is a comment, so a scenario may include it. */
+const COMMENT = "# ";
+/** The minimum width of a column in which long changes are wrapped. */
+const NARROWEST = 60;
+/** The maximum fractions of a line used by an event without changes, and by an actor. */
 const EVENT_SHARE = 0.6;
 const WHO_SHARE = 0.5;
 
@@ -160,34 +166,30 @@ const LAST = 6;
 /** The minimum number of consecutive steps worth eliding. */
 const FEWEST = 4;
 
-/**
- * Formats steps as a table of number, actor, event and changes. After a long event, the changes move to the next line.
- */
+/** Formats steps as a table of number, actor, event and changes. */
 function stepLines(steps: readonly ReplayedStep[], layout: Layout, marked?: readonly number[]): string[] {
-  const { width } = layout;
   const isWhole = marked === undefined || steps.length <= SCREEN;
   const isShown = steps.map(
     (_, at) =>
       isWhole || at < FIRST || at >= steps.length - LAST || marked.some((step) => Math.abs(step - 1 - at) <= 1),
   );
-  const rows = rowsOf(steps, Math.floor(width * WHO_SHARE));
-  const texts = rows.filter((_, at) => isShown[at]).map(({ start, what }) => start + what);
-  const column = Math.min(widest(texts) + 3, Math.floor(width * EVENT_SHARE));
-  const listed: Listed[] = [];
-  const listedSteps: ReplayedStep[] = [];
+  const rows = rowsOf(steps, layout);
+  /** The rows to print, and the lengths of the gaps between them. */
+  const entries: (Row | number)[] = [];
   for (let at = 0; at < rows.length; ) {
     const next = isShown.indexOf(true, at);
     const isGap = next - at >= FEWEST;
-    if (isGap)
-      listed.push({ lines: [`${"…".padStart(NUMBER)}${GAP}${next - at} steps (replay --verbose shows them)`] });
-    else
-      for (const row of rows.slice(at, next + 1)) {
-        listed.push({ lines: linesOf(row, column, layout), source: row.source });
-        listedSteps.push(row.step);
-      }
+    entries.push(...(isGap ? [next - at] : rows.slice(at, next + 1)));
     at = isGap ? next : next + 1;
   }
-  return [...legendLines(listedSteps, layout), ...withSources(listed, layout)];
+  const printed = entries.filter((entry) => typeof entry !== "number");
+  const column = columnFor(printed, layout);
+  const listed = entries.map((entry): Listed => {
+    if (typeof entry !== "number") return { lines: linesOf(entry, column, layout), source: entry.source };
+    return { lines: [`${"…".padStart(NUMBER)}${GAP}${entry} steps (replay --verbose shows them)`] };
+  });
+  const printedSteps = printed.map(({ step }) => step);
+  return [...legendLines(printedSteps, layout), ...withSources(listed, layout)];
 }
 
 interface Row {
@@ -196,29 +198,46 @@ interface Row {
   readonly start: string;
   readonly what: string;
   readonly changes: readonly string[];
+  readonly abstract: readonly string[];
   readonly source: string | undefined;
 }
 
-function linesOf({ start, what, changes, source }: Row, column: number, { style, width }: Layout): string[] {
-  const indent = " ".repeat(columnsOf(start));
-  const event = wrapped(what, width - indent.length).map((line, at) => `${at === 0 ? start : indent}${line}`.trimEnd());
-  const [text = "", ...more] = event;
-  const oneLine = changes.join("; ");
-  const end = width - leastRoomFor(source);
-  // A short change may follow a long event on the same line, even though it is then out of alignment.
-  const place = Math.max(column, columnsOf(text) + GAP.length);
-  if (more.length === 0 && place + columnsOf(oneLine) <= end)
-    return [`${padded(text, place)}${style.cyan(oneLine)}`.trimEnd()];
-  const beside = flowed(changes, ";", end - column);
-  const below = flowed(changes, ";", width - BELOW.length);
-  const breaks = changes.some((change) => columnsOf(change) >= end - column);
-  if (place > column || breaks || beside.length > below.length + 1)
-    return [...event, ...below.map((line) => BELOW + style.cyan(line))];
-  return beside.map((line, index) => `${padded(index === 0 ? text : "", column)}${style.cyan(line)}`);
+/**
+ * Chooses one layout for the whole trace. Returns the column in which all changes start beside their events, or
+ * undefined if they are better placed below them.
+ */
+function columnFor(rows: readonly Row[], layout: Layout): number | undefined {
+  const widestOf = (some: readonly Row[]) => some.reduce((most, row) => Math.max(most, eventWidthOf(row)), 0);
+  const changing = rows.filter(({ changes, abstract }) => changes.length + abstract.length > 0);
+  const roomy = Math.min(widestOf(rows) + 3, Math.floor(layout.width * EVENT_SHARE));
+  const column = Math.max(roomy, widestOf(changing) + GAP.length);
+  const fits = ({ changes, abstract, source }: Row) => {
+    const room = layout.width - leastRoomFor(source) - column;
+    const semicolon = changes.length + abstract.length > 1 ? 1 : 0;
+    return room >= NARROWEST || widest([...changes, ...abstract.map((text) => COMMENT + text)]) + semicolon <= room;
+  };
+  const heightWith = (place: number | undefined) =>
+    changing.reduce((sum, row) => sum + linesOf(row, place, layout).length, 0);
+  return changing.every(fits) && heightWith(column) <= heightWith(undefined) ? column : undefined;
 }
 
-function rowsOf(steps: readonly ReplayedStep[], most: number): Row[] {
-  const actors = actorsOf(steps).map((actor) => fitted(actor, most));
+const eventWidthOf = ({ start, what }: Row): number => columnsOf(start + what);
+
+function linesOf(row: Row, column: number | undefined, { style, width }: Layout): string[] {
+  const { start, what, changes, abstract, source } = row;
+  const indent = " ".repeat(columnsOf(start));
+  const event = wrapped(what, width - indent.length).map((line, at) => `${at === 0 ? start : indent}${line}`.trimEnd());
+  const room = column === undefined ? width - BELOW.length : width - leastRoomFor(source) - column;
+  const margin = column === undefined ? BELOW : " ".repeat(column);
+  const own = flowed(changes, ";", room).map((line) => style.cyan(line));
+  const comments = flowed(abstract, ";", room - COMMENT.length).map((line) => margin + style.yellow(COMMENT + line));
+  const [first, ...rest] = own;
+  if (column === undefined || first === undefined) return [...event, ...own.map((line) => margin + line), ...comments];
+  return [padded(event.join(""), column) + first, ...rest.map((line) => margin + line), ...comments];
+}
+
+function rowsOf(steps: readonly ReplayedStep[], layout: Layout): Row[] {
+  const actors = actorsOf(steps).map((actor) => fitted(actor, Math.floor(layout.width * WHO_SHARE)));
   const column = widest(actors);
   const sources = sourceTexts(steps.map(({ calledAt }) => calledAt));
   return steps.map((step, index) => {
@@ -227,7 +246,8 @@ function rowsOf(steps: readonly ReplayedStep[], most: number): Row[] {
       step,
       start: `${String(index + 1).padStart(NUMBER)}${GAP}${padded(actors[index] ?? "", column)}${GAP}`,
       what: `${printable(`${what} ${details}`.trim(), 160)}${sentText(step)}`,
-      changes: outcomeTexts(step),
+      changes: outcomeTexts(step, layout),
+      abstract: step.history?.abstract ?? [],
       source: sources[index],
     };
   });

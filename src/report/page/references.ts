@@ -1,0 +1,106 @@
+/**
+ * Links phrases in the evidence, such as `server 0` or `epoch 1`, to steps. The evidence is free text, and a wrong link
+ * is worse than none, so a phrase is linked only if what the property reads leads to a single step.
+ */
+import type { Property } from "../../define/property.ts";
+import { nodesByComponent, type System } from "../../define/system.ts";
+import { sameValue, type Value } from "../../define/value.ts";
+import { isRecord } from "../../define/views.ts";
+import { showValue } from "../../trace/describe.ts";
+import type { History } from "../../trace/history.ts";
+import { type PlaceRead, placesRead } from "../../trace/reads.ts";
+import type { Replay } from "../../trace/replay.ts";
+import type { Phrase } from "./picture.ts";
+
+/**
+ * Matches a word followed by a number, or a word containing a digit. Matches are anchored to the start of a word to
+ * keep the running time linear.
+ */
+const NUMBERED = /(?<![\p{L}_-])[\p{L}_-]+ \d+(?![\p{L}\d])|(?<![\p{L}#@/_.-])[\p{L}#@/_.-]*\d[\p{L}\d#@/_.-]*/gu;
+
+/** A part of the state that the property reads. */
+interface Source {
+  /** The node that it belongs to, if any. */
+  readonly node: string | undefined;
+  /** Its name and value in the initial state and after each step that changes it. */
+  readonly versions: readonly { readonly step: number; readonly text: string }[];
+}
+
+/** Splits the evidence into phrases. The steps of `run` must have their history. */
+export function phrasesIn<State>(
+  message: string,
+  system: System<State>,
+  property: Property<State> | undefined,
+  run: Replay,
+  history: History<State>,
+): Phrase[] {
+  const matches = [...message.matchAll(NUMBERED)];
+  // The evidence of a refinement is about the abstract state at the last step.
+  const isOfModel = matches.length > 0 && history.abstractionOf(run.states[0] ?? []) === undefined;
+  const places = isOfModel ? placesRead(system, property, run.states) : [];
+  const sources = places.map((place) => sourceOf(system, place, run, history));
+  const nodes = nodesByComponent(system);
+  const stepOf = (words: string) => {
+    if (!nodes.includes(words)) return producerOf(words, sources, run);
+    // A node that is named twice, or next to a history, may stand for something that it did earlier.
+    const isCurrent = history.observersRead.length === 0 && mentionsIn(message, words) === 1;
+    const own = sources.filter(({ node }) => isCurrent && node === words);
+    return Math.max(0, ...own.map(({ versions }) => versions.at(-1)?.step ?? 0));
+  };
+  const phrases: Phrase[] = [];
+  let end = 0;
+  for (const { 0: text, index } of matches) {
+    const step = stepOf(text);
+    if (step === 0) continue;
+    if (index > end) phrases.push({ text: message.slice(end, index) });
+    phrases.push({ text, step });
+    end = index + text.length;
+  }
+  return end < message.length ? [...phrases, { text: message.slice(end) }] : phrases;
+}
+
+function sourceOf<State>(system: System<State>, place: PlaceRead, { states }: Replay, history: History<State>): Source {
+  const { component, projection } = place;
+  const name = projection?.field ?? system.components[component]?.name;
+  const valueAt = (step: number): Value => {
+    const whole = states[step]?.[component];
+    if (projection?.field !== undefined && isRecord(whole)) return whole[projection.field];
+    return projection === undefined || projection.isDerived ? whole : projection.of(whole);
+  };
+  const isChange = (step: number) =>
+    states[step]?.[component] !== states[step - 1]?.[component] && !sameValue(valueAt(step), valueAt(step - 1));
+  const versions = [...states.keys()]
+    .filter((step) => step === 0 || isChange(step))
+    .map((step) => ({ step, text: `${name} ${showValue(history.shown(valueAt(step)))}` }));
+  return { node: nodesByComponent(system)[component], versions };
+}
+
+/**
+ * Returns the only step that adds a value to the sources, or that records it for them. Returns 0 if there are several
+ * such steps or none, or if the value is there from the start.
+ */
+function producerOf(words: string, sources: readonly Source[], { steps }: Replay): number {
+  // A bare number may mean anything.
+  if (/^[\d.-]+$/.test(words)) return 0;
+  const storing = sources.flatMap(({ versions }) => {
+    const counts = versions.map(({ text }) => mentionsIn(text, words));
+    return versions.filter((_, at) => (counts[at] ?? 0) > (counts[at - 1] ?? 0)).map(({ step }) => step);
+  });
+  const recording = steps.flatMap(({ history }, at) => {
+    const events = history?.recorded.filter((text) => history.read.includes(text)) ?? [];
+    return events.some((text) => mentionsIn(text, words) > 0) ? [at + 1] : [];
+  });
+  const [only = 0, ...others] = new Set([...storing, ...recording]);
+  return others.length === 0 ? only : 0;
+}
+
+/** Counts the occurrences of a phrase in a text. `epoch 1` does not occur in `epoch 10`, nor in `epoch 1.5`. */
+function mentionsIn(text: string, phrase: string): number {
+  let mentions = 0;
+  for (let at = text.indexOf(phrase); at >= 0 && phrase !== ""; at = text.indexOf(phrase, at + 1)) {
+    const end = at + phrase.length;
+    const isPart = /[\p{L}\d]/u.test(text[at - 1] ?? "") || /^(?:[\p{L}\d]|[.#]\d)/u.test(text.slice(end, end + 2));
+    if (!isPart) mentions++;
+  }
+  return mentions;
+}

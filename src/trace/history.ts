@@ -1,0 +1,217 @@
+/**
+ * Describes what a step does outside the nodes: the events that it records, and its changes to observers and to the
+ * abstract state of a refinement. A model may have many observers with long histories, so by default a trace shows only
+ * what the violated property reads.
+ */
+import { printable } from "../base/printable.ts";
+import type { Address, Event } from "../define/event.ts";
+import type { Property } from "../define/property.ts";
+import { nodesByComponent, type System } from "../define/system.ts";
+import { sameValue, type Value } from "../define/value.ts";
+import { isRecord } from "../define/views.ts";
+import { changesBy } from "./change-text.ts";
+import { fieldTexts, showValue } from "./describe.ts";
+import { type Change, differences, turnoverOf } from "./difference.ts";
+import { applied, type Enabled, effectsWith, type Values, viewsOf } from "./interpret.ts";
+import { placesRead } from "./reads.ts";
+import type { Replay, ReplayedStep } from "./replay.ts";
+
+/** Adds the history of each step to a run, as seen by a property that is evaluated at its end. */
+export function withHistory<State>(system: System<State>, property: Property<State> | undefined, run: Replay): Replay {
+  // An exception in a step has nothing to do with any property.
+  const subject = run.steps.at(-1)?.throws === undefined ? property : undefined;
+  const history = new History(system, subject, run.states);
+  if (history.isEmpty) return run;
+  const steps = run.steps.map((step, at): ReplayedStep => {
+    if (step.throws !== undefined) return step;
+    const [before = [], after = []] = run.states.slice(at, at + 2);
+    return { ...step, ...history.ofStep(before, { event: step.event, after }) };
+  });
+  return { ...run, steps };
+}
+
+/** An event that a node records. */
+interface Recorded {
+  readonly node: Address;
+  readonly event: Value;
+  /** The components of the observers that receive it. */
+  readonly observers: readonly number[];
+}
+
+type Variables = Readonly<Record<string, Value>>;
+
+export class History<State> {
+  /** The components of the observers that the property reads. A refinement shows its abstract state instead. */
+  readonly observersRead: readonly number[];
+  private readonly observers: readonly number[];
+  private readonly system: System<State>;
+  private readonly mapping: ((state: State) => unknown) | undefined;
+  private readonly abstractions = new Map<Values, Variables | undefined>();
+
+  constructor(system: System<State>, property: Property<State> | undefined, states: readonly Values[]) {
+    this.system = system;
+    this.mapping = property !== undefined && "abstractionOf" in property ? property.abstractionOf : undefined;
+    this.observers = observersIn(system);
+    const places = this.observers.length === 0 || this.mapping ? [] : placesRead(system, property, states);
+    this.observersRead = this.observers.filter((at) => places.some(({ component }) => component === at));
+  }
+
+  get isEmpty(): boolean {
+    return this.observers.length === 0 && this.mapping === undefined;
+  }
+
+  ofStep(before: Values, step: Enabled): Pick<ReplayedStep, "recorded" | "history"> {
+    const { event, after } = step;
+    const recorded = this.recordedIn(this.system, before, step);
+    const changesOf = (at: number) => observerTexts(event, this.changesTo(at, ...this.narrowed(before[at], after[at])));
+    const changes = new Map(this.observers.map((at) => [at, changesOf(at)]));
+    const all = [...changes.values()].flat();
+    const read = this.observersRead.flatMap((at) => changes.get(at) ?? []);
+    // If only other observers change, the events are meant for them.
+    const isForOthers = read.length === 0 && all.length > 0;
+    const history = {
+      recorded: recorded.map((each) => this.recordText(event, each)),
+      observed: all,
+      read: isForOthers ? [] : [...this.unstoredTexts(recorded, before, step), ...read],
+      abstract: changesBy(event, this.abstractChanges(before, after)),
+    };
+    return {
+      ...(recorded.length > 0 && { recorded: recorded.map(({ node, event }) => ({ node, event })) }),
+      ...(Object.values(history).some(({ length }) => length > 0) && { history }),
+    };
+  }
+
+  /** Returns the events that a step records in a system, which is this one or another version of it. */
+  recordedIn(system: System<unknown>, before: Values, { event, after }: Enabled): Recorded[] {
+    if (this.observers.length === 0) return [];
+    const effects = effectsWith(system, before, event);
+    const effect = effects.find((each) => effects.length === 1 || sameValue(applied(each, before), after));
+    const batches = new Map<readonly Value[], { readonly node: Address; readonly observers: number[] }>();
+    for (const [component, { key }] of effect?.updates ?? []) {
+      // The key of an observer's update is the node, followed by its events. All observers get the same array.
+      if (!this.observers.includes(component) || !Array.isArray(key) || !Array.isArray(key[1])) continue;
+      const [node, events] = key as [Address, readonly Value[]];
+      batches.set(events, { node, observers: [...(batches.get(events)?.observers ?? []), component] });
+    }
+    return [...batches].flatMap(([events, batch]) => events.map((each) => ({ ...batch, event: each })));
+  }
+
+  /**
+   * Describes the events that reach an observer that the property reads. An event that such an observer stores is left
+   * out, because the change to the observer already shows it.
+   */
+  unstoredTexts(recorded: readonly Recorded[], before: Values, step: Enabled): string[] {
+    const isUnstored = ({ event, observers }: Recorded) => {
+      const read = observers.filter((at) => this.observersRead.includes(at));
+      return read.length > 0 && read.every((at) => copiesGained(event, before[at], step.after[at]) <= 0);
+    };
+    return recorded.filter(isUnstored).map((each) => this.recordText(step.event, each));
+  }
+
+  /** Returns the changes to the observers that the property reads. */
+  observerChanges(before: Values, after: Values): Change[] {
+    return this.observersRead.flatMap((at) => this.changesTo(at, before[at], after[at]));
+  }
+
+  private changesTo(observer: number, before: Value, after: Value): Change[] {
+    const component = { name: `observed ${this.system.components[observer]?.name}`, show: this.shown };
+    return differences([component], [before], [after]);
+  }
+
+  /** Reduces a history that grows at its end to the new items, so that a long run is not formatted at every step. */
+  private narrowed(before: Value, after: Value): readonly [before: Value, after: Value] {
+    if (!Array.isArray(before) || !Array.isArray(after) || after.length <= before.length) return [before, after];
+    const gained = after.slice(before.length);
+    const isAppended = before.every((item, at) => item === after[at]);
+    // The model may show an array as a summary of all of its items.
+    const isItemwise = [[], gained].every((items) => Array.isArray(this.shown(items)));
+    return isAppended && isItemwise ? [[], gained] : [before, after];
+  }
+
+  abstractChanges(before: Values, after: Values): Change[] {
+    const [from, to] = [this.abstractionOf(before), this.abstractionOf(after)];
+    if (from === undefined || to === undefined) return [];
+    return Object.keys(to).flatMap((name) => differences([{ name: `abstract ${name}` }], [from[name]], [to[name]]));
+  }
+
+  /** Returns the abstract state, or undefined if the property is not a refinement or its mapping throws. */
+  abstractionOf(values: Values): Variables | undefined {
+    if (this.mapping === undefined) return undefined;
+    if (this.abstractions.has(values)) return this.abstractions.get(values);
+    let variables: Variables | undefined;
+    try {
+      variables = this.mapping(viewsOf(this.system, values, values).after) as Variables;
+    } catch {
+      // The property reports this exception.
+    }
+    this.abstractions.set(values, variables);
+    return variables;
+  }
+
+  /** Applies the model's `show`, which may have been written for messages and node states only. */
+  readonly shown = (value: Value): Value => {
+    try {
+      return this.system.show?.(value) ?? value;
+    } catch {
+      return value;
+    }
+  };
+
+  /** Describes an event. The node is named if it is not the one that takes the step, as happens in a call. */
+  private recordText(step: Event, { node, event }: Recorded): string {
+    const { type, fields } = wordsOf(this.shown(event));
+    const who = step.kind !== "action" && step.node === node ? "" : node;
+    return printable([who, "records", type, fields.join(", ")].filter((part) => part !== "").join(" "), 240);
+  }
+}
+
+/** Describes changes to observers. A history is often sorted, so the position of a new item is of no interest. */
+export function observerTexts(event: Event, changes: readonly Change[]): string[] {
+  const unordered = changes.map((change) => {
+    const { before, after } = change;
+    const turnover = Array.isArray(before) && Array.isArray(after) ? turnoverOf(before, after) : undefined;
+    return turnover?.lost.length === 0 ? { ...change, before: [], after: turnover.gained } : change;
+  });
+  return changesBy(event, unordered);
+}
+
+/** Returns how many more copies of an event a value has after a step. The parts that stay the same are skipped. */
+function copiesGained(event: Value, before: Value, after: Value): number {
+  const [old, now] = [new Set(partsOf(before)), new Set(partsOf(after))];
+  const inParts = (parts: ReadonlySet<Value>, others: ReadonlySet<Value>) =>
+    [...parts].reduce((sum: number, part) => sum + (others.has(part) ? 0 : copiesIn(event, part)), 0);
+  return Number(isCopy(event, after)) + inParts(now, old) - Number(isCopy(event, before)) - inParts(old, now);
+}
+
+function copiesIn(event: Value, value: Value): number {
+  return isCopy(event, value) ? 1 : partsOf(value).reduce((sum: number, part) => sum + copiesIn(event, part), 0);
+}
+
+/** Returns whether a value equals an event, or has all of its fields apart from the type. */
+function isCopy(event: Value, value: Value): boolean {
+  const fields = isRecord(event) ? Object.keys(event).filter((name) => name !== "type") : [];
+  if (!isRecord(event) || fields.length === 0) return sameValue(value, event);
+  return isRecord(value) && fields.every((name) => sameValue(value[name], event[name]));
+}
+
+function partsOf(value: Value): Value[] {
+  if (typeof value !== "object" || value === null) return [];
+  return value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value);
+}
+
+/** Returns the components of an actor system that traces otherwise hide, apart from inboxes and budgets. */
+function observersIn(system: System<unknown>): number[] {
+  const nodes = nodesByComponent(system);
+  if (nodes.every((node) => node === undefined)) return [];
+  return system.components.flatMap(({ isBudget, show }, at) => {
+    const isOther = nodes[at] === undefined && !isBudget;
+    return isOther && show !== undefined && show(system.initial[0]?.[at]) === undefined ? [at] : [];
+  });
+}
+
+/** Formats an event like a message. An event may be any value, and does not need a type. */
+function wordsOf(event: Value): { readonly type: string; readonly fields: readonly string[] } {
+  if (!isRecord(event)) return { type: "", fields: [showValue(event)] };
+  const { type, ...rest } = event;
+  return typeof type === "string" ? { type, fields: fieldTexts(rest) } : { type: "", fields: fieldTexts(event) };
+}
