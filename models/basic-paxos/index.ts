@@ -50,7 +50,7 @@ export const basicPaxos = defineModel({
       system: systemOf(options),
       view,
       properties: over<PaxosState, PaxosView>(view, [
-        ...safety,
+        ...safetyIn(options),
         // A proposer learns of other proposers' epochs only through nacks.
         ...(options.nacks ? [proposersNeverGoBack] : []),
         ...progressIn(options),
@@ -107,6 +107,10 @@ function rulesIn({ bug }: Options): Rules {
 
 function several<T>(count: number, one: T): readonly T[] {
   return Array.from({ length: count }, () => one);
+}
+
+function safetyIn({ learners }: Options) {
+  return learners > 0 ? safety : safety.map((property) => ({ ...property, mayBeEmpty: ["learners", "learned"] }));
 }
 
 /** Epochs are bounded, so a crash or a lost message in the last epoch can prevent progress permanently. */

@@ -6,6 +6,7 @@
  */
 import { defineModel, over } from "synod";
 import { configurations } from "./configurations.ts";
+import { emptyIn } from "./empty.ts";
 import { idleIn } from "./idle.ts";
 import { livenessIn } from "./liveness.ts";
 import { parameters } from "./parameters.ts";
@@ -26,6 +27,7 @@ export const replicatedLog = defineModel({
   configurations,
   build(options) {
     const view = viewOf(options);
+    const mayBeEmpty = emptyIn(options);
     return {
       system: systemOf(options),
       view,
@@ -34,7 +36,7 @@ export const replicatedLog = defineModel({
         ...over<LogState, LogView>(view, options.refinement ? [refinesStateMachine(options)] : []),
         ...livenessIn(options),
         ...stabilityIn(options),
-      ],
+      ].map((property) => ({ ...property, mayBeEmpty })),
       landmarks: over<LogState, LogView>(view, landmarksIn(options)),
       idle: idleIn(options),
     };

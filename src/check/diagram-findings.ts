@@ -5,11 +5,12 @@ import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { Coverage } from "../engine/limits.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { eventsAlong, reproduced } from "./counterexample.ts";
+import { emptyFieldsIn } from "./empty-fields.ts";
 import { blamingImpurity, type Findings, uselessBounds, warningsOn, withoutTrace } from "./findings.ts";
 import { exploredBy, growthIn } from "./growth.ts";
 import type { PropertyResult, WitnessResult } from "./result.ts";
 import { slownessOf } from "./slowness.ts";
-import { mistakesInViews } from "./view-fields.ts";
+import { EXAMINED, mistakesInViews } from "./view-fields.ts";
 
 export function coverageOf<State>(search: DiagramSearch<State>, states: bigint): Coverage {
   const distinct = Math.min(Number(states), Number.MAX_VALUE);
@@ -53,6 +54,14 @@ export function diagramFindings<State>(
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete && !isPart ? uselessBounds(space, all.filter(isEnding), open) : []),
       ...(isFine ? mistakesInViews(evaluator, sampleOf) : []),
+      ...emptyFieldsIn(
+        all.filter((property) => !decided.has(property)),
+        {
+          system,
+          sample: sampleOf(EXAMINED),
+          valuesHad: isFine ? space.valuesHad : undefined,
+        },
+      ),
     ],
     engine: { built: 0, ...sets.learned, words: 0, relayouts: 0, threads: 1, levels: sets.levels.all.length },
     delays: { relayouts: 0, ...slownessOf(exploredBy(search), evaluator, search.seconds) },

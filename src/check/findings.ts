@@ -13,11 +13,12 @@ import type { Search } from "../engine/search.ts";
 import type { Space } from "../engine/space.ts";
 import { SynodError } from "../errors.ts";
 import { counterexampleOf, endlessCounterexampleOf, type Found, stepsTo } from "./counterexample.ts";
+import { emptyFieldsIn } from "./empty-fields.ts";
 import { exploredBy, growthIn } from "./growth.ts";
 import type { ProgressCheck } from "./liveness/liveness.ts";
 import type { CheckResult, Growth, PropertyResult, WitnessResult } from "./result.ts";
 import { slownessOf } from "./slowness.ts";
-import { mistakesInViews, sampleOf } from "./view-fields.ts";
+import { EXAMINED, mistakesInViews, sampleOf } from "./view-fields.ts";
 
 type Reported = "properties" | "witnesses" | "stages" | "bounds" | "warnings" | "engine" | "delays" | "guided";
 
@@ -41,6 +42,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
   const properties = blamingImpurity(space, () => propertyResults(search, progress));
   const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   const isFine = search.isComplete && !search.isPart && properties.every(({ status }) => status === "held");
+  const undecided = evaluator.properties.filter(({ decidedAt }) => decidedAt < 0).map(({ property }) => property);
   return {
     coverage,
     stoppedBy: stoppedBy ?? progress.stoppedBy,
@@ -57,6 +59,11 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete ? uselessBounds(space, [...search.liveness, ...search.endings], open) : []),
       ...(isFine ? mistakesInViews(evaluator, (most) => sampleOf(search, most)) : []),
+      ...emptyFieldsIn(undecided, {
+        system: space.system,
+        sample: sampleOf(search, EXAMINED),
+        valuesHad: isFine ? space.valuesHad : undefined,
+      }),
     ],
     engine: {
       built: search.built,

@@ -1,10 +1,14 @@
 /** A walk on which every state, step and run is checked. Strategies and guided runs only choose its steps. */
+
+import { emptyFieldsIn } from "../check/empty-fields.ts";
 import type { Checkable } from "../define/model.ts";
 import { type Evaluable, isEvaluable } from "../define/property.ts";
+import { stateOf } from "../trace/interpret.ts";
 import { type Broken, isRunProperty, RunProgress, type Waits } from "./liveness.ts";
 import { WalkAudit } from "./walk/audit.ts";
 import { WalkEvaluator } from "./walk/evaluator.ts";
 import type { Step } from "./walk/step.ts";
+import { valuesOf } from "./walk/step.ts";
 import { type Adopt, type Position, Walk } from "./walk/walk.ts";
 
 export type Subject<State> = Pick<Checkable<State>, "system" | "properties">;
@@ -111,8 +115,11 @@ export class CheckedWalk<State> {
 
   /** Returns warnings about likely mistakes in the model that the runs have revealed. */
   warnings(): readonly string[] {
-    const { audit, walk } = this;
+    const { audit, walk, evaluator } = this;
     if (audit === undefined) return [];
-    return [...new Set([...audit.warnings(), ...(walk.system.warnings?.(audit.valuesHad, false) ?? [])])];
+    const { system } = walk;
+    const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided).map(({ property }) => property);
+    const empty = emptyFieldsIn(undecided, { system, sample: [stateOf(system, valuesOf(walk.cells))] });
+    return [...new Set([...audit.warnings(), ...(system.warnings?.(audit.valuesHad, false) ?? []), ...empty])];
   }
 }

@@ -1,0 +1,115 @@
+/**
+ * Finds out what a property reads, for warnings about likely mistakes. To avoid slowing down the search, properties are
+ * evaluated again afterwards on a few states, using copies of their views that record reads.
+ */
+import { memoised } from "../define/memo.ts";
+import { nearest } from "../define/names.ts";
+import type { Viewed } from "../define/property.ts";
+import { callUserCode } from "../define/purity/call.ts";
+
+/** The fields that lead from a view to a value. `EACH` stands for any element of an array. */
+export type Path = readonly string[];
+export const EACH = "[]";
+
+const pathText = (path: Path): string =>
+  path
+    .map((key) => (key === EACH ? key : `.${key}`))
+    .join("")
+    .replace(/^\./, "");
+
+/** How a property has used the arrays, Maps or Sets at a path. */
+interface Use {
+  readonly path: Path;
+  /** False if the property has only asked for the size. */
+  isIterated: boolean;
+  hasMembers: boolean;
+}
+
+/** Returns the size of an array, Map or Set, and undefined for any other value. */
+export function sizeOf(value: unknown): number | undefined {
+  if (Array.isArray(value)) return value.length;
+  return value instanceof Map || value instanceof Set ? value.size : undefined;
+}
+
+/** The methods that look up a single member. */
+const LOOKUPS: readonly PropertyKey[] = ["at", "get", "has", "constructor"];
+
+export class RecordedReads {
+  /** The view in each state, or null if building it throws. */
+  readonly views: readonly unknown[];
+  /** The collections that were used, by the text of their path. */
+  readonly uses = new Map<string, Use>();
+  private readonly present = new Set<string>();
+  /** Maps each missing field to the fields of the object on which it was looked up. */
+  private readonly absent = new Map<string, readonly string[]>();
+  /** One empty array may stand in many fields, so each path has its own copy. */
+  private readonly copies = new WeakMap<object, Map<string, unknown>>();
+
+  constructor(property: string, viewed: Viewed, states: readonly unknown[]) {
+    this.views = states.map((state) => this.evaluatedView(property, viewed, state));
+  }
+
+  /** The fields that were never found, each paired with a similarly named field that was never read. */
+  get misspelled(): (readonly [field: string, meant: string])[] {
+    const isUnread = (field: string) => !this.present.has(field);
+    return [...this.absent].flatMap(([field, others]) => {
+      const meant = isUnread(field) ? nearest(field, others.filter(isUnread)) : undefined;
+      return meant === undefined ? [] : [[field, meant] as const];
+    });
+  }
+
+  private evaluatedView(property: string, { view, check }: Viewed, state: unknown): unknown {
+    let seen: unknown = null;
+    try {
+      callUserCode(`property ${property}`, () => {
+        seen = view(state);
+        const copy = this.recording(seen, []);
+        check(copy, copy);
+      });
+    } catch {
+      // The property may need the original objects, as `sentBetween` does. The reads made so far still count.
+    }
+    return seen;
+  }
+
+  /** Returns a recording copy of a collection or plain object. Other values are returned unchanged. */
+  private recording(value: unknown, path: Path): unknown {
+    if (typeof value !== "object" || value === null) return value;
+    const copies = memoised(this.copies, value, () => new Map());
+    return memoised(copies, pathText(path), () => {
+      if (sizeOf(value) !== undefined) return this.recordingCollection(value, path);
+      // A state has a prototype of its own.
+      const isRecord = path.length === 0 || Object.getPrototypeOf(value) === Object.prototype;
+      return isRecord ? this.recordingObject(value, path) : value;
+    });
+  }
+
+  private recordingObject(object: object, path: Path): object {
+    const get = (_: object, field: string | symbol) => {
+      if (typeof field === "symbol") return Reflect.get(object, field);
+      if (field in object) this.present.add(field);
+      else this.absent.set(field, Object.keys(object));
+      return this.recording(Reflect.get(object, field), [...path, field]);
+    };
+    // A proxy for a frozen object must return the original values, so use a stand-in target with the same keys.
+    return new Proxy(Object.fromEntries(Object.keys(object).map((field) => [field, undefined])), { get });
+  }
+
+  /** The members of a Map or Set are not followed, because a copy could not be looked up. */
+  private recordingCollection(collection: object, path: Path): object {
+    const inner = [...path, EACH];
+    const target = Array.isArray(collection) ? collection.map((each) => this.recording(each, inner)) : collection;
+    const get = (_: object, key: PropertyKey) => {
+      const found = Reflect.get(target, key);
+      const isMethod = typeof found === "function";
+      if (isMethod ? !LOOKUPS.includes(key) : key === "length" || key === "size") {
+        const use = memoised(this.uses, pathText(path), (): Use => ({ path, isIterated: false, hasMembers: false }));
+        use.isIterated ||= isMethod;
+        use.hasMembers ||= sizeOf(collection) !== 0;
+      }
+      // The methods of a Map or Set do not accept a proxy.
+      return isMethod && key !== "constructor" ? found.bind(target) : found;
+    };
+    return new Proxy(target, { get });
+  }
+}

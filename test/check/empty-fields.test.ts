@@ -1,0 +1,94 @@
+// A property that iterates over a field which is empty in every state gets a warning that names the field.
+import { always, alwaysEach, check, type Property, simulate, step, transitionSystem, violation } from "synod";
+import { multiPaxos } from "synod/models/multi-paxos";
+import { describe, expect, test } from "vitest";
+
+interface State {
+  readonly count: number;
+  readonly never: readonly number[];
+  /** Has an item in only one of the 41 states, which is neither the first, the middle nor the last. */
+  readonly rarely: readonly number[];
+  readonly boxes: readonly { readonly count: number; readonly items: ReadonlySet<number> }[];
+}
+
+const boxes = (count: number) => [0, count].map((each) => ({ count: each, items: new Set<number>() }));
+const system = transitionSystem<State>({
+  initial: { count: 0, never: [], rarely: [], boxes: boxes(0) },
+  actions: [
+    {
+      name: "up",
+      reads: ["count"],
+      next: ({ count }) =>
+        count < 40 ? { count: count + 1, rarely: count === 6 ? [1] : [], boxes: boxes(count) } : undefined,
+    },
+  ],
+});
+
+const over = (items: (state: State) => Iterable<number>, about = {}) =>
+  always<State>("mine", (state) => ([...items(state)].includes(-1) ? violation("negative") : undefined), about);
+const warningAbout = (field: string) => `property mine iterates over ${field}, which is empty in every state`;
+
+describe.each(["explicit", "diagrams"] as const)("with the engine %s", (engine) => {
+  const warningsOf = async (property: Property<State>, limits = {}) =>
+    (await check({ name: "m", parameters: {}, system, properties: [property] }, { engine, ...limits })).warnings;
+
+  test.each([
+    ["an array", over(({ never }) => never), "never"],
+    ["a Set in each member", over((state) => state.boxes.flatMap(({ items }) => [...items])), "boxes[].items"],
+    ["one of two arrays", over((state) => [...state.boxes.map(({ count }) => count), ...state.never]), "never"],
+    [
+      "the members of alwaysEach",
+      alwaysEach<State, number>(
+        "mine",
+        ({ never }) => never,
+        () => undefined,
+      ),
+      "never",
+    ],
+    ["an array in a step property", step<State>("mine", (_, { never }) => never.map(() => violation("x"))[0]), "never"],
+  ])("%s is reported", async (_, property, field) => {
+    expect(await warningsOf(property)).toContain(warningAbout(field));
+  });
+
+  test.each([
+    ["an array that is rarely filled", over(({ rarely }) => rarely)],
+    ["a field that may be empty", over(({ never }) => never, { mayBeEmpty: ["never"] })],
+    [
+      "a check that an array stays empty",
+      always<State>("mine", ({ never }) => (never.length > 0 ? violation("x") : undefined)),
+    ],
+  ])("%s is not reported", async (_, property) => {
+    expect(await warningsOf(property)).toEqual([]);
+  });
+
+  test("a partial search does not claim that a field which can change is always empty", async () => {
+    expect(
+      await warningsOf(
+        over(({ rarely }) => rarely),
+        { maxDepth: 3 },
+      ),
+    ).toEqual([]);
+  });
+});
+
+describe("a role without nodes", () => {
+  type Nodes = { readonly nodes: { readonly server: readonly { readonly promised: number }[] } };
+  const model = multiPaxos.configured("accept-no-bump");
+  const inLoop = always<Nodes>("mine", ({ nodes }) => {
+    for (let at = 0; at < nodes.server.length; at++) if (nodes.server[at]?.promised === -2) return violation("x");
+    return undefined;
+  });
+  const extended = { ...model, properties: [...model.properties, inLoop] as typeof model.properties };
+
+  test("is reported although the seeded bug ends the search early", async () => {
+    expect((await check(extended)).warnings).toEqual([warningAbout("nodes.server")]);
+  });
+
+  test("is reported by a simulation", async () => {
+    expect((await simulate(extended, { runs: 10, seed: 1 })).warnings).toEqual([warningAbout("nodes.server")]);
+  });
+});
+
+test("mayBeEmpty must be an array", () => {
+  expect(() => over(() => [], { mayBeEmpty: "never" })).toThrow(/property mine: mayBeEmpty is .*not an array/);
+});
