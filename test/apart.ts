@@ -17,6 +17,7 @@ export const starting = [
   "ci/failing-check",
   "testing/vitest",
   "testing/concurrent",
+  "testing/added",
   "host/host",
   "writing-invariants",
   "refine/guide",

@@ -29,7 +29,8 @@ const COMMANDS: Readonly<Record<CommandName, Command>> = {
   synod check two-phase-commit/              only the unnamed configuration
   synod check two-phase-commit --set rms=5   override a parameter
   synod check ./my-protocol.ts               the models that a file exports
-  synod check ./my-protocol.ts/crash         one of its configurations`,
+  synod check ./my-protocol.ts/crash         one of its configurations
+  synod check raft --with invariants.ts      with properties of your own`,
     notes: `
 ✓ as expected, ✗ failed, ? inconclusive or vacuous; ◆ a witness was reached,
 ◇ it was not. "bug caught" counts seeded bugs, which are expected to fail.
@@ -118,7 +119,8 @@ Exit codes: 0 success, 2 the trace cannot be read, or a step is no longer
   synod mutants ./mine.ts --mutant server.ts:42#1     one mutant, with a trace
   synod mutants ./mine.ts/small               against one configuration
   synod mutants basic-paxos --only seeded     the seeded bugs of one model
-  synod mutants multi-paxos/adopt-lowest      a single seeded bug`,
+  synod mutants multi-paxos/adopt-lowest      a single seeded bug
+  synod mutants raft --with invariants.ts     what your properties catch`,
     notes: `
 Each seeded bug is checked against every property, then with random runs. A
 control (a harmless change) must not violate any property. The table is written
@@ -127,6 +129,9 @@ A source mutant is one change to a handler. It is caught if synod check fails.
 Survivors are tried in larger configurations, and reported by file and line.
 "// synod-dismiss: reason" above a line dismisses its survivors. The results
 are also written to mutation.json in --out, in Stryker's report format.
+--with reports instead whether the added properties hold without a bug (exit
+code 1 if not), which seeded bugs they catch, and how early. With --only source,
+they join the check of the source mutants.
 --full spends ten times the effort on seeded bugs and in larger configurations.
 Exit codes: 0 success, 1 a seeded bug survives or a control is flagged,
             2 usage or internal error, 3 the unchanged model does not pass,
@@ -251,6 +256,7 @@ With --partial: 3 if a shard was stopped or is missing, and none failed`,
 No file is overwritten: if any of the files already exists, none is written.
 Missing scripts, "synod": { "models" } and devDependencies are added to
 package.json. If the project has no code or tests, "type" is set to "module".
+reports/ is added to .gitignore.
 Exit codes: 0 success, 2 a file already exists or cannot be written`,
     load: async () => (await import("./init.ts")).initCommand,
   },

@@ -42,7 +42,7 @@ function isComplete({ rows, isSurvey }: Sheet): boolean {
 
 async function* sheetsFor(folder: string, options: Options): AsyncGenerator<Sheet> {
   const { words, set, from, to } = options;
-  const entries = await entriesFor(folder, words);
+  const entries = await entriesFor(folder, options);
   const models = modelsIn(entries);
   const isOwn = Object.keys(set).length > 0 || from !== undefined || to.length > 0;
   const entry = entries.find(({ model }) => model === models[0]);

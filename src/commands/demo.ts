@@ -1,6 +1,6 @@
 /** `synod demo`: checks a protocol with a seeded bug, prints the shortest counterexample and writes its HTML page. */
+import { shippedFile } from "../define/site.ts";
 import { checkCommand } from "./check.ts";
-import { shippedFile } from "./models.ts";
 import type { Options } from "./options.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -42,7 +42,7 @@ export async function explainCommand(terminal: Terminal, options: Options): Prom
 }
 
 async function runText(terminal: Terminal, options: Options, named: NamedTrace, format: Format): Promise<string> {
-  const { path, file, whole, subject, trace } = named;
+  const { path, whole, subject, trace } = named;
   const { model, property } = subject;
   const reevaluated = reevaluate(whole, subject, trace, options.limits.maxStates);
   const { evidence, exception } = reevaluated;
@@ -57,7 +57,7 @@ async function runText(terminal: Terminal, options: Options, named: NamedTrace, 
     }
     case "html": {
       const verdict = exception !== undefined ? "threw" : evidence === undefined ? "holds" : "violated";
-      const replay = replayLine(terminal.replay, path, file);
+      const replay = replayLine(terminal.replay, path, named);
       const picture = pictureOf({ model: whole, run, property, verdict, evidence, replay });
       return pageOf(await compared(picture, terminal, options, named, reevaluated));
     }

@@ -8,7 +8,7 @@ import { layoutOf, type Terminal } from "./terminal.ts";
 
 export async function listCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, stdout } = terminal;
-  const models = modelsIn(await entriesFor(folder, options.words)).map(modelData);
+  const models = modelsIn(await entriesFor(folder, options)).map(modelData);
   const layout = layoutOf(terminal, options);
   if (!options.isText) stdout.write(documentText({ command: "list", models }));
   else if (options.words.length > 0 || options.verbose)

@@ -1,17 +1,17 @@
 /**
- * Finds and loads models. A project declares them in package.json, as `"synod": { "models": "./models/index.ts" }`.
- * Outside such a project, Synod's own package.json supplies the bundled models. Model files can also be passed on the
- * command line.
+ * Finds and loads models. A project declares them in package.json, as `"synod": { "models": "./models/index.ts" }` or
+ * as an array of such files. Outside such a project, Synod's own package.json supplies the bundled models. Model files
+ * can also be passed on the command line.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import Module, { createRequire } from "node:module";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { whileLoading } from "../base/running.ts";
 import { textIn } from "../base/text-in.ts";
 import { isModel, type Model } from "../define/model.ts";
 import { nameGivenTwice, nearest, suggestion } from "../define/names.ts";
-import { PACKAGE } from "../define/site.ts";
+import { PACKAGE, shippedFile } from "../define/site.ts";
 import { isObject } from "../define/value.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { baseOf } from "../trace/saved.ts";
@@ -39,19 +39,16 @@ export function partsOf(folder: string, word: string): Word {
 export async function loadModels(folder: string, { file, name = "" }: Word): Promise<readonly Model[]> {
   if (file !== undefined) return await exportedModels(resolve(folder, file), file, "");
   const manifest = manifestFor(folder);
-  const single = usesBundledModels(folder) ? shippedFile(folder, name) : undefined;
-  const origin = `, named by ${manifest.path}`;
-  return await exportedModels(
-    single ? resolve(folder, single) : locationOf(manifest),
-    `${manifest.models}${origin},`,
-    origin,
-  );
+  const single = usesBundledModels(folder) ? shippedFile(folder, baseOf(name)) : undefined;
+  if (single) return await modelsListed(manifest, single, resolve(folder, single));
+  const models: Model[] = [];
+  for (const listed of manifest.models) models.push(...(await modelsListed(manifest, listed)));
+  return withDistinctNames([...new Set(models)], `the files named by ${manifest.path} export`);
 }
 
-/** Returns the path of the bundled model with this name, relative to `folder`, or undefined if there is none. */
-export function shippedFile(folder: string, name: string): string | undefined {
-  const path = join(PACKAGE, "dist/models", `${baseOf(name)}.js`);
-  return existsSync(path) ? relative(folder, path) : undefined;
+function modelsListed(manifest: Manifest, listed: string, path = locationOf(manifest, listed)): Promise<Model[]> {
+  const origin = `, named by ${manifest.path}`;
+  return exportedModels(path, `${listed}${origin},`, origin);
 }
 
 const OWN_HINT = " These models are bundled with Synod. To use your own, pass its file, such as ./protocols/lease.ts.";
@@ -64,7 +61,7 @@ export function modelNamed(models: readonly Model[], folder: string, { file, nam
   const isOwn = file !== undefined || hasModels(folder) || nearest(name, known) !== undefined;
   const usual = `${suggestion(name, known)} \`synod list\` lists them all.${isOwn ? "" : OWN_HINT}`;
   // Only suggest the bundled model. Falling back to it could hide that the project's own model has gone missing.
-  const shipped = file === undefined && shippedFile(folder, name);
+  const shipped = file === undefined && shippedFile(folder, baseOf(name));
   const hint = shipped ? `${usual} To use the bundled model, pass its file: ${shipped}` : usual;
   throw new SynodError("unknownModel", `unknown model ${name}`, { hint });
 }
@@ -75,9 +72,22 @@ export const hasModels = (folder: string): boolean => projectManifest(folder) !=
 export const usesBundledModels = (folder: string): boolean =>
   manifestFor(folder).path === join(PACKAGE, "package.json");
 
-export const fileOfModels = (folder: string): string => locationOf(manifestFor(folder));
+/** Returns the paths of the files in which a model is looked up. */
+export function filesOfModels(folder: string, { file }: Word): readonly string[] {
+  if (file !== undefined) return [resolve(folder, file)];
+  const manifest = manifestFor(folder);
+  return manifest.models.map((listed) => locationOf(manifest, listed));
+}
 
-type Manifest = { readonly path: string; readonly models: string };
+/** Returns the path of the file that exports a model that has been loaded. */
+export async function fileOfModel(folder: string, { file, name = "" }: Word): Promise<string> {
+  const files = filesOfModels(folder, { file });
+  for (const path of files.slice(0, -1))
+    if ((await exportedModels(path, path, "")).some(({ modelName }) => modelName === baseOf(name))) return path;
+  return files.at(-1) as string;
+}
+
+type Manifest = { readonly path: string; readonly models: readonly string[] };
 
 const manifestFor = (folder: string) => projectManifest(folder) ?? (projectManifest(PACKAGE) as Manifest);
 
@@ -91,7 +101,7 @@ function projectManifest(folder: string): Manifest | undefined {
 }
 
 /** Throws SYN005 if the field is malformed. Ignoring it would silently check other models instead of the user's. */
-function modelsNamedBy(path: string): string | undefined {
+function modelsNamedBy(path: string): readonly string[] | undefined {
   const manifest = jsonIn(path);
   if (!isObject(manifest)) return undefined;
   const malformed = (problem: string) =>
@@ -106,10 +116,11 @@ function modelsNamedBy(path: string): string | undefined {
   }
   if (!isObject(synod)) throw malformed(`"synod" in ${path} is not an object`);
   const { models } = synod;
-  if (typeof models === "string") return models;
+  const listed = [models].flat();
+  if (listed.length > 0 && listed.every((each) => typeof each === "string")) return listed;
   if (models !== undefined)
-    throw new SynodError("noModels", `"synod": { "models": … } in ${path} is not a string`, {
-      hint: 'It must be a path, such as "./models/index.ts".',
+    throw new SynodError("noModels", `"synod": { "models": … } in ${path} does not name files`, {
+      hint: 'It must be a path, such as "./models/index.ts", or an array of paths.',
     });
   const [other] = Object.keys(synod);
   if (other !== undefined) throw malformed(`"synod" in ${path} has ${JSON.stringify(other)} but no "models"`);
@@ -131,13 +142,13 @@ export function jsonIn(path: string, text = textIn(path)): unknown {
   }
 }
 
-function locationOf({ path, models }: Manifest): string {
-  const file = resolve(dirname(path), models);
-  if (isFile(models) && (/^[./\\]/.test(models) || existsSync(file))) return file;
+function locationOf({ path }: Manifest, listed: string): string {
+  const file = resolve(dirname(path), listed);
+  if (isFile(listed) && (/^[./\\]/.test(listed) || existsSync(file))) return file;
   try {
-    return createRequire(path).resolve(models);
+    return createRequire(path).resolve(listed);
   } catch (failure) {
-    throw new SynodError("noModels", `cannot find ${models}, named by ${path}: ${reasonOf(failure)}`);
+    throw new SynodError("noModels", `cannot find ${listed}, named by ${path}: ${reasonOf(failure)}`);
   }
 }
 
@@ -153,17 +164,25 @@ async function exportedModels(path: string, subject: string, origin: string): Pr
   const models = [...new Set((await exportsOf(path, path, origin)).flat().filter(isModel))];
   if (models.length === 0)
     throw new SynodError("noModels", `${subject} exports no models`, { hint: "Export the result of defineModel." });
+  return withDistinctNames(models, `${path} exports`);
+}
+
+/** Throws SYN006 if two models have the same name. `exporter` begins the message. */
+function withDistinctNames(models: Model[], exporter: string): Model[] {
   const twice = nameGivenTwice(models.map(({ modelName }) => modelName));
   if (twice === undefined) return models;
-  throw new SynodError("badDefinition", `${path} exports two models called ${twice}`, {
-    hint: "Rename one of them.",
-  });
+  throw new SynodError("badDefinition", `${exporter} two models called ${twice}`, { hint: "Rename one of them." });
 }
 
 /** Returns a module's exported values. Throws SYN005, with `name` and `origin` in the message. */
 export async function exportsOf(path: string, name: string, origin = ""): Promise<unknown[]> {
+  return Object.values(await moduleExports(path, name, origin));
+}
+
+/** Like `exportsOf`, but keeps the names of the exports. */
+export async function moduleExports(path: string, name: string, origin: string): Promise<Record<string, unknown>> {
   if (!existsSync(path)) throw new SynodError("noModels", `there is no file ${path}${origin}`);
-  return await loadModule(path).then(Object.values, (failure: unknown) => {
+  return await loadModule(path).catch((failure: unknown) => {
     if (failure instanceof SynodError) throw failure;
     throw new SynodError("noModels", `cannot load ${name}: ${reasonOf(failure)}`, { cause: failure });
   });

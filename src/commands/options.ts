@@ -79,6 +79,7 @@ const SEARCHING = "check simulate shrink explore";
 const TIMED = "check simulate shrink mutants explore follow torture";
 const STATE_LIMITED = "check replay shrink explain mutants explore follow";
 const BUILDING = "check simulate replay shrink explain costs explore";
+const ADDING = "check simulate replay shrink explain mutants costs explore list";
 const EXPLAINING = "check simulate replay shrink explain";
 const EVALUATING = "check simulate explore";
 const WRITING = "check simulate shrink mutants costs follow torture merge";
@@ -133,6 +134,7 @@ const LIMITS = {
 /** All options, in the order in which the help lists them. */
 const OPTIONS = {
   set: option("--set name=value", "override a parameter (repeatable)", BUILDING, settings),
+  with: option("--with FILE", "add the properties that a file exports (repeatable)", ADDING, names),
   properties: option("--property NAME", "check only this property, plus witnesses (repeatable)", EVALUATING, names),
   from: option("--from WITNESS", "start counting at this witness", "costs", last, "the initial state"),
   to: option("--to WITNESS", "stop counting at this witness; repeatable", "costs", names, "every witness"),
@@ -185,7 +187,7 @@ function assignment(text: string): [string, string] {
  * These options affect results, so a command that does not support one must reject it. Other unsupported options are
  * ignored with a warning.
  */
-const ESSENTIAL = ["set", "properties", "from", "to", "reduce", "merge", "shard", "save", "format", "reporters"];
+const ESSENTIAL = "set with properties from to reduce merge shard save format reporters".split(" ");
 
 type Values<Table extends Readonly<Record<string, Option>>> = {
   readonly [Name in keyof Table]: ReturnType<Table[Name]["read"]>;

@@ -3,6 +3,7 @@
  * value avoids the failure.
  */
 import { resolve } from "node:path";
+import { withText } from "../base/shell.ts";
 import type { Checkable } from "../define/model.ts";
 import { SynodError } from "../errors.ts";
 import { explanationOf } from "../report/explanation.ts";
@@ -10,7 +11,8 @@ import { replayJson } from "../report/json.ts";
 import { type Replayed, replayText } from "../report/parts/failure.ts";
 import { type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
 import { baseOf } from "../trace/saved.ts";
-import { readTrace } from "../trace/trace-file.ts";
+import { readTrace, type Trace } from "../trace/trace-file.ts";
+import { additionsIn, withAdditions } from "./additions.ts";
 import { EXIT } from "./exit.ts";
 import { loadModels, modelNamed } from "./models.ts";
 import type { Options } from "./options.ts";
@@ -79,9 +81,17 @@ export async function traceNamed(command: string, folder: string, options: Optio
       hint: "Pass that file after the trace.",
     });
   // The trace records every parameter, so it can be replayed even if its configuration no longer exists.
-  const whole: Checkable = {
-    ...modelNamed(models, folder, word)({ ...trace.parameters, ...options.set }),
-    name: trace.model,
-  };
-  return { path, file, trace, whole, subject: subjectOf(whole, trace) };
+  const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with));
+  const whole: Checkable = { ...model({ ...trace.parameters, ...options.set }), name: trace.model };
+  requireAdded(whole, trace);
+  return { path, file, with: options.with, trace, whole, subject: subjectOf(whole, trace) };
+}
+
+/** Throws SYN002 if the trace needs a property that was added with `--with`, and that is now missing. */
+function requireAdded({ name, properties, added }: Checkable, trace: Trace): void {
+  const isMissing = trace.verdict !== "step threw" && !properties.some((each) => each.name === trace.property);
+  if (isMissing && added === undefined && trace.with !== undefined)
+    throw new SynodError("unknownProperty", `${name} has no property ${trace.property}`, {
+      hint: `The trace was saved with more properties. Add${withText(trace.with)}`,
+    });
 }

@@ -1,9 +1,11 @@
 /** Selects configurations according to the command-line arguments and options. */
 import { relative, resolve } from "node:path";
+import { withText } from "../base/shell.ts";
 import type { Checkable, Model } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
 import { baseOf } from "../trace/saved.ts";
+import { additionsIn, withAdditions } from "./additions.ts";
 import { loadModels, modelNamed, partsOf, type Word } from "./models.ts";
 import type { Options } from "./options.ts";
 
@@ -17,9 +19,11 @@ export interface Chosen {
    * Metadata that is available without rebuilding the model. Absent if the definition throws; the search reports that
    * error.
    */
-  readonly outline?: Pick<Checkable, "name" | "parameters" | "definedAt">;
+  readonly outline?: Pick<Checkable, "name" | "parameters" | "definedAt" | "addedAt">;
   /** The model's file, if it was given on the command line. */
   readonly file: string | undefined;
+  /** The files whose properties were added with `--with`, if any. */
+  readonly with?: readonly string[] | undefined;
   /** The descriptions of the model and of the configuration. */
   readonly about?: readonly [model: string, configuration: string];
   /** The command-line arguments that select only this configuration. */
@@ -38,11 +42,30 @@ export interface Entry extends Pick<Word, "file"> {
 export const nameOf = ({ model, configuration = "" }: Entry): string =>
   configuration === "" ? model.modelName : `${model.modelName}/${configuration}`;
 
+/** Returns the command-line argument that selects only this entry. */
+export function selectorOf(entry: Entry): string {
+  const own = entry.configuration === "" ? `${entry.model.modelName}/` : nameOf(entry);
+  return entry.file === undefined ? own : `${entry.file}/${own}`;
+}
+
 export const build = ({ model, configuration }: Entry, set: Options["set"]): Checkable =>
   configuration === undefined ? model(set) : model.configured(configuration, set);
 
 /** Resolves the command-line arguments, defaulting to all models. Throws SYN001 or SYN005. */
-export async function entriesFor(folder: string, words: readonly string[]): Promise<readonly Entry[]> {
+export async function entriesFor(folder: string, options: Pick<Options, "words" | "with">): Promise<readonly Entry[]> {
+  const entries = await entriesNamed(folder, options.words);
+  if (options.with.length === 0) return entries;
+  if (options.words.length === 0 && entries.length > 1)
+    throw new SynodError("badParameter", "--with needs the name of a model, because each model has its own view", {
+      hint: `Example: synod check ${entries[0]?.model.modelName}${withText(options.with)}`,
+    });
+  const additions = await additionsIn(folder, options.with);
+  // Entries are compared by the identity of their models.
+  const extended = new Map(entries.map(({ model }) => [model, withAdditions(model, additions)]));
+  return entries.map((entry) => ({ ...entry, model: extended.get(entry.model) as Model }));
+}
+
+async function entriesNamed(folder: string, words: readonly string[]): Promise<readonly Entry[]> {
   const found: Entry[] = [];
   for (const { file, name } of words.length === 0 ? [{}] : words.map((word) => partsOf(folder, word))) {
     const models = await loadModels(folder, { file, name });
@@ -94,7 +117,7 @@ export async function selectionOf(folder: string, options: Options, which: "all"
     throw new SynodError("badParameter", "--set needs the name of a model", {
       hint: "Example: synod check two-phase-commit --set rms=5",
     });
-  const named = await entriesFor(folder, words);
+  const named = await entriesFor(folder, options);
   const isWholeModel = ({ configuration }: Entry) => configuration === undefined && !hasSettings;
   const all = named.flatMap((entry): Entry[] => {
     if (!isWholeModel(entry)) return [entry];
@@ -108,10 +131,10 @@ export async function selectionOf(folder: string, options: Options, which: "all"
       .map(({ name }) => ({ ...entry, configuration: name }));
   });
   const entries = all.filter((each, at) => all.findIndex((other) => isSameEntry(each, other)) === at);
-  const chosen = entries.map((each) => chosenFrom(each, nameAmong(entries, each, folder), set));
+  const chosen = entries.map((each) => chosenFrom(each, nameAmong(entries, each, folder), options));
   const simulateOnly = simulateOnlyIn(named.filter(isWholeModel), entries, folder);
   if (chosen.length > 0)
-    return { chosen: properties.length === 0 ? chosen : withProperties(chosen, properties), simulateOnly };
+    return { chosen: properties.length === 0 ? chosen : withOnly(chosen, properties), simulateOnly };
   const problem =
     which === "all"
       ? "there is nothing to check: all configurations need --full or are for simulation only"
@@ -143,16 +166,17 @@ export function sameAmong(chosen: readonly Chosen[], wanted: Pick<Chosen, "name"
  * Builds the model once up front to catch invalid parameters. Each search rebuilds it, because a model retains its
  * caches.
  */
-function chosenFrom(entry: Entry, name: string, set: Options["set"]): Chosen {
+function chosenFrom(entry: Entry, name: string, options: Options): Chosen {
   const { model, configuration, file } = entry;
+  const { set } = options;
   const about = [model.about, model.configurations.find((each) => each.name === configuration)?.about ?? ""] as const;
   const settings = Object.entries(set).map(([parameter, value]) => ` --set ${parameter}=${value}`);
-  const own = configuration === "" ? `${model.modelName}/` : nameOf(entry);
-  const words = `${file === undefined ? own : `${file}/${own}`}${settings.join("")}`;
-  const chosen = { name, file, about, words, build: () => ({ ...build(entry, set), name }) };
+  const words = `${selectorOf(entry)}${settings.join("")}${withText(options.with)}`;
+  const added = options.with.length > 0 && { with: options.with };
+  const chosen = { name, file, ...added, about, words, build: () => ({ ...build(entry, set), name }) };
   try {
-    const { parameters, definedAt } = build(entry, set);
-    return { ...chosen, outline: { name, parameters, definedAt } };
+    const { parameters, definedAt, addedAt } = build(entry, set);
+    return { ...chosen, outline: { name, parameters, definedAt, addedAt } };
   } catch (failure) {
     if (failure instanceof SynodError && (failure.kind === "badParameter" || failure.kind === "unknownOption"))
       throw failure;
@@ -187,7 +211,7 @@ export function groupsOf(chosen: readonly Chosen[], folder: string) {
 }
 
 /** Keeps the named properties and all witnesses, which guard against vacuity. Throws SYN002 for an unknown name. */
-function withProperties(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
+function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
   const all = chosen.map((each) => each.build().properties.map(({ name }) => name));
   const known = [...new Set(all.flat())];
   const unknown = names.find((name) => !known.includes(name));

@@ -233,7 +233,7 @@ function savedFailures({ terminal, options, all }: Job, chosen: readonly Chosen[
   // A failure whose model or parameters no longer exist must not be mistaken for fixed.
   for (const { path, trace } of asked.filter((each) => !tried.includes(each))) {
     const why = `${printable(path)} was not replayed: no configuration matches its model and parameters.`;
-    note([why], `  replay: ${replayLine(terminal.replay, path, trace.file)}`);
+    note([why], `  replay: ${replayLine(terminal.replay, path, trace)}`);
   }
   return saved;
 }

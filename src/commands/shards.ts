@@ -24,7 +24,7 @@ export function shardReporter(
   if (shard === undefined) return [];
   const { part, of } = shard;
   const file = shardFileName(command, part, of);
-  const names = all.map((each) => ({ name: each.name, file: each.file }));
+  const names = all.map((each) => ({ name: each.name, file: each.file, with: each.with }));
   const share = chosen.map((each) => all.indexOf(each));
   const whole = { part, share, of, all: names, asked: { set, properties, ...limits } };
   const extent = command === "check" ? `: ${share.length} of ${plural(all.length, "configuration")}` : "";
@@ -102,7 +102,7 @@ export function requireRelated(shards: readonly [AnyShard, ...AnyShard[]]): void
     });
   const paths = new Map<number, string>();
   const questionOf = ({ of, all, asked }: AnyShard) =>
-    canonicalText([of, all.map((each) => [each.name, each.file]), asked]);
+    canonicalText([of, all.map((each) => [each.name, each.file, each.with]), asked]);
   for (const shard of shards) {
     const { part, of, path } = shard;
     if (questionOf(shard) !== questionOf(first))

@@ -162,7 +162,7 @@ export class TraceSaver {
     steps: readonly ReplayedStep[],
     { isKept, hasPage, isCompared, isShrunk, ...notes }: SaveOptions,
   ): Promise<SavedFiles> {
-    const { build, whole = build, file } = chosen;
+    const { build, whole = build } = chosen;
     const { terminal, options, keepFailure, canWrite, onWriteError } = this.context;
     const { folder } = terminal;
     const drawn = hasPage ? pictureOfTrace(whole, trace, steps, notes) : undefined;
@@ -179,7 +179,7 @@ export class TraceSaver {
       const path = join(options.out, "traces", name);
       writeTrace(resolve(folder, path), trace);
       files.trace = path;
-      files.replay = replayLine(terminal.replay, path, file);
+      files.replay = replayLine(terminal.replay, path, chosen);
       if (isKept) keepFailure?.(resolve(folder, KEPT), build(), trace);
       const overview = options.reporters.includes("html") && { check: "../check.html" };
       files.picture = picture && savePage(folder, path, { ...picture, replay: files.replay, ...overview });

@@ -9,12 +9,13 @@ import { subjectOf } from "../trace/exception.ts";
 import { type ReplayedStep, replay } from "../trace/replay.ts";
 import type { SavedFailure } from "../trace/saved.ts";
 import { withoutExceptions } from "../trace/throwing.ts";
-import { type Trace, writeWhole } from "../trace/trace-file.ts";
+import { type Files, type Trace, writeWhole } from "../trace/trace-file.ts";
 import { type Chosen, placeOf } from "./selection.ts";
 
-/** Returns the model's file in the form in which traces record it. */
-export const originOf = (folder: string, { file }: Pick<Chosen, "file">): Pick<Trace, "file"> => ({
-  file: file && placeOf(folder, file),
+/** Returns the files of the model and of its added properties, in the form in which traces record them. */
+export const originOf = (folder: string, chosen: Files): Files => ({
+  file: chosen.file && placeOf(folder, chosen.file),
+  with: chosen.with?.map((file) => placeOf(folder, file)),
 });
 
 /**

@@ -5,7 +5,7 @@
 import { dirname, resolve } from "node:path";
 import { isAuthored } from "../define/site.ts";
 import type { Imports } from "./imports.ts";
-import { fileOfModels, filesAbove } from "./models.ts";
+import { filesAbove, filesOfModels } from "./models.ts";
 import type { Chosen } from "./selection.ts";
 import { tsconfigOf } from "./tsconfig.ts";
 
@@ -15,12 +15,12 @@ export type Watched = Readonly<Record<string, readonly string[]>>;
 /** Maps the watched files to the configurations they affect. A file that no definition imports affects all of them. */
 export async function watchedBy(folder: string, chosen: readonly Chosen[], imports: Imports): Promise<Watched> {
   const names = chosen.map(({ name }) => name);
-  const sources = chosen.map((each) => sourcesOf(each, imports));
+  const sources = chosen.map((each) => sourcesOf(folder, each, imports));
   const concernedBy = (path: string) => {
     const isImported = sources.some((files) => files?.has(path));
     return isImported ? names.filter((_, at) => sources[at]?.has(path) ?? true) : names;
   };
-  const entries = chosen.map(({ file }) => (file === undefined ? fileOfModels(folder) : resolve(folder, file)));
+  const entries = chosen.flatMap(({ file }) => filesOfModels(folder, { file }));
   const settings = await Promise.all([...new Set(entries)].map(settingsOf));
   return Object.fromEntries([
     ...[...imports.graph.keys()].filter(isAuthored).map((path) => [path, concernedBy(path)]),
@@ -29,9 +29,14 @@ export async function watchedBy(folder: string, chosen: readonly Chosen[], impor
 }
 
 /** Returns the files that define a configuration and their transitive imports, or undefined if some are unknown. */
-function sourcesOf({ outline }: Chosen, { graph, opaque }: Imports): ReadonlySet<string> | undefined {
-  // Start from the direct and indirect callers of `defineModel`. There are none if the definition threw.
-  const files = new Set((outline?.definedAt?.() ?? []).map(({ file }) => file).filter(isAuthored));
+function sourcesOf(folder: string, chosen: Chosen, { graph, opaque }: Imports): ReadonlySet<string> | undefined {
+  const { outline, with: added = [] } = chosen;
+  // Start from the direct and indirect callers of `defineModel` and `withProperties`.
+  const sites = [...(outline?.definedAt?.() ?? []), ...(outline?.addedAt?.() ?? [])];
+  const files = new Set(sites.map(({ file }) => file).filter(isAuthored));
+  // There are none if the definition threw, or if it is in a package.
+  if (files.size === 0) return undefined;
+  for (const file of added) files.add(resolve(folder, file));
   // The set grows during iteration.
   for (const file of files) {
     const imported = graph.get(file);
@@ -39,7 +44,7 @@ function sourcesOf({ outline }: Chosen, { graph, opaque }: Imports): ReadonlySet
     if (imported === undefined || (opaque.has(file) && isAuthored(file))) return undefined;
     for (const each of imported) files.add(each);
   }
-  return files.size === 0 ? undefined : files;
+  return files;
 }
 
 /** Returns the config files that determine how a module's imports are resolved. */

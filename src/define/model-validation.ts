@@ -32,6 +32,7 @@ const BUILT: Fields = {
     "changed",
     "expect",
     "added",
+    "addedAt",
     "stages",
     "sound",
     "definedAt",

@@ -30,7 +30,8 @@ export interface Expectation {
 /** The return value of a model's `build` function. */
 export interface Built<State, View = unknown> {
   readonly system: System<State>;
-  readonly properties: readonly Property<State>[];
+  // A property may declare only the fields that it reads, so the system alone determines `State`.
+  readonly properties: readonly Property<NoInfer<State>>[];
   /** The view on which `withProperties` and `--with` evaluate added properties. By default, they read the state. */
   view?(state: State): View;
   /**
@@ -56,6 +57,8 @@ export interface Checkable<State = any> extends Built<State>, SetTo {
   readonly expect?: Expectation;
   /** The names of the properties that `withProperties` has added. */
   readonly added?: readonly string[];
+  /** Where `withProperties` was last called. */
+  readonly addedAt?: Sites | undefined;
   /** Restrictions of the model that are searched in order, each starting where the previous one ended. */
   readonly stages?: readonly BuiltStage<State>[];
   /** Returns the same model without its seeded bug. */
@@ -135,7 +138,7 @@ export interface Model<P extends Parameters = Parameters, State = any, View = an
 export function defineModel<const P extends Parameters = Record<never, never>, State = unknown, View = State>(
   definition: Given<P, State, View>,
 ): Model<P, State, View> {
-  return modelFrom(definition, validateModel(definition), callersOf(defineModel), []);
+  return modelFrom(definition, validateModel(definition), { definedAt: callersOf(defineModel) }, []);
 }
 
 type Given<P extends Parameters, State, View> = Omit<Definition<P, State, View>, "parameters"> & {
@@ -145,7 +148,7 @@ type Given<P extends Parameters, State, View> = Omit<Definition<P, State, View>,
 function modelFrom<P extends Parameters, State, View>(
   definition: Given<P, State, View>,
   warnings: readonly string[],
-  definedAt: Sites | undefined,
+  sites: Pick<Checkable, "definedAt" | "addedAt">,
   additions: readonly Addition<P, View>[],
 ): Model<P, State, View> {
   const { name, about, source = "", parameters = {} as P, costs = [] } = definition;
@@ -165,7 +168,7 @@ function modelFrom<P extends Parameters, State, View>(
     const repair = repairOf(parameters, configurations, values);
     let repaired: Checkable<State> | undefined;
     const sound = repair && (() => (repaired ??= build(label, { ...values, ...repair }, undefined)));
-    const about = { name: label, parameters: values, changed: changedFrom(parameters, values), definedAt };
+    const about = { name: label, parameters: values, changed: changedFrom(parameters, values), ...sites };
     return { ...about, ...built, ...(expect && { expect }), ...(sound && { sound }) };
   };
 
@@ -187,9 +190,10 @@ function modelFrom<P extends Parameters, State, View>(
     });
     return { ...built, stages };
   };
-  const withProperties = (...more: readonly Addition<P, View>[]) => {
+  const withProperties = (...more: readonly Addition<P, View>[]): Model<P, State, View> => {
+    if (more.length === 0) throw new SynodError("badDefinition", `${name}.withProperties needs a property`);
     for (const each of more) if (typeof each !== "function") propertiesIn(name, each);
-    return modelFrom(definition, warnings, definedAt, [...additions, ...more]);
+    return modelFrom(definition, warnings, { ...sites, addedAt: callersOf(withProperties) }, [...additions, ...more]);
   };
   const fields = { modelName: name, about, source, parameters, configurations, costs };
   return Object.assign(model, { ...fields, configured, withProperties });

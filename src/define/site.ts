@@ -1,8 +1,8 @@
 /** Source locations of definitions. The file and line of a call to `always` or `defineModel` come from the stack. */
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { SourceMap } from "node:module";
-import { join, sep } from "node:path";
+import { join, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { textIn } from "../base/text-in.ts";
 import { memoised } from "./memo.ts";
@@ -71,6 +71,12 @@ export const PACKAGE = fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? "
 const OWN = ["src", "dist", "services"].map((folder) => join(PACKAGE, folder) + sep);
 /** The examples stand for user code, even where Synod is installed. */
 const EXAMPLES = join(PACKAGE, "services", "examples") + sep;
+
+/** Returns the path of the bundled model with this name, relative to `folder`, or undefined if there is none. */
+export function shippedFile(folder: string, model: string): string | undefined {
+  const path = join(PACKAGE, "dist/models", `${model}.js`);
+  return existsSync(path) ? relative(folder, path) : undefined;
+}
 
 /** Returns whether a file is user code, as opposed to a dependency or Synod itself. */
 export const isAuthored = (file: string): boolean =>

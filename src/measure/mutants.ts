@@ -10,6 +10,7 @@ import { check } from "../hunt/check.ts";
 import { Deadline, shrink } from "../shrink/shrink.ts";
 import { ROUND, Runner, resolved } from "../simulate/runner.ts";
 import { PORTFOLIO } from "../simulate/strategies.ts";
+import { type Trial, trialOf } from "./added.ts";
 
 export interface Mutant {
   /** The full name, such as `basic-paxos/adopt-lowest`. */
@@ -18,6 +19,8 @@ export interface Mutant {
   /** The property that must be violated, or undefined for a control. */
   readonly expected: string | undefined;
   readonly build: () => Checkable;
+  /** The command-line arguments that select it. They are set if the added properties are to be judged. */
+  readonly words?: string;
 }
 
 export function mutantsOf(model: Model): Mutant[] {
@@ -34,6 +37,8 @@ export function mutantsOf(model: Model): Mutant[] {
 export interface Effort {
   /** The state limit of the search that checks all properties. */
   readonly maxStates: number | undefined;
+  /** The state limit for sound configurations, if the user has set one. */
+  readonly ofSound?: Pick<CheckOptions, "maxStates">;
   /** The budget for random runs: seeds 1 to `seeds`, with `runs` runs each, rounded up to whole rounds. */
   readonly chances: { readonly seeds: number; readonly runs: number };
   /** The end of the time limit, in milliseconds since the Unix epoch. */
@@ -62,35 +67,78 @@ export interface MatrixRow extends Omit<Mutant, "build"> {
 export interface MadeRow {
   readonly row: MatrixRow;
   readonly properties: readonly string[];
-  /** The limit that stopped the search before it had a verdict. The row must then be discarded. */
-  readonly stoppedBy?: "time" | "memory";
+  /** Why the search has no verdict, such as `time limit`. The row must then be discarded. */
+  readonly doubt?: string;
+  readonly trial?: Trial;
 }
 
 /**
  * Checks a mutant against every property, up to the state limit. If that misses the expected violation, searches again
  * for that violation only. If the bug is found, also measures how quickly random runs find it.
  */
-export async function madeRow(
-  mutant: Mutant,
-  { maxStates, chances, until: end = Number.POSITIVE_INFINITY, maxMemory }: Effort,
-  watched: Required<Pick<CheckOptions, "signal" | "onProgress">>,
-): Promise<MadeRow> {
+export async function madeRow(mutant: Mutant, effort: Effort, watched: Watched): Promise<MadeRow> {
+  if (mutant.words !== undefined) return await trialRow(mutant, mutant.words, effort, watched);
   const model = mutant.build();
-  const until = model.properties.flatMap(({ name, kind }) => (kind === "sometimes" ? [] : [name]));
-  const secondsLeft = () => Math.max(0, end - Date.now()) / 1000;
-  const limits = () => ({ ...watched, time: secondsLeft(), ...(maxMemory !== undefined && { maxMemory }) });
-  let result = await check(model, { until, ...(maxStates !== undefined && { maxStates }), ...limits() });
-  const { verdict, isComplete } = rowOf(mutant, result);
-  if (verdict === "survives" && !isComplete && !watched.signal.aborted) result = await check(model, limits());
+  const limits = () => limitsOf(effort, watched);
+  const result = await searched(mutant, model, invariantsOf(model), effort.maxStates, limits);
   const row = rowOf(mutant, result);
+  const { chances } = effort;
   const random = row.verdict === "caught" ? await metAtRandom(mutant, chances, watched.signal, limits()) : undefined;
+  return withResult({ ...row, random: limits().time > 0 ? random : undefined }, result);
+}
+
+/**
+ * Judges the added properties. In a sound configuration only they are checked, with the limits of `synod check`. A
+ * seeded bug is searched until they and the expected property are violated.
+ */
+async function trialRow(mutant: Mutant, words: string, effort: Effort, watched: Watched): Promise<MadeRow> {
+  const model = mutant.build();
+  const limits = () => limitsOf(effort, watched);
+  const added = { ...model, properties: model.properties.filter(({ name }) => model.added?.includes(name)) };
+  const { expected } = mutant;
+  const until = invariantsOf(added);
+  const result =
+    expected === undefined
+      ? await check(added, { ...(until.length > 0 && { until }), ...effort.ofSound, ...limits() })
+      : await searched(mutant, model, [...until, expected], effort.maxStates, limits);
+  const made = { ...withResult(rowOf(mutant, result), result), trial: trialOf(model, words, result) };
+  const has = (status: string) => made.trial.findings.some((each) => each.status === status);
+  // A violation ends a staged search, and is a verdict even if it leaves other properties undecided.
+  return expected === undefined && has("unknown") && !has("wrong") ? { ...made, doubt: doubtOf(result) } : made;
+}
+
+type Watched = Required<Pick<CheckOptions, "signal" | "onProgress">>;
+
+function limitsOf({ until = Number.POSITIVE_INFINITY, maxMemory }: Effort, watched: Watched) {
+  return { ...watched, time: Math.max(0, until - Date.now()) / 1000, ...(maxMemory !== undefined && { maxMemory }) };
+}
+
+const invariantsOf = ({ properties }: Checkable): string[] =>
+  properties.flatMap(({ name, kind }) => (kind === "sometimes" ? [] : [name]));
+
+async function searched(
+  mutant: Mutant,
+  model: Checkable,
+  until: readonly string[],
+  maxStates: number | undefined,
+  limits: () => ReturnType<typeof limitsOf>,
+): Promise<CheckResult> {
+  const result = await check(model, { until, ...(maxStates !== undefined && { maxStates }), ...limits() });
+  const { verdict, isComplete } = rowOf(mutant, result);
+  const isOpen = verdict === "survives" && !isComplete && !limits().signal.aborted;
+  return isOpen ? await check(model, limits()) : result;
+}
+
+function withResult(row: MatrixRow, result: CheckResult): MadeRow {
   const limit = result.inconclusive?.kind === "limit" ? result.inconclusive.limit : undefined;
   const isOpen = row.verdict === "survives" || row.verdict === "harmless";
-  return {
-    row: { ...row, random: secondsLeft() > 0 ? random : undefined },
-    properties: result.properties.map(({ name }) => name),
-    ...(isOpen && (limit === "time" || limit === "memory") && { stoppedBy: limit }),
-  };
+  const isStopped = isOpen && (limit === "time" || limit === "memory");
+  return { row, properties: result.properties.map(({ name }) => name), ...(isStopped && { doubt: doubtOf(result) }) };
+}
+
+function doubtOf({ inconclusive }: CheckResult): string {
+  if (inconclusive?.kind !== "limit") return "inconclusive";
+  return inconclusive.limit === "states" ? "state limit" : `${inconclusive.limit} limit`;
 }
 
 function rowOf({ name, about, expected }: Mutant, { properties, distinct: states, frontier }: CheckResult): MatrixRow {

@@ -18,7 +18,7 @@ import { protocolEdits } from "./handlers.ts";
 import { LargerConfigurations } from "./larger.ts";
 import { Mutant } from "./mutant.ts";
 import { type Baseline, built, nameOfTarget, Original, phasesOf, type Target } from "./original.ts";
-import { Program } from "./program.ts";
+import type { Program } from "./program.ts";
 import { Proposer } from "./proposals.ts";
 import type { DismissalComment, Mutation, Outcome, Plan, Position, Proof } from "./result.ts";
 import { type Lead, routineCheck, type Survival } from "./routine.ts";
@@ -32,6 +32,8 @@ export interface Job {
   readonly folder: string;
   /** The absolute paths of the files that export the models. */
   readonly entries: readonly string[];
+  /** The files of `--with`. */
+  readonly with: readonly string[];
   readonly tsconfig: string | undefined;
   /** The configurations of the routine check. */
   readonly targets: readonly Target[];
@@ -83,8 +85,7 @@ export class Analysis {
   private readonly limits: CommandLimits;
 
   /** Checks the unchanged model. Throws SYN025 if it does not pass, and SYN005 if there is nothing to mutate. */
-  static async of(job: Job, signal: AbortSignal, onProgress = (_done: number) => {}): Promise<Analysis> {
-    const program = new Program(job.entries, job.tsconfig);
+  static async of(job: Job, program: Program, signal: AbortSignal, onProgress = (_done: number) => {}) {
     const original = new Original(program);
     const limits = { ...job.limits, signal };
     return new Analysis(job, program, original, await baselinesOf(original, job, limits, onProgress), limits);

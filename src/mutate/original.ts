@@ -22,6 +22,8 @@ export interface Target {
   readonly set: Settings;
   /** The command-line argument for the file, or undefined if the model is selected by name. */
   readonly file: string | undefined;
+  /** The files of `--with`, if any. */
+  readonly with?: readonly string[];
 }
 
 export const nameOfTarget = ({ model, configuration }: Target): string =>

@@ -32,11 +32,14 @@ export class Program {
   private readonly imports = new Map<string, ReadonlyMap<string | undefined, string>>();
   private readonly entries: readonly string[];
   private readonly tsconfig: string | undefined;
+  private readonly extended: (model: Model) => Model;
   /** The exports of each imported package. */
   private readonly packages: Record<string, object> = {};
   private readonly resolved = new Map<string, Promise<OnResolveResult | undefined>>();
 
-  constructor(entries: readonly string[], tsconfig: string | undefined) {
+  /** `extended` returns a model with the properties that the command adds to it. */
+  constructor(entries: readonly string[], tsconfig: string | undefined, extended: (model: Model) => Model) {
+    this.extended = extended;
     this.entries = entries;
     this.tsconfig = tsconfig;
   }
@@ -77,7 +80,7 @@ export class Program {
     return async (probes) => {
       let modules: object[] = [];
       await run(probes, this.packages, (all) => (modules = all), createRequire(this.entries[0] ?? sep));
-      return modules.map(modelsIn);
+      return modules.map((module) => modelsIn(module).map(this.extended));
     };
   }
 

@@ -67,7 +67,8 @@ export class Proofs {
     const budget = new Budget(3 * ending.seconds + 1, this.limits);
     const ran = await mutant.run(target, budget, (model) => resultOf(command, model, budget));
     const failure = ran.result === undefined ? ran.failure : mutant.violationIn(ran.result);
-    return failure && { ...failure, selector, set: target.set, ...(random && { random }) };
+    const added = target.with && { with: target.with };
+    return failure && { ...failure, selector, set: target.set, ...added, ...(random && { random }) };
   }
 }
 

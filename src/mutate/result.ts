@@ -45,6 +45,8 @@ export interface Proof extends Failure {
   /** The command-line argument that selects the configuration. */
   readonly selector: string;
   readonly set: Settings;
+  /** The files of `--with`, if any. */
+  readonly with?: readonly string[];
   /** Absent if the failure was found by a search. */
   readonly random?: { readonly seed: number; readonly runs: number };
 }

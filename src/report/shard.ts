@@ -29,7 +29,11 @@ const MAX_BYTES = 256 * 1024 * 1024;
 export interface Whole {
   readonly of: number;
   /** All configurations in order, each with its model's file if that was given on the command line. */
-  readonly all: readonly { readonly name: string; readonly file: string | undefined }[];
+  readonly all: readonly {
+    readonly name: string;
+    readonly file: string | undefined;
+    readonly with?: readonly string[] | undefined;
+  }[];
   /** The options that affect the results. */
   readonly asked: object;
 }

@@ -6,6 +6,7 @@ import type { Engine, Reduce } from "../check/options.ts";
 import type { CheckResult } from "../check/result.ts";
 import { emitWarnings } from "../define/fields.ts";
 import type { Checkable } from "../define/model.ts";
+import { viewedBy } from "../define/property.ts";
 import type { Limits } from "../engine/limits.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { check } from "../hunt/check.ts";
@@ -17,7 +18,7 @@ import { exceptionTraceOf, traceOf } from "../report/trace/trace-of.ts";
 import { ModelError } from "../trace/exception.ts";
 import { KEPT, retriedOn, savedIn } from "../trace/saved.ts";
 import type { Trace } from "../trace/trace-file.ts";
-import { savedTrace } from "./follow-up.ts";
+import { savedTrace, unreplayableText } from "./follow-up.ts";
 import { attach, type MatcherResult, type MatcherState, type RunningTest, secondsFor } from "./running-test.ts";
 
 /**
@@ -53,12 +54,20 @@ async function errorWithTrace(thrown: ModelError, model: Checkable, test: Runnin
   let replay: string | undefined;
   try {
     const trace = exceptionTraceOf(model.name, errorData(thrown), run);
-    replay = (await saved(model, trace, "an exception", test)).commands.replay;
+    replay = (await saved(model, trace, "an exception", test)).commands?.replay;
   } catch {
     // The trace can still be printed without a file.
   }
   const text = `${message}\n\n${exceptionText(run, message, PAGE, { commands: { replay } })}\n`;
-  return new SynodError(kind, text, { hint, cause: thrown });
+  return new SynodError(kind, text, { hint: hint ?? viewHint(model, run.property), cause: thrown });
+}
+
+/** A property that is passed to a matcher reads the state, which is a surprise if the model's own ones read a view. */
+function viewHint({ view, properties, added }: Checkable, name: string | undefined): string | undefined {
+  const property = properties.find((each) => each.name === name);
+  if (view === undefined || property === undefined || added?.includes(property.name) || viewedBy(property))
+    return undefined;
+  return `${property.name} was given the state. To give it the model's view, add it with model.withProperties(…).`;
 }
 
 /** Saves a trace, and attaches it to the test. */
@@ -97,7 +106,8 @@ export async function matcherResult({ isNot, task: test = {} }: MatcherState, an
     if (counterexample === undefined) continue;
     try {
       const { path, commands } = await saved(model, traceOf(result, counterexample), name, test);
-      if (model.properties.some((each) => each.name === name)) replays.set(name, commands.replay);
+      if (commands === undefined) lines.push(unreplayableText(path));
+      else if (model.properties.some((each) => each.name === name)) replays.set(name, commands.replay);
       else lines.push(`The trace: ${path}`);
     } catch (failure) {
       lines.push(`The trace could not be saved: ${reasonOf(failure)}.`);

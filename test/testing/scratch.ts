@@ -1,6 +1,6 @@
 // A temporary user project in which Vitest runs as a child process.
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 
@@ -28,6 +28,12 @@ export class Scratch {
 
   write(name: string, text: string): void {
     writeFileSync(join(this.folder, name), text);
+  }
+
+  /** Makes `synod` resolve to this checkout although the project has its own package.json. */
+  install(): void {
+    mkdirSync(join(this.folder, "node_modules"));
+    symlinkSync(join(import.meta.dirname, "../.."), join(this.folder, "node_modules/synod"));
   }
 
   /** Starts Vitest without the environment of the parent Vitest. */

@@ -4,8 +4,10 @@ import { join, resolve } from "node:path";
 import { sum } from "../../base/numbers.ts";
 import { printable } from "../../base/printable.ts";
 import { SynodError } from "../../errors.ts";
+import { isVacuous, type Tried, worthsOf } from "../../measure/added.ts";
 import { catchesOf, isAsItShould } from "../../measure/mutants.ts";
 import { isOpen, proofOf } from "../../mutate/result.ts";
+import { trialWarnings, worthsText } from "../../report/added.ts";
 import { documentText } from "../../report/json.ts";
 import { type Matrix, matrixEnding, matrixMarkdown } from "../../report/mutants.ts";
 import { commandOf, commentWarnings, countsOf, resultsOf } from "../../report/mutation/findings.ts";
@@ -13,7 +15,7 @@ import { mutationAnnotations } from "../../report/mutation/github.ts";
 import type { MutantsRun, SourceRun } from "../../report/mutation/run.ts";
 import { strykerText } from "../../report/mutation/stryker.ts";
 import { sourceRunText } from "../../report/mutation/text.ts";
-import { wrapped } from "../../report/parts/layout.ts";
+import { present, wrapped } from "../../report/parts/layout.ts";
 import { TOOL } from "../../report/run.ts";
 import { type MutantsShardFile, mutantsShardText, shardFileName } from "../../report/shard.ts";
 import type { Shard } from "../../simulate/result.ts";
@@ -54,17 +56,50 @@ const writesJson = ({ reporters }: Options): boolean => reporters.includes("json
 
 const shardName = ({ part, of }: Shard): string => shardFileName("mutants", part, of);
 
-function matrixOf({ seeded }: MutantsRun): Matrix {
+function matrixOf({ seeded, judgesAdded }: MutantsRun): Matrix {
   const made = seeded.filter((each) => each !== null);
   const rows = made.map(({ row }) => row);
-  return { rows, catches: catchesOf([...new Set(made.flatMap(({ properties }) => properties))], rows) };
+  // When added properties are judged, a search ends before it is known what else would catch the bug.
+  const properties = judgesAdded ? [] : made.flatMap((each) => each.properties);
+  return { rows, catches: catchesOf([...new Set(properties)], rows) };
+}
+
+/** Returns the configurations in which added properties were judged. There are none without `--with`. */
+function triedIn({ seeded }: MutantsRun): Tried[] {
+  return seeded.flatMap((made) => {
+    if (made?.trial === undefined) return [];
+    const { name, expected, kills } = made.row;
+    return [{ name, isSound: expected === undefined, kills, trial: made.trial }];
+  });
+}
+
+/** Prints what the added properties are worth, or else the totals of the seeded bugs. */
+export function printSeededEnding(terminal: Terminal, options: Options, run: MutantsRun): void {
+  if (run.seeded.length === 0) return;
+  if (run.judgesAdded) printWorths(terminal, options, run);
+  else printTotals(terminal, options, run);
+}
+
+function printWorths(terminal: Terminal, options: Options, run: MutantsRun): void {
+  const layout = layoutOf(terminal, options);
+  const tried = triedIn(run);
+  const extent = `interrupted after ${tried.length} of ${indicesOfShard(run.seeded.length, options.shard).length}`;
+  const parts = present(worthsText(worthsOf(tried), layout), terminal.signal.aborted && extent);
+  if (options.isText) for (const part of parts.filter((each) => each !== "")) terminal.stdout.write(`${part}\n`);
+  for (const line of trialWarnings(tried, layout)) terminal.stderr.write(`${line}\n`);
+  warnOfUnfinished(terminal, options, run);
+}
+
+function warnOfUnfinished(terminal: Terminal, options: Options, { unfinished }: MutantsRun): void {
+  if (unfinished === undefined) return;
+  const warning = printable(`warning: no verdict for ${unfinished.join(", ")}`, 800);
+  terminal.stderr.write(`${wrapped(warning, layoutOf(terminal, options).width).join("\n")}\n`);
 }
 
 /** Prints the totals of the seeded bugs and writes their table. */
-export function printSeededEnding(terminal: Terminal, options: Options, run: MutantsRun): void {
+function printTotals(terminal: Terminal, options: Options, run: MutantsRun): void {
   const { stdout, signal } = terminal;
   const { quiet, isText, shard, out } = options;
-  if (run.seeded.length === 0) return;
   const matrix = matrixOf(run);
   const isApart = matrix.rows.length > 0 && !(quiet && matrix.rows.every(isAsItShould));
   const extent = `interrupted after ${matrix.rows.length} of ${indicesOfShard(run.seeded.length, shard).length}`;
@@ -72,10 +107,7 @@ export function printSeededEnding(terminal: Terminal, options: Options, run: Mut
   const known = run.unfinished === undefined ? matrix : { ...matrix, catches: [] };
   const ending = signal.aborted ? extent : matrixEnding(known, layoutOf(terminal, options));
   if (isText) stdout.write(`${isApart ? "\n" : ""}${ending}\n`);
-  if (run.unfinished !== undefined) {
-    const warning = printable(`warning: no verdict for ${run.unfinished.join(", ")}`, 800);
-    terminal.stderr.write(`${wrapped(warning, layoutOf(terminal, options).width).join("\n")}\n`);
-  }
+  warnOfUnfinished(terminal, options, run);
   if (signal.aborted || shard !== undefined) return;
   const file = run.isWhole && run.unfinished === undefined ? WHOLE_TABLE : PARTIAL_TABLE;
   const print = isText && !quiet && { print: `table: ${join(out, file)}\n` };
@@ -98,6 +130,7 @@ export function conclude(terminal: Terminal, options: Options, run: MutantsRun):
       command: "mutants",
       exitCode,
       ...matrixOf(run),
+      added: run.judgesAdded && worthsOf(triedIn(run)),
       source: source && sourceData(source),
       skipped,
       unfinished: run.unfinished,
@@ -108,7 +141,9 @@ export function conclude(terminal: Terminal, options: Options, run: MutantsRun):
 }
 
 function exitCodeOf(run: MutantsRun): number {
-  if (!matrixOf(run).rows.every(isAsItShould)) return EXIT.violated;
+  const worths = worthsOf(triedIn(run));
+  const isWrong = worths.some(({ violations }) => violations.length > 0);
+  if (isWrong || !matrixOf(run).rows.every(isAsItShould)) return EXIT.violated;
   const open = run.failOnSurvivors && run.source ? resultsOf(run.source).filter(isOpen) : [];
   if (open.some((each) => each.status !== "undecided" || proofOf(each) !== undefined)) return EXIT.violated;
   // The verdict on the seeded bugs stands, unless the user asked for more.
@@ -116,7 +151,7 @@ function exitCodeOf(run: MutantsRun): number {
   const isUnfinished = run.unfinished !== undefined || (needsSource && run.source?.unfinished !== undefined);
   // The unchanged model may fail in a configuration that was left out.
   const hasOmission = run.failOnSurvivors && run.source?.plan.tooLarge !== undefined;
-  return open.length > 0 || isUnfinished || hasOmission ? EXIT.inconclusive : EXIT.held;
+  return open.length > 0 || isUnfinished || hasOmission || worths.some(isVacuous) ? EXIT.inconclusive : EXIT.held;
 }
 
 function reportSource(terminal: Terminal, options: Options, source: SourceRun, followsTable: boolean): void {
@@ -155,7 +190,8 @@ function sourceData(source: SourceRun): object {
 function writeShard(terminal: Terminal, options: Options, shard: Shard, run: MutantsRun): void {
   const { words, full, budget, limits, isText, quiet, out } = options;
   const plan = sha256(JSON.stringify(run.source?.plan ?? null));
-  const asked = { words, full, budget, maxStates: limits.maxStates, seeded: run.seeded.length, plan };
+  const added = options.with.length > 0 && { with: options.with };
+  const asked = { words, ...added, full, budget, maxStates: limits.maxStates, seeded: run.seeded.length, plan };
   const text = mutantsShardText({ tool: TOOL, command: "mutants", ...shard, all: [], asked, run });
   const print = `shard ${shard.part} of ${shard.of}, for synod merge in ${join(out, shardName(shard))}\n`;
   writeReport({ files: { [shardName(shard)]: text }, ...(isText && !quiet && { print }) }, terminal, out);

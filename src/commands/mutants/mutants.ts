@@ -6,23 +6,24 @@ import type { Options } from "../options.ts";
 import { type Entry, entriesFor } from "../selection.ts";
 import type { Terminal } from "../terminal.ts";
 import { conclude, indicesOfShard, printSeededEnding, removeStaleReports } from "./conclusion.ts";
-import { checkSeeded, seededIn } from "./seeded.ts";
+import { checkSeeded, mutantsFor } from "./seeded.ts";
 
 export async function mutantsCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, signal } = terminal;
   const { words, only, mutate, mutant, failOnSurvivors, shard } = options;
   const until = Date.now() + 1000 * (options.limits.time ?? Number.POSITIVE_INFINITY);
-  const entries = await entriesFor(folder, words);
+  const entries = await entriesFor(folder, options);
   const isOnlySource = only === "source" || mutate.length > 0 || mutant !== undefined;
   const needsSource = isOnlySource || failOnSurvivors;
   if (mutant !== undefined && (mutate.length > 0 || shard !== undefined))
     throw new SynodError("unknownOption", "--mutant cannot be combined with --mutate or --shard");
   if (needsSource && only === "seeded")
     throw new SynodError("unknownOption", "--mutate, --mutant and --fail-on-survivors do not apply to seeded bugs");
-  const bugs = isOnlySource ? [] : seededIn(entries);
+  const bugs = isOnlySource ? [] : mutantsFor(entries, options);
   // Mutating the source of all bundled models takes hours, so it has to be requested.
   const isImplied = entries.some(hasSoundPart) && !(words.length === 0 && usesBundledModels(folder));
-  const hasSource = needsSource || (only === undefined && isImplied);
+  // The question that `--with` asks is about the added properties, which the seeded bugs answer much sooner.
+  const hasSource = needsSource || (only === undefined && isImplied && options.with.length === 0);
   if (bugs.length === 0 && !hasSource)
     throw new SynodError("noModels", `there are no seeded bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, {
       hint: "A seeded bug is a configuration that expects a violation; `synod list` lists them all.",
@@ -30,7 +31,8 @@ export async function mutantsCommand(terminal: Terminal, options: Options): Prom
   removeStaleReports(terminal, options, hasSource);
 
   const seeded = await checkSeeded(terminal, options, bugs, indicesOfShard(bugs.length, shard), until);
-  const run: MutantsRun = { ...seeded, isWhole: words.length === 0, failOnSurvivors };
+  const added = options.with.length > 0 && ({ judgesAdded: true } as const);
+  const run: MutantsRun = { ...seeded, ...added, isWhole: words.length === 0, failOnSurvivors };
   printSeededEnding(terminal, options, run);
   if (!hasSource || signal.aborted) return conclude(terminal, options, run);
   const { mutateSource } = await import("./source.ts");

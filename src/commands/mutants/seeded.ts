@@ -1,10 +1,12 @@
 /** The first part of `synod mutants`: which properties catch each seeded bug, and whether any flags a control. */
+import { quoted, withText } from "../../base/shell.ts";
+import { SynodError } from "../../errors.ts";
 import { type Effort, isAsItShould, type MadeRow, type Mutant, madeRow, mutantsOf } from "../../measure/mutants.ts";
 import { mutantText, nameWidth } from "../../report/mutants.ts";
 import type { MutantsRun } from "../../report/mutation/run.ts";
 import { awaitSignal } from "../exit.ts";
 import type { Options } from "../options.ts";
-import { type Entry, modelsIn, nameOf } from "../selection.ts";
+import { type Entry, modelsIn, nameOf, selectorOf } from "../selection.ts";
 import { type OnProgress, StatusLine } from "../status-line.ts";
 import { layoutOf, type Terminal } from "../terminal.ts";
 import { sideBySide } from "../threads/side-by-side.ts";
@@ -15,7 +17,7 @@ const FULL_EFFORT: Effort = { maxStates: 2_000_000, chances: { seeds: 20, runs: 
 /** What a worker thread needs in order to select the same seeded bugs. */
 export interface SeededInput {
   readonly folder: string;
-  readonly words: readonly string[];
+  readonly options: Options;
   readonly share: readonly number[];
   readonly effort: Effort;
 }
@@ -29,15 +31,16 @@ export async function checkSeeded(
   until: number,
 ): Promise<Pick<MutantsRun, "seeded" | "unfinished">> {
   const { folder, signal } = terminal;
-  const { words, full, quiet, limits } = options;
+  const { full, quiet, limits } = options;
   const mutants = share.map((at) => all[at] as Mutant);
   const { chances, maxStates } = full ? FULL_EFFORT : EFFORT;
-  const effort: Effort = { chances, maxStates: limits.maxStates ?? maxStates, until, maxMemory: limits.maxMemory };
+  const ofSound = limits.maxStates === undefined ? {} : { maxStates: limits.maxStates };
+  const effort: Effort = { chances, maxStates, ...ofSound, ofSound, until, maxMemory: limits.maxMemory };
   const rows: (MadeRow | null)[] = all.map(() => null);
   const unfinished: string[] = [];
   const status = new StatusLine(terminal, quiet);
   const print = rowPrinter(terminal, options, mutants);
-  const data: SeededInput = { folder, words, share, effort };
+  const data: SeededInput = { folder, options, share, effort };
   const make = (at: number, onProgress: OnProgress) => madeRow(mutants[at] as Mutant, effort, { signal, onProgress });
   const work = sideBySide(signal, workersFor(options), { pieces: mutants.length, data, make });
   try {
@@ -46,8 +49,8 @@ export async function checkSeeded(
       status.clear();
       await awaitSignal(signal);
       if (signal.aborted) break;
-      if (made === undefined || made.stoppedBy !== undefined) {
-        unfinished.push(`${name} (${made?.stoppedBy ?? "time"} limit)`);
+      if (made === undefined || made.doubt !== undefined) {
+        unfinished.push(`${name} (${made?.doubt ?? "time limit"})`);
         continue;
       }
       rows[share[at] as number] = made;
@@ -66,14 +69,41 @@ export const workersFor = ({ workers, limits }: Options) => (limits.maxMemory ==
 /** Returns a function that prints a row, aligned with the others. */
 export function rowPrinter(terminal: Terminal, options: Options, all: readonly { readonly name: string }[]) {
   const column = nameWidth(all.map(({ name }) => name));
-  return ({ row }: MadeRow): void => {
-    if (options.isText && !(options.quiet && isAsItShould(row)))
-      terminal.stdout.write(`${mutantText(row, column, layoutOf(terminal, options))}\n`);
+  return ({ row, trial }: MadeRow): void => {
+    // Added properties get a summary instead, which covers everything but a seeded bug that survives.
+    const isShown = trial === undefined ? !(options.quiet && isAsItShould(row)) : row.verdict === "survives";
+    if (options.isText && isShown) terminal.stdout.write(`${mutantText(row, column, layoutOf(terminal, options))}\n`);
   };
 }
 
+/**
+ * Returns the configurations to search. With `--with`, those are the selected sound ones, followed by the seeded bugs
+ * that are named, or else by all of them.
+ */
+export function mutantsFor(entries: readonly Entry[], options: Options): readonly Mutant[] {
+  if (options.with.length === 0) return seededIn(entries);
+  const all = modelsIn(entries).flatMap((model) => {
+    const own = entries.filter((entry) => entry.model === model);
+    const isNamed = (name: string | undefined) => own.some(({ configuration }) => configuration === name);
+    const namesBugs = model.configurations.some(({ name, expect }) => expect !== undefined && isNamed(name));
+    const selected = model.configurations.filter(({ name, expect, full, simulateOnly }) => {
+      if (isNamed(name) || simulateOnly) return isNamed(name);
+      return expect === undefined ? isNamed(undefined) && (options.full || !full) : isNamed(undefined) || !namesBugs;
+    });
+    return selected.map(({ name, about, expect }): Mutant => {
+      const entry = { ...own[0], model, configuration: name };
+      const words = `${quoted(selectorOf(entry))}${withText(options.with)}`;
+      return { name: nameOf(entry), about, expected: expect?.violates, build: () => model.configured(name), words };
+    });
+  });
+  // A function of the parameters may add nothing to a configuration.
+  const affected = all.filter(({ build }) => build().added?.length);
+  if (affected.length === 0) throw new SynodError("noModels", "--with adds no property to the selected configurations");
+  return affected.toSorted((a, b) => Number(a.expected !== undefined) - Number(b.expected !== undefined));
+}
+
 /** Returns the named seeded bugs and controls, or all of those in the named models. */
-export function seededIn(entries: readonly Entry[]): readonly Mutant[] {
+function seededIn(entries: readonly Entry[]): readonly Mutant[] {
   return modelsIn(entries).flatMap((model) => {
     const all = mutantsOf(model);
     const named = entries

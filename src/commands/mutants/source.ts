@@ -13,13 +13,15 @@ import { Analysis, type Job, type Place } from "../../mutate/analysis.ts";
 import type { Size } from "../../mutate/baselines.ts";
 import { isOver } from "../../mutate/budget.ts";
 import type { Target } from "../../mutate/original.ts";
+import { Program } from "../../mutate/program.ts";
 import { lacksProof, type Mutation, type Outcome, type Plan, proofOf } from "../../mutate/result.ts";
 import { commandOf } from "../../report/mutation/findings.ts";
 import type { SourceRun } from "../../report/mutation/run.ts";
 import { mutantTraceText } from "../../report/mutation/trace.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
+import { additionsIn, withAdditions } from "../additions.ts";
 import { awaitSignal } from "../exit.ts";
-import { fileOfModels, filesAbove } from "../models.ts";
+import { fileOfModel, filesAbove } from "../models.ts";
 import type { Options } from "../options.ts";
 import type { Entry } from "../selection.ts";
 import { StatusLine } from "../status-line.ts";
@@ -64,7 +66,7 @@ export async function mutateSource(
   const status = new StatusLine(terminal, options.quiet);
   try {
     const job = await jobFor(terminal.folder, options, entries, request);
-    const analysis = await Analysis.of(job, signal, (done) => {
+    const analysis = await Analysis.of(job, await programFor(job), signal, (done) => {
       const figures = `${count(done)} of ${count(job.targets.length)} configurations  ${seconds(elapsed())}`;
       status.show("checking the unchanged model", figures, elapsed());
     });
@@ -167,7 +169,7 @@ async function retrySurvivors(run: Run): Promise<number> {
 /** Serves the command's thread from a worker thread. */
 export async function joinAnalysis({ job, share, expected }: SourceInput): Promise<void> {
   const stop = new AbortController();
-  const analysis = await Analysis.of(job, stop.signal);
+  const analysis = await Analysis.of(job, await programFor(job), stop.signal);
   // A file may have changed since, or a configuration near the size limit may have been left out by only one thread.
   if (!isDeepStrictEqual(analysis.plan, expected)) throw new Error("this thread has found different mutants");
   joinPool<Outcome>(async (at, _, signal) => {
@@ -176,18 +178,25 @@ export async function joinAnalysis({ job, share, expected }: SourceInput): Promi
   });
 }
 
+/** The added properties are never mutated, so they are loaded only once. */
+async function programFor({ folder, entries, tsconfig, with: files }: Job): Promise<Program> {
+  const additions = await additionsIn(folder, files);
+  return new Program(entries, tsconfig, (model) => withAdditions(model, additions));
+}
+
 function sizeFor({ full, limits: { maxStates } }: Options, { isRequested }: Request): Size {
   if (maxStates !== undefined) return { states: maxStates, expansions: Number.POSITIVE_INFINITY };
   return full || isRequested ? { states: 10 * SIZE.states, expansions: 10 * SIZE.expansions } : SIZE;
 }
 
 async function jobFor(folder: string, options: Options, selected: readonly Entry[], request: Request): Promise<Job> {
-  const entries = [...new Set(selected.map((entry) => sourceOf(folder, entry)))];
-  const all = selected.flatMap((entry): Target[] => {
-    const { model, configuration, file } = entry;
+  const sources = await Promise.all(selected.map((entry) => sourceOf(folder, entry)));
+  const entries = [...new Set(sources)];
+  const added = options.with.length > 0 && { with: options.with };
+  const all = selected.flatMap(({ model, configuration, file }, at): Target[] => {
     const routine = model.configurations.filter(({ full, simulateOnly }) => !full && !simulateOnly);
     const names = configuration === undefined ? routine.map(({ name }) => name) : [configuration];
-    const common = { entry: entries.indexOf(sourceOf(folder, entry)), model: model.modelName, set: {}, file };
+    const common = { entry: entries.indexOf(sources[at] as string), model: model.modelName, set: {}, file, ...added };
     return names.map((name) => ({ ...common, configuration: name }));
   });
   const targets = [...new Map(all.map((target) => [canonicalText(target), target])).values()];
@@ -202,12 +211,13 @@ async function jobFor(folder: string, options: Options, selected: readonly Entry
   const places = mutant === undefined ? mutate.map((text) => parsePlace(folder, text)) : [parseName(folder, mutant)];
   const size = sizeFor(options, request);
   const limits = { until: request.until, maxMemory: limitsFrom(options.limits).maxMemory };
-  return { folder: realpathSync(folder), entries, tsconfig, targets, places, budget, isThorough, size, limits };
+  const files = { folder: realpathSync(folder), entries, with: options.with, tsconfig };
+  return { ...files, targets, places, budget, isThorough, size, limits };
 }
 
 /** Returns the file that exports a model. For a bundled model, that is its source and not the build in dist/. */
-function sourceOf(folder: string, { model, file }: Entry): string {
-  const path = realpathSync(file === undefined ? fileOfModels(folder) : resolve(folder, file));
+async function sourceOf(folder: string, { model, file }: Entry): Promise<string> {
+  const path = realpathSync(await fileOfModel(folder, { file, name: model.modelName }));
   const bundled = join(PACKAGE, "models", model.modelName, "index.ts");
   const isBundled = path.startsWith(join(PACKAGE, "dist", "models")) || path === join(PACKAGE, "models", "index.ts");
   if (!isBundled) return path;

@@ -9,9 +9,11 @@ import { isAuthored } from "../../define/site.ts";
 import { reasonOf } from "../../errors.ts";
 import { explanationOf } from "../../report/explanation.ts";
 import type { Cause } from "../../report/page/picture.ts";
-import { evidenceAtEnd, replay } from "../../trace/replay.ts";
+import { replay } from "../../trace/replay.ts";
+import { reproduces } from "../../trace/reproduces.ts";
 import { baseOf } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
+import { additionsIn, withAdditions } from "../additions.ts";
 import { type Imports, recordImports } from "../imports.ts";
 import { loadModels, modelNamed } from "../models.ts";
 import { copyRevision, foldersAbove, isCode, pathInCopy } from "./copy.ts";
@@ -36,6 +38,8 @@ export interface LoadRequest {
   readonly entry: string;
   /** The source files that define the model. They stand in for an entry that is new or compiled. */
   readonly sources: readonly string[];
+  /** The files of `--with`. Their properties are added only to the model in the working tree. */
+  readonly added: readonly string[];
 }
 
 export type CompareRequest = Pick<Trace, "model" | "parameters" | "property" | "initial" | "steps" | "loop">;
@@ -59,12 +63,13 @@ async function load(request: LoadRequest): Promise<Versions> {
   const changed = repositories.flatMap((each) => each.changed);
   const paths = await filesToLoad(request);
   const importsSoFar = recordImports();
-  const current = modelNamed(await loadModels(folder, { file, name }), folder, { file, name });
+  const plain = modelNamed(await loadModels(folder, { file, name }), folder, { file, name });
   const { graph, opaque } = importsSoFar();
   // The imports of a compiled entry do not include its sources. JSON files may determine what an import refers to.
   const isKnown = paths.includes(entry) && ![...opaque].some(isAuthored);
   if (!isNamed && isKnown && !changed.some((path) => graph.has(path) || path.endsWith(".json")))
     throw new Error("the model has not changed");
+  const current = withAdditions(plain, await additionsIn(folder, request.added));
 
   const unfetched = new Set((await Promise.all(repositories.map(unfetchedIn))).flat());
   const fetched = repositories.map((each) => ({ ...each, files: each.files.filter((one) => !unfetched.has(one)) }));
@@ -151,7 +156,7 @@ function compare({ current, earlier, earlierFolder }: Versions, trace: CompareRe
   const sound = inFolder(earlierFolder, () => earlier(parameters));
   // Try today's version of the property too. If that fails in the revision, the change only exposed an older bug.
   const versions = [...sound.properties, ...model.properties].filter(({ name }) => name === property);
-  if (versions.some((each) => fails(sound, each, trace))) throw new Error("the same trace fails there too");
+  if (versions.some((each) => reproduces(sound.system, each, trace))) throw new Error("the same trace fails there too");
   const run = replay(model.system, initial, steps, loop);
   const { cause } = explanationOf({ ...model, sound: () => sound }, run, property, { message: "", details: {} });
   if (cause !== undefined) return cause;
@@ -171,19 +176,6 @@ function inFolder<T>(folder: string, action: () => T): T {
     return action();
   } finally {
     process.chdir(before);
-  }
-}
-
-/** How many states beyond the end of a run are explored to evaluate a goal. */
-const FOLLOWING = 10_000;
-
-function fails({ system }: Checkable, property: Checkable["properties"][number], trace: CompareRequest): boolean {
-  try {
-    const run = replay(system, trace.initial, trace.steps, trace.loop);
-    return evidenceAtEnd(system, property, run, FOLLOWING) !== undefined;
-  } catch {
-    // Either the run is impossible in the revision, or the property cannot be decided on it.
-    return false;
   }
 }
 

@@ -3,14 +3,14 @@
  * if the model has changed since. A comparison that cannot be made leaves the explanation as it is.
  */
 import { realpathSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname } from "node:path";
 import { printable } from "../../base/printable.ts";
 import type { Checkable } from "../../define/model.ts";
 import { isAuthored } from "../../define/site.ts";
 import { reasonOf } from "../../errors.ts";
 import type { Explanation } from "../../report/page/picture.ts";
 import { baseOf } from "../../trace/saved.ts";
-import { fileOfModels } from "../models.ts";
+import { fileOfModel } from "../models.ts";
 import type { Options } from "../options.ts";
 import type { Terminal } from "../terminal.ts";
 import type { CompareRequest } from "./comparing-process.ts";
@@ -29,15 +29,17 @@ const DIGITS = 7;
 export class Comparison {
   private readonly terminal: Terminal;
   private readonly against: string | undefined;
+  private readonly added: readonly string[];
   private readonly warn: (line: string) => void;
   private readonly warned = new Set<string>();
   /** The model that was compared last, which is kept for its other failures. `label` resolves once it has loaded. */
   private latest: { readonly key: string; readonly label: Promise<string> } | undefined;
   private loaded: LoadedRevision | undefined;
 
-  constructor(terminal: Terminal, { against }: Options, warn: (line: string) => void) {
+  constructor(terminal: Terminal, options: Options, warn: (line: string) => void) {
     this.terminal = terminal;
-    this.against = against;
+    this.against = options.against;
+    this.added = options.with;
     this.warn = warn;
   }
 
@@ -73,9 +75,9 @@ export class Comparison {
   private async load(name: string, { file, definedAt }: Origin): Promise<string> {
     await this.end();
     const { signal } = this.terminal;
-    const { against = "HEAD" } = this;
+    const { against = "HEAD", added } = this;
     const folder = realpathSync(this.terminal.folder);
-    const entry = realpathSync(file === undefined ? fileOfModels(folder) : resolve(folder, file));
+    const entry = realpathSync(await fileOfModel(folder, { file, name }));
     const { name: label, ...revision } = await revisionAt(dirname(entry), against);
     const repositories = await repositoriesAt(revision);
     const isNamed = this.against !== undefined;
@@ -83,7 +85,7 @@ export class Comparison {
     if (isNamed || repositories.some(({ changed }) => changed.some(isCode))) {
       const sources = [...new Set(definedAt?.().map((site) => site.file))].filter(isAuthored);
       this.loaded = new LoadedRevision(folder, signal);
-      await this.loaded.load({ revision, repositories, isNamed, folder, name, file, entry, sources });
+      await this.loaded.load({ revision, repositories, isNamed, folder, name, file, entry, sources, added });
     }
     const hash = revision.commit.slice(0, DIGITS);
     return revision.commit.startsWith(against) && against.length >= DIGITS ? hash : `${label} (${hash})`;

@@ -9,7 +9,7 @@ import { joinSimulation, type SimulationInput } from "../../simulate/round.ts";
 import { givenData } from "../../threads/thread.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
 import { type SearchInput, searchOne } from "../check.ts";
-import { type SeededInput, seededIn } from "../mutants/seeded.ts";
+import { mutantsFor, type SeededInput } from "../mutants/seeded.ts";
 import type { SourceInput } from "../mutants/source.ts";
 import { choose, entriesFor, sameAmong } from "../selection.ts";
 import type { RunsInput } from "../simulate.ts";
@@ -25,7 +25,7 @@ async function join(input: Input): Promise<void> {
     const { folder, options, ...wanted } = input.hunted as RunsInput;
     await joinHunt(async () => sameAmong(await choose(folder, options), wanted).build());
   } else if ("effort" in input) {
-    const mutants = seededIn(await entriesFor(input.folder, input.words));
+    const mutants = mutantsFor(await entriesFor(input.folder, input.options), input.options);
     joinPool<unknown, News>((at, send, signal) =>
       madeRow(mutants[input.share[at] as number] as Mutant, input.effort, {
         signal,

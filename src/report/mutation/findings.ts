@@ -1,5 +1,7 @@
 /** Groups the mutants that need attention into findings, which all report formats share. */
+
 import { count, plural } from "../../base/numbers.ts";
+import { quoted, withText } from "../../base/shell.ts";
 import {
   DISMISS,
   type DismissalComment,
@@ -111,8 +113,6 @@ function failureText({ kind, by, configuration }: Failure): string {
 }
 
 /** Quotes a command-line argument for a POSIX shell, if necessary. */
-const quoted = (word: string): string => (/^[\w./=@:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-
 /** Returns the command that fails once the change has been made, if one is known. */
 export function commandOf(outcome: Outcome): string | undefined {
   const proof = proofOf(outcome);
@@ -120,7 +120,8 @@ export function commandOf(outcome: Outcome): string | undefined {
   const { selector, set, random } = proof;
   const settings = Object.entries(set).map(([name, value]) => ` --set ${quoted(`${name}=${value}`)}`);
   const runs = random === undefined ? "" : ` --seed ${random.seed} --runs ${random.runs}`;
-  return `synod ${random === undefined ? "check" : "simulate"} ${quoted(selector)}${settings.join("")}${runs}`;
+  const options = `${settings.join("")}${withText(proof.with)}${runs}`;
+  return `synod ${random === undefined ? "check" : "simulate"} ${quoted(selector)}${options}`;
 }
 
 function unconfirmedText(failure: Failure & Pick<Proof, "set">): string {

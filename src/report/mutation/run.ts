@@ -18,6 +18,8 @@ export interface MutantsRun {
   readonly seeded: readonly (MadeRow | null)[];
   /** The seeded bugs and controls that a limit left without a verdict, each followed by that limit. */
   readonly unfinished?: readonly string[];
+  /** Set with `--with`. `seeded` then includes the sound configurations. */
+  readonly judgesAdded?: true;
   /** Whether all models were selected, so that the table of seeded bugs is complete. */
   readonly isWhole: boolean;
   readonly source?: SourceRun;

@@ -1,12 +1,13 @@
 /** Builds traces from counterexamples and exceptions, along with their file names and replay commands. */
+import { quoted, withText } from "../../base/shell.ts";
 import type { Counterexample } from "../../check/result.ts";
 import type { ExceptionRun } from "../../trace/exception.ts";
 import { nothingThrows } from "../../trace/throwing.ts";
-import { fileName, savedSteps, type Trace, versionOf } from "../../trace/trace-file.ts";
+import { type Files, fileName, savedSteps, type Trace, versionOf } from "../../trace/trace-file.ts";
 import { writable } from "../json.ts";
 import { type ErrorData, type Result, TOOL } from "../run.ts";
 
-type Origin = Pick<Trace, "file" | "random">;
+type Origin = Files & Pick<Trace, "random">;
 
 export function traceOf(
   { name, parameters }: Pick<Result, "name" | "parameters">,
@@ -41,8 +42,7 @@ export function exceptionTraceOf(name: string, error: ErrorData, run: ExceptionR
 export const traceFileName = (...names: readonly string[]): string => `${names.map(fileName).join(".")}.json`;
 
 /** Returns the command that replays a trace, shell-quoting the paths where necessary. */
-export function replayLine(command: string, trace: string, file: string | undefined): string {
-  const quoted = (path: string) =>
-    /^[\w./@%+=:,-]+$/.test(path) && !path.startsWith("-") ? path : `'${path.replaceAll("'", "'\\''")}'`;
-  return [command, quoted(trace), ...(file === undefined ? [] : [quoted(file)])].join(" ");
+export function replayLine(command: string, trace: string, files: Files): string {
+  const model = files.file === undefined ? "" : ` ${quoted(files.file)}`;
+  return `${command} ${quoted(trace)}${model}${withText(files.with)}`;
 }
