@@ -13,7 +13,7 @@ import { settled } from "./commands/settled.ts";
 
 export interface Project {
   readonly folder: string;
-  /** Maps a command on the page to a program and its arguments, or to undefined if it has already been run. */
+  /** Maps a command on the page to a program and its arguments, or to undefined if it is not to be run. */
   readonly programOf: (command: string) => readonly string[] | undefined;
 }
 
@@ -39,6 +39,7 @@ function carriedOut(part: string, project: Project): string {
   if (language === "sh") for (const command of body.trimEnd().split("\n")) requireSuccess(command, project);
   if (language !== "console") return part;
   const [command = "", ...lines] = body.split("\n");
+  if (project.programOf(command.slice("$ ".length).replace("npx --no-install ", "npx ")) === undefined) return part;
   const { text } = ranOf(command.slice("$ ".length), project);
   const isCut = isShortened(settled(lines.join("\n"), folder), settled(text, folder));
   return isCut ? part : `\`\`\`console\n${command}\n${text}\`\`\`\n`;

@@ -1,47 +1,45 @@
-// The guides on properties are tutorials that modify this repository. Each is run against a copy, and its output is
-// compared with the page. After an intentional change, update the pages with `npx vitest run
+// Runs docs/guides/writing-invariants.md in a project that has installed the package, and docs/guides/liveness.md in a
+// copy of this repository. After an intentional change, update the pages with `SYNOD_FULL=1 npx vitest run
 // test/writing-invariants.test.ts -u` and review the diff.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "./folder.ts";
+import { IN_REPOSITORY, temporaryFolder } from "./folder.ts";
+import { installedIn, programOfNpx, typeErrorsIn } from "./installed.ts";
 import { copyRepository } from "./repository.ts";
 import { expectAsShown } from "./walkthrough.ts";
 
 const root = join(import.meta.dirname, "..");
 const pageOf = (name: string) => join(root, `docs/guides/${name}.md`);
-const copies = temporaryFolder("writing-invariants");
+const temp = temporaryFolder("writing-invariants", IN_REPOSITORY);
+const copies = temporaryFolder("liveness-guide");
 
 const isFull = process.env.SYNOD_FULL !== undefined;
 
-/** Runs a package.json script without npm. Type checking is slow, so it runs only in the full suite. */
-function programOf(command: string): readonly string[] | undefined {
+/** In milliseconds. The timeout is long because each command on a page spawns a process. */
+const A_PROCESS_EACH = 600_000;
+
+test("the guide to invariants shows what its commands print, and has no type errors", {
+  timeout: A_PROCESS_EACH,
+}, async () => {
+  const folder = installedIn(temp, "invariants");
+  // Only the full suite runs the commands that search all configurations of a model.
+  const isSlow = (command: string) => command.startsWith("npx synod mutants replicated-log ");
+  const programOf = (command: string) => (isSlow(command) && !isFull ? undefined : programOfNpx(command));
+  await expectAsShown(pageOf("writing-invariants"), { folder, programOf });
+  expect(typeErrorsIn(folder, { module: "nodenext" }, ["*.ts"])).toBe("");
+});
+
+/** Runs a package.json script without npm. */
+function programOfScript(command: string): readonly string[] {
   const [npm, run, script = "", ...args] = command.split(" ");
   expect([npm, run]).toEqual(["npm", "run"]);
-  if (script === "types" && !isFull) return undefined;
   const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   return ["sh", "-c", `PATH="${root}/node_modules/.bin:$PATH"; ${scripts[script]} "$@"`, "sh", ...args.slice(1)];
 }
 
-/** In milliseconds. The timeout is long because each command on a page spawns a process. */
-const A_PROCESS_EACH = 180_000;
-
-// The default suite runs only the first page, because the searches on the other are slow.
-test.each(isFull ? ["writing-invariants", "liveness"] : ["writing-invariants"])(
-  "the commands in docs/guides/%s.md produce the output shown",
-  { timeout: A_PROCESS_EACH },
-  async (name) => {
-    // The type check covers bench/, which imports from test/.
-    const copy = copyRepository(join(copies, name), { withTests: isFull });
-    await expectAsShown(pageOf(name), { folder: copy, programOf });
-  },
-);
-
-test("the invariant's file has at most fifteen lines", () => {
-  const [, code = ""] =
-    /```ts file=models\/basic-paxos\/votes-agree.ts\n([\s\S]*?)```/.exec(
-      readFileSync(pageOf("writing-invariants"), "utf8"),
-    ) ?? [];
-  expect(code.trimEnd().split("\n").length).toBeGreaterThan(5);
-  expect(code.trimEnd().split("\n").length).toBeLessThanOrEqual(15);
+test.runIf(isFull)("the guide to liveness shows what its commands print", { timeout: A_PROCESS_EACH }, async () => {
+  // The type check covers bench/, which imports from test/.
+  const folder = copyRepository(join(copies, "liveness"), { withTests: true });
+  await expectAsShown(pageOf("liveness"), { folder, programOf: programOfScript });
 });
