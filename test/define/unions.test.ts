@@ -30,6 +30,7 @@ const mayResign = ({ role, term }: Server) => role === "leader" && term < 2;
 
 const returning = defineNode<Server, never>({
   name: "server",
+  discriminant: "role",
   initial: () => ({ role: "candidate", term: 0, votes: 0 }),
   on: {},
   actions: {
@@ -166,9 +167,15 @@ describe.each<[string, (node: NodeDefinition<object, never>) => NodeDefinition<o
     expect(await warningsOf(node)).toEqual([expect.stringMatching(warning)]);
   });
 
-  test("causes a warning if the only new field is an optional one", async () => {
-    const node = wrap(once({ role: "candidate", votes: 0, leader: undefined }, () => ({ role: "led", leader: 1 })));
-    expect(await warningsOf(node)).toEqual([expect.stringContaining("drops votes")]);
+  test("causes a warning even if it has a new field, which may be an optional one", async () => {
+    const node = wrap(once({ phase: "idle", term: 1 }, () => ({ phase: "leading", leader: "me" })));
+    expect(await warningsOf(node)).toEqual([expect.stringContaining("drops term")]);
+  });
+
+  test("may mutate its state and return a result that shares a string field with it", async () => {
+    const apply = (self: { status: string; count: number }) => ({ status: "ok", index: ++self.count });
+    const node = wrap(once({ status: "normal", count: 0 }, apply));
+    expect(stateAfter(node, "step")).toEqual({ status: "normal", count: 1 });
   });
 
   test.each([
@@ -191,7 +198,7 @@ describe.each<[string, (node: NodeDefinition<object, never>) => NodeDefinition<o
 });
 
 test("a handler must not both mutate its state and return another variant", async () => {
-  const node = once(candidate, (self: typeof candidate) => ({ role: "leader", term: ++self.term, next: 1 }));
+  const node = once(candidate, (self: typeof candidate) => ({ role: "leader", term: ++self.term, next: 1 }), "role");
   const message = "server 0: step changes its state and returns another";
   await expect(warningsOf(node)).rejects.toMatchObject({ code: "SYN017", message });
 });
@@ -221,10 +228,11 @@ describe("after a crash", () => {
   });
 
   test("a mixture of variants causes a warning if the discriminant is not declared", async () => {
+    const { discriminant: _, ...undeclared } = mutating;
     const sentence =
       'server 0 restarts as a mixture of two variants; if its state is a union, declare discriminant: "role"';
-    expect(await warningsOf({ ...returning, durable: ["term", "votes"] })).toEqual([sentence]);
-    expect(await warningsOf({ ...returning, durable: ["term"] })).toEqual([]);
+    expect(await warningsOf({ ...undeclared, durable: ["term", "votes"] })).toEqual([sentence]);
+    expect(await warningsOf({ ...undeclared, durable: ["term"] })).toEqual([]);
   });
 });
 

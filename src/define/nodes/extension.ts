@@ -4,12 +4,12 @@
  */
 import { type Draft, isDraft } from "immer";
 import { SynodError } from "../../errors.ts";
-import { type Message, type OfType, roleOf } from "../event.ts";
+import type { Message, OfType } from "../event.ts";
 import { wasExchanged } from "../purity/returned.ts";
 import { isObject } from "../value.ts";
 import type { AnyNode } from "./actors.ts";
 import type { Context, Delivery, Done, NodeDefinition, Spontaneous } from "./node.ts";
-import { changedDiscriminants, doubtAbout } from "./variants.ts";
+import { isOtherVariant } from "./variants.ts";
 
 /** Calls the overridden function of the base node, if there is one, and applies its changes to `self`. */
 type Plain = () => void;
@@ -146,9 +146,8 @@ function adopted(returned: object, self: object, context: Context, layer: AnyNod
   if (!isMessage && fields.length > 0 && missing.length === 0) return Object.assign(self, returned);
 
   const own = Object.fromEntries(fields.map((field) => [field, Reflect.get(self, field)]));
-  if (changedDiscriminants(own, returned, layer).length === 0 || wasExchanged(returned, context)) return returned;
-  const doubt = doubtAbout(own, returned, layer, () => initialOfLayer);
-  if (doubt !== undefined) context.warn?.(`a handler of ${roleOf(context.self)} ${doubt}`);
+  // Another layer may have mutated the state, so only a declared discriminant counts.
+  if (!isOtherVariant(own, returned, layer, true) || wasExchanged(returned, context)) return returned;
   for (const field of missing) Reflect.deleteProperty(self, field);
   return Object.assign(self, returned);
 }

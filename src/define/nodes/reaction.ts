@@ -23,7 +23,7 @@ import { asKept, isObject, pathFrom, requireValue, sameValue, type Value } from 
 import type { AnyNode, Identity } from "./actors.ts";
 import type { Envelope } from "./network.ts";
 import type { Call, Delivery } from "./node.ts";
-import { changedDiscriminants, doubtAbout, requireDiscriminant } from "./variants.ts";
+import { doubtAbout, isOtherVariant, requireDiscriminant } from "./variants.ts";
 
 enableMapSet();
 const { produce } = new Immer({ autoFreeze: false });
@@ -73,7 +73,7 @@ export interface Stimulus {
 /** The node that a reducer runs on. */
 interface Reacting {
   readonly identity: Identity;
-  readonly definition: Pick<AnyNode, "discriminant" | "initial">;
+  readonly definition: Pick<AnyNode, "discriminant">;
 }
 
 type Beginning = "start" | "restart" | "replace";
@@ -96,12 +96,7 @@ export function beginningOf(node: Address, definition: AnyNode, kind: Beginning,
 
 /** Returns the reaction to a single event. The audit has no knowledge of the node's earlier steps. */
 export function react(identity: Identity, local: Value, stimulus: Stimulus): Reaction {
-  return reactionOf(
-    { identity, definition: { initial: () => local } },
-    local,
-    stimulus,
-    new PlainAudit(() => undefined),
-  );
+  return reactionOf({ identity, definition: {} }, local, stimulus, new PlainAudit(() => undefined));
 }
 
 /**
@@ -161,14 +156,13 @@ function runOnDraft({ identity, definition }: Reacting, base: object, stimulus: 
   );
   if (returned === undefined) return outcomeWith(drafted);
   const left = stateLeft(what, base, { drafted, exchanged: exchanged() }, returned, otherVariantThan(base, definition));
-  const initial = () => definition.initial(identity.index);
-  const doubt = left === drafted ? undefined : doubtAbout(base, left, definition, initial);
+  const doubt = left === drafted ? undefined : doubtAbout(base, left, definition);
   if (doubt !== undefined) warnings.push([`${roleOf(identity.address)}: ${doubt}`, `${what} ${doubt}`]);
   return outcomeWith(left);
 }
 
-const otherVariantThan = (base: object, definition: Reacting["definition"]) => (state: object) =>
-  changedDiscriminants(base, state, definition).length > 0;
+const otherVariantThan = (base: object, definition: Reacting["definition"]) => (state: object, hasMutated: boolean) =>
+  isOtherVariant(base, state, definition, hasMutated);
 
 /** Runs the reducer on a plain copy. The resulting state is not frozen, and its parts keep their identity. */
 function runOnCopy(node: Reacting, base: object, copy: PlainCopy, stimulus: Stimulus, order: Order): Outcome {

@@ -1,7 +1,7 @@
 /**
  * Node states that are discriminated unions. Types are gone at run time, so a variant with fewer fields looks just like
  * a handler that returns only the fields it changed, which would silently lose the others. The two are told apart by
- * the discriminant: the field that a node declares or, failing that, any string field.
+ * the discriminant: the field that a node declares or, with a warning, any string field.
  */
 import { SynodError } from "../../errors.ts";
 import type { Address } from "../event.ts";
@@ -28,7 +28,7 @@ export function requireDiscriminant(address: Address, initial: object, { discrim
 }
 
 /** Returns the fields that show `after` to be another variant than `before`. There are none if it is not. */
-export function changedDiscriminants(before: object, after: object, { discriminant }: Variants): string[] {
+function changedDiscriminants(before: object, after: object, { discriminant }: Variants): string[] {
   const [old, next] = [before, after] as [Fields, Fields];
   if (typeof discriminant === "string")
     return next[discriminant] === undefined || next[discriminant] === old[discriminant] ? [] : [discriminant];
@@ -39,25 +39,28 @@ export function changedDiscriminants(before: object, after: object, { discrimina
   );
 }
 
+/**
+ * Returns whether a returned object is another variant than `before`. A handler that has mutated its state may return
+ * anything by accident, such as `{ status: "ok" }`, so only a declared discriminant counts then.
+ */
+export function isOtherVariant(before: object, after: object, node: Variants, hasMutated: boolean): boolean {
+  return (!hasMutated || node.discriminant !== undefined) && changedDiscriminants(before, after, node).length > 0;
+}
+
 /** Returns the fields of `state` that `other` lacks. */
 function fieldsOnlyIn(state: object, other: object): string[] {
   return definedKeys(state as Fields).filter((field) => !Object.hasOwn(other, field));
 }
 
 /**
- * Returns the end of a warning if a returned object, which was accepted as another variant, could also be a partial
- * state. That is unlikely if it has a new field or is the initial variant.
+ * Returns the end of a warning if a returned object was accepted as another variant without a declared discriminant. It
+ * could just as well be a partial state.
  */
-export function doubtAbout(before: object, after: Value, node: Variants, initialOf: () => object): string | undefined {
+export function doubtAbout(before: object, after: Value, node: Variants): string | undefined {
   if (typeof node.discriminant === "string" || !isRecord(after)) return undefined;
   const dropped = fieldsOnlyIn(before, after);
   if (dropped.length === 0) return undefined;
-  const initial = initialOf() as Fields;
-  const isNew = (field: string) => (before as Fields)[field] === undefined && !Object.hasOwn(initial, field);
-  if (definedKeys(after).some(isNew)) return undefined;
   const changed = changedDiscriminants(before, after, node);
-  const isInitialVariant = changed.some((field) => after[field] === initial[field]);
-  if (isInitialVariant && fieldsOnlyIn(initial, after).length === 0) return undefined;
   return `drops ${dropped.join(", ")}; return the whole state or, if it is a union, ${declaring(changed)}`;
 }
 

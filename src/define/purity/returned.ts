@@ -61,18 +61,18 @@ export function stateLeft(
   before: object,
   { drafted, exchanged }: Done,
   { itself, copy }: Returned,
-  isOtherVariant: (state: object) => boolean,
+  isOtherVariant: (state: object, hasMutated: boolean) => boolean,
 ): object {
   if (Object.getPrototypeOf(copy) !== Object.getPrototypeOf(before) || isIn(drafted, itself)) return drafted;
   if ([drafted, ...exchanged].some((each) => isDeepStrictEqual(each, copy))) return drafted;
   const fields = Array.isArray(copy) ? [] : definedKeys(before as Record<string, Value>);
   const missing = fields.filter((field) => !Object.hasOwn(copy, field));
   if (fields.length > 0 && missing.length === fields.length) return drafted;
-  const isWhole = missing.length === 0 || isOtherVariant(copy);
+  const isWhole = missing.length === 0 || isOtherVariant(copy, drafted !== before);
   if (drafted === before) {
     if (isWhole) return copy;
     throw new SynodError("badReturn", `${what} returns an object without ${missing.join(", ")}`, {
-      hint: `${ONE_WAY} A union may lose fields only when the node's \`discriminant\` changes, which by default is any string field.`,
+      hint: `${ONE_WAY} A union may lose fields when the node's \`discriminant\` changes.`,
     });
   }
   if (!isWhole && !isPartOf(before, copy)) return drafted;
