@@ -52,6 +52,15 @@ const layerRules = Object.entries(layers).map(([layer, below]) => ({
 /** The modules of basic Paxos that other models may import. */
 const sharedPaxosModules = "^models/basic-paxos/(?:epoch|quorum|ordered-set|memoised)\\.ts$";
 
+/** The models that relate other models to each other, and those others. */
+const refinements = {
+  "commit-refinement": ["two-phase-commit", "transaction-commit"],
+  "paxos-refinement": ["lamport-paxos", "voting"],
+  voting: ["lamport-paxos", "consensus"],
+};
+
+const forModels = ["^src/index\\.ts$", "^properties/index\\.ts$"];
+
 const rule = (name, comment, from, to) => ({ name, comment, severity: "error", from, to });
 
 /** @type {import("dependency-cruiser").IConfiguration} */
@@ -88,8 +97,16 @@ export default {
     rule(
       "models-import-synod-only",
       "a model may import only synod, synod/properties and its own directory",
-      { path: "^models/([^/]+)/" },
-      { pathNot: ["^models/$1/", "^src/index\\.ts$", "^properties/index\\.ts$", sharedPaxosModules] },
+      { path: "^models/([^/]+)/", pathNot: `^models/${anyOf(Object.keys(refinements))}/` },
+      { pathNot: ["^models/$1/", ...forModels, sharedPaxosModules] },
+    ),
+    ...Object.entries(refinements).map(([model, related]) =>
+      rule(
+        `refinement-${model}`,
+        "a model of a refinement may also import its protocol and its specification",
+        { path: `^models/${model}/` },
+        { pathNot: [`^models/${anyOf([model, ...related])}/`, ...forModels] },
+      ),
     ),
     rule(
       "only-what-leads-is-basic-paxos",

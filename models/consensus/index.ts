@@ -3,7 +3,10 @@
  * of a chain of refinements. Voting implements it, and Paxos implements Voting.
  */
 import { always, defineModel, integer, sometimes, transitionSystem, violation } from "synod";
-import { type Value, valuesUpTo } from "../lamport-paxos/state.ts";
+
+type Value = `v${number}`;
+
+const valuesUpTo = (count: number) => Array.from({ length: count }, (_, at): Value => `v${at + 1}`);
 
 export interface ConsensusView {
   readonly chosen: ReadonlySet<Value>;
