@@ -9,7 +9,7 @@ export function emptyIn(options: Options): readonly string[] {
     ...(servers === 1 ? ["acceptors[].leadership.open"] : []),
     // A server takes a snapshot when the members change, which may be the only command.
     ...(has(options, "members") ? ["acceptors[].learned", "learners[].learned"] : []),
-    // An unknown command has no reply to cache.
-    ...(unknownCommand ? ["learners[].caches[].replies"] : []),
+    // An unknown command is refused, and has no reply.
+    ...(unknownCommand ? ["learners[].caches[].replies", "clients[].returned"] : []),
   ];
 }

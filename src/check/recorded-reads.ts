@@ -5,6 +5,7 @@
 import { memoised } from "../define/memo.ts";
 import { nearest } from "../define/names.ts";
 import type { Viewed } from "../define/property.ts";
+import { elsewhere } from "../define/purity/audit.ts";
 import { callUserCode } from "../define/purity/call.ts";
 
 /** The fields that lead from a view to a value. `EACH` stands for any element of an array. */
@@ -34,11 +35,18 @@ export function sizeOf(value: unknown): number | undefined {
 /** The methods that look up a single member. */
 const LOOKUPS: readonly PropertyKey[] = ["at", "get", "has", "constructor"];
 
+/** The fields that JavaScript itself looks up. */
+const PROBED = ["then", "toJSON"];
+
 export class RecordedReads {
   /** The view in each state, or null if building it throws. */
   readonly views: readonly unknown[];
   /** The collections that were used, by the text of their path. */
-  readonly uses = new Map<string, Use>();
+  private readonly uses = new Map<string, Use>();
+  /** The fields that were looked up but did not exist, by the text of their path. */
+  readonly missing = new Map<string, Path>();
+  /** The paths of the objects whose keys were listed. */
+  private readonly enumerated: Path[] = [];
   private readonly present = new Set<string>();
   /** Maps each missing field to the fields of the object on which it was looked up. */
   private readonly absent = new Map<string, readonly string[]>();
@@ -46,7 +54,13 @@ export class RecordedReads {
   private readonly copies = new WeakMap<object, Map<string, unknown>>();
 
   constructor(property: string, viewed: Viewed, states: readonly unknown[]) {
-    this.views = states.map((state) => this.evaluatedView(property, viewed, state));
+    this.views = elsewhere(() => states.map((state) => this.evaluatedView(property, viewed, state)));
+  }
+
+  /** The collections that were used, except within an object that was traversed as a whole, as by `JSON.stringify`. */
+  get collections(): (readonly [field: string, use: Use])[] {
+    const isWithin = (outer: Path, inner: Path) => outer.every((key, at) => key === inner[at]);
+    return [...this.uses].filter(([, { path }]) => !this.enumerated.some((outer) => isWithin(outer, path)));
   }
 
   /** The fields that were never found, each paired with a similarly named field that was never read. */
@@ -88,11 +102,22 @@ export class RecordedReads {
     const get = (_: object, field: string | symbol) => {
       if (typeof field === "symbol") return Reflect.get(object, field);
       if (field in object) this.present.add(field);
-      else this.absent.set(field, Object.keys(object));
+      else this.noteMissing(object, [...path, field]);
       return this.recording(Reflect.get(object, field), [...path, field]);
     };
+    const ownKeys = (target: object) => {
+      this.enumerated.push(path);
+      return Reflect.ownKeys(target);
+    };
     // A proxy for a frozen object must return the original values, so use a stand-in target with the same keys.
-    return new Proxy(Object.fromEntries(Object.keys(object).map((field) => [field, undefined])), { get });
+    return new Proxy(Object.fromEntries(Object.keys(object).map((field) => [field, undefined])), { get, ownKeys });
+  }
+
+  private noteMissing(holder: object, path: Path): void {
+    const field = path.at(-1) as string;
+    if (PROBED.includes(field)) return;
+    this.absent.set(field, sizeOf(holder) === undefined ? Object.keys(holder) : []);
+    this.missing.set(pathText(path), path);
   }
 
   /** The members of a Map or Set are not followed, because a copy could not be looked up. */
@@ -101,6 +126,7 @@ export class RecordedReads {
     const target = Array.isArray(collection) ? collection.map((each) => this.recording(each, inner)) : collection;
     const get = (_: object, key: PropertyKey) => {
       const found = Reflect.get(target, key);
+      if ((key === "length" || key === "size") && found === undefined) this.noteMissing(target, [...path, key]);
       const isMethod = typeof found === "function";
       if (isMethod ? !LOOKUPS.includes(key) : key === "length" || key === "size") {
         const use = memoised(this.uses, pathText(path), (): Use => ({ path, isIterated: false, hasMembers: false }));

@@ -2,32 +2,56 @@
 import { resolve } from "node:path";
 import { type Addition, isModel, isProperty, type Model } from "../define/model.ts";
 import type { Parameters } from "../define/parameters.ts";
+import { isObject } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import { moduleExports } from "./models.ts";
 
-export type Additions = readonly Addition<Parameters, unknown>[];
+export interface Additions {
+  readonly additions: readonly Addition<Parameters, unknown>[];
+  readonly warnings: readonly string[];
+}
 
 /** Returns the properties that the files export. Throws SYN005 if a file has none. */
 export async function additionsIn(folder: string, files: readonly string[]): Promise<Additions> {
-  const all: Additions[number][] = [];
-  for (const file of files) all.push(...(await exportedBy(folder, file)));
+  const all: Additions[] = [];
+  for (const file of files) all.push(await exportedBy(folder, file));
   // One file may export a property both alone and in an array, or re-export those of another file.
-  return [...new Set(all)];
+  const additions = [...new Set(all.flatMap((each) => each.additions))];
+  return { additions, warnings: all.flatMap((each) => each.warnings) };
 }
 
-export function withAdditions(model: Model, additions: Additions): Model {
+export function withAdditions(model: Model, { additions }: Additions): Model {
   return additions.length === 0 ? model : model.withProperties(...additions);
 }
 
-/** Other exports are ignored, since they may be helpers. Only the default export can be a function of parameters. */
+export const nothingAdded = (): SynodError =>
+  new SynodError("noModels", "--with adds no property to the selected configurations");
+
+/** Only the default export can be a function of the parameters, since any other function may be a helper. */
 async function exportedBy(folder: string, file: string): Promise<Additions> {
   const exports = await moduleExports(resolve(folder, file), file, ", named by --with");
-  // An array is kept whole, so that `withProperties` refuses whatever else it holds.
-  const listed = Object.values(exports).flatMap((each) => ([each].flat().some(isProperty) ? each : []));
-  const factory = typeof exports.default === "function" && !isModel(exports.default) ? [exports.default] : [];
-  const found = [...listed, ...factory] as Additions;
-  if (found.length > 0) return found;
+  // The fields of a default export appear as exports too, and a property has functions.
+  const isField = (name: string) => isProperty(exports.default) && name in (exports.default as object);
+  const functions = Object.keys(exports).filter(
+    (name) => typeof exports[name] === "function" && !isModel(exports[name]) && !isField(name),
+  );
+  const ignored = functions.filter((name) => name !== "default");
+  const factory = functions.includes("default") ? [exports.default] : [];
+  const additions = [...Object.values(exports).flatMap(propertiesIn), ...factory] as Additions["additions"];
+  const rule = "only the default export may be a function that returns properties";
+  const warnings = ignored.length === 0 ? [] : [`--with ignores ${ignored.join(", ")} in ${file}: ${rule}`];
+  if (additions.length > 0) return { additions, warnings };
   throw new SynodError("noModels", `${file} exports no properties`, {
-    hint: 'Export each one, as in: export const mine = always("mine", …).',
+    hint: warnings[0] ?? 'Export each one, as in: export const mine = always("mine", …).',
   });
 }
+
+/** Returns the items of a collection that has any property, so that `withProperties` refuses whatever else it holds. */
+function propertiesIn(exported: unknown): unknown[] {
+  if (isProperty(exported)) return [exported];
+  const isCollection = Array.isArray(exported) || (isObject(exported) && !("system" in exported));
+  const items = isCollection ? Object.values(exported).flat(MOST_NESTED) : [];
+  return items.some(isProperty) ? items : [];
+}
+
+const MOST_NESTED = 8;

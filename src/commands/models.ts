@@ -62,7 +62,8 @@ export function modelNamed(models: readonly Model[], folder: string, { file, nam
   const usual = `${suggestion(name, known)} \`synod list\` lists them all.${isOwn ? "" : OWN_HINT}`;
   // Only suggest the bundled model. Falling back to it could hide that the project's own model has gone missing.
   const shipped = file === undefined && shippedFile(folder, baseOf(name));
-  const hint = shipped ? `${usual} To use the bundled model, pass its file: ${shipped}` : usual;
+  const listing = `add "synod/models/${baseOf(name)}" to the array "synod.models" in package.json`;
+  const hint = shipped ? `${usual} To use the bundled model, ${listing}, or pass its file: ${shipped}` : usual;
   throw new SynodError("unknownModel", `unknown model ${name}`, { hint });
 }
 

@@ -83,14 +83,14 @@ export async function traceNamed(command: string, folder: string, options: Optio
   // The trace records every parameter, so it can be replayed even if its configuration no longer exists.
   const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with));
   const whole: Checkable = { ...model({ ...trace.parameters, ...options.set }), name: trace.model };
-  requireAdded(whole, trace);
+  requireAdded(whole, trace, options);
   return { path, file, with: options.with, trace, whole, subject: subjectOf(whole, trace) };
 }
 
 /** Throws SYN002 if the trace needs a property that was added with `--with`, and that is now missing. */
-function requireAdded({ name, properties, added }: Checkable, trace: Trace): void {
+function requireAdded({ name, properties }: Checkable, trace: Trace, options: Options): void {
   const isMissing = trace.verdict !== "step threw" && !properties.some((each) => each.name === trace.property);
-  if (isMissing && added === undefined && trace.with !== undefined)
+  if (isMissing && options.with.length === 0 && trace.with !== undefined)
     throw new SynodError("unknownProperty", `${name} has no property ${trace.property}`, {
       hint: `The trace was saved with more properties. Add${withText(trace.with)}`,
     });

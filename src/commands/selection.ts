@@ -1,11 +1,11 @@
 /** Selects configurations according to the command-line arguments and options. */
 import { relative, resolve } from "node:path";
 import { withText } from "../base/shell.ts";
-import type { Checkable, Model } from "../define/model.ts";
+import { addedTo, type Checkable, type Model, withWarnings } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
 import { baseOf } from "../trace/saved.ts";
-import { additionsIn, withAdditions } from "./additions.ts";
+import { additionsIn, nothingAdded, withAdditions } from "./additions.ts";
 import { loadModels, modelNamed, partsOf, type Word } from "./models.ts";
 import type { Options } from "./options.ts";
 
@@ -37,6 +37,8 @@ export interface Chosen {
 export interface Entry extends Pick<Word, "file"> {
   readonly model: Model;
   readonly configuration?: string;
+  /** The warnings about the files of `--with`. */
+  readonly warnings?: readonly string[];
 }
 
 export const nameOf = ({ model, configuration = "" }: Entry): string =>
@@ -48,8 +50,8 @@ export function selectorOf(entry: Entry): string {
   return entry.file === undefined ? own : `${entry.file}/${own}`;
 }
 
-export const build = ({ model, configuration }: Entry, set: Options["set"]): Checkable =>
-  configuration === undefined ? model(set) : model.configured(configuration, set);
+export const build = ({ model, configuration, warnings = [] }: Entry, set: Options["set"]): Checkable =>
+  withWarnings(configuration === undefined ? model(set) : model.configured(configuration, set), warnings);
 
 /** Resolves the command-line arguments, defaulting to all models. Throws SYN001 or SYN005. */
 export async function entriesFor(folder: string, options: Pick<Options, "words" | "with">): Promise<readonly Entry[]> {
@@ -62,7 +64,8 @@ export async function entriesFor(folder: string, options: Pick<Options, "words" 
   const additions = await additionsIn(folder, options.with);
   // Entries are compared by the identity of their models.
   const extended = new Map(entries.map(({ model }) => [model, withAdditions(model, additions)]));
-  return entries.map((entry) => ({ ...entry, model: extended.get(entry.model) as Model }));
+  const { warnings } = additions;
+  return entries.map((entry) => ({ ...entry, model: extended.get(entry.model) as Model, warnings }));
 }
 
 async function entriesNamed(folder: string, words: readonly string[]): Promise<readonly Entry[]> {
@@ -133,6 +136,7 @@ export async function selectionOf(folder: string, options: Options, which: "all"
   const entries = all.filter((each, at) => all.findIndex((other) => isSameEntry(each, other)) === at);
   const chosen = entries.map((each) => chosenFrom(each, nameAmong(entries, each, folder), options));
   const simulateOnly = simulateOnlyIn(named.filter(isWholeModel), entries, folder);
+  if (options.with.length > 0 && chosen.length > 0 && chosen.every(addsNothing)) throw nothingAdded();
   if (chosen.length > 0)
     return { chosen: properties.length === 0 ? chosen : withOnly(chosen, properties), simulateOnly };
   const problem =
@@ -141,6 +145,9 @@ export async function selectionOf(folder: string, options: Options, which: "all"
       : "there is nothing to simulate: all configurations need --full or have a seeded bug";
   throw new SynodError("noModels", problem, { hint: "Name a configuration; `synod list` lists them all." });
 }
+
+/** A configuration whose definition throws has no outline, and reports that error later. */
+const addsNothing = ({ outline, build }: Chosen): boolean => outline !== undefined && addedTo(build()).length === 0;
 
 const isSameEntry = (a: Entry, b: Entry): boolean => a.model === b.model && a.configuration === b.configuration;
 

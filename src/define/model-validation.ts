@@ -31,7 +31,6 @@ const BUILT: Fields = {
     "parameters",
     "changed",
     "expect",
-    "added",
     "addedAt",
     "stages",
     "sound",

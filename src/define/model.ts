@@ -55,8 +55,6 @@ export interface Built<State, View = unknown> {
 export interface Checkable<State = any> extends Built<State>, SetTo {
   readonly name: string;
   readonly expect?: Expectation;
-  /** The names of the properties that `withProperties` has added. */
-  readonly added?: readonly string[];
   /** Where `withProperties` was last called. */
   readonly addedAt?: Sites | undefined;
   /** Restrictions of the model that are searched in order, each starting where the previous one ended. */
@@ -205,14 +203,15 @@ function withAdditions<P extends Parameters, State, View>(
   built: Built<State, View>,
   additions: readonly Addition<P, View>[],
   values: Values<P>,
-): Built<State, View> & Pick<Checkable, "added"> {
+): Built<State, View> {
   if (additions.length === 0) return built;
   const given = additions.flatMap((each) =>
     propertiesIn<View>(model, typeof each === "function" ? defining(model, () => each(values)) : each),
   );
   // Without a view, `View` is `State`.
   const lifted = built.view === undefined ? (given as unknown as Property<State>[]) : over(built.view, given);
-  const listed: Built<State> = { system: built.system, properties: lifted };
+  const marked = [...new Set(lifted)].map((property) => ({ ...property, isAdded: true as const }));
+  const listed: Built<State> = { ...built, properties: marked, warnings: [] };
   const { properties, warnings = [] } = withFinalProperties(listed);
   const added = properties.map(({ name }) => name);
   const taken = built.properties.find(({ name }) => added.includes(name));
@@ -220,7 +219,12 @@ function withAdditions<P extends Parameters, State, View>(
     throw new SynodError("badDefinition", `${model} already has a property called ${taken.name}`, {
       hint: "Give the added property another name.",
     });
-  return withWarnings({ ...built, properties: [...built.properties, ...properties], added }, warnings);
+  return withWarnings({ ...built, properties: [...built.properties, ...properties] }, warnings);
+}
+
+/** Returns the properties that `withProperties` has added to a model. */
+export function addedTo<State>({ properties }: Pick<Built<State>, "properties">): readonly Property<State>[] {
+  return properties.filter(({ isAdded }) => isAdded);
 }
 
 /** Throws SYN006 unless `given` is a property or an array of them. */
@@ -297,7 +301,10 @@ function defining<Result>(model: string, run: () => Result): Result {
 }
 
 /** Returns a copy of the model with the given warnings added. */
-function withWarnings<Model extends Pick<Built<never>, "warnings">>(model: Model, more: readonly string[]): Model {
+export function withWarnings<Model extends Pick<Built<never>, "warnings">>(
+  model: Model,
+  more: readonly string[],
+): Model {
   return more.length === 0 ? model : { ...model, warnings: [...new Set([...(model.warnings ?? []), ...more])] };
 }
 

@@ -8,25 +8,37 @@ import type { Value } from "./value.ts";
 interface Listing<State> {
   readonly system: System<State>;
   readonly properties: readonly Property<State>[];
+  readonly startsFrom?: string | undefined;
   readonly warnings?: readonly string[];
 }
 
-/** Tells refinements the initial states, and makes the names unique. Doing so again changes nothing. */
+/**
+ * Makes the names unique, and gives each refinement its companions. Those of an earlier call are replaced, since the
+ * properties may have been moved to another system.
+ */
 export function withFinalProperties<State, Model extends Listing<State>>(model: Model & Listing<State>): Model {
-  return withOwnNames(withStartsKnown(model));
+  const refinements = model.properties.filter(isRefinement).map(({ name }) => name);
+  if (refinements.length === 0) return withOwnNames(model);
+  const properties = model.properties.filter(({ companionOf = "" }) => !refinements.includes(companionOf));
+  return withOwnNames<State, Model>(withCompanions<State, Model>(withOwnNames<State, Model>({ ...model, properties })));
 }
 
-function withStartsKnown<State, Model extends Listing<State>>(model: Model & Listing<State>): Model & Listing<State> {
-  const { system, properties } = model;
-  if (!properties.some((each) => "startingIn" in each)) return model;
+const isRefinement = <State>(property: Property<State>) => "companionsFor" in property;
+
+function withCompanions<State, Model extends Listing<State>>(model: Model & Listing<State>): Model {
+  const { system, startsFrom } = model;
   const stateOf = (values: readonly Value[]) =>
     system.state((component, projection) => {
       const value = freeze(values[component], true);
       return projection === undefined ? value : projection.of(value);
     });
-  const initial = system.initial.map(stateOf);
-  const replaced = (each: Property<State>) => (each.kind === "step" && each.startingIn?.(initial)) || [each];
-  return { ...model, properties: properties.flatMap(replaced) };
+  const start = { initial: system.initial.map(stateOf), isPrepared: startsFrom !== undefined || !!system.isContinued };
+  const properties = model.properties.flatMap((property) => {
+    const { name, isAdded } = property;
+    const companions = property.kind === "step" ? (property.companionsFor?.({ ...start, name }) ?? []) : [];
+    return [property, ...companions.map((each) => ({ ...each, companionOf: name, ...(isAdded && { isAdded }) }))];
+  });
+  return { ...model, properties };
 }
 
 /**
@@ -53,7 +65,8 @@ function withOwnNames<State, Model extends Listing<State>>(model: Model & Listin
 function joined<State>(alike: readonly Property<State>[]): readonly Property<State>[] {
   return [
     ...inTurn(alike.filter((each) => each.kind === "always")),
-    ...inTurn(alike.filter((each) => each.kind === "step")),
+    ...inTurn(alike.filter((each) => each.kind === "step").filter((each) => !isRefinement(each))),
+    ...alike.filter(isRefinement),
     ...alike.filter(({ kind }) => kind !== "always" && kind !== "step" && kind !== "sometimes"),
     ...alike.filter(({ kind }) => kind === "sometimes"),
   ];
@@ -81,5 +94,5 @@ function inTurn<Views extends readonly [unknown, ...unknown[]], I extends Invari
       return place === 0 ? one.check(...views) : undefined;
     },
   };
-  return [{ ...first, check: checkingAll(each), each }];
+  return [{ ...first, check: checkingAll(each), each, parts: all }];
 }

@@ -3,9 +3,10 @@
  * bugs they catch, and how much earlier than the model's own properties.
  */
 
+import { quoted } from "../base/shell.ts";
 import { isPartial } from "../check/conclusion.ts";
 import type { CheckResult, PropertyResult } from "../check/result.ts";
-import { type Checkable, propertyNamed } from "../define/model.ts";
+import { addedTo, type Checkable } from "../define/model.ts";
 import { reproduces } from "../trace/reproduces.ts";
 
 /** What the search of one configuration showed about the added properties. */
@@ -20,29 +21,38 @@ export interface Trial {
 
 export interface TrialFinding {
   readonly property: string;
-  /** An invariant is `wrong` if it fails without a bug, and `vacuous` if it has no members. */
-  readonly status: "held" | "vacuous" | "unknown" | "caught" | "wrong" | "reached" | "unreached";
+  readonly isWitness?: true;
+  /** A property is `wrong` if it fails without a bug. A witness is `held` if it is reached, and `vacuous` if not. */
+  readonly status: "held" | "vacuous" | "unknown" | "caught" | "wrong";
   /** The length and the message of the counterexample, if there is one. */
   readonly steps?: number;
   readonly message?: string;
 }
 
 export function trialOf(model: Checkable, words: string, result: CheckResult): Trial {
-  const isAdded = ({ name }: { readonly name: string }) => model.added?.includes(name);
-  const witnesses = result.witnesses
-    .filter(isAdded)
-    .map(({ name, reached }): TrialFinding => ({ property: name, status: reached ? "reached" : "unreached" }));
+  const isAdded = ({ name }: { readonly name: string }) => addedTo(model).some((each) => each.name === name);
+  const { inconclusive } = result;
+  const unmet = inconclusive?.kind === "vacuous" ? inconclusive.witnesses : [];
+  // A witness says nothing about a seeded bug.
+  const witnesses = (model.expect === undefined ? result.witnesses : []).filter(isAdded).map(
+    ({ name, reached }): TrialFinding => ({
+      property: name,
+      isWitness: true,
+      status: reached ? "held" : unmet.includes(name) ? "vacuous" : "unknown",
+    }),
+  );
   const findings = [...result.properties.filter(isAdded).map((each) => findingOf(model, each)), ...witnesses];
   return { words, isPartial: isPartial(result), findings, warnings: result.warnings };
 }
 
-function findingOf(model: Checkable, { name, status, isEmpty, counterexample }: PropertyResult): TrialFinding {
-  if (counterexample === undefined)
-    return { property: name, status: status !== "held" ? "unknown" : isEmpty ? "vacuous" : "held" };
+function findingOf(model: Checkable, result: PropertyResult): TrialFinding {
+  const { name, status, isEmpty, saysNothing, counterexample } = result;
+  if (isEmpty || saysNothing !== undefined) return { property: name, status: "vacuous" };
+  if (counterexample === undefined) return { property: name, status: status === "held" ? "held" : "unknown" };
   // A property that is too strong fails with any bug, so the same steps must be harmless without it.
   const sound = model.sound?.();
-  const needsNoBug =
-    sound?.added?.includes(name) && reproduces(sound.system, propertyNamed(sound, name), counterexample);
+  const twin = sound?.properties.find((each) => each.name === name);
+  const needsNoBug = sound !== undefined && twin !== undefined && reproduces(sound.system, twin, counterexample);
   const isWrong = model.expect === undefined || needsNoBug;
   const { steps, evidence } = counterexample;
   return { property: name, status: isWrong ? "wrong" : "caught", steps: steps.length, message: evidence.message };
@@ -64,9 +74,9 @@ export function worthsOf(all: readonly Tried[]): Worth[] {
   return [...names].map((name) => worthOf(name, all));
 }
 
-/** Returns whether a witness is missed in some sound configuration, or an invariant has no members in any. */
-export function isVacuous({ isWitness, holds, vacuous }: Worth): boolean {
-  return vacuous.length > 0 && (isWitness || holds.length === 0);
+/** Returns whether a property holds nowhere, is undecided somewhere, or is a witness that is missed somewhere. */
+export function isDoubtful({ isWitness, holds, vacuous, unchecked }: Worth): boolean {
+  return holds.length === 0 || unchecked.length > 0 || (isWitness && vacuous.length > 0);
 }
 
 function worthOf(property: string, all: readonly Tried[]) {
@@ -80,17 +90,17 @@ function worthOf(property: string, all: readonly Tried[]) {
   const missed = having("held", "vacuous", "unknown").filter(({ isSound }) => !isSound);
   return {
     property,
-    isWitness: having("reached", "unreached").length > 0,
+    isWitness: own.some(({ isWitness }) => isWitness),
     /** The sound configurations. */
-    holds: soundAmong(having("held", "reached")),
-    partial: soundAmong(having("held").filter(({ trial }) => trial.isPartial)),
-    vacuous: soundAmong(having("vacuous", "unreached")),
+    holds: soundAmong(having("held")),
+    partial: soundAmong(having("held").filter(({ trial, isWitness }) => trial.isPartial && !isWitness)),
+    vacuous: soundAmong(having("vacuous")),
     unchecked: soundAmong(having("unknown")),
     violations: byLength(having("wrong")).map(({ name, steps = 0, message = "", trial, isSound }) => ({
       name,
       steps,
       message,
-      command: `synod check ${trial.words} --property ${property}`,
+      command: `synod check ${trial.words} --property ${quoted(property)}`,
       hasBug: !isSound,
     })),
     /** The seeded bugs. `existing` is the earliest violation of one of the model's own properties. */

@@ -5,7 +5,7 @@
  */
 import type { CheckOptions } from "../check/options.ts";
 import type { CheckResult } from "../check/result.ts";
-import type { Checkable, Model } from "../define/model.ts";
+import { addedTo, type Checkable, type Model } from "../define/model.ts";
 import { check } from "../hunt/check.ts";
 import { Deadline, shrink } from "../shrink/shrink.ts";
 import { ROUND, Runner, resolved } from "../simulate/runner.ts";
@@ -19,8 +19,8 @@ export interface Mutant {
   /** The property that must be violated, or undefined for a control. */
   readonly expected: string | undefined;
   readonly build: () => Checkable;
-  /** The command-line arguments that select it. They are set if the added properties are to be judged. */
-  readonly words?: string;
+  /** Set if the added properties are to be judged. `words` are the command-line arguments that select the mutant. */
+  readonly trial?: Pick<Trial, "words">;
 }
 
 export function mutantsOf(model: Model): Mutant[] {
@@ -77,7 +77,7 @@ export interface MadeRow {
  * for that violation only. If the bug is found, also measures how quickly random runs find it.
  */
 export async function madeRow(mutant: Mutant, effort: Effort, watched: Watched): Promise<MadeRow> {
-  if (mutant.words !== undefined) return await trialRow(mutant, mutant.words, effort, watched);
+  if (mutant.trial !== undefined) return await trialRow(mutant, mutant.trial.words, effort, watched);
   const model = mutant.build();
   const limits = () => limitsOf(effort, watched);
   const result = await searched(mutant, model, invariantsOf(model), effort.maxStates, limits);
@@ -94,7 +94,7 @@ export async function madeRow(mutant: Mutant, effort: Effort, watched: Watched):
 async function trialRow(mutant: Mutant, words: string, effort: Effort, watched: Watched): Promise<MadeRow> {
   const model = mutant.build();
   const limits = () => limitsOf(effort, watched);
-  const added = { ...model, properties: model.properties.filter(({ name }) => model.added?.includes(name)) };
+  const added = { ...model, properties: addedTo(model) };
   const { expected } = mutant;
   const until = invariantsOf(added);
   const result =
@@ -103,8 +103,11 @@ async function trialRow(mutant: Mutant, words: string, effort: Effort, watched: 
       : await searched(mutant, model, [...until, expected], effort.maxStates, limits);
   const made = { ...withResult(rowOf(mutant, result), result), trial: trialOf(model, words, result) };
   const has = (status: string) => made.trial.findings.some((each) => each.status === status);
-  // A violation ends a staged search, and is a verdict even if it leaves other properties undecided.
-  return expected === undefined && has("unknown") && !has("wrong") ? { ...made, doubt: doubtOf(result) } : made;
+  // A violation may end the search, and is a verdict even if it leaves other properties undecided.
+  if (expected !== undefined || has("wrong")) return made;
+  const [idle] = result.inconclusive?.kind === "vacuous" ? result.inconclusive.actions : [];
+  if (idle !== undefined) return { ...made, doubt: `${idle} is never enabled` };
+  return has("unknown") ? { ...made, doubt: doubtOf(result) } : made;
 }
 
 type Watched = Required<Pick<CheckOptions, "signal" | "onProgress">>;

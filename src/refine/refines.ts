@@ -4,12 +4,11 @@
  * of the specification or no change at all.
  */
 import type { About, Finding } from "../define/evidence.ts";
-import { always, type Property, type Step, sometimes, step, violation } from "../define/property.ts";
+import { always, type Property, type Start, type Step, sometimes, step, violation } from "../define/property.ts";
 import { requireFinished } from "../define/purity/call.ts";
 import { callersOf } from "../define/site.ts";
 import type { System } from "../define/system.ts";
 import { canonicalText, requireKind } from "../define/value.ts";
-import { SynodError } from "../errors.ts";
 import { changesBy } from "../trace/change-text.ts";
 import { describeEvent, showValue } from "../trace/describe.ts";
 import { type Change, differences } from "../trace/difference.ts";
@@ -22,7 +21,7 @@ const MOST_LISTED = 100;
 /**
  * Defines the property that a model implements a specification, which is a transition system. `mapping` returns the
  * state of the specification that corresponds to a state of the model. Because a constant mapping would implement
- * anything, the property comes with the witness `<name>-advances`.
+ * anything, the property comes with the witness `<name>-advances`. A wrong initial state violates `<name>-initially`.
  *
  * @example
  * const implementsConsensus = refines("consensus", consensus, (view: PaxosView) => ({ chosen: view.chosen }));
@@ -37,44 +36,53 @@ export function refines<View, Abstract extends object>(
   const abstract = new Specification(name, specification);
   requireKind(`the mapping of ${name}`, mapping, "a function");
   const imageOf = (view: View) => abstract.stateFrom(requireFinished(`the mapping of ${name}`, mapping(view)));
-  const shared = { definedAt: callersOf(refines), abstractionOf: (view: View) => abstract.fieldsOf(imageOf(view)) };
-  const invariant = (check: (view: View) => Finding) => ({ ...always(name, check, about), ...shared });
+  const abstractionOf = (view: View) => abstract.fieldsOf(imageOf(view));
+  const definedAt = callersOf(refines);
 
   function checkStep(before: View, after: View): Finding {
     const [from, to] = [imageOf(before), imageOf(after)];
     return abstract.allows(from, to) ? undefined : stepViolation(abstract, from, to);
   }
 
-  /** If an initial state is wrong, it is the shortest counterexample, and the steps need no check. */
-  function propertiesFor(starts: readonly Values[]): readonly Property<View>[] {
-    const isAmong = (states: readonly Values[]) => {
-      const texts = new Set(states.map((state) => canonicalText(state)));
-      return (view: View) => texts.has(canonicalText(imageOf(view)));
-    };
+  function isAmong(states: readonly Values[]): (view: View) => boolean {
+    const texts = new Set(states.map((state) => canonicalText(state)));
+    return (view) => texts.has(canonicalText(imageOf(view)));
+  }
+
+  /** Returns an invariant that fails in the initial states that are wrong, if there are any. */
+  function initially({ name }: Start<View>, starts: readonly Values[]): Property<View>[] {
     const wrong = starts.filter((state) => !abstract.startsIn(state));
-    const [isWrongStart, isStart] = [isAmong(wrong), isAmong(starts)];
-    if (wrong.length > 0)
-      return [invariant((view) => (isWrongStart(view) ? startViolation(abstract, imageOf(view)) : undefined))];
-    const advances = sometimes<View>(`${name}-advances`, (view) => !isStart(view), {
-      about: `The mapping of ${name} leaves its initial states.`,
-    });
+    if (wrong.length === 0) return [];
+    const isWrong = isAmong(wrong);
+    const check = (view: View) => (isWrong(view) ? startViolation(abstract, imageOf(view)) : undefined);
     return [
-      { ...step(name, checkStep, about), ...shared },
-      { ...advances, definedAt: shared.definedAt },
+      {
+        ...always(`${name}-initially`, check, { about: `The mapping of ${name} starts in an initial state.` }),
+        abstractionOf,
+      },
     ];
   }
 
-  function startingIn(initial: readonly View[]): readonly Property<View>[] {
+  /** A clock that may start at any hour advances without leaving its initial states, so it gets no witness. */
+  function advances({ name }: Start<View>, starts: readonly Values[]): Property<View>[] {
+    if (abstract.hasStepAmong(starts)) return [];
+    const isStart = isAmong(starts);
+    const about = `The mapping of ${name} leaves its initial states.`;
+    return [sometimes<View>(`${name}-advances`, (view) => !isStart(view), { about })];
+  }
+
+  function companionsOf(start: Start<View>): Property<View>[] {
     try {
-      return propertiesFor(initial.map(imageOf));
+      const starts = start.initial.map(imageOf);
+      return [...(start.isPrepared ? [] : initially(start, starts)), ...advances(start, starts)];
     } catch (thrown) {
       // This is reported like any other exception in a property.
-      return [always(name, () => rethrow(thrown), about)];
+      return [always(`${start.name}-initially`, () => rethrow(thrown))];
     }
   }
 
-  const unbound = () => rethrow(new SynodError("badDefinition", `${name} must be among the properties of a model`));
-  return { ...step(name, unbound, about), ...shared, startingIn };
+  const companionsFor = (start: Start<View>) => companionsOf(start).map((each) => ({ ...each, definedAt }));
+  return { ...step(name, checkStep, about), definedAt, abstractionOf, companionsFor };
 }
 
 function rethrow(thrown: unknown): never {

@@ -82,6 +82,14 @@ export class Specification {
     return new Set(enabledIn(system, state.map(asStored)).map(({ after }) => textOf(after)));
   }
 
+  /** Returns whether a step leads from one of the states to another. */
+  hasStepAmong(states: readonly Values[]): boolean {
+    const byText = new Map(states.map((state) => [canonicalText(state), state]));
+    const leadsToAnother = ([text, state]: readonly [string, Values]) =>
+      this.stepsFrom(state).some(({ after }) => canonicalText(after) !== text && byText.has(canonicalText(after)));
+    return byText.size > 1 && [...byText].some(leadsToAnother);
+  }
+
   stepsFrom(state: Values): Enabled[] {
     return enabledIn(this.system, state.map(asStored));
   }

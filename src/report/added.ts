@@ -1,14 +1,15 @@
 /** Renders what added properties are worth, for `synod mutants --with`. */
 import { count, plural } from "../base/numbers.ts";
 import { memoised } from "../define/memo.ts";
-import { isVacuous, type Tried, type Worth } from "../measure/added.ts";
+import { isDoubtful, type Tried, type Worth } from "../measure/added.ts";
 import { indented, type Layout, padded, present, printable, widest, wrapped } from "./parts/layout.ts";
 
 /** The number of configurations that a sentence names without `--verbose`. */
 const MOST_NAMED = 3;
 
-export function worthsText(worths: readonly Worth[], layout: Layout): string {
-  return worths.map((worth) => worthLines(worth, layout).join("\n")).join("\n\n");
+/** `check` is how the user runs `synod check`. */
+export function worthsText(worths: readonly Worth[], check: string, layout: Layout): string {
+  return worths.map((worth) => worthLines(worth, check, layout).join("\n")).join("\n\n");
 }
 
 /** Returns each distinct warning once, with the configurations in which it arose. */
@@ -20,17 +21,16 @@ export function trialWarnings(all: readonly Tried[], { width, verbose }: Layout)
   );
 }
 
-function worthLines(worth: Worth, layout: Layout): string[] {
+function worthLines(worth: Worth, check: string, layout: Layout): string[] {
   const { property, isWitness, holds, vacuous, unchecked, violations } = worth;
   const { style, width, verbose } = layout;
   const name = printable(property);
   if (violations.length > 0)
-    return [`${style.red("✗")} ${name}  fails without a bug`, ...violationLines(worth, layout)];
+    return [`${style.red("✗")} ${name}  fails without a bug`, ...violationLines(worth, check, layout)];
   const sound = holds.length + vacuous.length + unchecked.length;
   const extent = `${holds.length < sound ? `${count(holds.length)} of ` : ""}${plural(sound, "sound configuration")}`;
   const verdict = sound === 0 ? "was not checked without a bug" : `${isWitness ? "is reached" : "holds"} in ${extent}`;
-  const isDoubtful = sound === 0 || unchecked.length > 0 || isVacuous(worth);
-  const mark = isDoubtful ? style.yellow("?") : style.green(isWitness ? "◆" : "✓");
+  const mark = isDoubtful(worth) ? style.yellow("?") : style.green(isWitness ? "◆" : "✓");
   const remarks = present(
     worth.partial.length > 0 && `searched from a later state in ${count(worth.partial.length)} of them`,
     unchecked.length > 0 && `undecided in ${namesText(unchecked, verbose)}, where another property failed first`,
@@ -40,7 +40,7 @@ function worthLines(worth: Worth, layout: Layout): string[] {
 }
 
 /** A property that fails without a bug gets no credit for the bugs that it catches. */
-function violationLines({ violations }: Worth, { width, verbose }: Layout): string[] {
+function violationLines({ violations }: Worth, check: string, { width, verbose }: Layout): string[] {
   const [first, ...others] = violations;
   if (first === undefined) return [];
   const how = first.hasBug ? ", also without its bug" : "";
@@ -53,7 +53,8 @@ function violationLines({ violations }: Worth, { width, verbose }: Layout): stri
     printable(first.message),
     others.length > 0 && `also violated in ${also}`,
   );
-  return [...indented(lines, width), `    trace: ${printable(first.command, Number.POSITIVE_INFINITY)}`];
+  const command = first.command.replace("synod check", () => check);
+  return [...indented(lines, width), `    trace: ${printable(command, Number.POSITIVE_INFINITY)}`];
 }
 
 function catchLines({ catches, misses, undecided }: Worth, { style, width, verbose }: Layout): string[] {

@@ -13,7 +13,7 @@ import { type Files, type Trace, writeTrace } from "../trace/trace-file.ts";
 /** The trace folder, relative to the tests' working folder. */
 const FOLDER = "reports/traces";
 
-type Subject = Pick<Checkable, "name" | "definedAt" | "properties" | "added" | "addedAt">;
+type Subject = Pick<Checkable, "name" | "definedAt" | "properties" | "addedAt">;
 
 const isSource = import.meta.url.endsWith(".ts");
 
@@ -36,14 +36,15 @@ export function savedTrace(model: Subject, trace: Trace, text: string) {
 }
 
 /** Returns the files from which a command loads a property and its model, since the project may not declare them. */
-function filesOf({ name, definedAt, properties, added, addedAt }: Subject, property: string): Files | undefined {
+function filesOf({ name, definedAt, properties, addedAt }: Subject, violated: string): Files | undefined {
   const [definition] = definedAt?.() ?? [];
   const isShipped = definition?.file.startsWith(PACKAGE);
   const file = placeOf(definition) ?? (isShipped ? shippedFile(process.cwd(), baseOf(name)) : undefined);
-  if (!added?.includes(property)) return { file };
+  const property = properties.find((each) => each.name === violated);
+  if (!property?.isAdded) return { file };
   const extended = moduleOf(addedAt);
   if (extended !== undefined) return { file: extended };
-  const own = moduleOf(properties.find((each) => each.name === property)?.definedAt);
+  const own = moduleOf(property.definedAt);
   return own === undefined ? undefined : { file, with: [own] };
 }
 

@@ -50,13 +50,12 @@ export async function toHold(
   const isKept = ({ name, kind }: Property<never>) =>
     kind === "sometimes" && !wanted.some((each) => each.name === name);
   const properties = wanted.length === 0 ? whole.properties : [...wanted, ...whole.properties.filter(isKept)];
-  const model = { ...whole, properties };
-  if (model.properties.length === 0) {
+  if (properties.length === 0) {
     throw new SynodError("badDefinition", "toHold needs a property: the system has none", {
       hint: "Example: await expect(system).toHold(always(…))",
     });
   }
-  const result = await searchForTest(model, limits, this.task);
+  const result = await searchForTest(whole, properties, limits, this.task);
   const { verdict, inconclusive } = result;
   const name = printable(result.name);
   const why = inconclusive?.kind === "vacuous" ? "holds only vacuously" : "is not known to hold";
@@ -109,7 +108,7 @@ async function ends(
   verb: "violated" | "reached",
 ): Promise<MatcherResult> {
   const maxDepth = Math.min(within ?? Number.POSITIVE_INFINITY, limits.maxDepth ?? Number.POSITIVE_INFINITY);
-  const result = await searchForTest({ ...whole, properties: [property] }, { ...limits, maxDepth }, matching.task);
+  const result = await searchForTest(whole, [property], { ...limits, maxDepth }, matching.task);
   const { inconclusive, distinct, properties } = result;
   const counterexample = properties[0]?.counterexample;
   const name = `${printable(property.name)} is ${counterexample === undefined ? "not " : ""}${verb}`;
@@ -136,7 +135,7 @@ export async function toHaveStates(
   requireCounts(counts, limits);
   // The full state count can be recovered after symmetry reduction, but not if messages are dropped.
   const reduce = limits.reduce && { reduce: "nodes" as const };
-  const found = await searchForTest({ ...whole, properties: [] }, { ...limits, ...reduce }, this.task);
+  const found = await searchForTest(whole, [], { ...limits, ...reduce }, this.task);
   const warnings = found.warnings.filter((warning) => warning !== NO_PROPERTIES);
   const result = { ...found, warnings, distinct: found.reduction?.standsFor ?? found.distinct };
   const names = Object.keys(counts) as (keyof Counts)[];

@@ -6,7 +6,6 @@ import type { Engine, Reduce } from "../check/options.ts";
 import type { CheckResult } from "../check/result.ts";
 import { emitWarnings } from "../define/fields.ts";
 import type { Checkable } from "../define/model.ts";
-import { viewedBy } from "../define/property.ts";
 import type { Limits } from "../engine/limits.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { check } from "../hunt/check.ts";
@@ -35,7 +34,14 @@ export interface SearchLimits extends Partial<Limits> {
 /** The real clock, which Vitest's own timestamps use. It is captured here so that fake timers do not affect it. */
 const { now } = Date;
 
-export async function searchForTest(model: Checkable, limits: SearchLimits, test: RunningTest = {}) {
+/** Checks some properties on a model. They need not be among its own. */
+export async function searchForTest(
+  whole: Checkable,
+  properties: Checkable["properties"],
+  limits: SearchLimits,
+  test: RunningTest = {},
+) {
+  const model = { ...whole, properties };
   const time = Math.min(limits.time ?? Number.POSITIVE_INFINITY, secondsFor(test, now()));
   const { signal } = test.context ?? {};
   try {
@@ -44,30 +50,26 @@ export async function searchForTest(model: Checkable, limits: SearchLimits, test
     const retried = retriedOn(model, saved);
     return withSaved(await check(model, { ...limits, time, ...(signal && { signal }) }), retried);
   } catch (thrown) {
-    throw thrown instanceof ModelError ? await errorWithTrace(thrown, model, test) : thrown;
+    throw thrown instanceof ModelError ? await errorWithTrace(thrown, whole, test) : thrown;
   }
 }
 
 /** Saves the trace of an exception, and returns an error whose message includes the trace and its replay command. */
 async function errorWithTrace(thrown: ModelError, model: Checkable, test: RunningTest): Promise<SynodError> {
   const { kind, message, hint, run } = thrown;
+  const isForeign = run.property !== undefined && !model.properties.some(({ name }) => name === run.property);
   let replay: string | undefined;
   try {
     const trace = exceptionTraceOf(model.name, errorData(thrown), run);
-    replay = (await saved(model, trace, "an exception", test)).commands?.replay;
+    const { commands } = await saved(model, trace, "an exception", test);
+    // A command could not find a property that only the test knows.
+    replay = isForeign ? undefined : commands?.replay;
   } catch {
     // The trace can still be printed without a file.
   }
   const text = `${message}\n\n${exceptionText(run, message, PAGE, { commands: { replay } })}\n`;
-  return new SynodError(kind, text, { hint: hint ?? viewHint(model, run.property), cause: thrown });
-}
-
-/** A property that is passed to a matcher reads the state, which is a surprise if the model's own ones read a view. */
-function viewHint({ view, properties, added }: Checkable, name: string | undefined): string | undefined {
-  const property = properties.find((each) => each.name === name);
-  if (view === undefined || property === undefined || added?.includes(property.name) || viewedBy(property))
-    return undefined;
-  return `${property.name} was given the state. To give it the model's view, add it with model.withProperties(…).`;
+  const advice = `${run.property} was given the state. To give it the model's view, add it with model.withProperties(…).`;
+  return new SynodError(kind, text, { hint: hint ?? (isForeign && model.view ? advice : undefined), cause: thrown });
 }
 
 /** Saves a trace, and attaches it to the test. */

@@ -4,6 +4,7 @@
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { withText } from "../base/shell.ts";
 import type { Evidence } from "../define/evidence.ts";
 import type { Checkable } from "../define/model.ts";
 import { canonicalText } from "../define/value.ts";
@@ -93,7 +94,11 @@ function retry<State>(model: Checkable<State>, { path, trace }: SavedFailure): R
   } catch (failure) {
     const unknown = ["unknownProperty", "stepNotEnabled", "undecided"];
     if (failure instanceof SynodError && unknown.includes(failure.kind))
-      return { ...known, outcome: "lost", reason: reasonOf(failure) };
+      return { ...known, outcome: "lost", reason: reasonOf(failure) + neededFor(trace, failure) };
     throw failure;
   }
+}
+
+function neededFor(trace: Trace, { kind }: SynodError): string {
+  return kind === "unknownProperty" && trace.with !== undefined ? `; it was saved using${withText(trace.with)}` : "";
 }

@@ -1,5 +1,16 @@
 // A property that iterates over a field which is empty in every state gets a warning that names the field.
-import { always, alwaysEach, check, type Property, simulate, step, transitionSystem, violation } from "synod";
+import {
+  type Action,
+  always,
+  alwaysEach,
+  check,
+  over as lifted,
+  type Property,
+  simulate,
+  step,
+  transitionSystem,
+  violation,
+} from "synod";
 import { multiPaxos } from "synod/models/multi-paxos";
 import { describe, expect, test } from "vitest";
 
@@ -51,6 +62,10 @@ describe.each(["explicit", "diagrams"] as const)("with the engine %s", (engine) 
   });
 
   test.each([
+    [
+      "an array in a state that is serialised",
+      over((state) => [JSON.stringify(state, (_, part) => (part instanceof Set ? [...part] : part)).length]),
+    ],
     ["an array that is rarely filled", over(({ rarely }) => rarely)],
     ["a field that may be empty", over(({ never }) => never, { mayBeEmpty: ["never"] })],
     [
@@ -69,6 +84,26 @@ describe.each(["explicit", "diagrams"] as const)("with the engine %s", (engine) 
       ),
     ).toEqual([]);
   });
+});
+
+test("a view is never evaluated on a combination of values that no state has", async () => {
+  type Pair = { readonly a: boolean; readonly b: boolean };
+  const setting = (name: keyof Pair): Action<Pair> => ({
+    name,
+    reads: ["a", "b"],
+    next: ({ a, b }) => (a || b ? undefined : { [name]: true }),
+  });
+  let sawBoth = false;
+  const view = (state: Pair) => ({
+    get none() {
+      sawBoth ||= state.a && state.b;
+      return [];
+    },
+  });
+  const exclusive = transitionSystem<Pair>({ initial: { a: false, b: false }, actions: [setting("a"), setting("b")] });
+  const properties = lifted(view, [always("mine", ({ none }) => none.find(() => true))]);
+  await check({ name: "m", parameters: {}, system: exclusive, properties });
+  expect(sawBoth).toBe(false);
 });
 
 describe("a role without nodes", () => {

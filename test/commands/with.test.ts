@@ -8,7 +8,7 @@ import { run } from "./run.ts";
 const parent = temporaryFolder("with", IN_REPOSITORY);
 const fixture = (name: string) => `export * from ${JSON.stringify(join(import.meta.dirname, "fixtures", name))};`;
 
-const IMPORTS = 'import { always, alwaysEach, sometimes, violation } from "synod";\n';
+const IMPORTS = 'import { always, alwaysEach, leadsTo, sometimes, violation } from "synod";\n';
 const invariant = (name: string, isBad: string) =>
   `always("${name}", ({ nodes }) => (${isBad} ? violation("${name} fails") : undefined))`;
 const IS_ACTIVE = '({ phase }) => phase === "waiting" || phase === "holding"';
@@ -74,11 +74,29 @@ describe("check", () => {
       `export const mine = ${invariant("mutual-exclusion", "false")};`,
       "already has a property called mutual-exclusion",
     ],
+    ["export default () => [];", "SYN005: --with adds no property to the selected configurations"],
     ['throw new Error("broken");', "SYN005: cannot load mine.ts: broken"],
   ])("refuses %s", async (text, message) => {
     const { code, stderr } = await projectWith({ "mine.ts": text })("check lock/ --with mine.ts");
     expect(stderr).toContain(message);
     expect(code).toBe(2);
+  });
+
+  test("takes nested arrays and objects, and warns about a function that is not the default export", async () => {
+    const synod = projectWith({
+      "mine.ts": `export const nested = [[${invariant("a", "false")}]];
+        export const named = { b: ${invariant("b", "false")} };
+        export default ${invariant("c", "false")};
+        export const forSize = () => ${WRONG};`,
+    });
+    const [result] = JSON.parse((await synod("check lock/ --with mine.ts --reporter json")).stdout).models;
+    expect(result.properties.map(({ name }: { name: string }) => name).sort()).toEqual([
+      "a",
+      "b",
+      "c",
+      "mutual-exclusion",
+    ]);
+    expect(result.warnings).toEqual([expect.stringContaining("--with ignores forSize in mine.ts")]);
   });
 
   test("needs the name of a model if the project has several", async () => {
@@ -130,6 +148,7 @@ describe("traces", () => {
     await synod("check lock/ --with mine.ts --save");
     const saved = await synod("check lock/ --with mine.ts --max-states 1");
     expect(saved.code).toBe(1);
+    expect((await synod("check lock/")).text).toContain("it was saved using --with mine.ts");
     const trace = readFileSync(join(synod.folder, "reports/traces/lock.one-at-a-time.json"), "utf8");
     expect(JSON.parse(trace).with).toEqual(["mine.ts"]);
   });
@@ -181,11 +200,31 @@ describe("mutants", () => {
       "never reached in lock",
     ],
     ["an invariant without members", 'alwaysEach("none", () => [], () => undefined)', "", "holds in 0 of 2 sound"],
+    ["a trigger that never fires", 'leadsTo("idle", () => false, () => false)', "", "holds in 0 of 2 sound"],
+    [
+      "a witness beyond a limit",
+      'sometimes("late", () => false)',
+      " --max-states 5",
+      "no verdict for lock (state limit)",
+    ],
     ["a state limit", EARLY, " --max-states 30", "no verdict for lock (state limit), lock/three"],
   ])("is inconclusive with %s", async (_, property, more, message) => {
     const { code, text } = await worthOf(`export const mine = ${property};`, more);
     expect(text).toContain(message);
     expect(code).toBe(3);
+  });
+
+  test("is inconclusive if no sound configuration is selected", async () => {
+    const synod = projectWith({ "mine.ts": `export const mine = ${EARLY};` });
+    const { code, text } = await synod("mutants lock/double-grant --with mine.ts");
+    expect(text).toContain("? one-grant  was not checked without a bug");
+    expect(code).toBe(3);
+  });
+
+  test("does not call a witness unreachable if a violation has ended the search", async () => {
+    const done = 'sometimes("done", ({ nodes }) => nodes.client[0].phase === "done")';
+    const { text } = await worthOf(`export const mine = [${WRONG}, ${done}];`);
+    expect(text).not.toContain("never reached");
   });
 
   test("skips the configurations to which nothing is added", async () => {
@@ -216,6 +255,23 @@ describe("mutants", () => {
     expect(await caughtBy("")).not.toContain('"small"');
     expect(await caughtBy(" --with mine.ts")).toContain('"by": "small"');
   });
+});
+
+test("source mutants leave the specification of a refinement alone", async () => {
+  const model = `import { defineModel, refines, transitionSystem } from "synod";
+    const specification = transitionSystem({
+      initial: { n: 0 },
+      actions: [{ name: "up", reads: ["n"], next: ({ n }) => (n < 9 ? { n: n + 1 } : undefined) }],
+    });
+    const system = transitionSystem({
+      initial: { count: 0 },
+      actions: [{ name: "up", reads: ["count"], next: ({ count }) => (count < 2 ? { count: count + 1 } : undefined) }],
+    });
+    const properties = [refines("counts", specification, ({ count }) => ({ n: count }))];
+    export const counter = defineModel({ name: "counter", about: "counts", build: () => ({ system, properties }) });`;
+  const { stdout } = await projectWith({ "counter.ts": model })("mutants counter.ts --reporter json");
+  const lines = JSON.parse(stdout).source.mutants.map(({ start }: { start: { line: number } }) => start.line);
+  expect([...new Set(lines)]).toEqual([9]);
 });
 
 describe("synod.models", () => {

@@ -1,12 +1,14 @@
 // `withProperties` adds properties that read a model's view.
 import { always, check, type Property, shrink, simulate, violation } from "synod";
 import { type MultiPaxosView, multiPaxos } from "synod/models/multi-paxos";
+import { raft } from "synod/models/raft";
 import { expect, expectTypeOf, test } from "vitest";
 
 const below = (slots: number) =>
   always<MultiPaxosView>(`below-${slots}`, ({ chosen }) =>
     chosen.some(({ slot = 0 }) => slot >= slots) ? violation(`slot ${slots} is chosen`) : undefined,
   );
+type Guessed = { readonly servers: readonly { readonly term: number; readonly votes: readonly string[] }[] };
 const namesOf = ({ properties }: { properties: readonly Property<never>[] }) => properties.map(({ name }) => name);
 
 test("an added invariant reads the view, in a search, in random runs and while shrinking", async () => {
@@ -25,8 +27,17 @@ test("the original model is unchanged, and the new one has the same configuratio
   const last = `below-${Number(before?.parameters.slots) + 1}`;
   expect(after && namesOf(after)).toEqual([...namesOf(multiPaxos.configured("skip-prepare")), "below-1", last]);
   expect(after?.expect).toEqual(before?.expect);
-  expect(after?.sound?.().added).toEqual(["below-1", last]);
+  expect(after?.sound && namesOf(after.sound()).slice(-2)).toEqual(["below-1", last]);
   expect(stricter.configurations).toBe(multiPaxos.configurations);
+});
+
+test.each([
+  ["servers[].term", ({ servers }: Guessed) => servers.some(({ term }) => term > 9)],
+  ["servers[].votes.length", ({ servers }: Guessed) => servers.some(({ votes }) => votes.length > 9)],
+])("an added property that reads %s, which does not exist, gets a warning", async (field, isBad) => {
+  const guessed = always<Guessed>("guessed", (view) => (isBad(view) ? violation("bad") : undefined));
+  const { warnings } = await check(raft.withProperties(guessed as never)({ servers: 2 }));
+  expect(warnings).toEqual([`property guessed reads ${field}, which is undefined in every state`]);
 });
 
 test("the view's type is inferred and enforced", () => {

@@ -52,7 +52,8 @@ const searches = [{ engine: "explicit" }, { engine: "diagrams" }, { reduce: true
 
 describe.each(searches)("with %o", (options) => {
   const resultOf = (model: Checkable) => check(model, options);
-  const counterexampleOf = async (model: Checkable) => (await resultOf(model)).properties[0]?.counterexample;
+  const counterexampleOf = async (model: Checkable) =>
+    (await resultOf(model)).properties.find(({ status }) => status === "violated")?.counterexample;
 
   test("steps may stutter", async () => {
     const { verdict, witnesses } = await resultOf(clock([halves]));
@@ -85,8 +86,30 @@ describe.each(searches)("with %o", (options) => {
   });
 
   test("a mapping that differs only between initial states is vacuous", async () => {
-    const model = clock([counts((ticks) => Math.min(1, ticks >> 3), 0, 1)], [0, 8]);
+    const model = clock([counts((ticks) => 2 * (ticks >> 3), 0, 2)], [0, 8]);
     expect(await resultOf(model)).toMatchObject({ verdict: "inconclusive" });
+  });
+
+  test("a mapping may advance from one initial state to another", async () => {
+    const all = [0, 1, 2, 3, 4, 5, 6];
+    expect(await resultOf(clock([counts((ticks) => ticks, ...all)], all))).toMatchObject({ verdict: "held" });
+  });
+
+  test("the initial states are checked again when the properties move to another system", async () => {
+    const moved = { ...clock([halves]), system: clock([], [4]).system };
+    expect(await counterexampleOf(moved)).toMatchObject({ property: "counts-initially", steps: [] });
+    expect(await resultOf({ ...clock([halves], [4]), system: clock([]).system })).toMatchObject({ verdict: "held" });
+  });
+
+  test("a prepared start need not map to an initial state, but its steps are checked", async () => {
+    const prepared = (property: Property<Clock>) => ({ ...clock([property], [2]), startsFrom: "two ticks" });
+    expect(await resultOf(prepared(halves))).toMatchObject({ verdict: "held" });
+    expect((await counterexampleOf(prepared(skipsThree)))?.steps).toHaveLength(1);
+  });
+
+  test("two refinements of the same name each keep their check of the initial states", async () => {
+    const model = clock([halves, halves, counts((ticks) => ticks, 1)]);
+    expect(await counterexampleOf(model)).toMatchObject({ property: "counts (2)-initially" });
   });
 
   test.each([0, 3])("an exception in the mapping after %i ticks is an error", async (at) => {

@@ -162,7 +162,7 @@ describe("a violated refinement", () => {
     actions: [{ name: "hop", reads: ["at"], next: ({ at }) => (at < 3 ? [{ at: at + 1 }, { at: at + 2 }] : []) }],
   });
   const hopping = (mapping: (state: { at: number }) => { n: number }) => {
-    const properties = refines("counts", counter, mapping).startingIn?.([{ at: 0 }]) ?? [];
+    const properties = [refines("counts", counter, mapping)];
     return { name: "hopping", parameters: {}, system: hopper, properties };
   };
 

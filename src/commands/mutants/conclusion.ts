@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { sum } from "../../base/numbers.ts";
 import { printable } from "../../base/printable.ts";
 import { SynodError } from "../../errors.ts";
-import { isVacuous, type Tried, worthsOf } from "../../measure/added.ts";
+import { isDoubtful, type Tried, worthsOf } from "../../measure/added.ts";
 import { catchesOf, isAsItShould } from "../../measure/mutants.ts";
 import { isOpen, proofOf } from "../../mutate/result.ts";
 import { trialWarnings, worthsText } from "../../report/added.ts";
@@ -84,7 +84,8 @@ function printWorths(terminal: Terminal, options: Options, run: MutantsRun): voi
   const layout = layoutOf(terminal, options);
   const tried = triedIn(run);
   const extent = `interrupted after ${tried.length} of ${indicesOfShard(run.seeded.length, options.shard).length}`;
-  const parts = present(worthsText(worthsOf(tried), layout), terminal.signal.aborted && extent);
+  const check = terminal.replay.replace("replay", "check");
+  const parts = present(worthsText(worthsOf(tried), check, layout), terminal.signal.aborted && extent);
   if (options.isText) for (const part of parts.filter((each) => each !== "")) terminal.stdout.write(`${part}\n`);
   for (const line of trialWarnings(tried, layout)) terminal.stderr.write(`${line}\n`);
   warnOfUnfinished(terminal, options, run);
@@ -151,7 +152,9 @@ function exitCodeOf(run: MutantsRun): number {
   const isUnfinished = run.unfinished !== undefined || (needsSource && run.source?.unfinished !== undefined);
   // The unchanged model may fail in a configuration that was left out.
   const hasOmission = run.failOnSurvivors && run.source?.plan.tooLarge !== undefined;
-  return open.length > 0 || isUnfinished || hasOmission || worths.some(isVacuous) ? EXIT.inconclusive : EXIT.held;
+  // A shard may have only seeded bugs.
+  const hasDoubt = !run.seeded.includes(null) && worths.some(isDoubtful);
+  return open.length > 0 || isUnfinished || hasOmission || hasDoubt ? EXIT.inconclusive : EXIT.held;
 }
 
 function reportSource(terminal: Terminal, options: Options, source: SourceRun, followsTable: boolean): void {

@@ -1,12 +1,13 @@
 /** The first part of `synod mutants`: which properties catch each seeded bug, and whether any flags a control. */
 import { quoted, withText } from "../../base/shell.ts";
-import { SynodError } from "../../errors.ts";
+import { addedTo, type Model } from "../../define/model.ts";
 import { type Effort, isAsItShould, type MadeRow, type Mutant, madeRow, mutantsOf } from "../../measure/mutants.ts";
 import { mutantText, nameWidth } from "../../report/mutants.ts";
 import type { MutantsRun } from "../../report/mutation/run.ts";
+import { nothingAdded } from "../additions.ts";
 import { awaitSignal } from "../exit.ts";
 import type { Options } from "../options.ts";
-import { type Entry, modelsIn, nameOf, selectorOf } from "../selection.ts";
+import { build, type Entry, modelsIn, nameOf, selectorOf } from "../selection.ts";
 import { type OnProgress, StatusLine } from "../status-line.ts";
 import { layoutOf, type Terminal } from "../terminal.ts";
 import { sideBySide } from "../threads/side-by-side.ts";
@@ -76,30 +77,33 @@ export function rowPrinter(terminal: Terminal, options: Options, all: readonly {
   };
 }
 
-/**
- * Returns the configurations to search. With `--with`, those are the selected sound ones, followed by the seeded bugs
- * that are named, or else by all of them.
- */
+/** Returns the configurations to search. With `--with`, the sound ones come first. */
 export function mutantsFor(entries: readonly Entry[], options: Options): readonly Mutant[] {
   if (options.with.length === 0) return seededIn(entries);
   const all = modelsIn(entries).flatMap((model) => {
     const own = entries.filter((entry) => entry.model === model);
-    const isNamed = (name: string | undefined) => own.some(({ configuration }) => configuration === name);
-    const namesBugs = model.configurations.some(({ name, expect }) => expect !== undefined && isNamed(name));
-    const selected = model.configurations.filter(({ name, expect, full, simulateOnly }) => {
-      if (isNamed(name) || simulateOnly) return isNamed(name);
-      return expect === undefined ? isNamed(undefined) && (options.full || !full) : isNamed(undefined) || !namesBugs;
-    });
-    return selected.map(({ name, about, expect }): Mutant => {
+    return triedAmong(model, own, options).map(({ name, about, expect }): Mutant => {
       const entry = { ...own[0], model, configuration: name };
-      const words = `${quoted(selectorOf(entry))}${withText(options.with)}`;
-      return { name: nameOf(entry), about, expected: expect?.violates, build: () => model.configured(name), words };
+      const trial = { words: `${quoted(selectorOf(entry))}${withText(options.with)}` };
+      return { name: nameOf(entry), about, expected: expect?.violates, build: () => build(entry, {}), trial };
     });
   });
   // A function of the parameters may add nothing to a configuration.
-  const affected = all.filter(({ build }) => build().added?.length);
-  if (affected.length === 0) throw new SynodError("noModels", "--with adds no property to the selected configurations");
+  const affected = all.filter((mutant) => addedTo(mutant.build()).length > 0);
+  if (affected.length === 0) throw nothingAdded();
   return affected.toSorted((a, b) => Number(a.expected !== undefined) - Number(b.expected !== undefined));
+}
+
+/** Returns the sound configurations that `synod check` would run, and the named seeded bugs or else all of them. */
+function triedAmong({ configurations }: Model, entries: readonly Entry[], { full }: Options) {
+  const named = configurations.filter(({ name }) => entries.some(({ configuration }) => configuration === name));
+  const isWholeModel = entries.some(({ configuration }) => configuration === undefined);
+  const hasAllBugs = isWholeModel || named.every(({ expect }) => expect === undefined);
+  return configurations.filter((each) => {
+    if (named.includes(each)) return true;
+    if (each.simulateOnly) return false;
+    return each.expect === undefined ? isWholeModel && (full || !each.full) : hasAllBugs;
+  });
 }
 
 /** Returns the named seeded bugs and controls, or all of those in the named models. */

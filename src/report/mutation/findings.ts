@@ -112,7 +112,6 @@ function failureText({ kind, by, configuration }: Failure): string {
   return `fails in ${configuration}: ${by}`;
 }
 
-/** Quotes a command-line argument for a POSIX shell, if necessary. */
 /** Returns the command that fails once the change has been made, if one is known. */
 export function commandOf(outcome: Outcome): string | undefined {
   const proof = proofOf(outcome);

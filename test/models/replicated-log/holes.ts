@@ -71,6 +71,13 @@ const byFile: Readonly<Record<string, readonly Row[]>> = {
       "pipelining",
       "executes-only-chosen",
     ],
+    [
+      "executes over a gap, which no sequential machine does",
+      "=> chosen.has(executed)",
+      "=> [...chosen.keys()].some((slot) => slot >= executed)",
+      "state-machine",
+      "refines-state-machine",
+    ],
     ["decides without its own vote", "=> voters.has(leader)", "=> true", "recovery-restart", "chosen-is-recoverable"],
     ["keeps a decided proposal open", "self.leadership.open.delete(slot);", ";", "loss", "closes-decided-proposals"],
     ["executes a request in two slots twice", "!replies.has(number)", "true", "third-leader", "exactly-once"],
