@@ -88,7 +88,8 @@ function handlersIn(
   const hasRunIn = (table: SyntaxNode, phase: "steps" | "elsewhere") =>
     [...within(table)].some((each) => isFunction(each) && hasRun(each, phase, all));
   // The actions of a specification run only within a property.
-  const isSpecification = (table: SyntaxNode) => hasRunIn(table, "elsewhere") && !hasRunIn(table, "steps");
+  const isSpecification = (table: SyntaxNode) =>
+    keyOf(table) === "next" && hasRunIn(table, "elsewhere") && !hasRunIn(table, "steps");
   const tables = new Set(files.flatMap(tablesIn).filter((table) => !isSpecification(table)));
   const isInTable = (syntax: SyntaxNode) => [syntax, ...around(syntax)].some((each) => tables.has(each));
   const handlers = new Set<SyntaxNode>(functions.filter((each) => hasRun(each, "steps") || isInTable(each)));
