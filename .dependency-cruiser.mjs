@@ -7,17 +7,15 @@ const layers = {
   threads: ["define"],
   trace: ["define"],
   engine: ["define", "threads", "trace"],
-  host: ["define", "trace", "follow"],
   check: ["define", "threads", "trace", "engine"],
   simulate: ["define", "threads", "trace", "engine", "check"],
-  follow: ["define", "trace", "engine"],
-  torture: ["threads", "host", "simulate"],
   shrink: ["define", "trace", "engine", "check", "simulate"],
   refine: ["define", "trace"],
   hunt: ["define", "threads", "trace", "engine", "check", "simulate", "shrink"],
   measure: ["define", "trace", "engine", "check", "simulate", "shrink", "hunt"],
   mutate: ["define", "trace", "check", "simulate", "hunt"],
   report: ["define", "trace", "engine", "check", "simulate", "shrink", "measure", "mutate"],
+  page: ["define", "report"],
   testing: ["define", "trace", "engine", "check", "simulate", "shrink", "hunt", "report"],
   commands: [
     "define",
@@ -26,9 +24,6 @@ const layers = {
     "engine",
     "check",
     "simulate",
-    "follow",
-    "host",
-    "torture",
     "shrink",
     "hunt",
     "measure",
@@ -38,9 +33,9 @@ const layers = {
 };
 
 const anyOf = (names) => `(?:${names.join("|")})`;
-const shipped = "^(?:src|models|properties|log|services)/";
+const shipped = "^(?:src|models|properties|extras)/";
 
-const unknown = { path: "^src/", pathNot: `^src/(?:index\\.ts$|errors\\.ts$|${anyOf(Object.keys(layers))}/)` };
+const unknown = { path: "^src/", pathNot: `^src/(?:(?:index|internal|errors)\\.ts$|${anyOf(Object.keys(layers))}/)` };
 
 const layerRules = Object.entries(layers).map(([layer, below]) => ({
   name: `layer-${layer}`,
@@ -72,15 +67,15 @@ export default {
     rule("errors-import-nothing", "every layer may import errors.ts", { path: "^src/errors\\.ts$" }, {}),
     rule(
       "nothing-imports-commands",
-      "only tests may import the CLI",
-      { pathNot: "^(?:src/commands|test)/" },
+      "only tests, and the commands of the extras through src/internal.ts, may import the CLI",
+      { pathNot: "^(?:src/commands/|src/internal\\.ts$|test/)" },
       { path: "^src/commands/" },
     ),
     rule(
       "src-stands-alone",
       "the checker must not depend on any model",
       { path: "^src/" },
-      { path: "^(?:models|properties|log|services)/" },
+      { path: "^(?:models|properties)/" },
     ),
     rule("shipped-without-tests", "", { path: shipped }, { path: "^(?:test|bench)/" }),
     rule(
@@ -89,7 +84,8 @@ export default {
       { path: shipped },
       {
         dependencyTypes: ["npm-dev"],
-        pathNot: "^node_modules/(?:vitest|fast-check|fastest-levenshtein|get-east-asian-width|picocolors|pure-rand)/",
+        pathNot:
+          "^node_modules/(?:vitest|fast-check|fastest-levenshtein|get-east-asian-width|picocolors|preact|pure-rand)/",
       },
     ),
 
@@ -127,18 +123,9 @@ export default {
       { pathNot: ["^properties/", "^src/index\\.ts$"] },
     ),
     rule(
-      "services-import-synod-only",
-      "may import only synod, their own directory, Node's modules, and the tools that `load` needs",
-      { path: "^services/" },
-      {
-        pathNot: ["^services/", "^src/index\\.ts$", "^node_modules/(?:esbuild|@babel/(?:parser|types))/"],
-        dependencyTypesNot: ["core"],
-      },
-    ),
-    rule(
       "synod-by-name",
       "no relative path into src/ or properties/",
-      { path: "^(?:models|properties|services)/" },
+      { path: "^(?:models|properties)/" },
       { path: "^src/", dependencyTypes: ["local"] },
     ),
     rule(
@@ -146,6 +133,53 @@ export default {
       "no relative path into properties/",
       { path: "^models/" },
       { path: "^properties/", dependencyTypes: ["local"] },
+    ),
+
+    // The extras are built on the checker, which does not depend on them.
+    rule(
+      "only-two-files-import-extras",
+      "only the package's entry point and the table of commands may import extras/",
+      { path: "^(?:src|models|properties)/", pathNot: "^src/(?:index|commands/commands)\\.ts$" },
+      { path: "^extras/" },
+    ),
+    rule(
+      "checker-tests-without-extras",
+      "tests that need extras/ belong in test/extras/",
+      { path: "^(?:test|bench)/", pathNot: "^(?:test/(?:extras|released)|bench/extras)/" },
+      { path: "^(?:test/|bench/)?extras/" },
+    ),
+    rule(
+      "extras-use-one-internal-module",
+      "extras reach the checker through `synod` and src/internal.ts only",
+      { path: "^extras/" },
+      { path: "^src/", pathNot: "^src/(?:index|internal)\\.ts$" },
+    ),
+    rule(
+      "internal-module-is-for-extras",
+      "everything else imports the checker's files directly",
+      { pathNot: "^extras/" },
+      { path: "^src/internal\\.ts$" },
+    ),
+    rule(
+      "services-stand-alone",
+      "may import only the checker, their own directory, Node's modules, and the tools that `load` needs",
+      { path: "^extras/services/" },
+      {
+        pathNot: ["^extras/services/", "^src/", "^node_modules/(?:esbuild|@babel/(?:parser|types))/"],
+        dependencyTypesNot: ["core"],
+      },
+    ),
+    rule(
+      "follow-is-below-the-log",
+      "the log validates its journals with follow/, of which only the command knows hosted systems",
+      { path: "^extras/follow/", pathNot: "^extras/follow/command\\.ts$" },
+      { path: "^(?:models|properties|extras/(?:log|services))/" },
+    ),
+    rule(
+      "host-is-below-the-log",
+      "a host runs the nodes of any model",
+      { path: "^extras/log/host/" },
+      { path: "^(?:models|properties|extras)/", pathNot: "^extras/(?:log/host|follow)/" },
     ),
 
     rule("no-cycles", "", {}, { circular: true }),
@@ -157,9 +191,9 @@ export default {
     parser: "swc",
     tsPreCompilationDeps: true,
     doNotFollow: { path: "^node_modules/" },
-    // The parser cannot handle JSX. Imports from src/ into page/ are restricted by type checking instead, because page/
-    // is compiled without Node's types.
-    exclude: { path: ["^(?:dist|reports|coverage)/", "\\.tsx$"] },
+    // The parser cannot handle JSX. The imports of those files are restricted by type checking instead, because
+    // src/page/ is compiled without Node's types.
+    exclude: { path: ["^(?:dist|reports|coverage|services)/", "\\.tsx$"] },
     enhancedResolveOptions: {
       exportsFields: ["exports"],
       conditionNames: ["synod-source", "import", "node", "default"],

@@ -18,7 +18,7 @@ const longest = [
   "shrink/seeded-bugs",
   "simulate/seeded-bugs",
   "models/small-models",
-  "services/calls",
+  "extras/services/calls",
   "models/random-schedules",
   "engine/wide",
 ].map((name) => `test/${name}.test.ts`);

@@ -6,7 +6,7 @@ import { apart } from "./apart.ts";
 
 const root = join(import.meta.dirname, "..");
 
-const files = ["src", "models", "properties", "log", "services"].flatMap((folder) =>
+const files = ["src", "models", "properties", "extras"].flatMap((folder) =>
   readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".ts"))
     .map((path) => ({ path: join(folder, path), text: readFileSync(join(root, folder, path), "utf8") })),
@@ -68,7 +68,9 @@ const proseOf = (text: string) => text.replaceAll(/^ *```.*?^ *```|^\|.*?$|^---\
 test("every file mentioned in the docs exists", () => {
   const missing = pages.flatMap(({ path, text }) => {
     const prose = text.replaceAll(CODE, "");
-    const named = [...prose.matchAll(/`((?:src|test|bench|docs|properties)\/[\w./-]*)`/g)].map(([, to = ""]) => to);
+    const named = [...prose.matchAll(/`((?:src|extras|test|bench|docs|properties)\/[\w./-]*)`/g)].map(
+      ([, to = ""]) => to,
+    );
     return named.filter((to) => !existsSync(join(root, to))).map((to) => `${path}: ${to}`);
   });
   expect(missing).toEqual([]);

@@ -70,7 +70,7 @@ function routed({ routes }: Self, context: Delivery<Said, Voted>): Delivery<Mess
       const follower = routes.get(client);
       // A direct answer tells the client who leads. A refusal must arrive only once, because the client then reuses the
       // request's number.
-      // synod-dismiss: the model's client reuses no number, so test/log/servers.test.ts checks this rule instead.
+      // synod-dismiss: the model's client reuses no number, so test/extras/log/servers.test.ts checks this rule.
       if (follower === undefined || (answer.type as string) !== "refused") context.send(client, answer);
       if (follower !== undefined) context.send(follower, { type: "relay", client, answer });
     },

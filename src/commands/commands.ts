@@ -193,7 +193,7 @@ Exit codes: 0 every line matches a step and no property is violated,
             3 a limit was reached, nothing was checked, or only some of the
               matching runs violate a property,
             130 interrupted, 143 SIGTERM`,
-    load: async () => (await import("./follow.ts")).followCommand,
+    load: async () => (await import("../../extras/follow/command.ts")).followCommand,
   },
   torture: {
     takes: "<file>",
@@ -211,7 +211,7 @@ If either check fails, the journals are kept in torture/ in --out.
 Exit codes: 0 both checks pass, 1 a check fails,
             2 usage or internal error, 3 the analysis reached a limit,
             130 interrupted, 143 SIGTERM`,
-    load: async () => (await import("./torture.ts")).tortureCommand,
+    load: async () => (await import("../../extras/log/torture/command.ts")).tortureCommand,
   },
   merge: {
     takes: "<results…>",

@@ -68,9 +68,9 @@ function framesIn(stack: unknown): Site[] {
 
 /** The package root. This file is at a different depth in the source tree than in the compiled output. */
 export const PACKAGE = fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? "../.." : "..", import.meta.url));
-const OWN = ["src", "dist", "services"].map((folder) => join(PACKAGE, folder) + sep);
+const OWN = ["src", "dist", "extras"].map((folder) => join(PACKAGE, folder) + sep);
 /** The examples stand for user code, even where Synod is installed. */
-const EXAMPLES = join(PACKAGE, "services", "examples") + sep;
+const EXAMPLES = join(PACKAGE, "extras", "services", "examples") + sep;
 
 /** Returns the path of the bundled model with this name, relative to `folder`, or undefined if there is none. */
 export function shippedFile(folder: string, model: string): string | undefined {

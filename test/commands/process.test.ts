@@ -208,9 +208,3 @@ test("simulate and merge still print results they cannot write, report one error
   }
   expect(readdirSync(full, { recursive: true })).toEqual(["traces"]);
 });
-
-test("synod follow reads a log from standard input", async () => {
-  const child = start(["follow", join(root, "bench/requests.log.ts"), "-", "--out", folder]);
-  child.stdin?.end('{"step":"send","n":1}\n{"step":"ask","n":1}\n');
-  expect(await ended(child)).toMatchObject({ code: 0, stdout: expect.stringContaining("all 2 lines") });
-});

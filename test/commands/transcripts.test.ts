@@ -11,10 +11,3 @@ test.each(transcripts)("%s matches the CLI output", async (name) => {
   const path = join(import.meta.dirname, name);
   await expect(await rerun(readFileSync(path, "utf8"))).toMatchFileSnapshot(path);
 });
-
-test("docs/guides/trace-validation.md matches the CLI output", async () => {
-  const path = join(import.meta.dirname, "../../docs/guides/trace-validation.md");
-  // test/defining.test.ts runs the section on histories.
-  const [logs = "", histories = ""] = readFileSync(path, "utf8").split(/(?=^## Recorded histories$)/m);
-  await expect((await rerun(logs, import.meta.dirname)) + histories).toMatchFileSnapshot(path);
-});

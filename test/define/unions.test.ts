@@ -16,7 +16,6 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { HostedNode } from "../../src/host/hosted-node.ts";
 
 type Server =
   | { role: "candidate"; term: number; votes: number }
@@ -122,14 +121,6 @@ describe.each<[string, Definition]>([
     const extended = extendNode(counted, { initial: () => ({ life: 7 }) });
     expect(stateAfter(extended, "win")).toEqual({ role: "leader", term: 0, next: 1, wins: 1, life: 7 });
     expect(stateAfter(extended, "win", "resign")).toEqual({ role: "candidate", term: 1, votes: 0, wins: 1, life: 7 });
-  });
-
-  test("runs in a host", () => {
-    const definition: Definition = { ...node, discriminant: "role", durable: ["role", "next"] };
-    const hosted = new HostedNode(definition, "server 0", ["server 0"]);
-    hosted.take({ kind: "act", node: "server 0", action: "win" });
-    hosted.take({ kind: "restart", node: "server 0" });
-    expect(hosted.state).toStrictEqual({ role: "leader", term: 0, next: 1 });
   });
 });
 

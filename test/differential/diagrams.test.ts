@@ -11,7 +11,6 @@ test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
   ["diagrams of transition systems", 30, 3_000],
   ["diagrams of extended nodes", 30, 2_000],
   ["diagrams of unions", 12, 1_000],
-  ["diagrams of services", 6, 1_000],
   ["diagrams and terminal states", 20, 1_000],
   ["derived values and exceptions", 40, 2_000],
 ])("%s", async (kind, cases, full) => {

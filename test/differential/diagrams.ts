@@ -7,10 +7,7 @@ import { DiagramRun } from "../../src/check/diagrams.ts";
 import type { DiagramOptions } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import { fingerprint } from "../engine/fingerprint.ts";
-import { propertiesOf, propertyPlans, type Sights } from "../engine/random-properties.ts";
 import { textOf } from "../oracle/texts.ts";
-import type { Memory } from "../services/plain-calls.ts";
-import { plans as services, systemOf } from "../services/random-services.ts";
 import { type LivenessPlan, withBounds } from "./liveness.ts";
 import { about, type Plan } from "./subjects.ts";
 
@@ -41,21 +38,6 @@ interface Defined<State> {
 export const enginesAgree = (plan: Plan, stress: Stress): Promise<void> =>
   about(plan, (subject) => compareEngines(subject, stress));
 
-export const servicePlans = fc.noBias(fc.record({ of: services, properties: propertyPlans }));
-
-export function enginesAgreeOnServices(
-  { of, properties }: typeof servicePlans extends fc.Arbitrary<infer Each> ? Each : never,
-  stress: Stress,
-): Promise<void> {
-  const sights: Sights<Memory> = {
-    looks: [({ servers }) => servers, ({ callers }) => callers],
-    orders: 0,
-    members: ({ servers }) => servers,
-    newcomers: ({ callers }) => callers.filter((memory) => memory > 0),
-  };
-  return compareEngines({ system: () => systemOf(of), properties: () => propertiesOf(properties, sights) }, stress);
-}
-
 /** Checks terminal states in definitions whose runs reach bounds. */
 export function enginesAgreeOnEnds(plan: LivenessPlan, stress: Stress): Promise<void> {
   return withBounds(plan, (_, system, { looks, orders }) => {
@@ -68,7 +50,7 @@ export function enginesAgreeOnEnds(plan: LivenessPlan, stress: Stress): Promise<
   });
 }
 
-async function compareEngines<State>(defined: Defined<State>, stress: Stress): Promise<void> {
+export async function compareEngines<State>(defined: Defined<State>, stress: Stress): Promise<void> {
   const model = () => ({
     name: "random",
     parameters: {},

@@ -5,7 +5,7 @@
 import fc from "fast-check";
 import { answeredRightly } from "./answered.ts";
 import { derivedAlike, derivedPlans } from "./derived.ts";
-import { enginesAgree, enginesAgreeOnEnds, enginesAgreeOnServices, servicePlans, stresses } from "./diagrams.ts";
+import { enginesAgree, enginesAgreeOnEnds, stresses } from "./diagrams.ts";
 import { reducedChoicesAlike, timedAlike, untimedAlike } from "./faulty.ts";
 import { choosingPlans, timedPlans, untimedPlans } from "./faulty-plans.ts";
 import { compareHistory, histories } from "./histories.ts";
@@ -70,7 +70,6 @@ export const kinds = {
   "diagrams of transition systems": fc.asyncProperty(plansOfSystems, stresses, enginesAgree),
   "diagrams of extended nodes": fc.asyncProperty(fc.oneof(plansOfExtensions, plansOfRequests), stresses, enginesAgree),
   "diagrams of unions": fc.asyncProperty(plansOfUnions, stresses, enginesAgree),
-  "diagrams of services": fc.asyncProperty(servicePlans, stresses, enginesAgreeOnServices),
   "diagrams and terminal states": fc.asyncProperty(livenessPlans, stresses, enginesAgreeOnEnds),
   "derived values and exceptions": fc.asyncProperty(derivedPlans, fc.nat(), stresses, derivedAlike),
   "recorded histories": fc.asyncProperty(histories, compareHistory),

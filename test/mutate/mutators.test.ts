@@ -55,8 +55,7 @@ test.each<[code: string, mutants: string[]]>([
 });
 
 test("the project's own files stay valid with probes, and with any one edit", { timeout: 600_000 }, () => {
-  const folders =
-    process.env.SYNOD_FULL === undefined ? ["starter"] : ["models", "properties", "services", "log", "src"];
+  const folders = process.env.SYNOD_FULL === undefined ? ["starter"] : ["models", "properties", "extras", "src"];
   const paths = folders
     .map((folder) => join(import.meta.dirname, "../..", folder))
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)));

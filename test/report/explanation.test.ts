@@ -14,7 +14,6 @@ import {
   transitionSystem,
   violation,
 } from "synod";
-import { at, defineProcess } from "synod/services";
 import { expect, test } from "vitest";
 import { drawn } from "../page/runs.ts";
 import { replay } from "../steps.ts";
@@ -128,44 +127,7 @@ const surcharge = {
   ],
 } as const;
 
-/** Two customers each buy an item. A call returns the running total, so the bug changes the result of both steps. */
-const shop = (budget: number) =>
-  defineModel({
-    name: "shop",
-    about: "adds up prices",
-    ...surcharge,
-    build: ({ bug }) => {
-      const register = defineProcess({
-        name: "register",
-        initial: () => ({ total: 0 }),
-        on: {
-          buy(self) {
-            self.total += bug === "none" ? 1 : 2;
-            return self.total;
-          },
-        },
-      });
-      const customer = defineProcess({
-        name: "customer",
-        once: {
-          *main() {
-            yield* at<typeof register>("register 0").buy();
-          },
-        },
-      });
-      const nodes = { register: [register], customer: [customer, customer] };
-      return {
-        system: actorSystem({ nodes, network: bag({ noop: "leave" }) }),
-        properties: [
-          always<{ nodes: { register: readonly { total: number }[] } }>("within-budget", (state) =>
-            state.nodes.register.some(({ total }) => total > budget) ? violation("too expensive") : undefined,
-          ),
-        ],
-      };
-    },
-  });
-
-/** The same model written as an action whose alternatives are named after the new total. */
+/** Two purchases, as an action whose alternatives are named after the new total. */
 const tally = (budget: number) =>
   defineModel({
     name: "tally",
@@ -197,15 +159,6 @@ async function causeIn<State>(model: Checkable<State>) {
   return drawn(model, replay(model.system, 0, steps)).explanation?.cause;
 }
 
-test("a call still counts as happening if it returns a different result without the bug", async () => {
-  expect(await causeIn(shop(3).configured("surcharge"))).toMatchObject({
-    step: 1,
-    happened: ["total: 0 → 2", "returns 2"],
-    expected: ["total: 0 → 1", "returns 1"],
-    isSufficient: true,
-  });
-});
-
 test("an action still counts as happening if it takes a different alternative without the bug", async () => {
   expect(await causeIn(tally(3).configured("surcharge"))).toMatchObject({
     step: 1,
@@ -217,6 +170,5 @@ test("an action still counts as happening if it takes a different alternative wi
 
 test("a correction is not sufficient if a later step with a different result still violates the property", async () => {
   const insufficient = { step: 1, expected: ["total: 0 → 1", expect.any(String)], isSufficient: false };
-  expect(await causeIn(shop(2).configured("surcharge"))).toMatchObject(insufficient);
   expect(await causeIn(tally(2).configured("surcharge"))).toMatchObject(insufficient);
 });

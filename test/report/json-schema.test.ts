@@ -27,7 +27,7 @@ const runs: readonly (readonly [what: string, args: readonly string[]])[] = [
   ["stages, a prepared state and a skipped configuration", ["check", fixture("fork.ts")]],
   ["expected violations", ["check", fixture("lock.ts")]],
   ["a violation", ["check", "primary-backup", "--set", "backups=1"]],
-  ["calls, including late ones", ["check", join(root, "services/examples/payments.ts/lost-job")]],
+  ["calls", ["check", fixture("adders.ts")]],
   ["a run stopped by a limit", ["check", "two-phase-commit", "--max-states", "50"]],
   ["a run with unbounded growth", ["check", fixture("growing.ts"), "--max-states", "500"]],
   ["a vacuous run", ["check", fixture("lock.ts"), "--set", "bug=no-grant"]],

@@ -219,7 +219,7 @@ const stackAt =
 describe("source lines", () => {
   test("skip Synod's own frames and dependencies, and name as many directories as it takes", () => {
     const system = walker([
-      stackAt(join(root, "services/index.ts:1"), "/app/node_modules/pg/index.js:2", "/app/orders/index.ts:3"),
+      stackAt(join(root, "extras/services/index.ts:1"), "/app/node_modules/pg/index.js:2", "/app/orders/index.ts:3"),
       stackAt("/app/users/index.ts:4"),
       stackAt("/app/users/login.ts:5", "/app/main.ts:6"),
     ]);
@@ -228,7 +228,7 @@ describe("source lines", () => {
       "users/index.ts:4",
       "login.ts:5",
     ]);
-    expect(isAuthored(join(root, "services/examples/lock.ts"))).toBe(true);
+    expect(isAuthored(join(root, "extras/services/examples/lock.ts"))).toBe(true);
   });
 
   test("drop a repeated file rather than take another line, and remain a valid scenario", () => {

@@ -3,7 +3,6 @@ import fc from "fast-check";
 import { always, type Checkable, type Failure, schedules, shrink, simulate, transitionSystem, violation } from "synod";
 import { describe, expect, test } from "vitest";
 import { kafkaEpochTruncation, raftSingleServerChange } from "../../models/published/index.ts";
-import { payments } from "../../services/examples/payments.ts";
 
 type Lock = { readonly opened: number };
 
@@ -37,10 +36,6 @@ describe("guided runs find", { timeout: 120_000 }, () => {
     const low = always<{ count: number }>("low", ({ count }) => (count === 200 ? violation("too high") : undefined));
     const model = { name: "counter", parameters: {}, system, properties: [low] };
     expect(await verdictOf(model as Checkable, "guided", 1)).toBe("violated");
-  });
-
-  test("a bug in a service", async () => {
-    expect(await verdictOf(payments.configured("lost-update"), "guided", 256)).toBe("violated");
   });
 
   test.each([

@@ -7,9 +7,6 @@ import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { models } from "../../../models/index.ts";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
-import { leases } from "../../../services/examples/lock.ts";
-import { outbox } from "../../../services/examples/outbox.ts";
-import { payments } from "../../../services/examples/payments.ts";
 import { lock } from "../../../starter/protocols/lock.ts";
 import { changedModels } from "./source-changes.ts";
 
@@ -46,7 +43,7 @@ test.runIf(process.env.SYNOD_FULL).for(alsoViolated)(
 );
 
 test("every shipped property has a case in which it fails", () => {
-  const shipped: readonly Model[] = [...models, payments, outbox, leases, lock];
+  const shipped: readonly Model[] = [...models, lock];
   const inModels = shipped
     .filter((model) => model !== replicatedLog)
     .flatMap((model) => model.configurations.flatMap(({ name }) => model.configured(name).properties));

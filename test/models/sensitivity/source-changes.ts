@@ -372,12 +372,12 @@ const transactionCommit: ChangedModel = {
 };
 
 const payments: ChangedModel = {
-  entry: "services/examples/payments.ts",
+  entry: "extras/services/examples/payments.ts",
   exported: "payments",
   changes: [
     {
       what: "a worker never deletes its job",
-      file: "services/examples/payments.ts",
+      file: "extras/services/examples/payments.ts",
       right: "yield* queue.delete({ id });",
       wrong: "",
       configuration: "",

@@ -1,0 +1,52 @@
+/** Tracks which fields the step descriptions of a log specify and which they leave undefined. */
+import { types } from "node:util";
+import { SynodError } from "../../src/internal.ts";
+import type { Told } from "./definition.ts";
+import { isPartial } from "./matching.ts";
+
+/** The number of tracked fields is capped because their names may come from the log. */
+const MOST_FIELDS = 1000;
+/** A description nested deeper than this is assumed to be cyclic. */
+const MAX_NESTING = 64;
+
+export class Fields {
+  /** Maps each field path to whether the field has ever had a value. */
+  private readonly fields = new Map<string, boolean>();
+
+  /** Records the fields of a description. Returns true if the description specifies nothing. */
+  record(logged: Told<unknown>): boolean {
+    const { fields } = this;
+    const paths: Paths = { specified: [], missing: [] };
+    for (const part of ["event", "after"] as const) if (part in logged) collectPaths(logged[part], part, paths);
+    const { specified, missing } = paths;
+    for (const path of specified) if (fields.size < MOST_FIELDS || fields.has(path)) fields.set(path, true);
+    for (const path of missing) if (fields.size < MOST_FIELDS && !fields.has(path)) fields.set(path, false);
+    // The kind is usually hard-coded in the definition, so it is present even if the log's own fields are missing.
+    return specified.every((path) => path === "event.kind" && missing.some((other) => other !== "after"));
+  }
+
+  /** Returns whether a field, or any field nested in it, has ever had a value. */
+  specifies(path: string): boolean {
+    return [...this.fields].some(([other, hasValue]) => hasValue && `${other}.`.startsWith(`${path}.`));
+  }
+
+  /** Returns the fields that were undefined in every description, typically because the log format renamed them. */
+  neverSpecified(): string[] {
+    return [...this.fields].filter(([path, hasValue]) => !hasValue && !this.specifies(path)).map(([path]) => path);
+  }
+}
+
+interface Paths {
+  readonly specified: string[];
+  readonly missing: string[];
+}
+
+function collectPaths(description: unknown, path: string, paths: Paths, depth = 0): void {
+  if (description === undefined) paths.missing.push(path);
+  else if (!isPartial(description)) paths.specified.push(path);
+  else if (types.isDate(description) || types.isPromise(description) || depth > MAX_NESTING)
+    // A Date or Promise has no fields, so it would match any object.
+    throw new SynodError("badReturn", `tells returns ${path.slice(0, 60)}, which is not plain data`);
+  else
+    for (const name of Object.keys(description)) collectPaths(description[name], `${path}.${name}`, paths, depth + 1);
+}

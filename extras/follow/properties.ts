@@ -1,0 +1,73 @@
+/** Evaluates a model's safety properties along the runs that match a log. */
+import {
+  type Always,
+  type Checkable,
+  type Evidence,
+  evidenceMade,
+  findingOf,
+  isEmptyIn,
+  type Step,
+  type System,
+  type Views,
+  viewsOf,
+  WHOLE,
+} from "../../src/internal.ts";
+import type { Trail } from "./trail.ts";
+
+interface Tally<State> {
+  readonly property: Always<State> | Step<State>;
+  evaluations: number;
+  /** The number of evaluations that created evidence but did not return it. */
+  withheld: number;
+  /** Whether the property quantifies over an array that has always been empty. */
+  isEmpty: boolean;
+  isViolated: boolean;
+}
+
+export class Properties<State> {
+  readonly names: readonly string[];
+  private readonly tallies: readonly Tally<State>[];
+
+  constructor({ properties }: Checkable<State>) {
+    this.tallies = properties
+      .filter((each) => each.kind === "always" || each.kind === "step")
+      .map((property) => ({ property, evaluations: 0, withheld: 0, isEmpty: true, isViolated: false }));
+    this.names = this.tallies.map(({ property }) => property.name);
+  }
+
+  /** Returns the first property violated by the last state or step of a trail. */
+  violationAt(system: System<State>, { values, step }: Trail): (Evidence & { readonly property: string }) | undefined {
+    if (this.tallies.length === 0) return undefined;
+    const ofState = viewsOf(system, values, values);
+    let ofStep: typeof ofState | undefined;
+    for (const tally of this.tallies) {
+      const { kind, name } = tally.property;
+      if (kind === "step" && step !== undefined) ofStep ??= viewsOf(system, step.from.values, values);
+      const views = kind === "step" ? ofStep : ofState;
+      const finding = views && evaluate(tally, views);
+      if (finding !== undefined) return { property: name, ...finding };
+    }
+    return undefined;
+  }
+
+  /** Returns a warning for each property that is probably vacuous. */
+  warnings(): string[] {
+    return this.tallies.flatMap(({ property: { name }, evaluations, withheld, isEmpty, isViolated }) => {
+      if (evaluations === 0 || isViolated) return [];
+      if (isEmpty) return [`property ${name} is vacuous: its list was always empty`];
+      // As in `check`, a property that creates evidence in every state may just be building it in advance.
+      const lacksReturn = withheld > 0 && withheld < evaluations;
+      return lacksReturn ? [`property ${name} calls violation(…), but never returns the result`] : [];
+    });
+  }
+}
+
+function evaluate<State>(tally: Tally<State>, views: Views<State>) {
+  const made = evidenceMade();
+  const finding = findingOf(tally.property, WHOLE, views);
+  tally.evaluations++;
+  tally.isEmpty &&= isEmptyIn(tally.property, views);
+  if (finding !== undefined) tally.isViolated = true;
+  else if (evidenceMade() !== made) tally.withheld++;
+  return finding;
+}

@@ -1,0 +1,135 @@
+/**
+ * Sends messages to listening nodes as JSON lines. While a node is down, the most recent messages to it are buffered
+ * until it is reachable again. Other messages may be lost, as on any network, and protocols must tolerate that.
+ */
+import { performance } from "node:perf_hooks";
+import { setTimeout } from "node:timers";
+import { type Address, fromJson, isObject, type Message, toJson } from "../../../src/internal.ts";
+import { Connection, type Party, SILENCE_TIMEOUT } from "./connection.ts";
+import { Identity } from "./identity.ts";
+import { Network, type NetworkOptions } from "./network.ts";
+
+/** The maximum number of messages buffered for a node that is down. */
+const MAX_BUFFERED = 100;
+/** The delay in milliseconds before reconnecting to a node that is down. */
+const PAUSE = 50;
+
+/** A message with its sender and recipient, as sent over the network. */
+export interface Letter {
+  readonly from: Address;
+  readonly to: Address;
+  readonly message: Message;
+  /** The number of the event that sent the message, in the sender's journal. */
+  readonly sentIn: number;
+}
+
+/** Optional listeners of a `Caller`. */
+export interface CallerEvents {
+  /** Called when an open connection is lost. */
+  readonly onLost?: (node: Address) => void;
+  /**
+   * With this listener, the caller learns the identity of the nodes and sends nothing to a node that has another one.
+   * It is called if most nodes change their identity later.
+   */
+  readonly onForeign?: (theirs: string) => void;
+}
+
+interface Call {
+  readonly connection: Connection;
+  /** When the first unacknowledged line was sent. */
+  since: number | undefined;
+  isReached: boolean;
+  /** Messages buffered while the node is down. Without them, a restarted node might never notice that it is behind. */
+  kept: string[];
+}
+
+/** Manages outgoing connections to listening nodes. Replies arrive on the same connection. */
+export class Caller {
+  protected readonly network: Network;
+  protected party: Party;
+  protected readonly receive: (letter: Letter) => void;
+  /** When each node last sent anything on an open connection from this process. */
+  protected readonly heardAt = new Map<Address, number>();
+  /** The nodes that are called again even if no message is waiting for them. */
+  protected readonly watched = new Set<Address>();
+  private readonly called = new Map<Address, Call>();
+  private readonly events: CallerEvents;
+  private isClosed = false;
+
+  constructor(options: NetworkOptions | Network, receive: (letter: Letter) => void, events: CallerEvents = {}) {
+    const network = options instanceof Network ? options : new Network(options);
+    const { onForeign } = events;
+    this.network = network;
+    this.party = { network, identity: onForeign && new Identity({ nodes: network.addresses.length, onForeign }) };
+    this.receive = receive;
+    this.events = events;
+  }
+
+  send(letter: Letter): void {
+    this.sendText(letter.to, toJson(letter));
+  }
+
+  /** Sends a serialized message. An empty one only asks for an acknowledgement. */
+  sendText(to: Address, letter: string): void {
+    const call = this.called.get(to) ?? this.call(to);
+    call.since ??= performance.now();
+    // A machine that loses power does not close its connections, and TCP takes minutes to time out.
+    if (performance.now() > call.since + SILENCE_TIMEOUT) call.connection.socket.destroy();
+    if (call.isReached) call.connection.write(letter);
+    else if (letter !== "") call.kept = [...call.kept, letter].slice(-MAX_BUFFERED);
+  }
+
+  close(): void {
+    this.isClosed = true;
+    for (const { connection } of this.called.values()) connection.socket.destroy();
+  }
+
+  private call(to: Address, kept: string[] = []): Call {
+    const { network, identity } = this.party;
+    const socket = network.connect(to);
+    const onReached = () => {
+      if (socket.destroyed) return;
+      call.isReached = true;
+      for (const letter of call.kept.splice(0)) connection.write(letter);
+    };
+    const connection = new Connection(socket, this.party, {
+      onIdentity: (theirs) => identity?.observe(to, theirs),
+      onOpen: onReached,
+      onLine: (line) => {
+        const letter = letterIn(line);
+        if (letter?.from === to) this.receive(letter);
+      },
+    });
+    // Without an identity to compare, there is no need to wait for the greeting.
+    if (identity === undefined) socket.on("connect", onReached);
+    const call: Call = { connection, since: undefined, isReached: false, kept };
+    this.called.set(to, call);
+    socket.on("data", () => {
+      call.since = undefined;
+      if (connection.isOpen) this.heardAt.set(to, performance.now());
+    });
+    const callAgain = () => {
+      this.called.delete(to);
+      if ((call.kept.length > 0 || this.watched.has(to)) && !this.isClosed) this.call(to, call.kept);
+    };
+    socket.on("close", () => {
+      call.isReached = false;
+      setTimeout(callAgain, PAUSE).unref();
+      if (connection.isOpen && !this.isClosed) this.events.onLost?.(to);
+    });
+    return call;
+  }
+}
+
+/** Parses a line into a message. Returns undefined if the line is not a valid message. */
+export function letterIn(line: string): Letter | undefined {
+  if (line === "") return undefined;
+  let letter: unknown;
+  try {
+    letter = fromJson(line);
+  } catch {
+    return undefined;
+  }
+  if (!isObject(letter) || !/^.+ \d+$/.test(String(letter.from)) || !isObject(letter.message)) return undefined;
+  return typeof letter.message.type === "string" ? (letter as unknown as Letter) : undefined;
+}

@@ -1,0 +1,56 @@
+/**
+ * Runs steps that mutate the state directly, which is ten times faster than using a draft. The state must hold only one
+ * reference to each Map, Set, array and object that a step mutates, or the change would show through the alias.
+ */
+import {
+  type AnyNode,
+  callUserCode,
+  type Delivery,
+  type Environment,
+  handlesAtOnce,
+  type Identity,
+  type Sent,
+  type Stimulus,
+  SynodError,
+  type Value,
+} from "../../../src/internal.ts";
+import { refusingEnvironment } from "./unsupported.ts";
+
+/** Returns the messages sent to other nodes. If a handler throws, the state may be left partially updated. */
+export function reactInPlace(
+  { identity, definition }: { readonly identity: Identity; readonly definition: AnyNode },
+  state: Value,
+  { what, from, run }: Stimulus,
+): readonly Sent[] {
+  const { address, index, addressesOf } = identity;
+  const sent: Sent[] = [];
+  const { choose, sync, resetTimer, expired } = refusingEnvironment(what);
+  const own: Delivery & Environment = {
+    from: address,
+    self: address,
+    index,
+    send: (to, message) => void sent.push({ to, message }),
+    broadcast(role, message) {
+      for (const to of addressesOf(role)) if (to !== address) sent.push({ to, message });
+    },
+    record: () => undefined,
+    reached(bound) {
+      throw new SynodError("badDefinition", `${what} has reached the bound ${bound}`);
+    },
+    choose,
+    sync,
+    resetTimer,
+    expired,
+  };
+  const toOthers: Sent[] = [];
+  callUserCode(what, () => {
+    run(state as object, from === undefined ? own : { ...own, from });
+    // Handlers may append to this array during the iteration.
+    for (const each of sent) {
+      if (each.to === address && handlesAtOnce(definition, each.message))
+        void definition.on[each.message.type]?.(state as object, each.message, own);
+      else toOthers.push(each);
+    }
+  });
+  return toOthers;
+}

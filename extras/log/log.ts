@@ -1,0 +1,146 @@
+/**
+ * An embeddable replicated log. Several servers execute the same commands in the same order, each exactly once, despite
+ * crashes. The server is that of the `replicated-log` model with all its features, which is checked as
+ * `extension=served`.
+ */
+import { type Address, SynodError } from "synod";
+import type { NetworkOptions } from "synod/host";
+import {
+  ALL_FEATURES,
+  addressesOf,
+  assemble,
+  type Feature,
+  type ServerNode,
+  servedSizes,
+} from "../../models/replicated-log/assembly.ts";
+import type { Bug } from "../../models/replicated-log/bugs.ts";
+import { CLOSE, OPEN } from "../../models/replicated-log/sessions.ts";
+import { marked, programByMark, replyIn, uncheckedProgramOf } from "./program.ts";
+
+export { commandText, errorIn, measureData, programOf, replyIn } from "./program.ts";
+
+/**
+ * A pure function that returns the next state and a reply. Every server executes it, so it must depend only on its
+ * arguments.
+ */
+// biome-ignore lint/suspicious/noExplicitAny: each command declares its own argument types
+export type Command<State> = (state: State, ...args: any[]) => { readonly state?: State; readonly reply?: unknown };
+
+/** The commands of a log, keyed by name. */
+export type Commands<State> = Readonly<Record<string, Command<State>>>;
+
+/** The definition of a replicated state machine. */
+export interface ReplicatedLog<State, All extends Commands<State>> {
+  readonly initial: State;
+  readonly commands: All;
+}
+
+/**
+ * Defines a replicated state machine from its initial state and its commands. The names `close` and `members` are
+ * reserved, because every client has these methods.
+ */
+export function replicatedLog<
+  State,
+  const All extends Commands<State> & { readonly close?: never; readonly members?: never },
+>(definition: ReplicatedLog<State, All>): ReplicatedLog<State, All> {
+  return definition;
+}
+
+/** Options that must be the same for servers and clients. */
+export interface SystemOptions extends Omit<NetworkOptions, "endpoints"> {
+  /**
+   * The server endpoints in order, for example `127.0.0.1:7401`. Endpoints on other machines require `tls`. Initially
+   * every server is a member, except that with an even number the last is left out, as it would add no fault tolerance.
+   */
+  readonly servers: readonly string[];
+}
+
+/** Maps each server's address to its endpoint. */
+export function endpointsOf(servers: readonly string[]): NetworkOptions["endpoints"] {
+  if (!Array.isArray(servers) || servers.length === 0)
+    throw new SynodError("badParameter", "`servers` must be an array of endpoints");
+  return Object.fromEntries(servers.map((endpoint, index) => [`server ${index}`, endpoint]));
+}
+
+/** The size of a client's request window, counted from its oldest unanswered request. */
+export const OUTSTANDING = 100;
+
+const SIZES = {
+  /** The maximum number of slots in flight. */
+  window: 1000,
+  outstanding: OUTSTANDING,
+  /** The maximum number of client sessions. */
+  sessions: 1000,
+  /** The number of slots between snapshots. */
+  every: 100,
+};
+
+/** The maximum total length of the commands in flight. A single client cannot reach it. */
+const MAX_LENGTH_IN_FLIGHT = 25_000_000;
+
+/** The first journal format whose servers validate commands and have these features. */
+const VALIDATING_VERSION = 3;
+const LATER_FEATURES: readonly Feature[] = ["rejoining", "leadership", "forwarding"];
+
+/** Returns the server node, which combines the core protocol with all extensions. */
+export function serverOf<State, All extends Commands<State>>(
+  log: ReplicatedLog<State, All>,
+  servers: number,
+  sizes: typeof SIZES = SIZES,
+  /** Rules to override, for seeding a bug. */
+  broken: Bug["breaks"] = {},
+  /** The journal format. A node for an earlier format behaves as the servers that wrote it did. */
+  version = VALIDATING_VERSION,
+): ServerNode {
+  const all = addressesOf(servers);
+  const commands = { ...log.commands, [MEMBERS]: (_: State, ...named: readonly number[]) => membersFrom(named, all) };
+  const isKnown = (command: string) => unknownIn(command, log.commands) === undefined;
+  const validates = version >= VALIDATING_VERSION;
+  const program = (validates ? programByMark : uncheckedProgramOf)({ initial: log.initial, commands });
+  const features = ALL_FEATURES.filter((each) => validates || !LATER_FEATURES.includes(each));
+  const allSizes = servedSizes({ servers, ...sizes, maxLength: validates ? MAX_LENGTH_IN_FLIGHT : undefined });
+  const node = assemble(allSizes, features, { program, isKnown, membersIn }, broken);
+  return validates ? marking(node) : node;
+}
+
+/** Makes a server mark each command that it receives, so that every server validates it. */
+const marking = (node: ServerNode): ServerNode => ({
+  ...node,
+  on: {
+    ...node.on,
+    // A client may send something other than a string, which must not escape validation.
+    request: (self, message, context) =>
+      node.on.request?.(self, { ...message, command: marked(String(message.command)) }, context),
+  },
+});
+
+/** The name of the command that changes the membership. */
+export const MEMBERS = "members";
+
+function membersFrom(named: readonly number[], all: readonly Address[]): { readonly reply: readonly Address[] } {
+  const isKnown = named.every((each) => typeof each === "number" && Object.hasOwn(all, each));
+  // Reject duplicates, which would leave fewer members than intended and so tolerate fewer failures.
+  if (named.length === 0 || !isKnown || new Set(named).size < named.length)
+    throw new Error(`the members must be different numbers of servers, from 0 to ${all.length - 1}, and at least one`);
+  return { reply: all.filter((_, index) => named.includes(index)) };
+}
+
+const membersIn = (command: string, reply: string) =>
+  nameIn(command) === MEMBERS ? (replyIn(reply).value as readonly Address[] | undefined) : undefined;
+
+/** Returns the command's name if this server does not know it, which happens when the client is newer. */
+export function unknownIn(command: string, commands: object): string | undefined {
+  const name = nameIn(command);
+  const isKnown = command === OPEN || command === CLOSE || name === MEMBERS || Object.hasOwn(commands, name);
+  return isKnown ? undefined : name;
+}
+
+/** Returns the name of a serialized command, which is the first element of its JSON array. */
+export function nameIn(command: string): string {
+  try {
+    return JSON.parse(/^\[("(?:[^"\\]|\\.)*")/.exec(command)?.[1] ?? '""');
+  } catch {
+    // A client may send any string. The empty name matches no command.
+    return "";
+  }
+}

@@ -1,0 +1,151 @@
+/** Runs one server of a replicated log in this process. */
+import { SynodError } from "synod";
+import { type Host, type HostedSystem, type HostOptions, host, type Patience } from "synod/host";
+import { addressesOf } from "../../models/replicated-log/assembly.ts";
+import type { Bug } from "../../models/replicated-log/bugs.ts";
+import { type Membered, memberRules } from "../../models/replicated-log/members.ts";
+import { NOOP, type Slot } from "../../models/replicated-log/messages.ts";
+import { type Recovering, recoveryRules } from "../../models/replicated-log/recovery.ts";
+import { lengthInFlight } from "../../models/replicated-log/refusals.ts";
+import type { Server } from "../../models/replicated-log/server.ts";
+import type { Snapshotting } from "../../models/replicated-log/snapshots.ts";
+import { syncRules } from "../../models/replicated-log/syncing.ts";
+import {
+  type Commands,
+  endpointsOf,
+  measureData,
+  type ReplicatedLog,
+  type SystemOptions,
+  serverOf,
+  unknownIn,
+} from "./log.ts";
+import { restoredFrom } from "./restore.ts";
+
+/** Options for `serve`. */
+export interface ServeOptions extends SystemOptions {
+  /** The index of this server in `servers`. */
+  readonly self: number;
+  /** The directory for this server's journal. It must not be shared with another server. */
+  readonly folder: string;
+  /**
+   * Set this when a server starts for the first time. Without it, a server with an empty directory is assumed to have
+   * lost its disk, and does not participate until the others have reported the promises it may have made.
+   */
+  readonly isFirstStart?: boolean;
+  /**
+   * The size in bytes at which the journal is replaced by a snapshot of the state. By default that happens at 64 MB, or
+   * sooner if replaying the journal would take long.
+   */
+  readonly compactAfter?: number;
+  /**
+   * A backup, or the folder of a surviving server, from which a new log takes its first state. Every server of the new
+   * log needs a copy of the same one, together with `isFirstStart` and an empty folder.
+   */
+  readonly restoreFrom?: string;
+}
+
+/** Messages do not stop these timers, because under load they arrive constantly. */
+const regularly = (after: number, atMost = after): Patience => ({ after, atMost, until: [] });
+
+const TIMERS: Readonly<Record<string, Patience>> = {
+  heartbeat: regularly(100),
+  // The backoff lets an election finish even on a slow disk.
+  timeout: { after: 700, atMost: 4000, until: ["heartbeat", "accept", "prepare"] },
+  "check quorum": regularly(1000),
+  // No message starts this timer. It fires only when the server is closed.
+  "hand over": { after: 0, from: [] },
+  tell: { after: 1000, atMost: 4000, from: ["request"], until: ["heartbeat", "accept", "accepted", "learn"] },
+  ask: regularly(50, 1000),
+  leave: regularly(0),
+  join: regularly(50, 1000),
+  recover: regularly(100, 1000),
+};
+
+/** A restarted server must stand by every promise and vote that it has sent. Its other messages may change. */
+const BINDING = ["promise", "accepted"];
+
+const LARGE: NonNullable<HostOptions["large"]> = {
+  snapshot: {
+    summaryOf: ({ snapshot }: Snapshotting) => snapshot.executed,
+    // A candidate repeats its prepare when the snapshot arrives (snapshots.ts).
+    isWanted: ({ executed, leadership }: Server, offered: Slot) =>
+      offered > executed || leadership?.phase === "preparing",
+  },
+};
+
+/** The servers that wrote journal format 1 lacked two rules, so their steps must be replayed without them. */
+const RULES_OF_VERSION_1: Bug["breaks"] = { mayDecide: () => true, mayTakeOver: () => true };
+
+/** Describes the server's status for the operational log. */
+function describe(self: Server & Recovering, index: number, commands: object): string {
+  const { leadership, chosen, executed, unheard } = self;
+  const next = chosen.get(executed) ?? NOOP;
+  const unknown = next === NOOP ? undefined : unknownIn(next.command, commands);
+  if (unheard.size > 0)
+    return `has lost its disk: it will not participate until it hears from ${[...unheard].join(", ")}`;
+  if (unknown !== undefined) return `is stalled at the unknown command ${unknown}: upgrade it`;
+  if (!memberRules.mayLead(self, index)) return "is not a member: it executes what the members decide";
+  if (leadership === null) return "participates as a member";
+  return leadership.phase === "leading" ? "leads" : "will lead once a majority of the members responds";
+}
+
+function measure(self: Server & Recovering) {
+  const { leadership, executed, sessions, unheard, state } = self;
+  const isLeading = leadership?.phase === "leading";
+  const underWay = isLeading ? leadership.next - executed : 0;
+  const members = (state as Membered).members.length;
+  const ofProtocol = { leading: Number(isLeading), members, executed, underWay, unheard: unheard.size };
+  return { ...ofProtocol, inFlightLength: lengthInFlight(self), clients: sessions.size, ...measureData(self) };
+}
+
+/**
+ * Starts a server. Throws if its options or its journal are invalid. Await `ready` on the result to learn whether it
+ * could start, and call `close` to stop it once all its steps have been synced.
+ */
+export function serve<State, All extends Commands<State>>(log: ReplicatedLog<State, All>, options: ServeOptions): Host {
+  return serveWith({}, log, options);
+}
+
+/** Starts a server with a seeded bug, to test that torture tests and trace validation detect it. */
+export function serveWith<State, All extends Commands<State>>(
+  broken: Bug["breaks"],
+  log: ReplicatedLog<State, All>,
+  { servers, self, restoreFrom, ...options }: ServeOptions,
+): Host {
+  const endpoints = endpointsOf(servers);
+  const node = serverOf(log, servers.length, undefined, broken);
+  const system = journalsOf(log);
+  const earlier = (version: number) => system.nodeOf(`server ${self}`, addressesOf(servers.length), version);
+  if (restoreFrom !== undefined && (typeof restoreFrom !== "string" || !options.isFirstStart))
+    throw new SynodError("badParameter", "`restoreFrom` must be a path, and requires `isFirstStart`");
+  return host(node, {
+    ...options,
+    ...(restoreFrom !== undefined && { restored: restoredFrom(restoreFrom, system, node) }),
+    self: `server ${self}`,
+    endpoints,
+    timers: TIMERS,
+    atClose: "hand over",
+    leaves: broken.leaves ?? syncRules.leaves,
+    binding: BINDING,
+    large: LARGE,
+    fromOthers: ["request"],
+    hasIdentity: true,
+    isComplete: recoveryRules.hasRecovered,
+    says: (state: Server & Recovering) => describe(state, self, log.commands),
+    measure,
+    inPlace: true,
+    earlierVersions: { 1: earlier(1), 2: earlier(2) },
+  });
+}
+
+/** Returns the system definition that `synod follow` needs to validate the servers' journals. */
+export function journalsOf<State, All extends Commands<State>>(log: ReplicatedLog<State, All>): HostedSystem {
+  return {
+    name: "replicated-log",
+    inPlace: true,
+    large: Object.keys(LARGE),
+    binding: BINDING,
+    nodeOf: (_self, { length }, version) =>
+      serverOf(log, length, undefined, version === 1 ? RULES_OF_VERSION_1 : {}, version),
+  };
+}

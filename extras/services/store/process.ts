@@ -1,0 +1,80 @@
+/** The store as a process. */
+import { type Draft, SynodError } from "synod";
+import { trusted } from "../../../src/internal.ts";
+import { defineProcess, type Handling } from "../process.ts";
+import { requireOptions } from "../words.ts";
+import type { Changing, Id, Row } from "./rows.ts";
+import { requireDeclared, requireSameTypes, requireSchema, type Schema, suspicionsOf } from "./schema.ts";
+import type { Store } from "./state.ts";
+import { execute, executeAlone } from "./store.ts";
+import { validated } from "./validation.ts";
+
+/** Maps each table name to its row type. The primary key of every table is the `id` column. */
+export type Tables<T> = { readonly [K in keyof T]: { readonly id: Id } };
+
+export interface StoreOptions<T extends Tables<T>> {
+  /** The columns of every table. With this option, a statement that names any other table or column is an error. */
+  readonly columns?: { readonly [K in keyof T]: readonly (keyof T[K] & string)[] };
+  /** The initial rows. */
+  readonly rows?: { readonly [K in keyof T]?: readonly T[K][] };
+  /** The columns of each table's unique indexes, for example `{ users: [["email"]] }`. */
+  readonly unique?: { readonly [K in keyof T]?: readonly (readonly (keyof T[K] & string)[])[] };
+  /** Reduces the state space by leaving out the runs in which a standalone statement pauses before its commit. */
+  readonly commitsAtOnce?: boolean;
+}
+
+/** The state of a store, as seen by properties. For example, `tables.orders[7]` is a committed row. */
+export type StoreState<T extends Tables<T>> = Omit<Store, "tables"> & {
+  readonly tables: { readonly [K in keyof T]: Readonly<Record<Id, T[K]>> };
+};
+
+const STATEMENTS = ["select", "update", "insert", "delete", "commit", "rollback"] as const;
+
+/**
+ * Defines a relational store with PostgreSQL's transaction semantics. It models every behavior that a server may show:
+ * any blocked transaction may proceed first, any transaction in a deadlock may be aborted, and some serializable
+ * transactions may fail.
+ */
+export function defineStore<T extends Tables<T>>(options: StoreOptions<T> = {}) {
+  requireOptions("defineStore", options, ["columns", "rows", "unique", "commitsAtOnce"]);
+  const schema = options as Schema;
+  requireSchema(schema);
+  const { columns, rows } = schema;
+  const tables = Object.fromEntries(
+    Object.keys({ ...columns, ...rows }).map((table) => [table, byId(schema, table, rows?.[table] ?? [])]),
+  );
+  const handle = (does: string) => (self: Draft<StoreState<T>>, request: object, context: Handling) => {
+    const store = self as Store;
+    const { connection, choose } = context;
+    if (connection === undefined)
+      throw new SynodError("badDefinition", `${context.from} posts a statement to ${context.self}`, {
+        hint: "A statement may wait for a lock. Call it in a flow, and wait for its result.",
+      });
+    const { statement, level } = validated(does, request);
+    const server = { ...schema, choose };
+    if (statement.does === "commit" || statement.does === "rollback")
+      return execute(store, { connection, level: "read committed", statement }, server);
+    requireDeclared(schema, statement);
+    requireSameTypes(store, statement);
+    if (columns === undefined) for (const each of suspicionsOf(schema, store, statement)) context.warn?.(each);
+    if (level !== undefined) return execute(store, { connection, level, statement }, server);
+    return executeAlone(store, connection, statement, server);
+  };
+  return defineProcess({
+    name: "store",
+    initial: () => ({ tables, open: {}, failed: [], past: [] }) as unknown as StoreState<T>,
+    on: Object.fromEntries(STATEMENTS.map((does) => [does, trusted(handle(does))])),
+    optional: [...STATEMENTS],
+    hidden: ["open", "failed", "past", "transaction"],
+  });
+}
+
+function byId(schema: Schema, table: string, rows: readonly Row[]): Record<Id, Row> {
+  for (const row of rows) requireDeclared(schema, validated("insert", { table, row }).statement as Changing);
+  const all = Object.fromEntries(rows.map((row) => [row.id, row]));
+  if (Object.keys(all).length < rows.length)
+    throw new SynodError("badDefinition", `two rows of ${table} have the same id`, {
+      hint: "The id is the primary key.",
+    });
+  return all;
+}

@@ -1,0 +1,123 @@
+/**
+ * The property panel. It lists the violated properties in order, with their evidence in the selected state. Properties
+ * that hold throughout the run are collapsed into one line.
+ */
+
+import type { Evaluation, Picture } from "../report/page/picture.ts";
+import { firstBroken } from "../report/page/picture.ts";
+import { brokenIn } from "./landmarks.ts";
+import { Brief, Text } from "./value.tsx";
+
+interface Rules {
+  readonly picture: Picture;
+  readonly at: number;
+  readonly select: (row: number) => void;
+}
+
+export function Rules({ picture, at, select }: Rules) {
+  const { judgements, property } = picture;
+  const checked = judgements.filter(({ kind }) => kind !== "sometimes");
+  const broken = brokenIn(picture);
+  const rest = checked.filter((each) => !broken.includes(each));
+  const witnesses = judgements.filter(({ kind }) => kind === "sometimes");
+  return (
+    <section aria-labelledby="rules">
+      <h2 id="rules">Properties in this run</h2>
+      <ol class="rules">
+        {broken.map((each) => (
+          <Rule key={each.name} judgement={each} isSubject={each.name === property} at={at} select={select} />
+        ))}
+      </ol>
+      {rest.length + witnesses.length > 0 && (
+        <details>
+          <summary>
+            {rest.length > 0 &&
+              `${rest.length} ${broken.length > 0 ? "more " : ""}${rest.length === 1 ? "holds" : "hold"} in every state`}
+            {rest.length > 0 && witnesses.length > 0 && " · "}
+            {witnesses.length > 0 &&
+              `${witnesses.filter(({ marks }) => marks.includes("r")).length} of ${witnesses.length} witnesses reached`}
+          </summary>
+          <ul class="others">
+            {rest.map(({ name, about, marks }) => (
+              <li key={name}>
+                {marks.includes("a") ? "?" : "✓"}{" "}
+                <b>
+                  <Brief text={name} limit={120} />
+                </b>{" "}
+                {marks.includes("a") ? "cannot be checked on a single run" : <Text text={about} />}
+              </li>
+            ))}
+            {witnesses.map(({ name, marks }) => {
+              const step = marks.indexOf("r");
+              return (
+                <li key={name}>
+                  {step < 0 ? "◇" : "◆"}{" "}
+                  <b>
+                    <Brief text={name} limit={120} />
+                  </b>{" "}
+                  {step < 0 ? (
+                    "not reached"
+                  ) : (
+                    <Step step={step} select={select}>
+                      reached in step {step}
+                    </Step>
+                  )}
+                </li>
+              );
+            })}
+          </ul>
+        </details>
+      )}
+    </section>
+  );
+}
+
+interface RuleOf extends Pick<Rules, "at" | "select"> {
+  readonly judgement: Evaluation;
+  readonly isSubject: boolean;
+}
+
+function Rule({ judgement: { name, about, marks, findings }, isSubject, at, select }: RuleOf) {
+  const first = firstBroken(marks);
+  const mark = marks[at] ?? "h";
+  const isBroken = mark === "v" || mark === "t";
+  const finding = findings.findLast(({ step }) => step <= at);
+  // Never show a property as passing if it is violated anywhere in the run.
+  const isAhead = at < first;
+  const verb = marks[first] === "t" ? "throws" : isAhead ? "will be violated" : "violated";
+  return (
+    <li class={isAhead ? "" : "broken"}>
+      <span class="mark" aria-hidden="true">
+        {isAhead ? "○" : "✗"}
+      </span>
+      <span class={isSubject ? "subject" : ""}>
+        <Brief text={name} limit={120} />
+      </span>
+      <Step step={first} select={select}>
+        {`${verb} ${first === 0 ? "from the start" : `in step ${first}`}${isAhead || isBroken ? "" : ", holds again"}`}
+      </Step>
+      <p>
+        {isBroken && finding !== undefined ? (
+          <Text text={finding.message} limit={400} />
+        ) : (
+          <small>
+            <Brief text={about} limit={400} />
+          </small>
+        )}
+      </p>
+    </li>
+  );
+}
+
+interface StepOf extends Pick<Rules, "select"> {
+  readonly step: number;
+  readonly children: preact.ComponentChildren;
+}
+
+function Step({ step, select, children }: StepOf) {
+  return (
+    <button type="button" class="to-step" onClick={() => select(step)}>
+      {children}
+    </button>
+  );
+}

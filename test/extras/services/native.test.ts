@@ -1,0 +1,19 @@
+// Loaded code must make exactly the calls that it makes on the promises of Node.js.
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../../folder.ts";
+
+const [CASES, TIMEOUT] = process.env.SYNOD_FULL ? [10_000, 3_600_000] : [200, 60_000];
+const folder = temporaryFolder("native");
+
+test("random programs have the same open calls as on native promises", { timeout: TIMEOUT }, async () => {
+  const script = join(import.meta.dirname, "beside-native.ts");
+  const options = ["--conditions=synod-source", "--import", "tsx"];
+  const { stdout } = await promisify(execFile)(process.execPath, [...options, script, `${CASES}`, folder]);
+  const counts = JSON.parse(stdout);
+  expect(counts.events).toBeGreaterThan(3 * CASES);
+  const kinds = ["catch", "chain", "combinator", "finally", "function", "generator", "loop", "thenable", "timeout"];
+  for (const kind of [...kinds, "timer"]) expect(counts[kind], kind).toBeGreaterThan(CASES / 20);
+});
