@@ -4,55 +4,13 @@
  * it checks fencing tokens.
  */
 import { actorSystem, always, bag, defineModel, flag, sometimes, violation } from "synod";
-import { at, defineLock, defineProcess, Failure } from "synod/services";
+import { defineProcess, load } from "synod/services";
+import { file, lease } from "./lock/components.ts";
+import type * as Flows from "./lock/flows.ts";
 
-const lease = defineLock();
-const lock = at<typeof lease>("lock 0");
+const flows = load<typeof Flows>(new URL("./lock/flows.ts", import.meta.url));
 
-/**
- * The file must check tokens on reads too. Otherwise an earlier holder could still write after a later one has read.
- */
-const file = (isFenced: boolean) => {
-  const check = (self: { token: number }, token: number) => {
-    if (isFenced && token < self.token) throw new Failure("stale token");
-    self.token = token;
-  };
-  return defineProcess({
-    name: "file",
-    initial: () => ({ lines: 0, token: 0 }),
-    on: {
-      read(self, { token }: { token: number }) {
-        check(self, token);
-        return self.lines;
-      },
-      write(self, { lines, token }: { lines: number; token: number }) {
-        check(self, token);
-        self.lines = lines;
-      },
-    },
-  });
-};
-const storage = at<ReturnType<typeof file>>("file 0");
-
-const worker = defineProcess({
-  name: "worker",
-  initial: () => ({ added: 0 }),
-  once: {
-    *add({ here }) {
-      const token = yield* lock.acquire();
-      try {
-        const lines = yield* storage.read({ token });
-        yield* storage.write({ lines: lines + 1, token });
-        yield* here((self) => {
-          self.added += 1;
-        });
-      } catch (failure) {
-        if (!(failure instanceof Failure)) throw failure;
-      }
-      yield* lock.release({ token });
-    },
-  },
-});
+const worker = defineProcess({ name: "worker", initial: () => ({ added: 0 }), once: { add: flows.add } });
 
 const systemOf = (isFenced: boolean) =>
   actorSystem({

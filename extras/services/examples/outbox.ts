@@ -4,81 +4,20 @@
  * publishing it from the database.
  */
 import { actorSystem, bag, defineModel, flag, leadsTo, sometimes } from "synod";
-import { at, defineProcess, defineQueue, defineStore, Failure, storeAt } from "synod/services";
+import { defineProcess, defineQueue, defineStore, load } from "synod/services";
+import type * as Flows from "./outbox/flows.ts";
 
-interface Tables {
-  readonly orders: { readonly id: number };
-  readonly outbox: { readonly id: number };
-  readonly shipments: { readonly id: number };
-}
-
-const jobs = defineQueue<number>();
-const db = storeAt<Tables>("db 0");
-const queue = at<typeof jobs>("queue 0");
-const shop = at<ReturnType<typeof api>>("api 0");
+const flows = load<typeof Flows>(new URL("./outbox/flows.ts", import.meta.url));
 
 const api = (hasOutbox: boolean) =>
   defineProcess({
     name: "api",
     durable: [],
-    flows: {
-      *order(_, { id }: { id: number }) {
-        if (!hasOutbox) {
-          yield* db.insert("orders", { id });
-          yield* queue.send({ body: id });
-          return;
-        }
-        yield* db.transaction("read committed", function* (tx) {
-          yield* tx.insert("orders", { id });
-          yield* tx.insert("outbox", { id });
-        });
-      },
-    },
+    flows: { order: hasOutbox ? flows.orderWithOutbox : flows.orderAndPublish },
   });
-
-/** Publishes the messages in the outbox. If the relay crashes before the delete, it publishes a message again. */
-const relay = defineProcess({
-  name: "relay",
-  durable: [],
-  loops: {
-    *send() {
-      const [message] = yield* db.select("outbox", { limit: 1 });
-      if (!message) return;
-      yield* queue.send({ body: message.id });
-      yield* db.delete("outbox", { where: { id: message.id } });
-    },
-  },
-});
-
-const worker = defineProcess({
-  name: "worker",
-  loops: {
-    *ship() {
-      const { id, body } = yield* queue.receive();
-      try {
-        yield* db.insert("shipments", { id: body });
-      } catch (failure) {
-        // The message was delivered twice.
-        if (!(failure instanceof Failure && failure.message === "unique violation")) throw failure;
-      }
-      yield* queue.delete({ id });
-    },
-  },
-});
-
-const customer = defineProcess({
-  name: "customer",
-  once: {
-    *order() {
-      try {
-        yield* shop.order({ id: 0 });
-      } catch (failure) {
-        // The connection was lost, so the order may or may not have been placed.
-        if (!(failure instanceof Failure)) throw failure;
-      }
-    },
-  },
-});
+const relay = defineProcess({ name: "relay", durable: [], loops: { send: flows.relay } });
+const worker = defineProcess({ name: "worker", loops: { ship: flows.ship } });
+const customer = defineProcess({ name: "customer", once: { order: flows.placeOrder } });
 
 const systemOf = (hasOutbox: boolean) =>
   actorSystem({
@@ -87,15 +26,15 @@ const systemOf = (hasOutbox: boolean) =>
       api: [api(hasOutbox)],
       relay: hasOutbox ? [relay] : [],
       worker: [worker],
-      queue: [jobs],
-      db: [defineStore<Tables>()],
+      queue: [defineQueue<number>()],
+      db: [defineStore<Flows.Tables>()],
     },
     network: bag({ noop: "leave" }),
     faults: { restart: 1, timeout: 1 },
   });
 
 type Shop = ReturnType<ReturnType<typeof systemOf>["state"]>;
-const has = (table: keyof Tables) => (shop: Shop) => shop.nodes.db[0]?.tables[table]?.[0] !== undefined;
+const has = (table: keyof Flows.Tables) => (shop: Shop) => shop.nodes.db[0]?.tables[table]?.[0] !== undefined;
 
 export const outbox = defineModel({
   name: "outbox",

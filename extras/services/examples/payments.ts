@@ -16,22 +16,13 @@ import {
   step,
   violation,
 } from "synod";
-import { at, defineProcess, defineQueue, defineStore, retrying, storeAt } from "synod/services";
+import { defineProcess, defineQueue, defineStore, load } from "synod/services";
+import type * as Flows from "./payments/flows.ts";
+import { provider } from "./payments/provider.ts";
+import { type Options, PRICE, type Tables } from "./payments/shop.ts";
 
-type Status = "new" | "processing" | "paid";
-interface Tables {
-  readonly orders: { readonly id: number; readonly status: Status; readonly intent: number | null };
-  readonly balances: { readonly id: number; readonly amount: number };
-}
-interface Options {
-  readonly orders: number;
-  readonly charging: "without a key" | "a key for each order" | "an intent";
-  readonly isolation: "read committed" | "repeatable read";
-  readonly creditsOnce: boolean;
-  readonly goesForward: boolean;
-}
+const flows = load<typeof Flows>(new URL("./payments/flows.ts", import.meta.url));
 
-const PRICE = 10;
 const numbers = ({ orders }: Options) => Array.from({ length: orders }, (_, order) => order);
 
 const jobs = (options: Options) => defineQueue(numbers(options));
@@ -45,85 +36,11 @@ const store = (options: Options) =>
     },
   });
 
-interface Provider {
-  /** The most recent idempotency key and its intent. Earlier keys are forgotten. */
-  known: { key: string; intent: number } | null;
-  intents: { order: number; isCharged: boolean }[];
-}
+const worker = (options: Options) =>
+  defineProcess({ name: "worker", durable: [], loops: { work: () => flows.work(options) } });
 
-const provider = defineProcess({
-  name: "provider",
-  initial: (): Provider => ({ known: null, intents: [] }),
-  hidden: ["known", "intents"],
-  on: {
-    /** Creates a payment intent, or returns the existing one if the key matches the most recent key. */
-    prepare(self, { order, key }: { order: number; key?: string }) {
-      if (key !== undefined && self.known?.key === key) return self.known.intent;
-      const intent = self.intents.push({ order, isCharged: false }) - 1;
-      if (key !== undefined) self.known = { key, intent };
-      return intent;
-    },
-    /** Charges the card at most once per intent. */
-    confirm(self, { intent: number }: { intent: number }, { post }) {
-      const intent = self.intents[number];
-      if (!intent || intent.isCharged) return;
-      intent.isCharged = true;
-      for (const status of ["processing", "paid"] as const) post(shop.webhook({ order: intent.order, status }));
-    },
-  },
-});
-
-const queue = at<ReturnType<typeof jobs>>("queue 0");
-const db = storeAt<Tables>("db 0");
-const psp = at<typeof provider>("provider 0");
-const shop = at<ReturnType<typeof api>>("api 0");
-
-const worker = ({ charging }: Options) =>
-  defineProcess({
-    name: "worker",
-    durable: [],
-    loops: {
-      *work() {
-        const { id, body: order } = yield* queue.receive();
-        if (charging === "an intent") {
-          const [row] = yield* db.select("orders", { where: { id: order } });
-          let intent = row?.intent ?? null;
-          if (intent === null) {
-            intent = yield* psp.prepare({ order, key: `${order}` });
-            const isSaved = yield* db.update("orders", { where: { id: order, intent: null }, set: { intent } });
-            if (!isSaved) return; // Another worker won the race. The job will be redelivered.
-          }
-          yield* psp.confirm({ intent });
-        } else {
-          const key = charging === "a key for each order" ? { key: `${order}` } : {};
-          yield* psp.confirm({ intent: yield* psp.prepare({ order, ...key }) });
-        }
-        yield* queue.delete({ id });
-      },
-    },
-  });
-
-const api = ({ isolation, creditsOnce, goesForward }: Options) =>
-  defineProcess({
-    name: "api",
-    flows: {
-      *webhook(_, { order: id, status }: { order: number; status: Status }) {
-        if (status !== "paid") {
-          yield* db.update("orders", { where: { id, ...(goesForward && { status: "new" }) }, set: { status } });
-          return;
-        }
-        yield* retrying(["serialization failure"], () =>
-          db.transaction(isolation, function* (tx) {
-            const where = { id, ...(creditsOnce && { status: ["new", "processing"] as const }) };
-            const isNew = yield* tx.update("orders", { where, set: { status } });
-            if (!isNew) return;
-            const [balance] = yield* tx.select("balances");
-            yield* tx.update("balances", { set: { amount: (balance?.amount ?? 0) + PRICE } });
-          }),
-        );
-      },
-    },
-  });
+const api = (options: Options) =>
+  defineProcess({ name: "api", flows: { webhook: (_, event: Flows.Webhook) => flows.webhook(options, event) } });
 
 const systemOf = (options: Options, { crashes, doubled, timeouts }: Faults) =>
   actorSystem({

@@ -377,8 +377,8 @@ const payments: ChangedModel = {
   changes: [
     {
       what: "a worker never deletes its job",
-      file: "extras/services/examples/payments.ts",
-      right: "yield* queue.delete({ id });",
+      file: "extras/services/examples/payments/flows.ts",
+      right: "await queue.delete({ id });",
       wrong: "",
       configuration: "",
       fails: "queue-can-drain",
