@@ -63,6 +63,8 @@ jobs:
         with:
           pattern: shard-*
           merge-multiple: true
+          # The project's directory. An artifact's file names are relative to it.
+          path: ./
       # Annotate violated properties, and write a job summary with the verdicts and a diagram of each failure.
       - run: npx --no-install synod merge reports/simulate-shard-*.json --reporter text,github,junit
       # Save one cache for all shards. If each saved its own, the next run would restore only the last one.

@@ -62,6 +62,8 @@ jobs:
         with:
           pattern: shard-*
           merge-multiple: true
+          # The project's directory. An artifact's file names are relative to it.
+          path: ./
       # Annotate violated properties, and write a job summary with the verdicts and a diagram of each failure.
       - run: npx --no-install synod merge reports/shard-*.json --reporter text,github,junit
       - run: npx --no-install tsc --noEmit

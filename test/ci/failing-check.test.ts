@@ -88,6 +88,32 @@ test("GitHub: runs shards and merges them into one report", () => {
   expect(unwrapped(stdout)).toMatch(FIXED);
 });
 
+/** Changes a workflow as "Projects in a subdirectory" in docs/guides/ci.md says. */
+function inSubdirectory(workflow: string, directory: string): Record<string, Job> {
+  const moved = workflow
+    .replaceAll(/(?<=^ *(?:path: )?|hashFiles\(')(?:traces|reports)\//gm, `${directory}/$&`)
+    .replace("path: ./", `path: ${directory}/`);
+  const defaults = { run: { "working-directory": directory } };
+  return Object.fromEntries(Object.entries<Job>(parse(moved).jobs).map(([name, job]) => [name, { ...job, defaults }]));
+}
+
+test.for([["github.yml", "check"], ...(isFull ? [["github-nightly.yml", "simulate"]] : [])])(
+  "GitHub: %s works for a project in a subdirectory",
+  ([file = "", command = ""]) => {
+    const repository = mkdtempSync(join(temp, "repository-"));
+    cpSync(brokenProject().folder, join(repository, "packages/locks"), { recursive: true });
+    const server = new Server(temp, repository);
+    const jobs = inSubdirectory(recipe(file).replace("--runs 100k", "--runs 512"), "packages/locks");
+    const run = { "github.run_id": "1", "github.run_number": "1", "github.run_attempt": "1" };
+    for (const name of [command, "report"])
+      runJob(server, jobs[name] as Job, { ...run, "strategy.job-total": "1", "matrix.shard": "1" });
+    expect(readFileSync(join(server.artifacts.get("reports") ?? "", `${command}.junit.xml`), "utf8")).toContain(
+      FAILURE,
+    );
+    expect(readdirSync(join([...server.caches.values()][0] ?? "", "packages/locks/traces"))).not.toEqual([]);
+  },
+);
+
 test("GitHub: the nightly job shards random runs, merges them and keeps the failing traces", {
   timeout: 180_000,
 }, () => {

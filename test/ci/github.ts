@@ -5,6 +5,7 @@ import type { Server, Variables } from "./server.ts";
 
 export interface Job {
   readonly if?: string;
+  readonly defaults?: { readonly run: { readonly "working-directory": string } };
   readonly steps: readonly Step[];
 }
 
@@ -21,8 +22,10 @@ export interface JobRun {
 }
 
 /** `contexts` holds the values of expressions such as `matrix.shard`. */
-export function runJob(server: Server, { steps }: Job, contexts: Variables): JobRun {
+export function runJob(server: Server, { defaults, steps }: Job, contexts: Variables): JobRun {
   const folder = server.folder();
+  // It applies to commands only. The paths of actions are always relative to the checkout.
+  const workingDirectory = join(folder, defaults?.run["working-directory"] ?? ".");
   let hasFailed = false;
   let printed = "";
   for (const step of steps) {
@@ -33,7 +36,7 @@ export function runJob(server: Server, { steps }: Job, contexts: Variables): Job
       continue;
     }
     const variables = { GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: join(folder, "summary.md") };
-    const { code, stdout } = server.run(valued(step.run ?? "", contexts), folder, variables);
+    const { code, stdout } = server.run(valued(step.run ?? "", contexts), workingDirectory, variables);
     hasFailed ||= code !== 0;
     printed += stdout;
   }
@@ -54,7 +57,8 @@ function isWanted(condition: string | undefined, folder: string, hasFailed: bool
   const terms = condition.replace(/^\$\{\{ (.*) \}\}$/, "$1").split(" && ");
   return terms.every((term) => {
     if (term === "always()" || term === "!cancelled()") return true;
-    if (term === "hashFiles('traces/**') != ''") return existsSync(join(folder, "traces"));
+    const [, hashed] = /^hashFiles\('(.*)\/\*\*'\) != ''$/.exec(term) ?? [];
+    if (hashed !== undefined) return existsSync(join(folder, hashed));
     throw new Error(`unknown condition ${term}`);
   });
 }
@@ -62,6 +66,12 @@ function isWanted(condition: string | undefined, folder: string, hasFailed: bool
 type Action = (server: Server, folder: string, inputs: Variables) => void;
 
 const pathsIn = ({ path = "." }: Variables) => path.trim().split("\n");
+
+/** Returns the longest prefix of all the paths that ends in a slash, which may be empty. */
+function commonDirectoryOf(paths: readonly string[]): string {
+  const directories = [...(paths[0] ?? "").matchAll(/\//g)].map(({ index, input }) => input.slice(0, index + 1));
+  return directories.findLast((directory) => paths.every((path) => path.startsWith(directory))) ?? "";
+}
 
 const ACTIONS: Readonly<Record<string, Action>> = {
   "actions/checkout": (server, folder) => void server.checkout(folder),
@@ -78,13 +88,15 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   "actions/upload-artifact": (server, folder, inputs) => {
     const { name = "" } = inputs;
     const paths = pathsIn(inputs);
-    // The common prefix of the paths is stripped from the file names.
-    const [from, what] = paths.length === 1 ? [join(folder, paths[0] ?? ""), ["*"]] : [folder, paths];
+    // The common directory of the paths is stripped from the file names.
+    const common = commonDirectoryOf(paths);
+    const from = join(folder, common);
+    const what = paths.map((path) => path.slice(common.length) || "*");
     server.artifacts.set(name, existsSync(from) ? server.copy(what, from) : server.folder());
   },
-  "actions/download-artifact": (server, folder, { pattern = "" }) => {
+  "actions/download-artifact": (server, folder, { pattern = "", path = "." }) => {
     for (const [name, kept] of server.artifacts)
-      if (name.startsWith(pattern.replace("*", ""))) server.copy(["*"], kept, folder);
+      if (name.startsWith(pattern.replace("*", ""))) server.copy(["*"], kept, join(folder, path));
   },
 };
 
