@@ -5,11 +5,12 @@ import { addressesOf } from "../../models/replicated-log/assembly.ts";
 import type { Bug } from "../../models/replicated-log/bugs.ts";
 import { type Membered, memberRules } from "../../models/replicated-log/members.ts";
 import { NOOP, type Slot } from "../../models/replicated-log/messages.ts";
-import { type Recovering, recoveryRules } from "../../models/replicated-log/recovery.ts";
+import type { Recovering } from "../../models/replicated-log/recovery.ts";
 import { lengthInFlight } from "../../models/replicated-log/refusals.ts";
 import type { Server } from "../../models/replicated-log/server.ts";
 import type { Snapshotting } from "../../models/replicated-log/snapshots.ts";
 import { syncRules } from "../../models/replicated-log/syncing.ts";
+import { firstStateOf, isComplete } from "./first-state.ts";
 import {
   type Commands,
   endpointsOf,
@@ -19,7 +20,7 @@ import {
   serverOf,
   unknownIn,
 } from "./log.ts";
-import { restoredFrom } from "./restore.ts";
+import { decisionsIn, restoredFrom } from "./restore.ts";
 
 /** Options for `serve`. */
 export interface ServeOptions extends SystemOptions {
@@ -94,8 +95,9 @@ function measure(self: Server & Recovering) {
   const isLeading = leadership?.phase === "leading";
   const underWay = isLeading ? leadership.next - executed : 0;
   const members = (state as Membered).members.length;
-  const ofProtocol = { leading: Number(isLeading), members, executed, underWay, unheard: unheard.size };
-  return { ...ofProtocol, inFlightLength: lengthInFlight(self), clients: sessions.size, ...measureData(self) };
+  const ofProtocol = { leading: Number(isLeading), members, executed: Math.max(executed, 0), underWay };
+  const ofRequests = { inFlightLength: lengthInFlight(self), clients: sessions.size };
+  return { ...ofProtocol, unheard: unheard.size, ...ofRequests, ...measureData(self) };
 }
 
 /**
@@ -120,7 +122,7 @@ export function serveWith<State, All extends Commands<State>>(
     throw new SynodError("badParameter", "`restoreFrom` must be a path, and requires `isFirstStart`");
   return host(node, {
     ...options,
-    ...(restoreFrom !== undefined && { restored: restoredFrom(restoreFrom, system, node) }),
+    ...(restoreFrom !== undefined && { restored: restoredFrom(restoreFrom, system, node, options.log) }),
     self: `server ${self}`,
     endpoints,
     timers: TIMERS,
@@ -130,7 +132,9 @@ export function serveWith<State, All extends Commands<State>>(
     large: LARGE,
     fromOthers: ["request"],
     hasIdentity: true,
-    isComplete: recoveryRules.hasRecovered,
+    firstState: (kind) => firstStateOf(node, self, kind),
+    salvage: decisionsIn,
+    isComplete,
     says: (state: Server & Recovering) => describe(state, self, log.commands),
     measure,
     inPlace: true,

@@ -1,13 +1,13 @@
 /** Decides from a node's journal and options how the node begins, and to which system it belongs. */
-import { randomBytes } from "node:crypto";
+import { createHash } from "node:crypto";
 import { resolve } from "node:path";
-import { type Address, SynodError } from "../../../src/internal.ts";
+import { type Address, canonicalText, SynodError, type Value } from "../../../src/internal.ts";
 import { IDENTIFIED } from "./connection.ts";
 import type { HostedNode } from "./hosted-node.ts";
-import { Identity } from "./identity.ts";
+import { type Credentials, Identity, newIdentity, RESTORED } from "./identity.ts";
 import type { JournalLine } from "./journal.ts";
 import type { HostOptions } from "./options.ts";
-import { identityIn } from "./replay.ts";
+import { identityIn, originIn } from "./replay.ts";
 
 export const START_MESSAGES = {
   start: () => "starts for the first time",
@@ -33,25 +33,42 @@ export function beginningAfter(lines: readonly JournalLine[], node: HostedNode, 
 interface StartingNode extends Pick<HostOptions, "self" | "folder"> {
   readonly nodes: readonly Address[];
   readonly hasHistory: () => boolean;
+  /** The value that all nodes must start from, if this one is starting for the first time. */
+  readonly startsFrom: Value | undefined;
 }
+
+const hashOf = (value: Value) => createHash("sha256").update(canonicalText(value)).digest("hex").slice(0, 16);
+
+export const restoredOrigin = (source: string): string => `${RESTORED}${hashOf(source)}`;
 
 /** Returns the identity in the journal, a new one, or one that is yet to be learned from the other nodes. */
 export function identityAfter(
   lines: readonly JournalLine[],
   kind: Beginning,
-  { self, folder, nodes, hasHistory }: StartingNode,
+  { self, folder, nodes, hasHistory, startsFrom }: StartingNode,
   fail: (failure: SynodError) => void,
 ): Identity {
   const [founder] = nodes;
   const isUpgrade = kind === "restart" && lines.every(({ version = 0 }) => version < IDENTIFIED);
   const creates = self === founder && (kind === "start" || isUpgrade);
-  const value = creates ? randomBytes(8).toString("hex") : identityIn(lines);
-  const onForeign = (theirs: string) => {
-    const reason = identity.value
-      ? `${folder} belongs to the log ${identity.value}, but most servers belong to the log ${theirs}`
-      : `${folder} was in use without the backup from which the log ${theirs} was restored`;
-    fail(new SynodError("cannotRead", reason, { hint: "Check the folder and the list of servers." }));
-  };
-  const identity: Identity = new Identity({ value, nodes: nodes.length, founder, onForeign, hasHistory });
+  const origin = startsFrom === undefined ? originIn(lines) : hashOf(startsFrom);
+  const value = creates ? newIdentity(origin) : identityIn(lines);
+  const onForeign = (theirs: Credentials) => fail(refusalOf(folder, identity, theirs));
+  const identity: Identity = new Identity({ value, origin, nodes, self, onForeign, hasHistory });
   return identity;
+}
+
+/** Returns the error for a node that cannot join the others, given what they present. */
+function refusalOf(folder: string, { value, isRestoring }: Identity, { identity, origin }: Credentials): SynodError {
+  const refusal = (reason: string, hint = "Check the folder and the list of servers.") =>
+    new SynodError("cannotRead", `${folder} ${reason}`, { hint });
+  if (value !== undefined && identity !== undefined)
+    return refusal(`belongs to the log ${value}, but most servers belong to the log ${identity}`);
+  if (isRestoring || value?.startsWith(RESTORED)) return refusal("was restored from a backup that most servers lack");
+  if (origin?.startsWith(RESTORED))
+    return refusal(`was in use without the backup from which the log ${identity} was restored`);
+  return refusal(
+    "was created with another initial state than most servers",
+    "Delete the folder. Then start the server with their `initial`, or without isFirstStart if their log is in use.",
+  );
 }

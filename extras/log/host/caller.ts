@@ -6,7 +6,7 @@ import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers";
 import { type Address, fromJson, isObject, type Message, toJson } from "../../../src/internal.ts";
 import { Connection, type Party, SILENCE_TIMEOUT } from "./connection.ts";
-import { Identity } from "./identity.ts";
+import { type Credentials, Identity } from "./identity.ts";
 import { Network, type NetworkOptions } from "./network.ts";
 
 /** The maximum number of messages buffered for a node that is down. */
@@ -60,7 +60,8 @@ export class Caller {
     const network = options instanceof Network ? options : new Network(options);
     const { onForeign } = events;
     this.network = network;
-    this.party = { network, identity: onForeign && new Identity({ nodes: network.addresses.length, onForeign }) };
+    const report = ({ identity = "" }: Credentials) => onForeign?.(identity);
+    this.party = { network, identity: onForeign && new Identity({ nodes: network.addresses, onForeign: report }) };
     this.receive = receive;
     this.events = events;
   }
@@ -114,6 +115,7 @@ export class Caller {
     };
     socket.on("close", () => {
       call.isReached = false;
+      identity?.lose(to);
       setTimeout(callAgain, PAUSE).unref();
       if (connection.isOpen && !this.isClosed) this.events.onLost?.(to);
     });

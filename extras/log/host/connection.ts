@@ -1,7 +1,7 @@
 /** One connection between two processes: the greeting, and then lines of text in both directions. */
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import type { Identity } from "./identity.ts";
+import { type Credentials, type Identity, originOf } from "./identity.ts";
 import type { Network } from "./network.ts";
 
 /**
@@ -20,6 +20,7 @@ const WAITING = 1 << 26;
 /** After this many milliseconds without an expected sign of life, a connection is closed. */
 export const SILENCE_TIMEOUT = 10_000;
 const UNKNOWN = "unknown";
+const RESTORING = "restoring";
 
 /** What all connections of a process share. */
 export interface Party {
@@ -28,8 +29,8 @@ export interface Party {
 }
 
 interface Listeners {
-  /** Called for each identity that the peer presents. */
-  readonly onIdentity?: (theirs: string) => void;
+  /** Called for each identity that the peer presents, even an unknown one. */
+  readonly onIdentity?: (theirs: Credentials) => void;
   /** Called once the peer is known not to belong to another system. No line is passed on before that. */
   readonly onOpen?: () => void;
   readonly onLine: (line: string) => void;
@@ -43,7 +44,9 @@ export class Connection {
   private readonly party: Party;
   private readonly listeners: Listeners;
   /** The peer's identity. It is undefined until the greeting is complete. */
-  private theirs: string | undefined;
+  private theirs: Credentials | undefined;
+  /** The words of the peer's last `origin` line. */
+  private originWords: readonly string[] = [];
   private rest = "";
   /** The lines that arrived before this process knew its own identity. */
   private held: string[] = [];
@@ -53,13 +56,11 @@ export class Connection {
     this.party = party;
     this.listeners = listeners;
     socket.setNoDelay(true).setKeepAlive(true, SILENCE_TIMEOUT).setEncoding("utf8");
-    // The identity has a line of its own, which earlier versions ignore. It is repeated once it is known.
-    const identityLine = () => `log ${party.identity?.value ?? UNKNOWN}\n`;
     const onAdopted = () => {
-      socket.write(identityLine());
+      socket.write(linesAbout(party.identity));
       this.compareIdentities();
     };
-    socket.write(`synod ${OLDEST} ${NEWEST}\n${identityLine()}`);
+    socket.write(`synod ${OLDEST} ${NEWEST}\n${linesAbout(party.identity)}`);
     party.identity?.listeners.add(onAdopted);
     socket.on("close", () => party.identity?.listeners.delete(onAdopted));
     socket.on("data", (text: string) => this.read(text));
@@ -87,8 +88,10 @@ export class Connection {
       if (this.socket.destroyed) return;
       if (this.version === 0) this.readGreeting(line);
       else if (line.startsWith("log ")) this.readIdentity(line.slice("log ".length));
+      else if (line.startsWith("origin ")) this.originWords = line.split(" ", 3).slice(1);
       else if (this.isOpen) this.listeners.onLine(line);
-      else this.held.push(line);
+      // An acknowledgement must not pause the socket, because the peer's identity may still follow.
+      else if (line !== "") this.held.push(line);
     }
     if (this.held.length > 0) this.socket.pause();
   }
@@ -101,21 +104,22 @@ export class Connection {
     if (this.version < IDENTIFIED) this.readIdentity(UNKNOWN);
   }
 
-  private readIdentity(theirs: string): void {
-    if (!/^[\w-]{1,64}$/.test(theirs)) return this.refuse();
-    this.theirs = theirs;
-    if (theirs !== UNKNOWN) this.listeners.onIdentity?.(theirs);
+  private readIdentity(name: string): void {
+    const [claimed, mark] = this.originWords;
+    if (![name, claimed ?? UNKNOWN].every((each) => /^[\w-]{1,64}$/.test(each))) return this.refuse();
+    const identity = name === UNKNOWN ? undefined : name;
+    const origin = identity === undefined ? claimed : originOf(identity);
+    this.theirs = { identity, origin, isRestoring: mark === RESTORING };
+    this.listeners.onIdentity?.(this.theirs);
     this.compareIdentities();
   }
 
   private compareIdentities(): void {
     const { theirs, party } = this;
     if (theirs === undefined || this.socket.destroyed) return;
-    if (theirs !== UNKNOWN && party.identity !== undefined) {
-      const own = party.identity.value;
-      if (own === undefined) return;
-      if (own !== theirs) return this.refuse(`it belongs to the log ${theirs}, not to the log ${own}`, "identity");
-    }
+    const objection = party.identity?.objectionTo(theirs);
+    if (objection !== undefined) return this.refuse(objection, "identity");
+    if (party.identity?.admits(theirs) === false) return;
     if (this.isOpen) return;
     this.isOpen = true;
     this.listeners.onOpen?.();
@@ -126,6 +130,13 @@ export class Connection {
   private refuse(reason = "it is not a node of Synod, or rejects this certificate", about?: string): void {
     this.party.network.refuse(this.socket, reason, about);
   }
+}
+
+/** The origin and the identity have lines of their own, which earlier releases ignore. They are repeated on a change. */
+function linesAbout(identity: Identity | undefined): string {
+  const last = `log ${identity?.value ?? UNKNOWN}\n`;
+  if (identity?.origin === undefined) return last;
+  return `origin ${identity.origin}${identity.isRestoring ? ` ${RESTORING}` : ""}\n${last}`;
 }
 
 /** Output buffered per socket during this turn of the event loop, because one write is faster than many. */

@@ -18,12 +18,12 @@ import {
   SynodError,
   type Value,
 } from "../../../src/internal.ts";
-import { type Beginning, beginningAfter, identityAfter, START_MESSAGES } from "./beginning.ts";
+import { type Beginning, beginningAfter, identityAfter, restoredOrigin, START_MESSAGES } from "./beginning.ts";
 import type { Letter } from "./caller.ts";
 import { CompactionPolicy, isLargeState } from "./compaction.ts";
 import { flush, NEWEST } from "./connection.ts";
 import { digestOf, type HostedEvent, HostedNode, isBeginning, type Posted } from "./hosted-node.ts";
-import { type Identity, RESTORED } from "./identity.ts";
+import type { Identity } from "./identity.ts";
 import { JOURNAL, Journal, type JournalLine, lineIn, saveSnapshot, textOf } from "./journal.ts";
 import { lock } from "./lock.ts";
 import { type HostOptions, networkIn } from "./options.ts";
@@ -68,8 +68,12 @@ class Host {
   private readonly peers: Peers;
   private readonly timers: Timers;
   private readonly identity: Identity | undefined;
-  /** The identity that this process has written to the journal. */
+  /** The identity, or else the origin, that this process has written to the journal. */
   private savedIdentity: string | undefined;
+  /** See `salvage` in `HostOptions`. */
+  private salvaged: Value | undefined;
+  /** Whether the first step must store the state, because the journal would otherwise depend on the initial state. */
+  private readonly mustStoreState: boolean;
   /** Whether the node may have sent a binding message. */
   private hasHistory: boolean;
   /** Unwritten lines, and messages waiting for a sync. Both are serialized early because the state may change. */
@@ -106,7 +110,11 @@ class Host {
     const lines = this.load();
     const kind = beginningAfter(lines, this.node, options);
     this.hasHistory = kind === "restart" && lines[0]?.event?.kind !== "replace";
-    const about = { ...options, nodes: network.addresses, hasHistory: () => this.hasHistory };
+    const { state, startsFrom } = (kind === "restart" ? undefined : options.firstState?.(kind)) ?? {};
+    this.node.firstState = state;
+    this.mustStoreState = options.firstState !== undefined && lines.every((line) => line.state === undefined);
+    this.salvaged = options.salvage?.(lines, this.state as never);
+    const about = { ...options, nodes: network.addresses, hasHistory: () => this.hasHistory, startsFrom };
     this.identity = hasIdentity ? identityAfter(lines, kind, about, (failure) => this.fail(failure)) : undefined;
     const receiver = { receive: (letter: Letter) => this.receive(letter), wants: (offer: Letter) => this.wants(offer) };
     this.wire = new Wire({ network, identity: this.identity }, receiver);
@@ -142,8 +150,8 @@ class Host {
     if (this.node.count < synced && (isFirstStart || existsSync(join(folder, JOURNAL))))
       throw truncation(folder, this.node.count, synced);
     if (restored === undefined) return lines;
-    const identity = `${RESTORED}${restored.identity}`;
-    const snapshot = { n: 1, node: self, version: NEWEST, nodes: this.node.nodes, state: restored.state, identity };
+    const origin = restoredOrigin(restored.identity);
+    const snapshot = { n: 1, node: self, version: NEWEST, nodes: this.node.nodes, state: restored.state, origin };
     this.lines.push(textOf(snapshot));
     this.replay([snapshot]);
     return [snapshot];
@@ -277,8 +285,10 @@ class Host {
   /** Returns a line with a copy of the state, which later steps do not change. */
   private snapshot(): JournalLine {
     const { count: n, nodes } = this.node;
-    const identity = this.identity?.value;
-    const about = { version: NEWEST, nodes, renewed: [...this.peers.renewed], ...(identity && { identity }) };
+    const { value: identity, origin } = this.identity ?? {};
+    const salvaged = this.options.salvage?.([{ n, salvaged: this.salvaged }], this.state as never);
+    this.salvaged = salvaged;
+    const about = { version: NEWEST, nodes, renewed: [...this.peers.renewed], identity, origin, salvaged };
     return { n, node: this.options.self, state: detached(this.state), ...about };
   }
 
@@ -299,9 +309,11 @@ class Host {
     if (letters === undefined) return false;
     const binds = options.binding && bindingIn(letters, options.binding);
     if (binds) this.hasHistory = true;
-    const identity = this.identity?.value === this.savedIdentity ? undefined : this.identity?.value;
-    this.savedIdentity = this.identity?.value;
-    const line = { n: node.count, event, sentIn, sends: digestOf(letters), binds, identity };
+    const known = this.identity?.value ?? this.identity?.origin;
+    const news = known === this.savedIdentity ? undefined : this.identity;
+    this.savedIdentity = known;
+    const sends = digestOf(letters);
+    const line = { n: node.count, event, sentIn, sends, binds, identity: news?.value, origin: news?.origin };
     this.lines.push(textOf(isBeginning(event) ? { ...line, ...this.fieldsOfBeginning(event) } : line));
     for (const letter of letters) {
       const leaves = isBeginning(event) ? undefined : options.leaves?.[letter.type];
@@ -320,9 +332,9 @@ class Host {
 
   private fieldsOfBeginning({ kind }: HostedEvent): Partial<JournalLine> {
     const { nodes, state } = this.node;
-    if (kind === "start") return { version: NEWEST, nodes };
+    if (kind === "start") return { version: NEWEST, nodes, ...(this.mustStoreState && { state }) };
     if (kind === "replace") return { version: NEWEST, nodes, state };
-    return isLargeState(state) ? { version: NEWEST } : { version: NEWEST, state };
+    return isLargeState(state) && !this.mustStoreState ? { version: NEWEST } : { version: NEWEST, state };
   }
 
   private receive({ from, message, sentIn }: Letter): void {

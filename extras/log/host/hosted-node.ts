@@ -78,6 +78,8 @@ export class HostedNode {
   /** These two are replaced while lines of an earlier format version are replayed. */
   definition: AnyNode;
   version = NEWEST;
+  /** The state before a start or replacement, in place of the definition's initial state. */
+  firstState: Value | undefined;
   readonly identity: Identity;
   /** The addresses of all nodes with an endpoint. */
   readonly nodes: readonly Address[];
@@ -144,7 +146,7 @@ export class HostedNode {
       return react(state, { what: `${event.node}: ${event.kind === "act" ? event.action : event.timer}`, run });
     }
     const initial = inPlace ? definition.initial(identity.index) : this.initial;
-    const before = event.kind === "restart" ? survivorOf(initial, state, definition) : initial;
+    const before = event.kind === "restart" ? survivorOf(initial, state, definition) : (this.firstState ?? initial);
     return react(before, beginningOf(event.node, definition, event.kind, this.initial));
   }
 }

@@ -59,8 +59,8 @@ export interface JournalLine {
   /** How many of those messages were binding, if the host has the option `binding`. */
   readonly binds?: number;
   /**
-   * The state after a restart or replacement, unless it is large. In a line without an event, a snapshot after the
-   * preceding event.
+   * The state after a replacement, after a restart unless it is large, and after a start with the option `firstState`.
+   * In a line without an event, a snapshot after the preceding event.
    */
   readonly state?: Value;
   readonly node?: Address;
@@ -69,7 +69,11 @@ export interface JournalLine {
   /** The addresses of all nodes. Present in the first line. */
   readonly nodes?: readonly Address[];
   /** The identity of the system. Present in snapshots, and in the first line that each process writes knowing it. */
-  readonly identity?: string;
+  readonly identity?: string | undefined;
+  /** The origin of the system (see identity.ts). Present in the same lines as the identity, but may be known sooner. */
+  readonly origin?: string | undefined;
+  /** In a snapshot, what the option `salvage` has kept of the lines that the snapshot replaces. */
+  readonly salvaged?: Value | undefined;
   /** In a snapshot, the nodes that are known to have replaced their disk. */
   readonly renewed?: readonly Address[];
   /** Whether this snapshot is a backup, from which no node may continue. */

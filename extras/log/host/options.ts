@@ -1,5 +1,6 @@
 /** The options of a host. */
 import { type Address, type AnyNode, SynodError, type Value } from "../../../src/internal.ts";
+import type { JournalLine } from "./journal.ts";
 import { Network, type NetworkOptions } from "./network.ts";
 import type { Patience } from "./timers.ts";
 
@@ -55,8 +56,21 @@ export interface HostOptions extends NetworkOptions {
   readonly isComplete?: (state: never) => boolean;
   /** A timer that fires when the node is closed, if its step is enabled. */
   readonly atClose?: string;
-  /** The state and identity with which a restored system starts, in place of `start`. The folder must be empty. */
+  /**
+   * The state with which a restored system starts, in place of `start`. The folder must be empty. `identity` names the
+   * source, and must be the same on all nodes.
+   */
   readonly restored?: { readonly state: Value; readonly identity: string };
+  /**
+   * Returns the state of a node with an empty folder. The journal stores it, so later changes to the code cannot alter
+   * it. With `hasIdentity`, nodes that return different values for `startsFrom` refuse each other.
+   */
+  readonly firstState?: (kind: "start" | "replace") => { readonly state: Value; readonly startsFrom?: Value };
+  /**
+   * Returns what a restore needs from these lines in addition to the state, because a restart resets part of the state.
+   * Snapshots and backups store it as `salvaged`, and such a line is passed in again.
+   */
+  readonly salvage?: (lines: readonly JournalLine[], state: never) => Value | undefined;
 }
 
 /** How the receiver of a large message decides whether it is worth the transfer. */
@@ -68,7 +82,8 @@ export interface LargeMessage {
 /** Validates the options and returns the network that they describe. Throws SYN003 or SYN004. */
 export function networkIn(options: HostOptions): Network {
   const { self, folder, isFirstStart, compactAfter, timers, measure, leaves, inPlace, fromOthers, ...rest } = options;
-  const { says, earlierVersions, binding, large, hasIdentity, isComplete, atClose, restored, ...ofNetwork } = rest;
+  const { says, earlierVersions, binding, large, hasIdentity, isComplete, atClose, restored, ...others } = rest;
+  const { firstState, salvage, ...ofNetwork } = others;
   const network = new Network(ofNetwork);
   if (!network.has(self))
     throw new SynodError("badParameter", `${self} has no endpoint`, {

@@ -75,6 +75,8 @@ export interface LastState {
   readonly nodes: readonly Address[];
   readonly step: number;
   readonly identity: string | undefined;
+  /** All lines of the journal. */
+  readonly lines: readonly JournalLine[];
 }
 
 /** Reads a backup, a journal or a node's folder, without changing it. Throws SYN024 if it is missing or damaged. */
@@ -99,8 +101,11 @@ export function lastStateIn(system: HostedSystem, path: string): LastState {
     throw new SynodError("cannotRead", truncation(path, node.count, synced).message, {
       hint: `To use what is left, give the path of ${JOURNAL} instead of its folder.`,
     });
-  return { state: node.state, node: self, nodes, step: node.count, identity: identityIn(lines) };
+  return { state: node.state, node: self, nodes, step: node.count, identity: identityIn(lines), lines };
 }
 
 export const identityIn = (lines: readonly JournalLine[]): string | undefined =>
   lines.findLast(({ identity }) => identity !== undefined)?.identity;
+
+export const originIn = (lines: readonly JournalLine[]): string | undefined =>
+  lines.findLast(({ origin }) => origin !== undefined)?.origin;
