@@ -53,6 +53,8 @@ const HANDOVER_RETRY_DELAY = 2;
 /** A timeout below the usual one grows only by this factor, so the next leader is found soon after its election. */
 const HANDOVER_BACKOFF = 1.25;
 const MAX_RETRY_DELAY = 1000;
+/** Every timeout grows by a millisecond for this many characters of the command, whose copies are costly to read. */
+const CHARACTERS_PER_MILLISECOND = 200;
 /** Node's maximum timer delay in milliseconds. */
 const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
@@ -209,7 +211,13 @@ class Requests {
       this.waiting.set(number, this.queue.shift() as Request);
       this.send(number);
     }
-    if (this.waiting.size > 0) this.timer ??= setTimeout(() => this.callAll(), this.retryDelay);
+    if (this.waiting.size > 0) this.timer ??= this.startTimer();
+  }
+
+  private startTimer(): NodeJS.Timeout {
+    const { command } = this.waiting.values().next().value as Request;
+    const allowance = Math.floor(command.length / CHARACTERS_PER_MILLISECOND);
+    return setTimeout(() => this.callAll(), this.retryDelay + allowance);
   }
 
   /** Only one request may be outstanding until the session is open and the leader is known. */
@@ -231,7 +239,7 @@ class Requests {
     const longest = waited > ELECTION_TIME ? MAX_RETRY_DELAY : Math.max(this.retryDelay, INITIAL_RETRY_DELAY);
     const backoff = this.retryDelay < INITIAL_RETRY_DELAY ? HANDOVER_BACKOFF : 2;
     this.retryDelay = Math.min(backoff * this.retryDelay, longest);
-    this.timer = setTimeout(() => this.callAll(), this.retryDelay);
+    this.timer = this.startTimer();
   }
 
   private send(number: number): void {

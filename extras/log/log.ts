@@ -65,7 +65,7 @@ export function endpointsOf(servers: readonly string[]): NetworkOptions["endpoin
 /** The size of a client's request window, counted from its oldest unanswered request. */
 export const OUTSTANDING = 100;
 
-const SIZES = {
+export const SIZES = {
   /** The maximum number of slots in flight. */
   window: 1000,
   outstanding: OUTSTANDING,
@@ -76,7 +76,7 @@ const SIZES = {
 };
 
 /** The maximum total length of the commands in flight. A single client cannot reach it. */
-const MAX_LENGTH_IN_FLIGHT = 25_000_000;
+export const MAX_LENGTH_IN_FLIGHT = 25_000_000;
 
 /** The first journal format whose servers validate commands and have these features. */
 const VALIDATING_VERSION = 3;

@@ -10,6 +10,7 @@ import { lengthInFlight } from "../../models/replicated-log/refusals.ts";
 import type { Server } from "../../models/replicated-log/server.ts";
 import type { Snapshotting } from "../../models/replicated-log/snapshots.ts";
 import { syncRules } from "../../models/replicated-log/syncing.ts";
+import { LogGate } from "./admission.ts";
 import { firstStateOf, isComplete } from "./first-state.ts";
 import {
   type Commands,
@@ -131,6 +132,7 @@ export function serveWith<State, All extends Commands<State>>(
     binding: BINDING,
     large: LARGE,
     fromOthers: ["request"],
+    gate: new LogGate(log.commands),
     hasIdentity: true,
     firstState: (kind) => firstStateOf(node, self, kind),
     salvage: decisionsIn,

@@ -1,4 +1,5 @@
 /** Decides when a journal is replaced by a snapshot, which bounds both its size and the time that a restart takes. */
+import type { Compacted } from "./journal.ts";
 import { isLongerThan } from "./slices.ts";
 
 const DEFAULT_SIZE = 1 << 26;
@@ -14,21 +15,23 @@ export class CompactionPolicy {
   work = 0;
   /** Without `compactAfter`, the host may compact whenever that shortens a restart. */
   readonly isAutomatic: boolean;
+  private readonly configuredSize: number;
   private maxSize: number;
   private maxWork = REPLAY_TIME;
 
   constructor(compactAfter: number | undefined) {
     this.isAutomatic = compactAfter === undefined;
-    this.maxSize = compactAfter ?? DEFAULT_SIZE;
+    this.configuredSize = compactAfter ?? DEFAULT_SIZE;
+    this.maxSize = this.configuredSize;
   }
 
   isDue(size: number): boolean {
     return size > this.maxSize || (this.isAutomatic && this.work > this.maxWork);
   }
 
-  /** Raises the limits, or a large state would be rewritten after every step. */
-  adaptTo(took: number, size: number): void {
-    this.maxSize = Math.max(this.maxSize, 2 * size);
+  /** Fits the limits to the last snapshot, or a large state would be rewritten after every step. */
+  adaptTo({ took, size }: Compacted): void {
+    this.maxSize = Math.max(this.configuredSize, 2 * size);
     this.maxWork = REPLAY_TIME + took;
   }
 }

@@ -22,6 +22,7 @@ import { type Beginning, beginningAfter, identityAfter, restoredOrigin, START_ME
 import type { Letter } from "./caller.ts";
 import { CompactionPolicy, isLargeState } from "./compaction.ts";
 import { flush, NEWEST } from "./connection.ts";
+import { admissionOf } from "./gate.ts";
 import { digestOf, type HostedEvent, HostedNode, isBeginning, type Posted } from "./hosted-node.ts";
 import type { Identity } from "./identity.ts";
 import { JOURNAL, Journal, type JournalLine, lineIn, saveSnapshot, textOf } from "./journal.ts";
@@ -38,6 +39,8 @@ import { Wire } from "./wire.ts";
 const MAX_DEFERRAL = 10;
 /** The interval in milliseconds at which a host checks its journal and its peers. */
 const CHECK_INTERVAL = 500;
+/** Lines are written as soon as they have this many characters, so that no batch exceeds the journal's limit. */
+const MAX_BATCH = 1 << 20;
 
 /**
  * Starts a node and returns its host. Throws SYN006 if the node declares something that only a model checker can run,
@@ -79,6 +82,7 @@ class Host {
   /** Unwritten lines, and messages waiting for a sync. Both are serialized early because the state may change. */
   private readonly lines: string[] = [];
   private readonly letters: Posted[] = [];
+  private batchLength = 0;
   /** Messages that do not wait for a sync. Deferred messages are sent along with the next batch. */
   private readonly immediate: Posted[] = [];
   private readonly deferred: Posted[] = [];
@@ -315,6 +319,7 @@ class Host {
     const sends = digestOf(letters);
     const line = { n: node.count, event, sentIn, sends, binds, identity: news?.value, origin: news?.origin };
     this.lines.push(textOf(isBeginning(event) ? { ...line, ...this.fieldsOfBeginning(event) } : line));
+    this.batchLength += this.lines.at(-1)?.length ?? 0;
     for (const letter of letters) {
       const leaves = isBeginning(event) ? undefined : options.leaves?.[letter.type];
       (leaves === undefined ? this.letters : leaves === "later" ? this.deferred : this.immediate).push(letter);
@@ -337,19 +342,38 @@ class Host {
     return isLargeState(state) && !this.mustStoreState ? { version: NEWEST } : { version: NEWEST, state };
   }
 
-  private receive({ from, message, sentIn }: Letter): void {
-    const { endpoints, fromOthers, self } = this.options;
+  private receive(letter: Letter): void {
+    const { from, message, sentIn } = letter;
+    const { endpoints, fromOthers, self, gate } = this.options;
     if (this.closing !== undefined || this.hasFailed || !Object.hasOwn(this.definition.on, message.type)) return;
     if (!Object.hasOwn(endpoints, from)) {
       // A server from another cluster must never count toward a majority in this one.
       const hasRoleOfNodes = this.node.identity.addressesOf(roleOf(from)).length > 0;
       if (hasRoleOfNodes || fromOthers?.includes(message.type) === false) return;
     } else if (!this.peers.admit(from, sentIn)) return;
-    const hasActed = this.happen({ kind: "deliver", node: self, from, message }, sentIn);
+    const admission = this.journal.isFull ? "skip" : admissionOf(gate, this.state, letter);
+    if (typeof admission === "object" && !this.journal.isStalled)
+      this.wire.send({ from: self, to: from, message: admission.answer, sentIn: this.node.count });
+    const hasActed = admission === "deliver" && this.deliver(letter);
+    // A skipped message still shows that its sender is alive.
     this.timers.notice(message.type, from === self, hasActed);
     // Batch the journal writes for messages that arrive together.
     if (!this.willProceed) setImmediate(() => this.proceed());
     this.willProceed = true;
+  }
+
+  private deliver({ from, message, sentIn }: Letter): boolean {
+    const hasActed = this.happen({ kind: "deliver", node: this.options.self, from, message }, sentIn);
+    if (this.batchLength > MAX_BATCH) this.write();
+    return hasActed;
+  }
+
+  private deliverReleased(): void {
+    while (!this.journal.isFull) {
+      const letter = this.options.gate?.release(this.state as never);
+      if (letter === undefined) return;
+      this.deliver(letter);
+    }
   }
 
   private wants({ message }: Letter): boolean {
@@ -369,6 +393,7 @@ class Host {
     const { node, options, definition } = this;
     this.willProceed = false;
     if (this.closing !== undefined || this.hasFailed) return this.write();
+    this.deliverReleased();
     const taken = Object.entries(definition.actions ?? {}).filter(
       ([action, step]) => node.isEnabled(step) && this.happen({ kind: "act", node: options.self, action }),
     );
@@ -412,7 +437,7 @@ class Host {
   /** Starts to replace the journal with a snapshot. All lines must have been appended. */
   private compact(): Promise<void> {
     const { journal, policy } = this;
-    const run = async () => policy.adaptTo(await journal.compact(this.snapshot()), journal.size);
+    const run = async () => policy.adaptTo(await journal.compact(this.snapshot()));
     policy.work = 0;
     this.compacting = run()
       .catch((failure) => this.fail(failure))
@@ -433,6 +458,7 @@ class Host {
   }
 
   private append(): boolean {
+    this.batchLength = 0;
     return this.attempt(() => this.journal.append(this.lines.splice(0)));
   }
 

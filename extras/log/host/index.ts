@@ -3,6 +3,7 @@
 export { asKept, detached, freeze, fromJson, toJson } from "../../../src/internal.ts";
 export { Caller, type CallerEvents, type Letter } from "./caller.ts";
 export { followJournals } from "./follow-journals.ts";
+export type { Admission, Gate } from "./gate.ts";
 export { type Host, host } from "./host.ts";
 export type { HostedEvent, HostedSystem } from "./hosted-node.ts";
 export type { JournalLine } from "./journal.ts";

@@ -42,6 +42,11 @@ const SLOW = 100;
 const FAST = 10;
 /** A sync that has not returned after this many milliseconds counts as stalled. */
 const STALLED = 2000;
+/**
+ * The number of bytes that may be appended during a compaction. After half of them, the compaction stops yielding to
+ * other events, which then wait in their connections instead of being dropped.
+ */
+const MAX_TAIL = 24_000_000;
 export const JOURNAL = "journal.ndjson";
 /** The permissions of files and of new folders. A journal holds all of the application's data. */
 export const PRIVATE = 0o600;
@@ -85,6 +90,12 @@ export interface JournalLine {
   readonly synced?: number;
 }
 
+/** The size of a snapshot in bytes, and the time in milliseconds that its serialization took. */
+export interface Compacted {
+  readonly size: number;
+  readonly took: number;
+}
+
 export class Journal {
   /** The size in bytes. */
   size = 0;
@@ -103,6 +114,8 @@ export class Journal {
   private syncingSince = 0;
   /** During a compaction, the lines appended since its snapshot was taken. */
   private tail: string[] | undefined;
+  /** The size at which the last compaction started. */
+  private tailStart = 0;
 
   /** Creates the directory if it does not exist. */
   constructor(path: string) {
@@ -152,6 +165,11 @@ export class Journal {
 
   get isStalled(): boolean {
     return this.syncing >= 0 && performance.now() > this.syncingSince + STALLED;
+  }
+
+  /** Whether no more messages may be journaled until the running compaction has finished. */
+  get isFull(): boolean {
+    return this.tail !== undefined && this.size - this.tailStart >= MAX_TAIL;
   }
 
   /** Appends lines. Throws if the write fails. */
@@ -207,24 +225,23 @@ export class Journal {
     end(failure);
   }
 
-  /**
-   * Replaces the journal with a snapshot of all lines appended so far. Lines may be appended meanwhile. Returns the
-   * time in milliseconds that the serialization took.
-   */
-  async compact(snapshot: JournalLine): Promise<number> {
+  /** Replaces the journal with a snapshot of all lines appended so far. Lines may be appended meanwhile. */
+  async compact(snapshot: JournalLine): Promise<Compacted> {
     this.tail = [];
-    const { chunks, took } = await encode(snapshot);
+    this.tailStart = this.size;
+    const isUrgent = () => this.size - this.tailStart >= MAX_TAIL / 2;
+    const { chunks, took } = await encode(snapshot, isUrgent);
     // This takes a window full of very long messages. The journal stays as it is until a later attempt.
     if (!isReadable(chunks)) {
       this.tail = undefined;
-      return took;
+      return { size: this.size, took };
     }
-    const { file, size } = await writeFile(`${this.path}.new`, chunks);
+    const { file, size } = await writeFile(`${this.path}.new`, chunks, isUrgent);
     const { tail } = this;
     this.tail = undefined;
     let end = size;
     try {
-      if (!this.isOpen) return took;
+      if (!this.isOpen) return { size, took };
       this.requireIntact();
       // Under load, the lines together may exceed the maximum length of a string.
       for (const text of tail) {
@@ -241,7 +258,7 @@ export class Journal {
     this.size = this.reserved = end;
     this.mark = markAt(this.size);
     syncFolder(dirname(this.path));
-    return took;
+    return { size, took };
   }
 
   /** Writes the final `synced` line and truncates the preallocated zeros. */
@@ -371,7 +388,7 @@ const isReadable = (chunks: readonly Buffer[]): boolean =>
   chunks.reduce((sum, { length }) => sum + length, 0) <= buffers.MAX_STRING_LENGTH;
 
 /** Serializes a line, handling other events between the slices. `took` is the time spent on it in milliseconds. */
-async function encode(snapshot: JournalLine) {
+async function encode(snapshot: JournalLine, isUrgent = () => false) {
   const chunks: Buffer[] = [];
   let sum = 0;
   let took = 0;
@@ -382,23 +399,24 @@ async function encode(snapshot: JournalLine) {
     // As in `textOf`, the checksum takes the place of the opening brace.
     chunks.push(chunks.length === 0 ? chunk.subarray(1) : chunk);
     took += performance.now() - since;
-    await setImmediate();
+    if (!isUrgent()) await setImmediate();
     since = performance.now();
   }
   return { chunks: [Buffer.from(`{"sum":${sum},`), ...chunks, Buffer.from("\n")], took };
 }
 
 /** Writes and syncs a new file, and leaves it open. */
-async function writeFile(path: string, chunks: readonly Buffer[]) {
+async function writeFile(path: string, chunks: readonly Buffer[], isUrgent = () => false) {
   const file = openSync(path, "w", PRIVATE);
   let size = 0;
   try {
     for (const chunk of chunks) {
       write(file, chunk, size);
       size += chunk.length;
-      await setImmediate();
+      if (!isUrgent()) await setImmediate();
     }
-    await new Promise((resolve, reject) => fsync(file, (failure) => (failure ? reject(failure) : resolve(undefined))));
+    if (isUrgent()) fsyncSync(file);
+    else await new Promise<void>((resolve, reject) => fsync(file, (error) => (error ? reject(error) : resolve())));
   } catch (failure) {
     closeSync(file);
     throw failure;

@@ -1,5 +1,6 @@
 /** The options of a host. */
 import { type Address, type AnyNode, SynodError, type Value } from "../../../src/internal.ts";
+import type { Gate } from "./gate.ts";
 import type { JournalLine } from "./journal.ts";
 import { Network, type NetworkOptions } from "./network.ts";
 import type { Patience } from "./timers.ts";
@@ -24,6 +25,8 @@ export interface HostOptions extends NetworkOptions {
   readonly leaves?: Readonly<Record<string, "at once" | "later">>;
   /** The message types accepted from nodes that have no endpoint, such as clients. Defaults to all types. */
   readonly fromOthers?: readonly string[];
+  /** Decides which messages the node handles, and when. By default it handles all of them as they arrive. */
+  readonly gate?: Gate;
   /**
    * The size in bytes at which the journal is replaced by a snapshot of the state. By default that happens at 64 MB, or
    * sooner if replaying the journal would take long.
@@ -83,7 +86,7 @@ export interface LargeMessage {
 export function networkIn(options: HostOptions): Network {
   const { self, folder, isFirstStart, compactAfter, timers, measure, leaves, inPlace, fromOthers, ...rest } = options;
   const { says, earlierVersions, binding, large, hasIdentity, isComplete, atClose, restored, ...others } = rest;
-  const { firstState, salvage, ...ofNetwork } = others;
+  const { firstState, salvage, gate, ...ofNetwork } = others;
   const network = new Network(ofNetwork);
   if (!network.has(self))
     throw new SynodError("badParameter", `${self} has no endpoint`, {
