@@ -81,7 +81,7 @@ export function connect<State, All extends Commands<State>>(
     const command = commandText(MEMBERS, numbers);
     await call(command);
     // The second command changes nothing, but only the new members vote on it.
-    await call(command);
+    await inTime(requests.addFollowUp(command), timeout);
   };
   return { ...Object.fromEntries(calls), members, close: () => requests.close() } as Client<All>;
 }
@@ -170,10 +170,18 @@ class Requests {
   }
 
   add(command: string): Promise<unknown> {
+    return this.queue.length >= MAX_QUEUED ? Promise.reject(busy()) : this.enqueue(command, 0);
+  }
+
+  /** Adds the second request of a call. It counts as already sent, since "busy" would deny the first one's effect. */
+  addFollowUp(command: string): Promise<unknown> {
+    return this.enqueue(command, 1);
+  }
+
+  private enqueue(command: string, copies: number): Promise<unknown> {
     return new Promise((resolve, reject) => {
       if (this.end) return reject(this.end);
-      if (this.queue.length >= MAX_QUEUED) return reject(busy());
-      this.queue.push({ command, copies: 0, sentAt: 0, resolve, reject });
+      this.queue.push({ command, copies, sentAt: 0, resolve, reject });
       this.sendMore();
     });
   }
