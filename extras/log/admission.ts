@@ -133,7 +133,7 @@ export class LogGate implements Gate {
 const openProposal = ({ leadership }: State, slot: Slot) =>
   leadership?.phase === "leading" ? leadership.open.get(slot) : undefined;
 
-/** A session without replies may have been reopened by a duplicate, and its client must then learn that it was closed. */
+/** A session without replies may have been reopened by a duplicate, and its client must learn that it was closed. */
 function isAcknowledged({ sessions }: State, client: Address, number: number): boolean {
   const session = sessions.get(client);
   return session !== undefined && session.replies.size > 0 && number <= session.acknowledged;

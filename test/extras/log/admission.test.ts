@@ -76,7 +76,7 @@ test("a leader proposes few long commands at a time, queues more, and refuses th
   const replies = answers.filter(({ type }) => type === "reply");
   expect(replies).toEqual(upTo(100).map((number) => ({ type: "reply", number, reply: `{"value":${number}}` })));
   expect(count("request")).toBe(125);
-}, 30_000);
+});
 
 test("a leader with a full window refuses a request without handling it", () => {
   const { answers, request, count } = started();

@@ -65,7 +65,7 @@ test("a host drops messages rather than exceed the limit of its journal", async 
   expect(sizes.length).toBeGreaterThan(20);
   expect(sizes.length).toBeLessThan(34);
   expect(Math.max(...sizes)).toBeLessThan(34_000_000);
-}, 30_000);
+});
 
 test("a compaction that falls behind finishes before any message has to be dropped", async () => {
   const sizes = await flood("steady", { ballast: 22, perTurn: 1 });
@@ -74,7 +74,7 @@ test("a compaction that falls behind finishes before any message has to be dropp
   const jump = sizes.findIndex((size, at) => size > (sizes[at - 1] ?? 0) + 20_000_000);
   expect(jump).toBeGreaterThan(0);
   expect(jump).toBeLessThan(24);
-}, 30_000);
+});
 
 test("the size at which a journal is compacted falls again when the snapshots shrink", () => {
   const policy = new CompactionPolicy(1000);
