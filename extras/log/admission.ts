@@ -25,7 +25,7 @@ type Received =
  * A leader proposes no more while the commands in flight have this many characters, and a follower forwards no more.
  * Heartbeats share a connection with those commands, so a longer backlog would cause elections.
  */
-const MAX_BACKLOG = 2_000_000;
+const MAX_BACKLOG = 1_000_000;
 /** A copy whose answer may have been lost is handled again, but at most once in this many milliseconds. */
 const REPEAT_INTERVAL = 2000;
 

@@ -53,8 +53,12 @@ const HANDOVER_RETRY_DELAY = 2;
 /** A timeout below the usual one grows only by this factor, so the next leader is found soon after its election. */
 const HANDOVER_BACKOFF = 1.25;
 const MAX_RETRY_DELAY = 1000;
-/** Every timeout grows by a millisecond for this many characters of the command, whose copies are costly to read. */
+/**
+ * Copies of a long command are costly to read. The timeout is therefore a millisecond longer for this many characters
+ * of the command, and as much again after each broadcast, up to `MAX_ALLOWANCES` times.
+ */
 const CHARACTERS_PER_MILLISECOND = 200;
+const MAX_ALLOWANCES = 5;
 /** Node's maximum timer delay in milliseconds. */
 const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
@@ -223,9 +227,10 @@ class Requests {
   }
 
   private startTimer(): NodeJS.Timeout {
-    const { command } = this.waiting.values().next().value as Request;
+    const { command, copies } = this.waiting.values().next().value as Request;
     const allowance = Math.floor(command.length / CHARACTERS_PER_MILLISECOND);
-    return setTimeout(() => this.callAll(), this.retryDelay + allowance);
+    const times = Math.min(Math.ceil(copies / this.servers.length), MAX_ALLOWANCES);
+    return setTimeout(() => this.callAll(), this.retryDelay + times * allowance);
   }
 
   /** Only one request may be outstanding until the session is open and the leader is known. */

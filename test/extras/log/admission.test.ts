@@ -65,7 +65,7 @@ test("a leader proposes few long commands at a time, queues more, and refuses th
   const { answers, run, request, count, backlog } = started();
   for (const number of upTo(100)) request("server 0", number, LONG);
   for (const number of upTo(30)) request("server 0", number, LONG, {}, "client 8");
-  expect(backlog()).toBeLessThan(2_200_000);
+  expect(backlog()).toBeLessThan(1_200_000);
   expect(answers.splice(0)).toEqual(
     [26, 27, 28, 29, 30].map((number) => ({ type: "refused", number, reason: "busy" })),
   );
@@ -90,7 +90,7 @@ test("a leader that steps down discards its queue", () => {
   for (const number of upTo(20)) request("server 0", number, LONG);
   fire("server 0", "hand over");
   run();
-  expect(count("request")).toBe(11);
+  expect(count("request")).toBe(6);
 });
 
 test("repeated votes and decisions are dropped, and a repeated proposal is handled once in a while", () => {
@@ -133,7 +133,7 @@ test("a follower forwards a request again after a while, in case the answer was 
 
 test("a follower forwards few long commands at a time", () => {
   const { run, request, count } = started();
-  for (const expected of [11, 20]) {
+  for (const expected of [6, 12, 18, 20]) {
     for (const number of upTo(20)) request("server 1", number, LONG, { mayForward: true });
     expect(count("request")).toBe(expected);
     run();
