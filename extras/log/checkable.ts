@@ -14,8 +14,10 @@ import {
 } from "synod";
 import { pairsOf } from "synod/properties";
 import { client } from "../../models/replicated-log/client.ts";
-import { type Program, server, soundRules } from "../../models/replicated-log/server.ts";
+import { NOOP } from "../../models/replicated-log/messages.ts";
+import { onLearn, type Program, type Server, server, soundRules } from "../../models/replicated-log/server.ts";
 import { type Commands, commandText, errorIn, programOf, type ReplicatedLog, replyIn } from "./log.ts";
+import { unpacked } from "./sharing.ts";
 
 /** A command name followed by its arguments. */
 export type Call<All> = {
@@ -46,7 +48,8 @@ interface Seen {
 /**
  * Returns a three-server model that runs the log's commands on the core protocol, without the extensions that `serve`
  * adds. It checks that servers which executed the same commands have the same state, and that every call can be
- * answered. A nondeterministic command, or a value that is not plain data, is reported as an error.
+ * answered. A nondeterministic command is reported as an error, as is one that a server would refuse for a mutation, an
+ * unknown field or a value that is not plain data.
  */
 export function checkable<State, All extends Commands<State>>(
   log: ReplicatedLog<State, All>,
@@ -61,7 +64,7 @@ export function checkable<State, All extends Commands<State>>(
   for (const [name] of calls)
     if (!Object.hasOwn(log.commands, name))
       throw new SynodError("badDefinition", `there is no command ${String(name)}`);
-  const one = server({ servers: 3, window: 9, outstanding: 1, program: strict(programOf(log)), rules: soundRules });
+  const one = serverFor(strict(programOf(log)));
   const asking = client({
     outstanding: 1,
     commandOf: (index, number) => {
@@ -90,12 +93,40 @@ export function checkable<State, All extends Commands<State>>(
   return { name: "replicated-log", parameters: { calls: calls.length }, system, properties, idle, warnings };
 }
 
-/** Makes a program throw SYN012 when it refuses a value. The refusal would otherwise count as an answer. */
+/** Returns a server whose state is that of the commands, without the record of shared objects. */
+function serverFor(program: Program): ReturnType<typeof server> {
+  const options = { servers: 3, window: 9, outstanding: 1, program, rules: soundRules };
+  const plain = server(options);
+  const executing = (self: Server): Program => ({
+    ...program,
+    apply(before, command) {
+      // The checker reorders a state, which that record would not survive. So it is rebuilt from the log.
+      const stored = commandsBefore(self).reduce((last, each) => program.apply(last, each).state, program.initial);
+      const outcome = program.apply(stored, command);
+      const { state, sharing } = unpacked(outcome.state);
+      // The reordering reveals a dependence on key order, so the checker's state is used wherever it is complete.
+      return sharing === undefined ? program.apply(before, command) : { ...outcome, state };
+    },
+  });
+  const learn: typeof plain.on.learn = (self, message, context) =>
+    onLearn(self, message, context, { ...options, program: executing(self) });
+  return { ...plain, on: { ...plain.on, learn } };
+}
+
+/** Returns the commands that a server executed before the current slot. Each client makes a single call. */
+function commandsBefore({ chosen, executed }: Server): string[] {
+  const values = Array.from({ length: executed - 1 }, (_, slot) => chosen.get(slot) ?? NOOP);
+  return [...new Map(values.flatMap((value) => (value === NOOP ? [] : [[value.client, value.command]]))).values()];
+}
+
+const FAULTS = new Set<unknown>(["notAValue", "mutation", "badReturn"]);
+
+/** Makes a program throw when it refuses a faulty command. The refusal would otherwise count as an answer. */
 const strict = ({ initial, apply }: Program): Program => ({
   initial,
   apply(state, command) {
     const outcome = apply(state, command);
-    if (replyIn(outcome.reply).kind === "notAValue") throw errorIn(outcome.reply);
+    if (FAULTS.has(replyIn(outcome.reply).kind)) throw errorIn(outcome.reply);
     return outcome;
   },
 });

@@ -1,5 +1,7 @@
 /** Takes the containers of plain data apart and builds them again: arrays, objects, Maps and Sets. */
 import { Buffer } from "node:buffer";
+import { freeze } from "synod/host";
+import { mapPlaces } from "./views.ts";
 
 /** The contents of a container, without looking inside its items. */
 export interface Contents {
@@ -92,12 +94,20 @@ function contentsOfCollection(value: Collection): Contents | string {
 /** Returns a new container like the given one, with other items. */
 export function rebuilt({ shape, names = [] }: Contents, items: readonly unknown[]): object {
   if (shape === "array") return items;
-  if (shape === "set") return new Set(items);
   if (shape === "object") return Object.fromEntries(names.map((name, at) => [name, items[at]]));
+  if (shape === "set") {
+    const set = new Set<unknown>();
+    for (const item of items) set.add(newTo(set, item));
+    return set;
+  }
   const map = new Map<unknown, unknown>();
-  for (let at = 0; at < items.length; at += 2) map.set(items[at], items[at + 1]);
+  for (let at = 0; at < items.length; at += 2) map.set(newTo(map, items[at]), items[at + 1]);
   return map;
 }
+
+/** Two keys that differ for a command may be one object in memory, such as a constant that was stored twice. */
+const newTo = (collection: Collection, key: unknown) =>
+  collection.has(key) ? freeze(mapPlaces(key as object, (part) => part)) : key;
 
 /** Matches a character that takes more than one byte in JSON. */
 const WIDE = /[^ !#-[\]-~]/;

@@ -4,7 +4,7 @@
  * `extension=served`.
  */
 import { type Address, SynodError } from "synod";
-import type { NetworkOptions } from "synod/host";
+import type { HostOptions, NetworkOptions } from "synod/host";
 import {
   ALL_FEATURES,
   addressesOf,
@@ -15,7 +15,7 @@ import {
 } from "../../models/replicated-log/assembly.ts";
 import type { Bug } from "../../models/replicated-log/bugs.ts";
 import { CLOSE, OPEN } from "../../models/replicated-log/sessions.ts";
-import { marked, programByMark, replyIn, uncheckedProgramOf } from "./program.ts";
+import { marked, markedForAll, programByMark, replyIn, uncheckedProgramOf } from "./program.ts";
 
 export { commandText, errorIn, measureData, programOf, replyIn } from "./program.ts";
 
@@ -35,6 +35,29 @@ export interface ReplicatedLog<State, All extends Commands<State>> {
   readonly commands: All;
 }
 
+/** Those of the fields that hold a value. In a union, TypeScript adds the fields of other members as undefined. */
+type Defined<Result, Field> = Field extends keyof Result ? (Result[Field] extends undefined ? never : Field) : never;
+
+/** The unknown fields of the results that have no `state`. */
+type Misnamed<Result> = Result extends { readonly state: unknown }
+  ? never
+  : WithoutState<Result, Defined<Result, Exclude<keyof Result, "state" | "reply">>>;
+
+type WithoutState<Result, Field> = Field extends unknown
+  ? "state" extends Defined<Result, "state">
+    ? never
+    : Field
+  : never;
+
+/** Makes a command a type error if it has such a field, which is probably a misnamed `state`. */
+type WellNamed<All> = {
+  readonly [Name in keyof All]: All[Name] extends (...args: never) => infer Result
+    ? [Misnamed<Result>] extends [never]
+      ? unknown
+      : { readonly "returns an unknown field and no state": Misnamed<Result> }
+    : unknown;
+};
+
 /**
  * Defines a replicated state machine from its initial state and its commands. The names `close` and `members` are
  * reserved, because every client has these methods.
@@ -42,7 +65,7 @@ export interface ReplicatedLog<State, All extends Commands<State>> {
 export function replicatedLog<
   State,
   const All extends Commands<State> & { readonly close?: never; readonly members?: never },
->(definition: ReplicatedLog<State, All>): ReplicatedLog<State, All> {
+>(definition: ReplicatedLog<State, All> & { readonly commands: NoInfer<WellNamed<All>> }): ReplicatedLog<State, All> {
   return definition;
 }
 
@@ -113,6 +136,14 @@ const marking = (node: ServerNode): ServerNode => ({
       node.on.request?.(self, { ...message, command: marked(String(message.command)) }, context),
   },
 });
+
+/** Chooses the rules for a request before it is journaled, so that replaying the journal makes the same choice. */
+export const withRules: NonNullable<HostOptions["prepared"]> = (message, isUpgrading) => {
+  const { command, request } = message as { readonly command?: unknown; readonly request?: { command: unknown } };
+  const ruled = (text: unknown) => ({ command: markedForAll(String(text), isUpgrading) });
+  if (message.type === "request") return { ...message, ...ruled(command) };
+  return message.type === "forward" ? { ...message, request: { ...request, ...ruled(request?.command) } } : message;
+};
 
 /** The name of the command that changes the membership. */
 export const MEMBERS = "members";

@@ -1,16 +1,19 @@
 /** Executes commands, and refuses those whose arguments, reply or next state could not be stored and read back. */
 import { types } from "node:util";
-import { SynodError, sameValue } from "synod";
+import { SynodError } from "synod";
 import { asKept, detached, freeze, fromJson, toJson } from "synod/host";
 import type { Membered } from "../../models/replicated-log/members.ts";
 import type { Program, Server } from "../../models/replicated-log/server.ts";
 import { CLOSE, OPEN } from "../../models/replicated-log/sessions.ts";
+import { type AnyCommands, type Call, type Result, resultIn, returnedBy, unknownFieldIn } from "./results.ts";
+import { packed, type Shared, type Sharing, sharingIn, unpacked } from "./sharing.ts";
 import { DEEPEST, type Measured, measured, type Size } from "./values.ts";
+import { Views } from "./views.ts";
 
 /** What a program needs of a `ReplicatedLog`. */
 interface Machine {
   readonly initial: unknown;
-  readonly commands: Readonly<Record<string, (state: never, ...args: never[]) => unknown>>;
+  readonly commands: AnyCommands;
 }
 
 type Sessions = Server["sessions"];
@@ -73,22 +76,37 @@ export function errorIn(reply: string): Error {
 
 /** Returns a program that validates every command. Throws SYN012 or SYN015 if the initial state cannot be stored. */
 export function programOf({ initial, commands }: Machine): CheckingProgram {
-  measured(initial, { what: "the initial state", limit: { bytes: LARGEST, depth: DEEPEST } });
+  const { value, bytes } = measured(initial, { what: "the initial state", limit: { bytes: LARGEST, depth: DEEPEST } });
+  const atFirst = sharingIn(initial, new Views());
+  const firstText = atFirst && toJson(value);
+  // Earlier releases must be able to read the initial state, so its sharing is recorded only by the first command.
+  const sharingOf = (state: Measured) =>
+    atFirst && state.bytes === bytes && toJson(state.value) === firstText ? atFirst : undefined;
+  return checking(initial, (before, sharing, text) => execute(commands, before, sharing ?? sharingOf(before), text));
+}
+
+type Executed = Shared & { readonly reply: string };
+
+/** Returns a program that replies with an error, and leaves the state as it was, if `run` refuses a command. */
+function checking(
+  initial: unknown,
+  run: (before: Measured, sharing: Sharing | undefined, text: string) => Executed,
+): CheckingProgram {
   return {
     // The first command freezes the state in place, which must not affect the caller's object.
-    initial: detached(initial),
+    initial: packed({ state: detached(initial) }),
     apply(last, text, sessions) {
-      let state = isDraft(last) ? detached(last) : last;
+      let { state, sharing } = unpacked(isDraft(last) ? detached(last) : last);
       // A chosen command must be executed, because all later ones wait for it. Every server gets the same error.
       try {
         const before = adopted(state);
         state = before.value;
-        const outcome = execute(commands, before, text);
-        if (sessions !== undefined) requireRoomFor(outcome.reply, sessions);
-        return outcome;
+        const after = run(before, sharing, text);
+        if (sessions !== undefined) requireRoomFor(after.reply, sessions);
+        return { state: packed(after), reply: after.reply };
       } catch (thrown) {
         const kind = thrown instanceof SynodError ? thrown.kind : undefined;
-        return { state, reply: toJson({ error: messageOf(thrown), kind }) };
+        return { state: packed({ state, sharing }), reply: toJson({ error: messageOf(thrown), kind }) };
       }
     },
   };
@@ -114,56 +132,65 @@ function adopted(state: unknown): Measured {
 }
 
 /** Throws if the command is refused. An error from the command itself becomes the reply. */
-function execute(commands: Machine["commands"], before: Measured, text: string): Outcome {
+function execute(commands: AnyCommands, before: Measured, sharing: Sharing | undefined, text: string): Executed {
   const call = callIn(text);
-  let result: Result;
+  const [name] = call;
+  const views = new Views();
+  const given = views.of(before.value, sharing?.labels);
+  let refusal: SynodError | undefined;
+  const result = attempt(() => {
+    const returned = views.run(given, (state) => returnedBy(commands, state, state === given ? call : callIn(text)));
+    refusal = unknownFieldIn(returned, name, commands[name] as object);
+    return resultIn(returned, name);
+  });
+  if (views.isMutated) throw new SynodError("mutation", `${name} mutates the state, which is frozen; change a copy`);
+  if (refusal !== undefined) throw refusal;
+  if (typeof result === "string") return { state: before.value, sharing, reply: result };
+  const { state = given } = result;
+  const reply = replyTo(name, result, views);
+  if (state === given) return { state: before.value, sharing, reply };
+  // This comes first, because it refuses cycles and exponentially many paths.
+  const after = stateAfter(name, state, before, views);
+  const shared = sharingIn(state, views, sharing);
+  const limit = { bytes: LARGEST, depth: Infinity };
+  if (shared !== undefined)
+    measured(shared, { what: `the record of shared objects after ${name}`, limit, freezes: true });
+  return { state: after, sharing: shared, reply };
+}
+
+/** Returns the result of a command, or the reply that reports its error. */
+function attempt(command: () => Result): Result | string {
   try {
-    result = resultOf(commands, before.value, call);
+    return command();
   } catch (thrown) {
     const code = thrown instanceof Error && "code" in thrown ? thrown.code : undefined;
     const shortCode = typeof code === "string" ? code.slice(0, LONGEST_CODE) : undefined;
-    return { state: before.value, reply: toJson({ error: messageOf(thrown), code: shortCode }) };
+    return toJson({ error: messageOf(thrown), code: shortCode });
   }
-  const [name] = call;
-  const what = `the reply to ${name}`;
-  const reply = toJson({ value: measured(result.reply, { what, limit: REPLY_LIMIT }).value });
-  requireShort(what, reply.length);
-  const { state = before.value } = result;
-  if (state === before.value) return { state, reply };
-  // A state from an earlier release may exceed the limits. It must stay usable, but may not grow.
-  const limit = { bytes: Math.max(LARGEST, before.bytes), depth: Math.max(DEEPEST, before.depth) };
-  const after = measured(state, { what: `the state after ${name}`, limit, freezes: true, earlier: before });
-  return { state: after.value, reply };
 }
 
-type Call = readonly [name: string, ...args: unknown[]];
+function replyTo(name: string, result: Result, views?: Views): string {
+  const what = `the reply to ${name}`;
+  const reply = toJson({ value: measured(result.reply, { what, limit: REPLY_LIMIT, views }).value });
+  requireShort(what, reply.length);
+  return reply;
+}
+
+function stateAfter(name: string, state: unknown, before: Measured, views?: Views): unknown {
+  // A state from an earlier release may exceed the limits. It must stay usable, but may not grow.
+  const limit = { bytes: Math.max(LARGEST, before.bytes), depth: Math.max(DEEPEST, before.depth) };
+  return measured(state, { what: `the state after ${name}`, limit, freezes: true, earlier: before, views }).value;
+}
 
 /** Parses a command and checks it again, because older clients do not check its depth. */
 function callIn(text: string): Call {
   const what = "the command";
-  requireShort(what, isMarked(text) ? text.length - MARK.length : text.length);
+  requireShort(what, text.length - markOf(text).length);
   // Each level takes two brackets, so most commands are too short to be too deep.
   if (text.length <= 2 * DEEPEST) return fromJson(text) as Call;
   // `JSON.parse` accepts any depth, but decoding tagged values is recursive.
   if (text.includes('"#')) measured(JSON.parse(text), { what, limit: ENCODED_LIMIT });
   return measured(fromJson(text), { what, limit: ARGUMENTS_LIMIT }).value as Call;
-}
-
-interface Result {
-  readonly state?: unknown;
-  readonly reply?: unknown;
-}
-
-function resultOf(commands: Machine["commands"], state: unknown, [name, ...args]: Call): Result {
-  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (command === undefined) throw new Error(`there is no command ${name}`);
-  const result = command(state as never, ...(args as never[])) as Result | undefined;
-  // An unhandled rejection would end every server that executes the command, again after each restart.
-  if (result instanceof Promise) result.catch(() => undefined);
-  // Without this check, a Promise or a bare state would be mistaken for a command that has no effect.
-  if (result?.constructor !== Object || !("state" in result || "reply" in result || sameValue(result, {})))
-    throw new Error(`${name} must return { state, reply }, or one of them`);
-  return result;
 }
 
 function messageOf(thrown: unknown): string {
@@ -188,7 +215,7 @@ function lengthOfReplies(sessions: Sessions): number {
 
 /** Returns the metrics for the limits on data, given the state of a server that runs in place. */
 export function measureData({ state, sessions }: Pick<Server, "state" | "sessions">) {
-  const { bytes, depth } = adopted((state as Membered).state);
+  const { bytes, depth } = adopted(unpacked((state as Membered).state).state);
   return { stateBytes: bytes, stateDepth: depth, replyBytes: lengthOfReplies(sessions) };
 }
 
@@ -196,26 +223,53 @@ export function measureData({ state, sessions }: Pick<Server, "state" | "session
 
 /**
  * A command that an earlier release acknowledged may be executed again after an upgrade, and must give the same result.
- * The log entry therefore says which rules apply: a server that validates commands appends this mark when it receives
- * one. Earlier releases ignore it, because it is whitespace in JSON.
+ * The log entry therefore says which rules apply: the server that receives a command appends a mark. Earlier releases
+ * ignore it, because it is whitespace in JSON.
  */
-const MARK = " ";
+const MARKS = {
+  /** The values are validated, but the command receives the stored objects, and unknown fields are ignored. */
+  validated: " ",
+  current: "\t ",
+};
 
-const isMarked = (command: string) => command.endsWith(MARK);
+const markOf = (command: string) => [MARKS.current, MARKS.validated].find((mark) => command.endsWith(mark)) ?? "";
 
+const isAboutSession = (command: string) => command === OPEN || command === CLOSE;
+
+/** Marks a command for validation, unless it has a mark. */
 export const marked = (command: string): string =>
-  command === OPEN || command === CLOSE || isMarked(command) ? command : command + MARK;
+  isAboutSession(command) || markOf(command) !== "" ? command : command + MARKS.validated;
 
-/** Returns a program that validates marked commands only. */
+/** Marks a command for the rules that all servers know. Servers with different rules could reach different states. */
+export const markedForAll = (command: string, isUpgrading: boolean): string =>
+  isAboutSession(command) ? command : command.trimEnd() + (isUpgrading ? MARKS.validated : MARKS.current);
+
+/** Returns a program that executes each command under the rules of its mark. */
 export function programByMark(machine: Machine): CheckingProgram {
-  const checking = programOf(machine);
+  const current = programOf(machine);
+  const validating = validatingProgramOf(machine);
   const unchecked = uncheckedProgramOf(machine);
   return {
-    initial: checking.initial,
-    apply: (state, text, sessions) =>
-      isMarked(text) ? checking.apply(state, text, sessions) : unchecked.apply(state, text),
+    initial: current.initial,
+    apply(state, text, sessions) {
+      const mark = markOf(text);
+      if (mark === "") return unchecked.apply(unpacked(state).state, text);
+      return (mark === MARKS.current ? current : validating).apply(state, text, sessions);
+    },
   };
 }
+
+/** Returns the program of the first release that validated commands. Its results must never change. */
+const validatingProgramOf = ({ initial, commands }: Machine): CheckingProgram =>
+  checking(initial, (before, sharing, text) => {
+    const call = callIn(text);
+    const [name] = call;
+    const result = attempt(() => resultIn(returnedBy(commands, before.value, call), name));
+    if (typeof result === "string") return { state: before.value, sharing, reply: result };
+    const { state = before.value } = result;
+    const reply = replyTo(name, result);
+    return state === before.value ? { state, sharing, reply } : { state: stateAfter(name, state, before), reply };
+  });
 
 /** Returns the program of journal formats 1 and 2. Its replies must never change, because replay compares digests. */
 export function uncheckedProgramOf({ initial, commands }: Machine): Program {
@@ -225,7 +279,7 @@ export function uncheckedProgramOf({ initial, commands }: Machine): Program {
       const before = detached(last);
       try {
         const [name, ...args] = fromJson(text) as Call;
-        const { state = before, reply } = resultOf(commands, before, [name, ...args]);
+        const { state = before, reply } = resultIn(returnedBy(commands, before, [name, ...args]), name);
         const value = toJson({ value: reply });
         if (value.length > LONGEST) throw new Error(`the reply to ${name} is too long`);
         return { state: state === before ? before : asKept(freeze(state, true)), reply: value };

@@ -20,6 +20,7 @@ import {
   type SystemOptions,
   serverOf,
   unknownIn,
+  withRules,
 } from "./log.ts";
 import { decisionsIn, restoredFrom } from "./restore.ts";
 
@@ -133,6 +134,7 @@ export function serveWith<State, All extends Commands<State>>(
     large: LARGE,
     fromOthers: ["request"],
     gate: new LogGate(log.commands),
+    prepared: withRules,
     hasIdentity: true,
     firstState: (kind) => firstStateOf(node, self, kind),
     salvage: decisionsIn,

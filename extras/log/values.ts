@@ -5,6 +5,7 @@
 import { SynodError } from "synod";
 import { freeze, toJson } from "synod/host";
 import { bytesOf, type Contents, contentsOf, rebuilt } from "./containers.ts";
+import type { Views } from "./views.ts";
 
 /** The maximum nesting of an argument, a reply or the state. Serializing a value recurses once per level. */
 export const DEEPEST = 100;
@@ -31,6 +32,8 @@ export interface Rules {
   readonly freezes?: boolean;
   /** An earlier version of the value. Long strings that are still in the same place are not scanned again. */
   readonly earlier?: Measured;
+  /** The views that the value may contain. Each is replaced by the stored object that it shows. */
+  readonly views?: Views | undefined;
 }
 
 /**
@@ -87,12 +90,13 @@ class Walk {
   }
 
   /** Returns the measure of a primitive or a known part. For any other container it pushes a frame instead. */
-  private enter(value: unknown, earlier: Measured | undefined): Measured | undefined {
-    if (typeof value !== "object" || value === null)
-      return earlier !== undefined && earlier.value === value
+  private enter(part: unknown, earlier: Measured | undefined): Measured | undefined {
+    if (typeof part !== "object" || part === null)
+      return earlier !== undefined && earlier.value === part
         ? earlier
-        : { value, bytes: this.sizeOf(value), depth: 0 };
-    const { what, limit } = this.rules;
+        : { value: part, bytes: this.sizeOf(part), depth: 0 };
+    const { what, limit, views } = this.rules;
+    const value = views?.byProxy.get(part)?.stored ?? part;
     const size = frozen.get(value);
     const known = size ? { value, bytes: size.bytes, depth: size.depth, long: size.long } : this.seen?.get(value);
     const levelsLeft = limit.depth - this.stack.length;

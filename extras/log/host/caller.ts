@@ -5,7 +5,7 @@
 import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers";
 import { type Address, fromJson, isObject, type Message, toJson } from "../../../src/internal.ts";
-import { Connection, type Party, SILENCE_TIMEOUT } from "./connection.ts";
+import { Connection, NEWEST, type Party, SILENCE_TIMEOUT } from "./connection.ts";
 import { type Credentials, Identity } from "./identity.ts";
 import { Network, type NetworkOptions } from "./network.ts";
 
@@ -52,6 +52,8 @@ export class Caller {
   protected readonly heardAt = new Map<Address, number>();
   /** The nodes that are called again even if no message is waiting for them. */
   protected readonly watched = new Set<Address>();
+  /** The nodes that had an earlier protocol version when they were last reached. */
+  readonly outdated = new Set<Address>();
   private readonly called = new Map<Address, Call>();
   private readonly events: CallerEvents;
   private isClosed = false;
@@ -107,7 +109,10 @@ export class Caller {
     this.called.set(to, call);
     socket.on("data", () => {
       call.since = undefined;
-      if (connection.isOpen) this.heardAt.set(to, performance.now());
+      if (!connection.isOpen) return;
+      this.heardAt.set(to, performance.now());
+      if (connection.version < NEWEST) this.outdated.add(to);
+      else this.outdated.delete(to);
     });
     const callAgain = () => {
       this.called.delete(to);

@@ -363,7 +363,8 @@ class Host {
   }
 
   private deliver({ from, message, sentIn }: Letter): boolean {
-    const hasActed = this.happen({ kind: "deliver", node: this.options.self, from, message }, sentIn);
+    const prepared = this.options.prepared?.(message, this.wire.outdated.size > 0) ?? message;
+    const hasActed = this.happen({ kind: "deliver", node: this.options.self, from, message: prepared }, sentIn);
     if (this.batchLength > MAX_BATCH) this.write();
     return hasActed;
   }

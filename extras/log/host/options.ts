@@ -1,5 +1,5 @@
 /** The options of a host. */
-import { type Address, type AnyNode, SynodError, type Value } from "../../../src/internal.ts";
+import { type Address, type AnyNode, type Message, SynodError, type Value } from "../../../src/internal.ts";
 import type { Gate } from "./gate.ts";
 import type { JournalLine } from "./journal.ts";
 import { Network, type NetworkOptions } from "./network.ts";
@@ -27,6 +27,11 @@ export interface HostOptions extends NetworkOptions {
   readonly fromOthers?: readonly string[];
   /** Decides which messages the node handles, and when. By default it handles all of them as they arrive. */
   readonly gate?: Gate;
+  /**
+   * Rewrites a received message before it is journaled and handled. `isUpgrading` is whether another node had an
+   * earlier protocol version when this one last reached it.
+   */
+  readonly prepared?: (message: Message, isUpgrading: boolean) => Message;
   /**
    * The size in bytes at which the journal is replaced by a snapshot of the state. By default that happens at 64 MB, or
    * sooner if replaying the journal would take long.
@@ -86,7 +91,7 @@ export interface LargeMessage {
 export function networkIn(options: HostOptions): Network {
   const { self, folder, isFirstStart, compactAfter, timers, measure, leaves, inPlace, fromOthers, ...rest } = options;
   const { says, earlierVersions, binding, large, hasIdentity, isComplete, atClose, restored, ...others } = rest;
-  const { firstState, salvage, gate, ...ofNetwork } = others;
+  const { firstState, salvage, gate, prepared, ...ofNetwork } = others;
   const network = new Network(ofNetwork);
   if (!network.has(self))
     throw new SynodError("badParameter", `${self} has no endpoint`, {

@@ -111,7 +111,8 @@ test("the state may have exactly 50 MB, and a state over a limit may change but 
 
 test("freezes a loaded state in place and all of a partly frozen one, but not a caller's arguments", () => {
   const loaded = { seats: ["1a"] };
-  expect(run(loaded, ({ seats }: typeof loaded) => ({ reply: seats.push("1b") })).error).toContain("not extensible");
+  expect(run(loaded, ({ seats }: typeof loaded) => ({ reply: seats.push("1b") })).kind).toBe("mutation");
+  expect(Object.isFrozen(loaded.seats)).toBe(true);
   expect(run(loaded, () => ({})).state).toBe(loaded);
   const { state } = run(0, () => ({ state: Object.freeze([Object.freeze(new Map())]) }));
   expect(run(state, ([map]: [Map<0, 0>]) => ({ reply: map.set(0, 0) })).error).toContain("frozen");

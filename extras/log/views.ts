@@ -1,0 +1,220 @@
+/**
+ * Read-only views of the state, which a command receives in place of the stored objects. A frozen object ignores an
+ * assignment in sloppy mode, whereas a view records it. Two views are identical only if they are of the same place, or
+ * of places with the same label (see sharing.ts). What is identical in memory changes at a restart, and never shows.
+ */
+import { inspect } from "node:util";
+import { freeze, toJson } from "synod/host";
+
+/** The name of a part within its container. */
+export type Place = `.${string}`;
+
+/** The label of an object that is stored in several places, and the labels within its parts. */
+export interface Labels {
+  readonly id?: number;
+  readonly [place: Place]: Labels;
+}
+
+export const isContainer = (value: unknown): value is object => typeof value === "object" && value !== null;
+
+const placeOfKey = (key: unknown): Place => `.${typeof key} ${String(key)}`;
+
+/** Returns a new container whose parts are replaced by the results of a function. */
+export function mapPlaces(container: object, replace: (part: unknown, place: Place) => unknown): object {
+  if (Array.isArray(container)) return Array.from(container, (item, at) => replace(item, `.${at}`));
+  if (container instanceof Set) return new Set(Array.from(container, (item, at) => replace(item, `.${at}`)));
+  if (!(container instanceof Map))
+    return Object.fromEntries(Object.entries(container).map(([name, item]) => [name, replace(item, `.${name}`)]));
+  return new Map(
+    Array.from(container, ([key, item], at) =>
+      isContainer(key) ? [replace(key, `.key ${at}`), replace(item, `.${at}`)] : [key, replace(item, placeOfKey(key))],
+    ),
+  );
+}
+
+/** The views that one execution of a command has reached. */
+export class Views {
+  readonly byProxy = new Map<unknown, View>();
+  private readonly byLabel = new Map<number, View>();
+  /** Whether the command has tried to mutate the state. It may have caught the error. */
+  isMutated = false;
+
+  /** Returns what the command sees in place of a stored value. */
+  of(stored: unknown, labels: Labels | undefined, parent?: View): unknown {
+    if (!isContainer(stored)) return stored;
+    const id = labels?.id;
+    const known = id === undefined ? undefined : this.byLabel.get(id);
+    if (known !== undefined) return known.proxy;
+    const Kind = stored instanceof Map || stored instanceof Set ? CollectionView : View;
+    const view = new Kind(this, stored, labels, parent);
+    this.byProxy.set(view.proxy, view);
+    if (id !== undefined) this.byLabel.set(id, view);
+    return view.proxy;
+  }
+
+  /** Runs a command. `structuredClone` rejects proxies, so meanwhile it is given copies of the views. */
+  run(state: unknown, command: (state: unknown) => unknown): unknown {
+    const { structuredClone: clone } = globalThis;
+    globalThis.structuredClone = (value, options) => clone(this.copyOf(value), options);
+    try {
+      return command(state);
+    } catch (thrown) {
+      // `v8.serialize` rejects proxies too, as does a reference to `structuredClone` that was taken earlier.
+      if (!(thrown instanceof Error && thrown.message.endsWith("could not be cloned."))) throw thrown;
+      return this.runOnCopy(state, command);
+    } finally {
+      globalThis.structuredClone = clone;
+    }
+  }
+
+  private runOnCopy(state: unknown, command: (state: unknown) => unknown): unknown {
+    const copy = this.copyOf(state);
+    const before = toJson(copy);
+    try {
+      return command(copy);
+    } finally {
+      this.isMutated ||= toJson(copy) !== before;
+    }
+  }
+
+  /** Returns a mutable copy of a value, which has no views but the same sharing. */
+  private copyOf<T>(value: T): T {
+    const copies = new Map<object, object>();
+    const copied = (part: unknown): unknown => {
+      if (!isContainer(part) || !PLAIN.has(Object.getPrototypeOf(part))) return part;
+      if (!copies.has(part)) {
+        // A cycle leads back to the original.
+        copies.set(part, part);
+        copies.set(part, mapPlaces(part, copied));
+      }
+      return copies.get(part);
+    };
+    return copied(value) as T;
+  }
+}
+
+const PLAIN = new Set<unknown>([null, Object.prototype, Array.prototype, Map.prototype, Set.prototype]);
+
+type Fields = Record<PropertyKey, unknown>;
+
+/**
+ * The handler of one proxy. A proxy must return the fields of a frozen target unchanged, so its target is an empty
+ * stand-in for the stored object. The stand-in is filled only if the command freezes it, or asks whether it is frozen.
+ */
+export class View implements ProxyHandler<Fields> {
+  readonly proxy: object;
+  readonly stored: object;
+  readonly labels: Labels | undefined;
+  /** The view through which this one was first reached. */
+  readonly parent: View | undefined;
+  private readonly views: Views;
+  private parts: Map<Place, unknown> | undefined;
+
+  constructor(views: Views, stored: object, labels: Labels | undefined, parent: View | undefined) {
+    this.views = views;
+    this.stored = stored;
+    this.labels = labels;
+    this.parent = parent;
+    const standIn = (Array.isArray(stored) ? [] : {}) as Fields;
+    // `console.log` bypasses the traps.
+    standIn[inspect.custom] = shown;
+    this.proxy = new Proxy(standIn, this);
+  }
+
+  protected partAt(part: unknown, place: Place): unknown {
+    if (!isContainer(part)) return part;
+    this.parts ??= new Map();
+    const view = this.parts.get(place) ?? this.views.of(part, this.labels?.[place], this);
+    this.parts.set(place, view);
+    return view;
+  }
+
+  protected refuse(): never {
+    this.views.isMutated = true;
+    throw new TypeError("the state is read-only");
+  }
+
+  get(_: Fields, key: string | symbol): unknown {
+    const part = (this.stored as Fields)[key];
+    return isContainer(part) && Object.hasOwn(this.stored, key) ? this.partAt(part, `.${key as string}`) : part;
+  }
+
+  has(_: Fields, key: string | symbol): boolean {
+    return key in this.stored;
+  }
+
+  ownKeys(): string[] {
+    return Array.isArray(this.stored) ? Object.getOwnPropertyNames(this.stored) : Object.keys(this.stored);
+  }
+
+  getOwnPropertyDescriptor(standIn: Fields, key: string | symbol): PropertyDescriptor | undefined {
+    if (!Object.isExtensible(standIn)) return Object.getOwnPropertyDescriptor(standIn, key);
+    if (!Object.hasOwn(this.stored, key)) return undefined;
+    const isField = key !== "length" || !Array.isArray(standIn);
+    return { value: this.get(standIn, key), writable: true, enumerable: isField, configurable: isField };
+  }
+
+  getPrototypeOf(): object {
+    return Object.getPrototypeOf(this.stored);
+  }
+
+  isExtensible(standIn: Fields): boolean {
+    return !this.preventExtensions(standIn);
+  }
+
+  preventExtensions(standIn: Fields): boolean {
+    if (!Object.isExtensible(standIn)) return true;
+    delete standIn[inspect.custom];
+    for (const key of Object.keys(this.stored))
+      Object.defineProperty(standIn, key, { value: this.get(standIn, key), enumerable: true });
+    Object.freeze(Object.setPrototypeOf(standIn, this.getPrototypeOf()));
+    return true;
+  }
+
+  /** `Object.freeze` redefines every field without changing it. */
+  defineProperty(standIn: Fields, key: string | symbol, descriptor: PropertyDescriptor): boolean {
+    return (!Object.isExtensible(standIn) && Reflect.defineProperty(standIn, key, descriptor)) || this.refuse();
+  }
+
+  deleteProperty(_: Fields, key: string | symbol): boolean {
+    return !Object.hasOwn(this.stored, key) || this.refuse();
+  }
+
+  set(): never {
+    this.refuse();
+  }
+
+  setPrototypeOf(): never {
+    this.refuse();
+  }
+}
+
+function shown(this: object): object {
+  return mapPlaces(this, (part) => part);
+}
+
+const MUTATORS = new Set<unknown>(["add", "clear", "delete", "set"]);
+
+/** The view of a Map or Set. Looking up a primitive key takes constant time, and any other method works on a copy. */
+class CollectionView extends View {
+  private copy: object | undefined;
+
+  override get(_: Fields, name: string | symbol): unknown {
+    const stored = this.stored as Map<unknown, unknown>;
+    const member: unknown = Reflect.get(this.getPrototypeOf(), name, stored);
+    if (typeof member !== "function" || name === "constructor") return member;
+    if (MUTATORS.has(name)) return () => this.refuse();
+    return (...args: unknown[]) => {
+      const [key] = args;
+      if (name === "has" && !isContainer(key)) return stored.has(key);
+      if (name === "get" && !isContainer(key)) return this.partAt(stored.get(key), placeOfKey(key));
+      this.copy ??= freeze(mapPlaces(stored, (part, place) => this.partAt(part, place)));
+      return member.apply(this.copy, args);
+    };
+  }
+
+  /** The stored collection has fields of its own, with which `freeze` overrides its methods. */
+  override getOwnPropertyDescriptor(): undefined {
+    return undefined;
+  }
+}
