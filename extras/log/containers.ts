@@ -94,7 +94,7 @@ function contentsOfCollection(value: Collection): Contents | string {
 /** Returns a new container like the given one, with other items. */
 export function rebuilt({ shape, names = [] }: Contents, items: readonly unknown[]): object {
   if (shape === "array") return items;
-  if (shape === "object") return Object.fromEntries(names.map((name, at) => [name, items[at]]));
+  if (shape === "object") return objectOf(names, items);
   if (shape === "set") {
     const set = new Set<unknown>();
     for (const item of items) set.add(newTo(set, item));
@@ -103,6 +103,14 @@ export function rebuilt({ shape, names = [] }: Contents, items: readonly unknown
   const map = new Map<unknown, unknown>();
   for (let at = 0; at < items.length; at += 2) map.set(newTo(map, items[at]), items[at + 1]);
   return map;
+}
+
+function objectOf(names: readonly string[], items: readonly unknown[]): object {
+  // `Object.fromEntries` is several times slower, but assignment cannot create a field named `__proto__`.
+  if (names.includes("__proto__")) return Object.fromEntries(names.map((name, at) => [name, items[at]]));
+  const object: Record<string, unknown> = {};
+  for (let at = 0; at < names.length; at++) object[names[at] as string] = items[at];
+  return object;
 }
 
 /** Two keys that differ for a command may be one object in memory, such as a constant that was stored twice. */

@@ -136,7 +136,7 @@ function execute(commands: AnyCommands, before: Measured, sharing: Sharing | und
   const call = callIn(text);
   const [name] = call;
   const views = new Views();
-  const given = views.of(before.value, sharing?.labels);
+  const given = views.ofState(before.value, sharing?.labels, before.width ?? 0);
   let refusal: SynodError | undefined;
   const result = attempt(() => {
     const returned = views.run(given, (state) => returnedBy(commands, state, state === given ? call : callIn(text)));

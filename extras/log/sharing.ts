@@ -5,7 +5,7 @@
  */
 import { SynodError } from "synod";
 import { DEEPEST } from "./values.ts";
-import { isContainer, type Labels, mapPlaces, type Place, type Views } from "./views.ts";
+import { isContainer, type Labels, mapPlaces, type Views } from "./views.ts";
 
 export interface Sharing {
   readonly labels?: Labels;
@@ -47,12 +47,12 @@ export function sharingIn(state: unknown, views: Views, before?: Sharing): Shari
     if (done.has(part)) return done.get(part);
     // Only a state from an earlier release can be this deep. A stack overflow would not be the same on every server.
     if (depth === DEEPEST) throw new SynodError("notAValue", `the state is nested more than ${DEEPEST} levels deep`);
-    let labels: { id?: number; [place: Place]: Labels } | undefined = isShared ? { id: count++ } : undefined;
+    let labels: { id?: number; [place: `.${string}`]: Labels } | undefined = isShared ? { id: count++ } : undefined;
     mapPlaces(part, (item, place) => {
       const inner = labelsOf(item, isShared, depth + 1);
       if (inner === undefined) return;
       labels ??= {};
-      labels[place] = inner;
+      labels[`.${place}`] = inner;
     });
     done.set(part, labels);
     return labels;

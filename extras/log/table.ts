@@ -39,21 +39,25 @@ export function hashOf(key: string): number {
 const digitOf = (hash: number, level: number) => DIGITS[(hash >>> (4 * level)) & 15] as string;
 const isBucket = <V>(trie: Trie<V>): trie is Bucket<V> => Array.isArray(trie);
 const childOf = <V>(branch: Branch<V>, digit: string) => branch[digit] as Trie<V>;
-const sorted = <V>(entries: Bucket<V>) => entries.toSorted(([a], [b]) => (a < b ? -1 : 1));
-const without = <V>(entries: Bucket<V>, key: string) => entries.filter(([each]) => each !== key);
+const sorted = <V>(entries: Bucket<V>) => entries.toSorted((a, b) => (a[0] < b[0] ? -1 : 1));
+const without = <V>(entries: Bucket<V>, key: string) => entries.filter((entry) => entry[0] !== key);
 
 function entryOf<V>({ root }: Table<V>, key: string): Entry<V> | undefined {
   const hash = hashOf(key);
   let trie = root;
   for (let level = 0; !isBucket(trie); level++) trie = childOf(trie, digitOf(hash, level));
-  return trie.find(([each]) => each === key);
+  return trie.find((entry) => entry[0] === key);
 }
 
 /** Returns the trie with a change applied to the bucket for a hash. */
 function changed<V>(trie: Trie<V>, hash: number, level: number, change: (bucket: Bucket<V>) => Bucket<V>): Trie<V> {
   if (isBucket(trie)) return split(change(trie), level);
   const digit = digitOf(hash, level);
-  return merged({ ...trie, [digit]: changed(childOf(trie, digit), hash, level + 1, change) });
+  // A command sees the branch through a proxy, which is much slower to spread than to read.
+  const branch: Record<string, Trie<V>> = {};
+  for (const each of DIGITS) branch[each] = childOf(trie, each);
+  branch[digit] = changed(childOf(branch, digit), hash, level + 1, change);
+  return merged(branch);
 }
 
 function split<V>(bucket: Bucket<V>, level: number): Trie<V> {

@@ -20,6 +20,8 @@ export interface Size {
 /** A value in the form in which it would be read back: without undefined fields, array holes and null prototypes. */
 export interface Measured extends Size {
   readonly value: unknown;
+  /** The number of items, if the value is a container. */
+  readonly width?: number | undefined;
   /** The items that are or contain long strings, by name or position. Strings cannot be the keys of a WeakMap. */
   readonly long?: ReadonlyMap<string | number, Measured> | undefined;
 }
@@ -98,7 +100,9 @@ class Walk {
     const { what, limit, views } = this.rules;
     const value = views?.byProxy.get(part)?.stored ?? part;
     const size = frozen.get(value);
-    const known = size ? { value, bytes: size.bytes, depth: size.depth, long: size.long } : this.seen?.get(value);
+    const known = size
+      ? { value, bytes: size.bytes, depth: size.depth, width: size.width, long: size.long }
+      : this.seen?.get(value);
     const levelsLeft = limit.depth - this.stack.length;
     // A known part that does not fit is walked again, so that it fails in the same way as on a server without a cache.
     if (known !== undefined && known.depth <= levelsLeft && known.bytes <= limit.bytes) return known;
@@ -131,10 +135,11 @@ class Walk {
     this.stack.pop();
     const { freezes = false } = this.rules;
     const value = copy === undefined ? original : rebuilt(contents, copy);
-    const result = { value: freezes ? freeze(value) : value, bytes, depth, long };
+    const width = contents.items.length;
+    const result = { value: freezes ? freeze(value) : value, bytes, depth, width, long };
     // A whole state is cached however small it is, because the next command starts from it.
     if (bytes < SMALLEST_CACHED && !(freezes && this.stack.length === 0)) return result;
-    if (freezes) frozen.set(value, { bytes, depth, long });
+    if (freezes) frozen.set(value, { bytes, depth, width, long });
     if (!freezes || value !== original) {
       this.seen ??= new Map();
       this.seen.set(original, result);

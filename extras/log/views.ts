@@ -6,38 +6,77 @@
 import { inspect } from "node:util";
 import { freeze, toJson } from "synod/host";
 
-/** The name of a part within its container. */
-export type Place = `.${string}`;
-
-/** The label of an object that is stored in several places, and the labels within its parts. */
+/** The label of an object that is stored in several places, and the labels within its parts by place. */
 export interface Labels {
   readonly id?: number;
-  readonly [place: Place]: Labels;
+  readonly [place: `.${string}`]: Labels;
 }
+
+const labelsAt = (labels: Labels | undefined, place: string) => labels?.[`.${place}`];
 
 export const isContainer = (value: unknown): value is object => typeof value === "object" && value !== null;
 
-const placeOfKey = (key: unknown): Place => `.${typeof key} ${String(key)}`;
+const placeOfKey = (key: unknown) => `${typeof key} ${String(key)}`;
 
-/** Returns a new container whose parts are replaced by the results of a function. */
-export function mapPlaces(container: object, replace: (part: unknown, place: Place) => unknown): object {
-  if (Array.isArray(container)) return Array.from(container, (item, at) => replace(item, `.${at}`));
-  if (container instanceof Set) return new Set(Array.from(container, (item, at) => replace(item, `.${at}`)));
+/** Returns a new container whose parts are replaced by the results of a function. A place names a part. */
+export function mapPlaces(container: object, replace: (part: unknown, place: string) => unknown): object {
+  if (Array.isArray(container)) return Array.from(container, (item, at) => replace(item, `${at}`));
+  if (container instanceof Set) return new Set(Array.from(container, (item, at) => replace(item, `${at}`)));
   if (!(container instanceof Map))
-    return Object.fromEntries(Object.entries(container).map(([name, item]) => [name, replace(item, `.${name}`)]));
+    return Object.fromEntries(Object.entries(container).map(([name, item]) => [name, replace(item, name)]));
   return new Map(
     Array.from(container, ([key, item], at) =>
-      isContainer(key) ? [replace(key, `.key ${at}`), replace(item, `.${at}`)] : [key, replace(item, placeOfKey(key))],
+      isContainer(key) ? [replace(key, `key ${at}`), replace(item, `${at}`)] : [key, replace(item, placeOfKey(key))],
     ),
   );
 }
+
+interface View {
+  /** What the command sees. */
+  readonly proxy: object;
+  readonly stored: object;
+  readonly labels: Labels | undefined;
+  /** The view through which this one was first reached. */
+  readonly parent: View | undefined;
+}
+
+/** Copying a state with more fields would slow down the commands that read only one of them. */
+const WIDEST_COPY = 64;
 
 /** The views that one execution of a command has reached. */
 export class Views {
   readonly byProxy = new Map<unknown, View>();
   private readonly byLabel = new Map<number, View>();
-  /** Whether the command has tried to mutate the state. It may have caught the error. */
-  isMutated = false;
+  /** Whether a view has refused a mutation. The command may have caught the error. */
+  hasRefused = false;
+  /** A copy that the command has received in place of a proxy, and its fields at that time. */
+  private root: { readonly copy: Fields; readonly names: string[]; readonly items: unknown[] } | undefined;
+
+  /** Whether the command has mutated the state, or tried to. */
+  get isMutated(): boolean {
+    if (this.hasRefused || this.root === undefined) return this.hasRefused;
+    const { copy, names, items } = this.root;
+    const isSame = (all: unknown[], before: unknown[]) =>
+      all.length === before.length && all.every((each, at) => Object.is(each, before[at]));
+    const hasSameFields = isSame(Object.keys(copy), names) && isSame(Object.values(copy), items);
+    return !hasSameFields || Object.getPrototypeOf(copy) !== Object.prototype;
+  }
+
+  /**
+   * Returns what the command sees in place of the whole state. Most commands spread it, which is 50 times slower for a
+   * proxy, so an object with few fields is copied, and compared afterwards.
+   */
+  ofState(stored: unknown, labels: Labels | undefined, width: number): unknown {
+    if (width > WIDEST_COPY || !isContainer(stored) || Object.getPrototypeOf(stored) !== Object.prototype)
+      return this.of(stored, labels);
+    const copy: Fields = { ...stored };
+    const view = { proxy: copy, stored, labels, parent: undefined };
+    this.byProxy.set(copy, view);
+    const names = Object.keys(copy);
+    for (const name of names) copy[name] = this.of(copy[name], labelsAt(labels, name), view);
+    this.root = { copy, names, items: Object.values(copy) };
+    return copy;
+  }
 
   /** Returns what the command sees in place of a stored value. */
   of(stored: unknown, labels: Labels | undefined, parent?: View): unknown {
@@ -45,7 +84,7 @@ export class Views {
     const id = labels?.id;
     const known = id === undefined ? undefined : this.byLabel.get(id);
     if (known !== undefined) return known.proxy;
-    const Kind = stored instanceof Map || stored instanceof Set ? CollectionView : View;
+    const Kind = stored instanceof Map || stored instanceof Set ? CollectionView : ProxyView;
     const view = new Kind(this, stored, labels, parent);
     this.byProxy.set(view.proxy, view);
     if (id !== undefined) this.byLabel.set(id, view);
@@ -73,7 +112,7 @@ export class Views {
     try {
       return command(copy);
     } finally {
-      this.isMutated ||= toJson(copy) !== before;
+      this.hasRefused ||= toJson(copy) !== before;
     }
   }
 
@@ -101,42 +140,38 @@ type Fields = Record<PropertyKey, unknown>;
  * The handler of one proxy. A proxy must return the fields of a frozen target unchanged, so its target is an empty
  * stand-in for the stored object. The stand-in is filled only if the command freezes it, or asks whether it is frozen.
  */
-export class View implements ProxyHandler<Fields> {
+class ProxyView implements View, ProxyHandler<Fields> {
   readonly proxy: object;
   readonly stored: object;
   readonly labels: Labels | undefined;
-  /** The view through which this one was first reached. */
   readonly parent: View | undefined;
   private readonly views: Views;
-  private parts: Map<Place, unknown> | undefined;
+  private parts: Map<string, unknown> | undefined;
 
   constructor(views: Views, stored: object, labels: Labels | undefined, parent: View | undefined) {
     this.views = views;
     this.stored = stored;
     this.labels = labels;
     this.parent = parent;
-    const standIn = (Array.isArray(stored) ? [] : {}) as Fields;
-    // `console.log` bypasses the traps.
-    standIn[inspect.custom] = shown;
-    this.proxy = new Proxy(standIn, this);
+    this.proxy = new Proxy((Array.isArray(stored) ? new ArrayStandIn() : new StandIn()) as unknown as Fields, this);
   }
 
-  protected partAt(part: unknown, place: Place): unknown {
+  protected partAt(part: unknown, place: string): unknown {
     if (!isContainer(part)) return part;
     this.parts ??= new Map();
-    const view = this.parts.get(place) ?? this.views.of(part, this.labels?.[place], this);
+    const view = this.parts.get(place) ?? this.views.of(part, labelsAt(this.labels, place), this);
     this.parts.set(place, view);
     return view;
   }
 
   protected refuse(): never {
-    this.views.isMutated = true;
+    this.views.hasRefused = true;
     throw new TypeError("the state is read-only");
   }
 
   get(_: Fields, key: string | symbol): unknown {
     const part = (this.stored as Fields)[key];
-    return isContainer(part) && Object.hasOwn(this.stored, key) ? this.partAt(part, `.${key as string}`) : part;
+    return isContainer(part) && Object.hasOwn(this.stored, key) ? this.partAt(part, key as string) : part;
   }
 
   has(_: Fields, key: string | symbol): boolean {
@@ -164,7 +199,6 @@ export class View implements ProxyHandler<Fields> {
 
   preventExtensions(standIn: Fields): boolean {
     if (!Object.isExtensible(standIn)) return true;
-    delete standIn[inspect.custom];
     for (const key of Object.keys(this.stored))
       Object.defineProperty(standIn, key, { value: this.get(standIn, key), enumerable: true });
     Object.freeze(Object.setPrototypeOf(standIn, this.getPrototypeOf()));
@@ -189,14 +223,23 @@ export class View implements ProxyHandler<Fields> {
   }
 }
 
-function shown(this: object): object {
-  return mapPlaces(this, (part) => part);
+/** `console.log` bypasses the traps, but calls this method of the target on the proxy. */
+class StandIn {
+  [inspect.custom](): object {
+    return mapPlaces(this, (part) => part);
+  }
+}
+
+class ArrayStandIn extends Array {
+  [inspect.custom](): object {
+    return [...this];
+  }
 }
 
 const MUTATORS = new Set<unknown>(["add", "clear", "delete", "set"]);
 
 /** The view of a Map or Set. Looking up a primitive key takes constant time, and any other method works on a copy. */
-class CollectionView extends View {
+class CollectionView extends ProxyView {
   private copy: object | undefined;
 
   override get(_: Fields, name: string | symbol): unknown {
