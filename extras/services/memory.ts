@@ -2,7 +2,7 @@
 import type { Address, Pending } from "synod";
 import type { Outcome } from "./outcome.ts";
 import type { Sending } from "./replay/awaitable.ts";
-import { decoded, encoded } from "./replay/history.ts";
+import { decoded, type Entry, encoded } from "./replay/history.ts";
 import type { Positions, Vertex } from "./replay/positions.ts";
 import type { Wait } from "./replay/run.ts";
 
@@ -40,11 +40,13 @@ export interface Root {
 export interface Progress {
   readonly connection: string;
   /** Whether the callee has received the request and queued it. */
-  readonly isQueued?: true;
+  readonly isQueued?: true | undefined;
   /** Whether the callee has started a flow that will send the answer. */
   readonly isBegun?: true;
   /** The answer to a durable flow's call. A crash before the flow resumes loses it. */
   readonly received?: Outcome;
+  /** The outcome of a call whose response is in flight. Other events of the flow may overtake it. */
+  readonly delayed?: Entry[1];
 }
 
 /** A connection that no code uses any more. Its name can be reused once its remaining messages have arrived. */
@@ -135,10 +137,17 @@ export class Roots {
       const step = (pending: Pending): Step[] => [{ kind: "wait", running, wait, pending }];
       const progress = root.calls[wait.id];
       if (wait.kind === "call" && progress !== undefined && progress.received === undefined) {
-        const { connection, isBegun, isQueued } = progress;
+        const { connection, isBegun, isQueued, delayed } = progress;
         const isLate = vertex.abandoned.has(wait.id) && !isQueued;
         if (isBegun) return [];
-        return step({ key: connection, connection, to: wait.to, message: wait.message, isLate, ...provenance });
+        const { to, message } = wait;
+        const mayBeOvertaken = vertex.ready.length > 1;
+        const call = { key: connection, connection, to, message, isLate, mayBeOvertaken, ...provenance };
+        if (delayed === undefined) return step(call);
+        // Fairness tells steps apart by name, and the name of a connection is unique for as long as the call is open.
+        const name = `${delayed.isCut ? "loses" : "receives"} the response to ${message.type} [${connection}]`;
+        const arrival = step({ key: name, kind: "act", name, flow, ...provenance });
+        return isLate || delayed.isCut ? arrival : [...arrival, ...step({ ...call, isHandled: true })];
       }
       const name = unique(`${request}${wait.branch}`);
       if (wait.kind !== "timer") return step({ key: name, kind: "act", name, flow, ...provenance });
@@ -210,7 +219,8 @@ export function remainsOf({ root, vertex }: Running, isBroken: (id: string) => b
   }
   for (const wait of mayArrive ? (vertex?.ready ?? []) : []) {
     const progress = root.calls[wait.id];
-    if (wait.kind !== "call" || !progress || progress.received || !isBroken(wait.connection ?? wait.id)) continue;
+    if (wait.kind !== "call" || !progress || !isBroken(wait.connection ?? wait.id)) continue;
+    if (progress.received || progress.delayed) continue;
     const { connection: name, isBegun, isQueued } = progress;
     const late = { late: { to: wait.to, message: wait.message }, ...(isQueued && { isQueued }) };
     remains.set(name, { name, ...remains.get(name), ...(!isBegun && late) });

@@ -46,6 +46,7 @@ export interface Settings {
 }
 
 type Node = NodeDefinition<object, Request>;
+type Call = Wait & { kind: "call" };
 
 const RETRIES = "retries";
 const LENGTH = "flow length";
@@ -85,6 +86,7 @@ export function sequenceOf(node: Node, settings: Settings): Node {
       pending: (self) => sequence.roots.stepsIn(self as Memory).map(({ pending }) => pending),
       resume: (self, key, answer, context) => sequence.resume(self as Memory, key, answer, context),
       notify: (self, key, incident, context) => sequence.notify(self as Memory, key, incident, context),
+      delay: (self, key, outcome) => sequence.delay(self as Memory, key, outcome),
       bounds: { [RETRIES]: settings.maxRetries ?? DEFAULT_MAX_RETRIES, [LENGTH]: MAX_LENGTH },
     }),
     ...(durable && {
@@ -193,16 +195,25 @@ class Sequence {
     }
     if (step.kind !== "wait" || step.wait.kind !== "call") return;
     const { running, wait } = step;
+    if (incident === "queued") this.note(self, running, wait.id, { isQueued: true });
+    else if (incident !== "crashed" || this.failsWithCallee(running, wait.id))
+      this.disconnect(self, context, running, wait, incident === "disconnected");
+  }
+
+  /** Keeps the outcome of a call in flight, so that the flow's other events can overtake it. */
+  delay(self: Memory, key: string, outcome: Answer | "crashed"): void {
+    const { running, wait } = this.stepAt(self, key, true) as Step & { kind: "wait" };
+    const delayed = outcome === "crashed" ? cutOf(wait.id)[1] : (outcome as Outcome);
+    this.note(self, running, wait.id, { delayed, isQueued: undefined });
+  }
+
+  /** Fails a call by breaking its connection. Its request is dropped unless `mayArrive` is set. */
+  private disconnect(self: Memory, context: Context<Request>, running: Running, wait: Call, mayArrive: boolean): void {
     const { root } = running;
-    if (incident === "queued") {
-      this.note(self, running, wait.id, { isQueued: true });
-      return;
-    }
-    if (incident === "crashed" && !this.failsWithCallee(running, wait.id)) return;
     const broken = wait.connection ?? wait.id;
     addLost(
       self,
-      remainsOf(running, (id) => id === broken, incident === "disconnected"),
+      remainsOf(running, (id) => id === broken, mayArrive),
     );
     const { [broken]: _, ...connections } = root.connections;
     this.advance(self, context, { ...running, root: { ...root, connections } }, cutOf(wait.id));
@@ -262,10 +273,12 @@ class Sequence {
     else this.advance(self, context, running, [id, outcome]);
   }
 
-  /** Fires a timer, records the answer to a durable flow's call, or runs a callback of `here`. */
+  /** Fires a timer, receives a delayed answer, records that of a durable flow, or runs a callback of `here`. */
   private takeOwnStep(self: Memory, context: Context<Request>, running: Running, wait: Wait): void {
+    const { delayed, received } = running.root.calls[wait.id] ?? {};
     if (wait.kind === "here") this.access(self, context, running, wait.id);
-    else this.advance(self, context, running, [wait.id, running.root.calls[wait.id]?.received ?? {}]);
+    else if (wait.kind === "call" && delayed?.isCut) this.disconnect(self, context, running, wait, false);
+    else this.advance(self, context, running, [wait.id, delayed ?? received ?? {}]);
   }
 
   private access(self: Memory, context: Context<Request>, running: Running, id: string): void {

@@ -89,11 +89,13 @@ type Label =
       readonly node: Address;
       readonly from: Address;
       readonly message: Message;
-      /** Set only for calls, which are answered in the same step: the connection that carries the call. */
+      /** Set only for calls: the connection that carries the call. */
       readonly connection?: string;
       readonly answer?: Answer;
       /** Set if the caller has stopped waiting for the answer. */
       readonly isLate?: true;
+      /** Set if the caller receives the answer in a later step instead of this one. */
+      readonly isDelayed?: true;
     }
   | {
       readonly kind: "lose";
@@ -119,6 +121,8 @@ type Label =
       readonly node: Address;
       /** The call that the crash leaves unanswered, and whether the node has handled it first. */
       readonly during?: CallInFlight & { readonly isHandled: boolean };
+      /** Set if that call fails in a later step instead of this one. */
+      readonly isDelayed?: true;
       /** The step that the crash interrupts, and the call of `sync()` in which that step waits, counting from 1. */
       readonly within?: Event;
       readonly sync?: number;
@@ -163,13 +167,20 @@ export function causeOf(event: Event): Event {
   return event.kind === "restart" && event.within !== undefined ? causeOf(event.within) : event;
 }
 
-/** Strips the outcome from an event: the alternative, the answer, the choices, and how a crash strikes a disk. */
+/**
+ * Strips the outcome from an event: the alternative, the answer and its delay, the choices, and how a crash strikes a
+ * disk.
+ */
 export function withoutAlternative(event: Event): Event {
   if (event.kind === "restart" && (event.within ?? event.lost) !== undefined)
     return { kind: event.kind, node: event.node };
   if (event.chose !== undefined) {
     const { chose: _, ...plain } = event;
     return withoutAlternative(plain as Event);
+  }
+  if ("isDelayed" in event) {
+    const { isDelayed: _, ...prompt } = event;
+    return withoutAlternative(prompt);
   }
   if ("alternative" in event) return { kind: event.kind, action: event.action, args: event.args };
   if (!("answer" in event)) return event;

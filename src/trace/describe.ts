@@ -9,8 +9,12 @@ export type EventWords = { readonly who: string; readonly what: string; readonly
 
 const ARROWS = { deliver: "→", lose: "↛", duplicate: "⇉" };
 
+/** Marks a step after which the caller has yet to learn the outcome of its call. */
+export const DELAYED = "(response delayed)";
+
 export function eventWords(event: Event): EventWords {
-  const words = labelWords(event);
+  const label = labelWords(event);
+  const words = "isDelayed" in event ? { ...label, what: `${label.what} ${DELAYED}` } : label;
   return event.chose === undefined ? words : { ...words, details: clauses(words.details, choiceWords(event)) };
 }
 

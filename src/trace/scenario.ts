@@ -12,7 +12,7 @@ import { begunAt, type System } from "../define/system.ts";
 import { sameValue } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import { changesBy } from "./change-text.ts";
-import { describeEvent, detailsOf, eventWords } from "./describe.ts";
+import { DELAYED, describeEvent, detailsOf, eventWords } from "./describe.ts";
 import { differences } from "./difference.ts";
 import { choicesIn, type Enabled, startOf, stateOf, stepsWith, type Values } from "./interpret.ts";
 import { type ReplayedStep, replay, type TraceStep } from "./replay.ts";
@@ -61,7 +61,9 @@ function stepsIn(system: System<unknown>, text: string, initial: number): TraceS
       const names = lanesOfLast(system, [...states, outcome.after], [...steps, outcome]);
       return lanes.every(([, number, letter]) => names.some((name) => name.endsWith(`${number}·${letter}`)));
     };
-    const outcomes = outcomesIn(system, states.at(-1) ?? []);
+    // A response arrives in the step of its call unless the line says otherwise.
+    const isMeant = ({ event }: Outcome) => !("isDelayed" in event) || line.includes(DELAYED);
+    const outcomes = outcomesIn(system, states.at(-1) ?? []).filter(isMeant);
     const wanted = lanes.length === 0 ? line : line.replaceAll(LANE, "$1");
     const { event, choice, after } = outcomeFor(wanted, steps.length + 1, outcomes, isInLanes);
     states.push(after);

@@ -1,12 +1,13 @@
 /**
  * The faults of calls: a late request that never arrives, a broken connection, and a callee that crashes during a call.
- * In each of them the caller is notified in the same step. If that changes nothing, there is no such step.
+ * In each of them the caller is notified in the same step. If that changes nothing, there is no such step. Like an
+ * answer, the notification of a crash may also be delayed.
  */
 
 import type { Event } from "../event.ts";
 import type { Asked } from "../system.ts";
 import { sameValue, type Value } from "../value.ts";
-import { type Calls, jointResult, type Turn } from "./calls.ts";
+import { type Calls, delayed, jointResult, type Turn } from "./calls.ts";
 import { withChoices } from "./environment.ts";
 import type { Request, Response } from "./node-steps.ts";
 import type { Result } from "./results.ts";
@@ -28,22 +29,27 @@ export function losses(calls: Calls, self: Value, request: Request, asked?: Aske
   return isDeclined(notified) ? [] : [jointResult(event, isLate ? DROPPED : "loss", [[caller, notified]])];
 }
 
-/** Returns the results of the callee crashing before it handles a request, and right after it has handled it. */
+/** Returns the results of the callee crashing before it handles a request, and after it has handled it. */
 export function crashes(calls: Calls, self: Value, other: Value, request: Request, asked?: Asked): Result[] {
   const { caller, server } = calls;
   const { key, to: node, message, connection } = request;
   const from = caller.node.identity.address;
-  return [false, true].flatMap((isHandled) => {
+  return (request.isHandled ? [true] : [false, true]).flatMap((isHandled) => {
     const during = Object.freeze({ from, connection, message, isHandled });
     const event: Event = Object.freeze({ kind: "restart", node, during });
     if (asked?.(event) === false) return [];
     const notified = calls.notify(self, key, "crashed");
     if (isDeclined(notified)) return [];
-    const ways = isHandled ? handledFirst(calls, other, request) : server.restarted(other).map((each) => [each]);
-    return ways.map((responses) => {
+    const handlesNow = isHandled && !request.isHandled;
+    const ways = handlesNow ? handledFirst(calls, other, request) : server.restarted(other).map((each) => [each]);
+    return ways.flatMap((responses) => {
       const turns = responses.map((response): Turn => [server, response]);
       const choices = responses.flatMap(({ reaction }) => reaction.requests?.choices ?? []);
-      return jointResult(withChoices(event, choices), server.restartAction, [...turns, [caller, notified]]);
+      const crash = withChoices(event, choices);
+      const prompt = jointResult(crash, server.restartAction, [...turns, [caller, notified]]);
+      if (!request.mayBeOvertaken) return prompt;
+      const unaware: Turn = [caller, calls.delay(self, key, "crashed")];
+      return [prompt, jointResult(delayed(crash), server.restartAction, [...turns, unaware])];
     });
   });
 }

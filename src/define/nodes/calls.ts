@@ -1,6 +1,6 @@
 /**
  * Calls made by sequential code. The callee handles the request and the caller receives the answer in a single step.
- * This loses no behaviours: an answer affects only the caller's next step, so it does not matter when it arrives.
+ * If other code of the caller can run in between, the step has a second outcome, in which the answer is delayed.
  */
 
 import { SynodError } from "../../errors.ts";
@@ -38,22 +38,28 @@ export class Calls {
     return this.caller.waitingIn(self).calls.filter(({ to }) => to === this.server.node.identity.address);
   }
 
-  /** Returns the results of delivering a request, one for each sequence of the handler's choices. */
+  /** Returns the results of delivering a request, for each sequence of the handler's choices. */
   deliveries(self: Value, other: Value, request: Request, asked?: Asked): Result[] {
     const { caller, server } = this;
     const { key, to: node, message, connection, isLate = false } = request;
     const from = caller.node.identity.address;
     const call = { kind: "deliver", node, from, message, connection, ...(isLate && { isLate }) } as const;
-    if (asked?.(call) === false) return [];
-    return this.serve(other, request).map((response) => {
+    if (request.isHandled || asked?.(call) === false) return [];
+    return this.serve(other, request).flatMap((response) => {
       const { local, answer = {}, reached: bounds, isNoop, requests } = response.reaction;
       const event = withChoices(Object.freeze({ ...call, answer }), requests?.choices);
       if (bounds.length > 0 || ("waits" in answer && isNoop)) return { event, bounds };
-      const turns: Turn[] = [[server, response]];
+      const action = `${server.node.role}: ${message.type}`;
+      const served: Turn = [server, response];
       const before = caller === server ? local : self;
-      if (!("waits" in answer)) turns.push([caller, this.resume(before, key, answer)]);
-      else if (this.hasFaults && !sameValue(local, other)) turns.push([caller, this.notify(before, key, "queued")]);
-      return jointResult(event, `${server.node.role}: ${message.type}`, turns);
+      if ("waits" in answer) {
+        if (!this.hasFaults || sameValue(local, other)) return jointResult(event, action, [served]);
+        return jointResult(event, action, [served, [caller, this.notify(before, key, "queued")]]);
+      }
+      const prompt = jointResult(event, action, [served, [caller, this.resume(before, key, answer)]]);
+      // An answer that follows is a separate step already.
+      if (!request.mayBeOvertaken || "follows" in answer) return prompt;
+      return [prompt, jointResult(delayed(event), action, [served, [caller, this.delay(before, key, answer)]])];
     });
   }
 
@@ -83,13 +89,20 @@ export class Calls {
     return this.runCaller(self, key, incident, (draft, context) => sequential?.notify?.(draft, key, incident, context));
   }
 
+  /** Makes the caller's sequential code receive the outcome of a call in a later step. */
+  delay(self: Value, key: string, outcome: Answer | "crashed"): Response {
+    const { sequential } = this.caller.node.definition;
+    const run: Stimulus["run"] = (draft, context) => sequential?.delay?.(draft, key, outcome, context);
+    return this.runCaller(self, key, { delayed: outcome }, run);
+  }
+
   /** Resumes the caller's sequential code. */
   private resume(self: Value, key: string, answer: Answer): Response {
     const { sequential } = this.caller.node.definition;
     return this.runCaller(self, key, answer, (draft, context) => sequential?.resume(draft, key, answer, context));
   }
 
-  private runCaller(self: Value, key: string, input: Answer | Incident, run: Stimulus["run"]): Response {
+  private runCaller(self: Value, key: string, input: Value, run: Stimulus["run"]): Response {
     const { caller } = this;
     const known = memoised(this.resumed, self as object, () => new Map());
     const what = `${caller.node.identity.address}: ${key}`;
@@ -97,6 +110,9 @@ export class Calls {
     return memoised(known, canonicalText([key, input]), () => caller.respond(self, stimulus));
   }
 }
+
+/** Returns the variant of a delivery or a crash in which the caller learns the outcome of its call later. */
+export const delayed = (event: Event): Event => Object.freeze({ ...event, isDelayed: true });
 
 /** Returns the result of a step in which several reducers run in turn. It is cut off if any of them reaches a bound. */
 export function jointResult(event: Event, action: string, turns: readonly Turn[]): Result {

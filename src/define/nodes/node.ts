@@ -106,6 +106,10 @@ export type Pending = Provenance &
         readonly message: Message;
         /** Set if the caller has crashed or abandoned the call. The request may or may not still arrive. */
         readonly isLate?: boolean;
+        /** Set if other events can run the same code before the answer arrives. It requires `Sequential.delay`. */
+        readonly mayBeOvertaken?: boolean;
+        /** Set if the answer is in flight. An internal step receives it, so only faults apply to the call. */
+        readonly isHandled?: boolean;
       }
     | {
         readonly key: string;
@@ -130,8 +134,8 @@ export type Incident = "queued" | "dropped" | "disconnected" | "crashed";
 /**
  * A node's sequential code, in a form that the checker can explore. The node's state determines which events the code
  * is waiting for, and any of them may happen next. A call is one atomic step in which the callee handles the message
- * and the caller receives the answer. This loses no behaviours as long as `resume` reads and writes only the code's own
- * part of the state, because a delayed answer would find that part unchanged.
+ * and the caller receives the answer. This loses no behaviours as long as no other event changes the part of the state
+ * that `resume` uses, because a delayed answer would find that part unchanged. Any other call needs `mayBeOvertaken`.
  */
 export interface Sequential {
   pending(self: object): readonly Pending[];
@@ -142,6 +146,8 @@ export interface Sequential {
    * no such step. Without this method, calls have no faults.
    */
   notify?(self: object, key: string, incident: Incident, context: Context): Done;
+  /** Stores the answer to a call, or the crash of its callee, so that a later internal step receives it. */
+  delay?(self: object, key: string, outcome: Answer | "crashed", context: Context): Done;
   /** The model bounds that the code may reach, with their limits. The system does not have to declare them. */
   readonly bounds?: Readonly<Record<string, number>>;
 }
