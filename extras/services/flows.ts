@@ -76,7 +76,8 @@ export const within = <T>(part: Waiting<T>) =>
     start(run, stack, isLazy) {
       const work = run.inBranch(0, () => promiseOf(run, part));
       const promise = new ReplayedPromise<T>((resolve, reject) => {
-        const timer = run.inBranch(1, () => run.start({ kind: "timer" }, () => reject(new Failure("timeout")), stack));
+        const expire = () => reject(new Failure("timeout"));
+        const timer = run.inBranch(1, () => run.start({ kind: "timer", isTimeout: true }, expire, stack));
         work.finally(() => run.withdraw(timer)).then(resolve, reject);
       });
       return leaving(run, promise, isLazy);

@@ -155,7 +155,7 @@ export class Roots {
       // The shortest delay only lets other code run, so it does not count as a timeout.
       const kind = delay === 1 ? "act" : "timeout";
       const label = `time passes [${name}]${delay === undefined ? "" : ` (${delay} ms)`}`;
-      return step({ key: name, kind, name: label, flow, ...provenance });
+      return step({ key: name, kind, name: label, flow, mayBeSleep: !wait.isTimeout, ...provenance });
     });
   }
 }

@@ -26,8 +26,8 @@ const systemOf = (crashes: number) =>
   actorSystem({
     nodes: { customer: [customer, customer], api: [api], queue: [jobs], worker: [worker, worker], db: [store] },
     network: bag({ noop: "leave" }),
-    // Visibility timeouts expire only if workers can crash.
-    faults: crashes > 0 ? { restart: crashes } : { timeout: 0 },
+    // Timers need no budget: the queue's visibility timeout, and any timer in your code, may fire at any point.
+    faults: { restart: crashes },
   });
 
 type Service = ReturnType<ReturnType<typeof systemOf>["state"]>;

@@ -51,6 +51,8 @@ export interface Vertex extends Position {
   readonly twins: Twin[];
   /** The callbacks of `here` that have been rehearsed, each paired with the state that it ran on. */
   readonly rehearsed: Set<string>;
+  /** The stack traces of the waits that have been asked for, by id. */
+  readonly stacks: Map<string, string | undefined>;
 }
 
 interface Twin {
@@ -167,13 +169,15 @@ export class Positions {
   }
 
   /** Returns the stack trace of the code that started a wait. */
-  stackOf({ origin, history }: Vertex, id: string): string | undefined {
+  stackOf({ origin, history, stacks }: Vertex, id: string): string | undefined {
+    if (stacks.has(id)) return stacks.get(id);
     const { waits } = replay(this.beginningOf(origin), stepsOf(history), {
       instances: new Map(),
       capturesStacks: true,
     });
     const stack = waits.find((wait) => wait.id === id)?.stack;
-    return stack && relevantStack(stack);
+    stacks.set(id, stack && relevantStack(stack));
+    return stacks.get(id);
   }
 
   private newVertex(text: string): Vertex {
@@ -185,7 +189,7 @@ export class Positions {
     const ready = readyAmong(waits);
     // Code that attaches no rejection handler does not expect the call to fail, so by default it does not.
     const abandoned = [...position.abandoned].filter((id) => this.tried(origin, [...history, cutOf(id)]));
-    const links = { edges: new Map(), twins: [], rehearsed: new Set<string>() };
+    const links = { edges: new Map(), twins: [], rehearsed: new Set<string>(), stacks: new Map() };
     return { ...position, text, origin, history, ready, abandoned: new Set(abandoned), ...links };
   }
 

@@ -14,8 +14,8 @@ export type Access = (self: never, doing: never) => unknown;
 export type Operation =
   | { readonly kind: "call"; readonly to: Address; readonly message: Request; readonly connection?: string }
   | { readonly kind: "here"; readonly access: Access }
-  /** Without a delay, a timer may fire before or after any other. */
-  | { readonly kind: "timer"; readonly delay?: number }
+  /** Without a delay, a timer may fire before or after any other. Only that of `within` is known to be a timeout. */
+  | { readonly kind: "timer"; readonly delay?: number; readonly isTimeout?: true }
   | { readonly kind: "immediate" }
   /** A scope for which the history stores only the outcome, not the operations inside it. */
   | { readonly kind: "skipped" };

@@ -9,6 +9,7 @@ import type { ActorGroup } from "./layer.ts";
 import type { Inbox } from "./network.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { groupOf, type Result, spending } from "./results.ts";
+import { warnOfStoppedTimers } from "./stopped-timers.ts";
 
 /** `kinds` are the kinds of the group's events, unless they are faults of the network. */
 export interface NodeGroup extends ActorGroup {
@@ -30,8 +31,14 @@ function freeSteps(steps: NodeSteps, budgets: readonly Budget[]): NodeGroup[] {
     ([self, messages], asked) => steps.deliveries(self, messages as Inbox, asked),
     steps.handlesAtOnce,
   );
+  const excluding = budgets.find(
+    ({ fault, limit, allows }) => fault === "timeout" && (limit === 0 || !allows(identity.address)),
+  );
   const own = (name: string, kinds: readonly ("act" | "timeout")[]): NodeGroup => {
-    const resultsIn = ([self]: readonly Value[], asked?: Asked) => steps.own(kinds, self, asked);
+    const resultsIn = ([self]: readonly Value[], asked?: Asked) => {
+      if (excluding !== undefined) warnOfStoppedTimers(steps, self, excluding);
+      return steps.own(kinds, self, asked);
+    };
     return {
       group: groupOf(`${name} of ${identity.address}`, [local], resultsIn, steps.handlesAtOnce),
       node,
@@ -99,8 +106,11 @@ function spendingGroup(steps: NodeSteps, budget: Budget): Group {
   const group = groupOf(
     name,
     [target === "message" ? node.inbox : node.local, component],
-    ([value, left], asked) =>
-      left === 0 ? [] : struckBy(steps, budget, value, asked).map((result) => spending(result, component, left)),
+    ([value, left], asked) => {
+      if (left !== 0) return struckBy(steps, budget, value, asked).map((result) => spending(result, component, left));
+      if (fault === "timeout" && limit > 0) warnOfStoppedTimers(steps, value, budget);
+      return [];
+    },
     fault === "destroy" || (target !== "message" && steps.handlesAtOnce),
   );
   if (fault !== "timeout" || limit === 0) return group;

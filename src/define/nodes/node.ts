@@ -118,6 +118,8 @@ export type Pending = Provenance &
         readonly name: string;
         /** The name of the flow that takes the step. The step is counted under this name. */
         readonly flow: string;
+        /** Set for a timer that may be a sleep, so that a warning names it if the timeout budget stops it. */
+        readonly mayBeSleep?: boolean;
       }
   );
 
