@@ -56,6 +56,7 @@ export const alone = [
   "extras/log/docs",
   "extras/services/async",
   "extras/services/load",
+  "extras/services/ordering",
   "extras/services/docs",
   "extras/services/deployed",
   "commands/simulate-workers",

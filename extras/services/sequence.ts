@@ -333,7 +333,7 @@ class Sequence {
     this.checkBounds(context, root.flow, vertex);
     const others = this.roots.runningIn(self).filter((running) => running.key !== key);
     const taken = [...self.lost.map(({ name }) => name), ...others.flatMap((running) => connectionsOf(running.root))];
-    let moved = movedTo(key, root, vertex, taken);
+    let moved = movedTo(key, root, this.isSpent(root, vertex) ? { ...vertex, ready: [] } : vertex, taken);
     const { ended } = vertex;
     if (ended !== undefined && !root.hasEnded) {
       if (root.caller === undefined) this.warnOfFailure(context, root.flow, vertex);
@@ -342,6 +342,13 @@ class Sequence {
     }
     this.roots.write(self, key, moved);
     return moved;
+  }
+
+  /** Returns whether only ignored responses keep a flow alive. A loop could otherwise pile these up without end. */
+  private isSpent({ flow, calls }: Root, vertex: Vertex): boolean {
+    const inFlight = Object.entries(calls).flatMap(([id, { delayed }]): Entry[] => (delayed ? [[id, delayed]] : []));
+    if (inFlight.length === 0 || vertex.connections.length > 0) return false;
+    return this.roots.positionsOf(flow).isFinished(vertex, inFlight);
   }
 
   private checkBounds(context: Context<Request>, flow: string, { repeats, history, isGenerator }: Vertex): void {

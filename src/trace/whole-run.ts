@@ -115,11 +115,12 @@ export function livenessViolation<State>(
   if (!isOpen) return "the liveness property is satisfied";
   const enabled = states.slice(loop).map((values) => enabledEvents(system, values));
   const real = steps.filter((_, at) => at >= loop && !sameValue(states[at], states[at + 1]));
-  // An option that changes nothing can be chosen at any point of the loop.
+  // An option or a call that changes nothing can be taken at any point of the loop.
+  const isOptional = (event: Event) => event.chose !== undefined || "answer" in event;
   const stuttering = states
     .slice(loop)
     .flatMap((values) =>
-      enabledIn(system, values).filter(({ event, after }) => event.chose !== undefined && sameValue(after, values)),
+      enabledIn(system, values).filter(({ event, after }) => isOptional(event) && sameValue(after, values)),
     );
   const taken = new Set([...real, ...stuttering].map(({ event }) => canonicalText(withoutAlternative(event))));
   const undone = [...(enabled[0] ?? [])].filter(

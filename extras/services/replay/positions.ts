@@ -21,8 +21,8 @@ const MAX_REMEMBERED = 100_000;
 const TWIN_BUDGET = 128;
 /** The weight that skipped code adds to a twin. A `here` has one twin per state, so it weighs more. */
 const WEIGHTS = { region: 1, here: 16 };
-/** The maximum number of replays used to show that the timers left by a finished flow have no effect. */
-const MAX_TIMER_PROBES = 32;
+/** The maximum number of replays used to show that what a finished flow has left open has no effect. */
+const MAX_PROBES = 32;
 
 /** The maximum number of results delivered to a failing flow in order to run its `finally` blocks. */
 const MAX_CLEANUPS = 10;
@@ -185,7 +185,7 @@ export class Positions {
     const { what } = this.beginningOf(origin);
     const position = this.replayedTwice(origin, history);
     if (position.ended === undefined && position.waits.length === 0) throw stuck(what);
-    const waits = this.isFinished(origin, history, position, { left: MAX_TIMER_PROBES }) ? [] : position.waits;
+    const waits = this.isFinished({ ...position, origin, history }) ? [] : position.waits;
     const ready = readyAmong(waits);
     // Code that attaches no rejection handler does not expect the call to fail, so by default it does not.
     const abandoned = [...position.abandoned].filter((id) => this.tried(origin, [...history, cutOf(id)]));
@@ -225,13 +225,28 @@ export class Positions {
     }
   }
 
-  /** Returns whether a flow has ended and left nothing but timers with no effect, such as one that lost a race. */
-  private isFinished(origin: Origin, history: History, at: Position | undefined, probes: { left: number }): boolean {
-    if (at?.ended === undefined || at.waits.some(({ kind }) => kind !== "timer")) return false;
-    return readyAmong(at.waits).every(({ id }) => {
-      const longer: History = [...history, [id, {}]];
-      return probes.left-- > 0 && this.isFinished(origin, longer, this.tried(origin, longer), probes);
-    });
+  /**
+   * Returns whether a flow has ended and left nothing but timers and responses with no effect, such as a timer that
+   * lost a race. `inFlight` has the outcomes of the calls whose responses are delayed.
+   */
+  isFinished(from: Position & Pick<Vertex, "origin" | "history">, inFlight: History = []): boolean {
+    let probes = MAX_PROBES;
+    const entriesOf = ({ id, kind }: Wait): Entry[] => {
+      if (kind === "timer") return [[id, {}]];
+      return inFlight.filter(([each]) => each === id).flatMap((entry) => [entry, cutOf(id)]);
+    };
+    const isFinishedAt = (history: History, { ended, waits }: Position): boolean => {
+      if (ended === undefined || waits.some((wait) => entriesOf(wait).length === 0)) return false;
+      return readyAmong(waits)
+        .flatMap(entriesOf)
+        .every((entry) => {
+          if (probes-- <= 0) return false;
+          const next = this.tried(from.origin, [...history, entry]);
+          // A lost connection that the code does not handle is found while the flow still runs.
+          return next === undefined ? entry[1].isCut : isFinishedAt([...history, entry], next);
+        });
+    };
+    return isFinishedAt(from.history, from);
   }
 
   /** Returns the position with a region's contents removed, unless that changes the flow's next operations. */

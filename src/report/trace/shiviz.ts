@@ -6,7 +6,7 @@
 import { printable } from "../../base/printable.ts";
 import { callIn, type Event } from "../../define/event.ts";
 import type { System } from "../../define/system.ts";
-import { describeEvent, distinctNames, timeText } from "../../trace/describe.ts";
+import { DELAYED, describeEvent, distinctNames, timeText } from "../../trace/describe.ts";
 import { inLanes, laneName, lanesIn } from "../../trace/lanes.ts";
 import type { Replay } from "../../trace/replay.ts";
 import { flightsOf } from "../../trace/sent.ts";
@@ -53,8 +53,11 @@ export function shivizOf({ components, states, steps }: Replay & Pick<System<unk
     ]);
     lastAccess.set(host, clock);
     clockOfStep.push(clock);
-    if (call && isAwaited(event) && caller !== hostOf(shown))
-      log.add(caller, `${call.message.type} ${event.kind === "deliver" ? "is answered" : "fails"}`, [clock]);
+    if (call && isAwaited(event) && caller !== hostOf(shown)) {
+      // The step that receives a delayed response follows this entry, and thereby the step of the callee.
+      const fate = event.kind === "deliver" ? "is answered" : "fails";
+      log.add(caller, `${call.message.type} ${fate}${"isDelayed" in event ? ` ${DELAYED}` : ""}`, [clock]);
+    }
   }
   return `${HEADER}${log.lines.join("\n")}\n`;
 }

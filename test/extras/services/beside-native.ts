@@ -1,5 +1,6 @@
 /**
  * Runs random programs both on native promises and as flows, with the same answers, and compares their open calls.
+ * Some calls take effect before their answers arrive, so that other answers and timers overtake them.
  * It needs a process of its own, because it observes unhandled rejections.
  *
  * Usage: node --conditions=synod-source --import tsx test/extras/services/beside-native.ts PROGRAMS FOLDER
@@ -14,6 +15,7 @@ import { call, defineProcess, load } from "synod/services";
 import { programs } from "./random-programs.ts";
 
 type Program = (call: (tick: number) => Promise<unknown>) => Promise<void>;
+type Call = Extract<Pending, { readonly message: unknown }>;
 type Answer = { ok: number } | { failed: string };
 
 /** A running program. Its timers all have the same delay, so they fire in order. */
@@ -60,20 +62,45 @@ async function natively(source: string): Promise<Running> {
   };
 }
 
-function asFlow(program: Program): Running {
+interface RunningFlow extends Running {
+  /** Lets a call take effect, and keeps its answer in flight. Returns false if the flow does not allow for that. */
+  delay(tick: number, answer: Answer): boolean;
+}
+
+function asFlow(program: Program): RunningFlow {
   const main = () => program((tick) => call("server 0", "work", { tick }));
   const node = defineProcess({ name: "client", once: { main } });
-  const { pending, resume } = node.sequential as Sequential;
+  const { pending, resume, delay } = node.sequential as Sequential;
   const context = { self: "client 0", index: 0, reached: () => undefined } as unknown as Context;
   const state = node.initial(0);
   node.start?.(state, context);
   const tickOf = (step: Pending) => ("message" in step ? [Reflect.get(step.message, "tick") as number] : []);
-  const timer = () => pending(state).find((step) => !("message" in step));
+  const timer = () => pending(state).find((step) => "kind" in step && step.kind === "timeout");
+  const callOf = (tick: number) => pending(state).find((step) => tickOf(step)[0] === tick) as Call;
+  /** The connections of the calls whose answers are in flight, by tick. */
+  const inFlight = new Map<number, string>();
+  const arrivalOf = (tick: number) =>
+    pending(state).find(({ key }) => key.endsWith(`[${inFlight.get(tick)}]`) && key.startsWith("receives"));
   return {
-    open: () => pending(state).flatMap(tickOf),
+    open: () =>
+      pending(state)
+        .flatMap(tickOf)
+        .filter((tick) => !inFlight.has(tick)),
     hasTimer: () => timer() !== undefined,
-    answer: (tick, answer) =>
-      resume(state, pending(state).find((step) => tickOf(step)[0] === tick)?.key as string, answer, context),
+    delay(tick, answer) {
+      const { key, connection, mayBeOvertaken } = callOf(tick);
+      if (!mayBeOvertaken) return false;
+      delay?.(state, key, answer, context);
+      inFlight.set(tick, connection);
+      return true;
+    },
+    answer(tick, answer) {
+      if (!inFlight.has(tick)) return resume(state, callOf(tick).key, answer, context);
+      // A finished flow drops the answers that cause no call, as it does with timers.
+      const arrival = arrivalOf(tick);
+      inFlight.delete(tick);
+      return arrival && resume(state, arrival.key, undefined, context);
+    },
     fire: () => resume(state, timer()?.key as string, undefined, context),
   };
 }
@@ -93,21 +120,40 @@ function matching<T>(source: string, step: () => T): T | undefined {
   return undefined;
 }
 
+const counts: Record<string, number> = {};
+
+function add(name: string, more = 1): void {
+  counts[name] = (counts[name] ?? 0) + more;
+}
+
 /** Returns the number of events that were compared. */
 async function compared(source: string, program: Program, schedule: readonly number[]): Promise<number> {
   isUnhandled = false;
+  /** The answers in flight, in the order of their effects. */
+  const inFlight = new Map<number, Answer>();
   const native = await natively(source);
   const flow = matching(source, () => asFlow(program));
   for (let event = 0; event < MAX_EVENTS; event++) {
     if (flow === undefined || isUnhandled) return event;
     const open = native.open();
-    assert.deepEqual(flow.open(), open, `after ${event} events of ${schedule.join()} in ${source}`);
+    const unhandled = open.filter((tick) => !inFlight.has(tick));
+    assert.deepEqual(flow.open(), unhandled, `after ${event} events of ${schedule.join()} in ${source}`);
     assert.ok(native.hasTimer() || !flow.hasTimer(), `a timer too many in ${source}`);
     const options = open.length + Number(native.hasTimer());
     if (options === 0) return event;
     const luck = schedule[event % schedule.length] as number;
     const tick = open[luck % options];
-    const answer = luck % 7 < 2 ? { failed: "down" } : { ok: luck };
+    const answer = inFlight.get(tick as number) ?? (luck % 7 < 2 ? { failed: "down" } : { ok: luck });
+    if (tick !== undefined && !inFlight.has(tick) && luck >= 500) {
+      if (flow.delay(tick, answer)) {
+        inFlight.set(tick, answer);
+        continue;
+      }
+      assert.ok(options === 1, `an answer cannot be overtaken in ${source}`);
+    }
+    const [oldest = tick] = inFlight.keys();
+    if (tick !== undefined && tick !== oldest) add("overtaking");
+    inFlight.delete(tick as number);
     await (tick === undefined ? native.fire() : native.answer(tick, answer));
     // A finished flow drops the timers that cause no call. The next comparison shows whether that was right.
     matching(source, () => (tick === undefined ? flow.hasTimer() && flow.fire() : flow.answer(tick, answer)));
@@ -122,10 +168,6 @@ const BATCH = 20;
 async function compareWithNative(count: number, folder: string): Promise<Record<string, number>> {
   const cases = fc.tuple(programs, fc.array(fc.noBias(fc.nat(999)), { minLength: 20, maxLength: 20 }));
   const samples = fc.sample(cases, { numRuns: count, seed: 1 });
-  const counts: Record<string, number> = {};
-  const add = (name: string, more: number) => {
-    counts[name] = (counts[name] ?? 0) + more;
-  };
   for (let first = 0; first < count; first += BATCH) {
     const batch = samples.slice(first, first + BATCH);
     const path = join(folder, "programs.js");
@@ -134,7 +176,7 @@ async function compareWithNative(count: number, folder: string): Promise<Record<
     for (const [at, [source, schedule]] of batch.entries()) {
       add("events", await compared(source, loaded[`program${at}`] as Program, schedule));
       add("unhandled", Number(isUnhandled));
-      for (const name of new Set(source.match(/(?<=\/\* )\w+/g))) add(name, 1);
+      for (const name of new Set(source.match(/(?<=\/\* )\w+/g))) add(name);
     }
   }
   return counts;

@@ -1,11 +1,11 @@
-// Modelling a call as a single step must preserve all observable states, steps and liveness results of a service.
+// Merging a call and its reply into one step must preserve all observable states, steps and liveness results.
 import fc from "fast-check";
 import { test } from "vitest";
 import { comparedWithPlain } from "./compared-calls.ts";
 import type { Plan } from "./plain-calls.ts";
 import { plans } from "./random-services.ts";
 
-const [CASES, TIMEOUT] = process.env.SYNOD_FULL ? [2_000, 3_600_000] : [10, 60_000];
+const [CASES, TIMEOUT] = process.env.SYNOD_FULL ? [2_000, 3_600_000] : [20, 60_000];
 
 const here = (does: string) => ({ kind: "here", does }) as const;
 const swap = (isWithin: boolean) => ({ kind: "call", to: 0, does: "swap", isWithin }) as const;
@@ -45,10 +45,25 @@ const lateTimeout: Plan = {
   timeouts: 1,
 };
 
+const add = { to: 0, does: "add" };
+
+/** The reply to the first of two concurrent calls arrives last, and its value is the one that is written. */
+const overtaking = (isDurable: boolean, crashes: number): Plan => ({
+  servers: 2,
+  callers: [
+    {
+      isDurable: false,
+      flows: [{ isLoop: false, isDurable, ops: [{ kind: "all", calls: [add, add] }, here("write")] }],
+    },
+  ],
+  crashes,
+  timeouts: 0,
+});
+
 test("a service behaves observably the same as one whose replies are delayed", { timeout: TIMEOUT }, async () => {
   await fc.assert(fc.asyncProperty(plans, comparedWithPlain), {
     numRuns: CASES,
     seed: 1,
-    examples: [[lateCrash], [lateTimeout]],
+    examples: [[lateCrash], [lateTimeout], [overtaking(false, 0)], [overtaking(false, 1)], [overtaking(true, 1)]],
   });
 });

@@ -14,6 +14,7 @@ test("random programs have the same open calls as on native promises", { timeout
   const { stdout } = await promisify(execFile)(process.execPath, [...options, script, `${CASES}`, folder]);
   const counts = JSON.parse(stdout);
   expect(counts.events).toBeGreaterThan(3 * CASES);
+  expect(counts.overtaking).toBeGreaterThan(CASES / 4);
   const kinds = ["catch", "chain", "combinator", "finally", "function", "generator", "loop", "thenable", "timeout"];
   for (const kind of [...kinds, "timer"]) expect(counts[kind], kind).toBeGreaterThan(CASES / 20);
 });

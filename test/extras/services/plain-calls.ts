@@ -6,6 +6,8 @@ import type { Graph } from "../../oracle/runs.ts";
 
 export type Op =
   | { readonly kind: "call"; readonly to: number; readonly does: string; readonly isWithin: boolean }
+  /** Makes calls concurrently. Each reply overwrites the variable when it arrives, so their order matters. */
+  | { readonly kind: "all"; readonly calls: readonly { readonly to: number; readonly does: string }[] }
   | { readonly kind: "here"; readonly does: string }
   /** Skips the next operation if the variable is 1. */
   | { readonly kind: "skip" };
@@ -29,6 +31,15 @@ interface Flow {
   value: number;
   /** The flow waits for an in-flight request, an in-flight reply, or its turn to access the memory. */
   waits?: "request" | "answer" | "turn" | undefined;
+  answer?: number | undefined;
+  /** The concurrent calls whose replies have yet to arrive. */
+  open: OpenCall[];
+}
+
+interface OpenCall {
+  readonly number: number;
+  readonly request: Request;
+  /** Set once the reply is in flight. */
   answer?: number | undefined;
 }
 
@@ -113,7 +124,9 @@ export class PlainCalls {
   private goOn(flow: Flow, mayRestart = false): void {
     let op = this.opsOf(flow)[flow.at];
     for (; op?.kind === "skip"; op = this.opsOf(flow)[flow.at]) flow.at += flow.value === 1 ? 2 : 1;
-    if (op !== undefined) flow.waits = op.kind === "call" ? "request" : "turn";
+    if (op?.kind === "all")
+      flow.open = op.calls.map(({ to, does }, number) => ({ number, request: { to, does, value: flow.value } }));
+    else if (op !== undefined) flow.waits = op.kind === "call" ? "request" : "turn";
     else if (mayRestart && this.isLoop(flow)) this.goOn(Object.assign(flow, begun(flow.caller, flow.number)));
   }
 
@@ -141,6 +154,20 @@ export class PlainCalls {
         take(`answer to ${place}`, true, (next) => {
           this.receive(at(next), flow.answer as number);
         });
+      flow.open.forEach(({ number, request, answer }, position) => {
+        if (answer === undefined)
+          take(`request ${number} of ${place}`, true, (next) => {
+            const call = at(next).open[position] as OpenCall;
+            call.answer = this.serve(next, request);
+            return call.answer !== undefined;
+          });
+        else
+          take(`answer ${number} to ${place}`, true, (next) => {
+            at(next).open.splice(position, 1);
+            at(next).value = answer;
+            if (at(next).open.length === 0) this.receive(at(next), answer);
+          });
+      });
       if (flow.waits === "turn" && op?.kind === "here")
         take(`turn of ${place}`, true, (next) => {
           const [memory, value] = done(next.callers[flow.caller] as number, op.does, flow.value);
@@ -186,6 +213,10 @@ export class PlainCalls {
     const own = world.flows.filter((flow) => flow.caller === caller);
     for (const flow of own) {
       if (flow.waits === "request") world.late.push(this.requestOf(flow));
+      for (const call of flow.open) {
+        if (call.answer === undefined) world.late.push(call.request);
+        call.answer = undefined;
+      }
       if (!flows[flow.number]?.isDurable) Object.assign(flow, begun(caller, flow.number));
       else if (flow.waits === "answer") Object.assign(flow, { waits: "request", answer: undefined });
     }
@@ -223,4 +254,5 @@ const begun = (caller: number, number: number): Flow => ({
   value: 0,
   waits: undefined,
   answer: undefined,
+  open: [],
 });

@@ -1,19 +1,27 @@
 /** Generates random services, whose flows run a few operations on local memory and on shared servers. */
 import fc from "fast-check";
 import { actorSystem, bag, type System } from "synod";
-import { at, defineProcess, Failure, later, type Scope, within } from "synod/services";
+import { all, at, defineProcess, Failure, later, type Scope, within } from "synod/services";
 import { done, type Memory, type Op, type Plan, served } from "./plain-calls.ts";
 
 const SERVERS = 2;
+
+const target = { to: fc.nat(SERVERS - 1), does: fc.constantFrom("add", "swap", "take") };
 
 const ops: fc.Arbitrary<Op> = fc.oneof(
   {
     weight: 3,
     arbitrary: fc.record({
       kind: fc.constant("call" as const),
-      to: fc.nat(SERVERS - 1),
-      does: fc.constantFrom("add", "swap", "take"),
+      ...target,
       isWithin: fc.boolean(),
+    }),
+  },
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      kind: fc.constant("all" as const),
+      calls: fc.array(fc.record(target), { minLength: 2, maxLength: 3 }),
     }),
   },
   {
@@ -72,7 +80,13 @@ const codeOf = (ops: readonly Op[]) =>
     for (let place = 0; place < ops.length; place++) {
       const op = ops[place] as Op;
       if (op.kind === "skip") place += value === 1 ? 1 : 0;
-      else if (op.kind === "here") {
+      else if (op.kind === "all") {
+        const request = { value };
+        const branch = function* ({ to, does }: (typeof op.calls)[number]) {
+          value = yield* at<typeof server>(`server ${to}`)[does as "add"](request);
+        };
+        yield* all(op.calls.map(branch));
+      } else if (op.kind === "here") {
         const before = value;
         value = yield* here((self) => {
           const [memory, next] = done(self.memory, op.does, before);
