@@ -32,7 +32,10 @@ export type Handlers<Local> = Record<string, (self: Draft<Local>, request: any, 
 // biome-ignore lint/suspicious/noExplicitAny: as above
 export type Flows<Local, Result = Waiting<unknown>> = Record<string, (scope: Scope<Local>, request: any) => Result>;
 
-/** The definition of a process, as passed to `defineProcess`. `Result` is what its flows return. */
+/**
+ * The definition of a process, as passed to `defineProcess`. `Result` is what its flows return. Write flows as `async`
+ * functions; generators are deprecated.
+ */
 export interface Process<
   Local extends object,
   On extends Handlers<Local>,

@@ -10,7 +10,10 @@ import { PROMISE, type Promising, ReplayedPromise } from "./promise.ts";
 import { currentRun, Run } from "./run.ts";
 import type { Stack } from "./stack.ts";
 
-/** Sequential code: a generator that awaits with `yield*` and returns a `T`. */
+/**
+ * Sequential code: a generator that awaits with `yield*` and returns a `T`.
+ * @deprecated Generators keep working, but write new flows as `async` functions and read them with `load`.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: the resumed value has the awaited type, which `yield*` restores
 export type Flow<T> = Generator<Awaitable<any>, T, any>;
 
@@ -102,6 +105,7 @@ export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
     return this.#started?.run === currentRun() ? this.#started.promise : this.#start();
   }
 
+  /** @deprecated `yield*` keeps working, but use `await` in an `async` function that `load` reads. */
   *[Symbol.iterator](): Flow<T> {
     return yield this;
   }
