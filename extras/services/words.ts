@@ -1,5 +1,6 @@
 /** Rejects the words that a component does not know. `synod check` does not check types, so it would ignore them. */
 import { SynodError } from "synod";
+import { nearest } from "../../src/internal.ts";
 
 /** Throws SYN006. */
 export function refuse(sentence: string, hint: string): never {
@@ -21,24 +22,30 @@ export function requireOptions(what: string, options: unknown, known: readonly s
   for (const name of Object.keys(options)) requireKnown(`${what} has the unknown option`, name, known);
 }
 
+const plain = (word: string) => word.toLowerCase().replaceAll(/[\s_-]/g, "");
+
 /** Returns a hint that names the word that was probably meant, or else all known words. */
 export function suggestionFor(word: string, known: readonly string[]): string {
-  const meant = nearMiss(word, known);
+  // The default distance would match any short word, such as an operator.
+  const meant = known.find((each) => plain(each) === plain(word)) ?? nearest(word, known, Math.min(2, word.length - 2));
   if (meant !== undefined) return `Did you mean "${meant}"?`;
   return `Use ${known.length === 1 ? "" : "one of "}${known.map((each) => `"${each}"`).join(", ")}.`;
 }
 
-/** Returns a known word that differs only in case, in its separators, or by one slip in its letters. */
+/**
+ * Returns a known word that differs only in case, in its separators, or by one typo. This is stricter than a hint,
+ * because the word may be correct, as `updated_at` is beside `created_at`.
+ */
 export function nearMiss(word: string, known: readonly string[]): string | undefined {
-  const plain = (text: string) => text.toLowerCase().replaceAll(/[\s_-]/g, "");
-  return known.find((each) => plain(each) === plain(word) || isOneSlip(plain(each), plain(word)));
-}
-
-/** Short names and numbered names, such as `to` or `line2`, often differ by one character on purpose. */
-function isOneSlip(a: string, b: string): boolean {
-  const at = [...`${a} `].findIndex((letter, place) => letter !== b[place]);
-  if (Math.max(a.length, b.length) < 4 || /\d/.test(a.charAt(at) + b.charAt(at))) return false;
-  const agreeAfter = (inA: number, inB: number) => a.slice(at + inA) === b.slice(at + inB);
-  const isSwapped = a[at] === b[at + 1] && a[at + 1] === b[at] && agreeAfter(2, 2);
-  return agreeAfter(1, 1) || agreeAfter(1, 0) || agreeAfter(0, 1) || isSwapped;
+  const given = plain(word);
+  const sortedLetters = (text: string) => [...text].sort().join("");
+  const withoutDigits = (text: string) => text.replaceAll(/\d/g, "");
+  return known.find((each) => {
+    const other = plain(each);
+    if (other === given) return true;
+    // Short names and numbered names, such as `to` or `line2`, often differ by one character on purpose.
+    if (Math.max(given.length, other.length) < 4 || withoutDigits(given) === withoutDigits(other)) return false;
+    const isTransposed = sortedLetters(given) === sortedLetters(other);
+    return nearest(given, [other], isTransposed ? 2 : 1) !== undefined;
+  });
 }

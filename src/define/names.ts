@@ -40,10 +40,14 @@ export function suggestion(name: string, known: readonly string[]): string {
 }
 
 /** Returns the closest known name, if it is similar enough to be what the user meant. */
-export function nearest(name: string, known: readonly string[]): string | undefined {
+export function nearest(
+  name: string,
+  known: readonly string[],
+  maxDistance = Math.max(2, name.length / 3),
+): string | undefined {
   if (known.length === 0) return undefined;
   const found = closest(name, [...known]);
-  return distance(name, found) <= Math.max(2, name.length / 3) ? found : undefined;
+  return distance(name, found) <= maxDistance ? found : undefined;
 }
 
 /** Returns a "did you mean" suffix for an unknown name, or an empty string if there is no close match. */
