@@ -1,15 +1,12 @@
 /** Bundles a module and all its imports into one function, in which `async` functions become generators. */
 import { createRequire, SourceMap } from "node:module";
 import { dirname, resolve } from "node:path";
-import { compileFunction } from "node:vm";
 import type * as Esbuild from "esbuild";
 import { SynodError } from "synod";
 import { bundles, type Mapped, packageOf, placeText } from "../replay/stack.ts";
-import { instrumented } from "./instrument.ts";
+import { type Compiled, compiled, isJavaScript } from "./compile.ts";
 
-export interface Bundle extends Mapped {
-  /** Runs the modules. `globals` must have a value for each name that the bundle was compiled with. */
-  evaluate(globals: Readonly<Record<string, unknown>>): void;
+export interface Bundle extends Mapped, Compiled {
   /** The paths of the bundled files. */
   readonly files: readonly string[];
   /** The modules that are imported but not bundled. Files are listed by absolute path. */
@@ -35,37 +32,58 @@ const UNSUPPORTED = [
   "optional-catch-binding",
 ];
 
-/** Bundles the module at `path`, except for the `replaced` modules. `globals` are the global names that it shadows. */
-export function bundleOf(path: string, replaced: readonly string[], globals: readonly string[]): Bundle {
+/** Bundles the module at `path`, except for the `replaced` modules. `locals` are the names that `evaluate` defines. */
+export function bundleOf(path: string, replaced: readonly string[], locals: readonly string[]): Bundle {
   const folder = dirname(path);
-  const { outputFiles, metafile } = built(path, replaced);
+  const { outputFiles, metafile } = builtWithScripts(path, replaced);
   const [map = "", code = ""] = [".map", ".cjs"].map(
     (end) => outputFiles.find((file) => file.path.endsWith(end))?.text,
   );
-  const inputs = Object.entries(metafile.inputs).map(([file, { imports }]) => ({
-    file: resolve(folder, file),
-    imports,
-  }));
+  const inputs = Object.entries(metafile.inputs)
+    .filter(([file]) => file !== "<stdin>")
+    .map(([file, { imports }]) => ({ file: resolve(folder, file), imports }));
   const models = inputs.filter(({ imports }) => imports.some((each) => SYNOD.test(each.path))).map(({ file }) => file);
   const mapped: Mapped = { sourceOf: sourcesIn(map, folder), isModel: (file) => models.includes(file) };
   const filename = `${path}.bundle`;
   bundles.set(filename, mapped);
-  const run = compileFunction(instrumented(code, mapped), [...globals], { filename });
   const imports = Object.values(metafile.outputs).flatMap((output) => output.imports);
   return {
     ...mapped,
-    evaluate: (values) => run(...globals.map((name) => values[name])),
+    ...compiled(code, filename, mapped, locals),
     files: inputs.map(({ file }) => file),
     externals: imports.map((each) => moduleAt(folder, each.path)),
   };
 }
 
-function built(path: string, replaced: readonly string[]) {
+/**
+ * The bundler puts a CommonJS entry point, and an imported file without imports or exports, in the scope of the ES
+ * modules. They may be sloppy, so this requires them, which gives each a function of its own.
+ */
+function builtWithScripts(path: string, replaced: readonly string[]) {
+  const result = built(path, replaced, { entryPoints: [path] });
+  const { inputs, outputs } = result.metafile;
+  const entry = Object.values(outputs).find(({ entryPoint }) => entryPoint)?.entryPoint;
+  const isImported = (file: string) =>
+    Object.values(inputs).some(({ imports }) =>
+      imports.some((each) => each.path === file && each.kind !== "require-call"),
+    );
+  const scripts = Object.entries(inputs).filter(([file, { format }]) =>
+    file === entry ? format !== "esm" : format === undefined && isJavaScript(file) && isImported(file),
+  );
+  if (scripts.length === 0) return result;
+  const resolveDir = dirname(path);
+  const required = (file: string) => `require(${JSON.stringify(resolve(resolveDir, file))})`;
+  const unused = scripts.map(([file]) => required(file)).join(", ");
+  const contents = `exports.unused = () => [${unused}]; module.exports = ${required(path)};`;
+  return built(path, replaced, { stdin: { contents, resolveDir } });
+}
+
+function built(path: string, replaced: readonly string[], entry: Pick<Esbuild.BuildOptions, "entryPoints" | "stdin">) {
   // Loaded on demand, so that programs that load no module do not pay for it.
   const { buildSync } = createRequire(import.meta.url)("esbuild") as typeof Esbuild;
   try {
     return buildSync({
-      entryPoints: [path],
+      ...entry,
       absWorkingDir: dirname(path),
       outfile: `${path}.cjs`,
       write: false,

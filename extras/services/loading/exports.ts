@@ -8,6 +8,11 @@ import { whereIn } from "../replay/stack.ts";
 
 type Callable = (...given: unknown[]) => unknown;
 
+const proxies = new WeakSet<object>();
+
+/** Returns whether an object is part of a loaded module. */
+export const isForwarded = (object: object): boolean => proxies.has(object);
+
 /**
  * Returns a proxy for a part of a module. `sample` is that part in an arbitrary instance. `resolve` returns the part
  * and its owner in the instance of the running replay, or undefined if no replay is running.
@@ -38,7 +43,7 @@ export function forwarded(
   };
   // A proxy for a frozen target could return only the target's own members.
   const target = typeof sample === "function" ? sample.bind(undefined) : { ...(sample as object) };
-  return new Proxy(target, {
+  const proxy = new Proxy(target, {
     apply(_, __, given) {
       const [part, owner] = inFlow();
       return Reflect.apply(part as Callable, owner, given);
@@ -52,4 +57,6 @@ export function forwarded(
       });
     },
   });
+  proxies.add(proxy);
+  return proxy;
 }

@@ -11,10 +11,12 @@ import { callerOf, whereIn } from "../replay/stack.ts";
 import { storeAt } from "../store/client.ts";
 import { type Bundle, bundleOf, moduleAt, SYNOD } from "./bundle.ts";
 import { forwarded } from "./exports.ts";
+import { globalObjectOf } from "./global-object.ts";
 import { type LoadOptions, validOptions } from "./options.ts";
-import { globalObjectOf, type Platform, platformOf } from "./platform.ts";
+import { type Before, Outside } from "./outside.ts";
+import { changesUnshared, type Platform, platformOf } from "./platform.ts";
 import { probesFor } from "./probes.ts";
-import { Variables } from "./variables.ts";
+import { type Origin, Variables, variableText } from "./variables.ts";
 
 /**
  * Returns the exports of a module, as in `load<typeof Flows>("./flows.js")`. A relative path is resolved from the
@@ -53,15 +55,19 @@ const synodForFlows = new Proxy(SYNOD_EXPORTS, {
 /** Reports the files that have been read to `synod check --watch`. */
 const loadedFiles = channel("synod:loaded files");
 
-/** The globals that a bundle gets in addition to those of the platform. */
-const OWN_GLOBALS = [
+/** The names that a bundle gets in addition to the globals. Its helpers need `Promise`, even if code replaces it. */
+const LOCALS = [
   ...["module", "exports", "require", "__filename", "__dirname", "$importMeta"],
-  ...["globalThis", "global", "$probes"],
+  ...["globalThis", "global", "Promise", "$probes"],
 ];
 
 const SHARED =
   "Flows cannot share it. To check requests that do, start them all in one flow, and list the name in `perFlow`. " +
   "Otherwise list it there only if it affects no result, as with metrics.";
+
+const REPLACED =
+  "Flows cannot share it. Pass the value as an argument. To check requests that share it, create it in a loaded " +
+  "module, start them all in one flow, and list its name in `perFlow`.";
 
 interface ModuleInstance extends Instance {
   readonly exports: object;
@@ -77,6 +83,9 @@ class LoadedModule {
   private readonly bundle: Bundle;
   /** The modules that are not bundled, by name or absolute path. */
   private readonly modules: Map<string, unknown>;
+  private readonly outside: Outside;
+  /** The state of the memory outside the module when a replay first used the module. */
+  private readonly before = new WeakMap<EventLoop, Before>();
 
   constructor(path: string, { replace, perFlow, ...fixed }: ReturnType<typeof validOptions>) {
     this.path = path;
@@ -85,7 +94,7 @@ class LoadedModule {
     this.platform = platformOf(fixed);
     this.modules = new Map(Object.entries(replace).map(([name, module]) => [this.nameOf(name), asModule(module)]));
     const replaced = [...this.modules.keys()];
-    this.bundle = bundleOf(path, replaced, [...Object.keys(this.platform.globals), ...OWN_GLOBALS]);
+    this.bundle = bundleOf(path, replaced, LOCALS);
     loadedFiles.publish(this.bundle.files);
     const imported = this.bundle.externals.map((each) => this.nameOf(each));
     const unused = replaced.find((each) => !imported.includes(each));
@@ -93,6 +102,7 @@ class LoadedModule {
       throw new SynodError("badDefinition", `\`replace\` names ${unused}, which ${this.name} does not import`, {
         hint: "Give a package its name, and a file its path from the loaded module, with the real file extension.",
       });
+    this.outside = new Outside(Object.entries(replace), this.builtIns());
     try {
       this.sample = this.evaluated(new Map());
     } catch (cause) {
@@ -103,13 +113,29 @@ class LoadedModule {
     }
   }
 
+  /** Returns the globals and the built-in modules that the code names. */
+  private builtIns(): [name: string, value: unknown][] {
+    const { externals, undeclared } = this.bundle;
+    // A getter of Node.js may load a large module, or print a warning.
+    const globalOf = (name: string): unknown =>
+      [this.platform.globals, globalThis].map((each) => Object.getOwnPropertyDescriptor(each, name)).find(Boolean)
+        ?.value;
+    const modules = externals.filter((name) => isBuiltin(name) && !this.modules.has(this.nameOf(name)));
+    return [
+      ...[...undeclared, "Promise"].map((name): [string, unknown] => [name, globalOf(name)]),
+      ...modules.map((name): [string, unknown] => [name, this.required(name)]),
+    ];
+  }
+
   private nameOf(specifier: string): string {
     return isBuiltin(specifier) ? specifier.replace(/^node:/, "") : moduleAt(dirname(this.path), specifier);
   }
 
   /** Returns the instance that belongs to a replay. */
-  instanceIn({ instances }: EventLoop): ModuleInstance {
+  instanceIn(loop: EventLoop): ModuleInstance {
+    const { instances } = loop;
     if (!instances.has(this)) instances.set(this, this.evaluated(instances));
+    if (!this.before.has(loop)) this.before.set(loop, this.outside.record());
     return instances.get(this) as ModuleInstance;
   }
 
@@ -128,14 +154,19 @@ class LoadedModule {
   private evaluated(instances: EventLoop["instances"]): ModuleInstance {
     const { path, perFlow } = this;
     const module = { exports: {} };
-    const { global, added } = globalObjectOf(this.platform);
+    const {
+      global,
+      scopes,
+      variables: globals,
+    } = globalObjectOf(this.platform.globals, this.bundle.assignedGlobals, this.name);
     // The bundler adds a number to a name that several modules use.
-    const isPerFlow = (name: string) => perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, ""));
-    const variables = new Variables(isPerFlow);
-    variables.add([["globalThis", this.name, () => added]]);
+    const isPerFlow = ({ name, packageName }: Origin) =>
+      packageName === undefined && (perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, "")));
+    const variables = new Variables(isPerFlow, this.outside.record().has);
+    variables.add(globals);
     const $probes = probesFor(variables);
-    const globals = {
-      ...this.platform.globals,
+    const locals = {
+      Promise: this.platform.globals.Promise,
       module,
       exports: module.exports,
       require: (specifier: string) => this.required(specifier),
@@ -147,18 +178,41 @@ class LoadedModule {
       $probes,
     };
     // The import runs on its own event loop, so that its callbacks finish before any flow uses the module.
-    $probes.importing(() => new EventLoop(this.name, instances).turn(() => this.bundle.evaluate(globals)))();
+    $probes.importing(() => new EventLoop(this.name, instances).turn(() => this.bundle.evaluate(locals, scopes)))();
+    let isFirstReplay = true;
     return {
       exports: module.exports,
       isReusable: perFlow.length === 0,
-      verify(loop) {
-        for (const [name, place] of variables.changed())
-          if (isPerFlow(name)) loop.warnings.add(`changes its own copy of ${name}, which no other flow sees`);
+      verify: (loop) => {
+        // Each position is first replayed on a new instance, and only the warnings of that replay are reported.
+        for (const change of variables.changed(isFirstReplay)) {
+          const { name, place, packageName, isOwn } = change;
+          if (isPerFlow(change)) loop.warnings.add(`changes its own copy of ${name}, which no other flow sees`);
+          else if (!isOwn) loop.warnings.add(changesUnshared(`memory in ${variableText(change)}`));
+          else if (packageName) loop.refuse(`changes shared memory in ${variableText(change)}`, REPLACED, "");
           else loop.refuse(`changes the shared variable ${name}`, SHARED, ` (${place})`);
+        }
+        if (isFirstReplay) for (const gap of variables.unchecked()) loop.warnings.add(notChecked(gap));
+        isFirstReplay = false;
+        this.verifyOutside(loop, variables.written);
+        variables.written.clear();
       },
     };
   }
+
+  private verifyOutside(loop: EventLoop, written: ReadonlySet<unknown>): void {
+    const before = this.before.get(loop);
+    if (before === undefined) return;
+    const { changed, assigned } = this.outside.compare(before, loop.what, written);
+    for (const name of assigned) loop.refuse(`changes shared memory in ${name}`, REPLACED, "");
+    for (const name of changed) loop.warnings.add(changesUnshared(`memory in ${name}`));
+    for (const gap of before.unchecked) loop.warnings.add(notChecked(gap));
+    if (this.bundle.undeclared.has("captureRejections"))
+      loop.warnings.add("may use `captureRejections`, whose `error` events do not reach the flow");
+  }
 }
+
+const notChecked = (memory: string) => `may share memory with other flows that is not checked: ${memory}`;
 
 /** Marks a replacement that has a default export as an ES module, so that `import name from` finds that export. */
 function asModule(replacement: object): object {

@@ -3,14 +3,14 @@
  * or forbidden. This guards against oversights; it is not a security boundary.
  */
 import { createRequire } from "node:module";
-import { types } from "node:util";
+import { callbackify as realCallbackify, types } from "node:util";
 import { currentLoop, refuse, runningLoop } from "../replay/event-loop.ts";
 import { ReplayedPromise } from "../replay/promise.ts";
 import { Run } from "../replay/run.ts";
-import { currentStack, startsInPackage } from "../replay/stack.ts";
+import { isAsyncFunction } from "./async-functions.ts";
 import { idSources, randomNumber } from "./random.ts";
+import { inspectable } from "./snapshot.ts";
 import { nextTick, queueMicrotask, timeoutSignal, timerPromises, timers } from "./timers.ts";
-import { weakCollections } from "./variables.ts";
 
 /** What the user has allowed: a frozen clock, and arbitrary random numbers. */
 export interface Fixed {
@@ -25,6 +25,16 @@ const HINTS = {
   clock: "If no decision depends on elapsed time, give `load` a fixed `now`. Otherwise get the time from a call.",
 };
 
+/** Returns a trap that warns if a flow assigns to a member of a built-in object, which all replays share. */
+const reportingChanges = (name: string) => (target: object, key: PropertyKey, value: unknown) => {
+  runningLoop()?.warnings.add(changesUnshared(`${name}.${String(key)}`));
+  return Reflect.set(target, key, value);
+};
+
+/** Returns the warning for a change to memory that may or may not affect other flows. */
+export const changesUnshared = (what: string): string =>
+  `changes ${what}, and the effect on other flows is not checked`;
+
 /** Returns a proxy for an object or function. Calling it, or any function in it, is an error. */
 function refused(name: string, real: unknown, hint = HINTS.io, allowed: Members = {}): unknown {
   if (Object(real) !== real || Array.isArray(real)) return real;
@@ -32,6 +42,7 @@ function refused(name: string, real: unknown, hint = HINTS.io, allowed: Members 
   return new Proxy(real as object, {
     apply: stop,
     construct: stop,
+    set: reportingChanges(name),
     get(target, key) {
       if (Object.hasOwn(allowed, key)) return allowed[key];
       const member: unknown = Reflect.get(target, key);
@@ -45,9 +56,9 @@ function refused(name: string, real: unknown, hint = HINTS.io, allowed: Members 
 }
 
 /** Returns a view of an object or function with some members replaced. */
-function withMembers<T extends object>(real: T, members: Members, handler: ProxyHandler<T> = {}): T {
+function withMembers<T extends object>(name: string, real: T, members: Members, handler: ProxyHandler<T> = {}): T {
   const get = (target: T, key: PropertyKey) => (Object.hasOwn(members, key) ? members[key] : Reflect.get(target, key));
-  return new Proxy(real, { get, ...handler });
+  return new Proxy(real, { get, set: reportingChanges(name), ...handler });
 }
 
 const pick = (real: object, names: readonly string[]) =>
@@ -85,6 +96,30 @@ const promisify = Object.assign(
   { custom: Symbol.for("nodejs.util.promisify.custom") },
 );
 
+/** Replaces `callbackify` of `node:util`, which would call back on the event loop of Node.js. */
+function callbackify(original: (...given: unknown[]) => PromiseLike<unknown>): unknown {
+  // The real function validates the argument, and has the name and length that the result needs.
+  const real = realCallbackify(original as () => Promise<unknown>);
+  function callbackified(this: unknown, ...given: unknown[]): void {
+    const last = given.at(-1);
+    // The real function throws the error for a missing callback.
+    if (typeof last !== "function") Reflect.apply(real, this, given);
+    const callback = (last as (...results: unknown[]) => void).bind(this);
+    const falsy = (reason: unknown) =>
+      Object.assign(new Error("Promise was rejected with falsy value"), { code: "ERR_FALSY_VALUE_REJECTION", reason });
+    original.apply(this, given.slice(0, -1)).then(
+      (value) => nextTick(callback, null, value),
+      (reason) => nextTick(callback, reason || falsy(reason)),
+    );
+  }
+  return Object.defineProperties(callbackified, { name: { value: real.name }, length: { value: real.length } });
+}
+
+const typesOfModel = withMembers("util.types", types, {
+  isPromise: (value: unknown) => value instanceof ReplayedPromise,
+  isAsyncFunction,
+});
+
 /** Returns a copy of `process.env`, which can be changed only while modules are being imported. */
 function environment(): object {
   const allow = (name: PropertyKey) => {
@@ -106,8 +141,7 @@ const silentConsole = new Proxy({}, { get: () => () => undefined });
 const silentStream = { write: () => true, isTTY: false };
 
 /** The built-in modules whose functions depend only on their arguments. */
-const PURE =
-  /^(?:assert|buffer|diagnostics_channel|events|path|punycode|querystring|string_decoder|url|util\/types)(?:\/|$)/;
+const PURE = /^(?:assert|buffer|diagnostics_channel|events|path|punycode|querystring|string_decoder|url)(?:\/|$)/;
 const PURE_CRYPTO = ["createHash", "createHmac", "createSecretKey", "hash", "KeyObject", "timingSafeEqual"];
 const PURE_PROCESS = ["argv", "versions", "cwd"];
 const IO_GLOBALS = ["fetch", "WebSocket", "EventSource", "BroadcastChannel", "MessageChannel"];
@@ -149,13 +183,13 @@ export function platformOf({ now, random }: Fixed): Platform {
   };
   const globals: Record<string, unknown> = {
     ...timers,
-    ...weakCollections,
+    ...inspectable,
     ...Object.fromEntries(IO_GLOBALS.map((name) => [name, refused(name, () => undefined)])),
     Promise: ReplayedPromise,
     queueMicrotask,
-    AbortSignal: withMembers(AbortSignal, { timeout: timeoutSignal }),
-    Date: withMembers(Date, { now: clock("Date.now") }, dateHandler),
-    Math: withMembers(Math, { random: () => randomNumber(random) }),
+    AbortSignal: withMembers("AbortSignal", AbortSignal, { timeout: timeoutSignal }),
+    Date: withMembers("Date", Date, { now: clock("Date.now") }, dateHandler),
+    Math: withMembers("Math", Math, { random: () => randomNumber(random) }),
     Temporal: undefined,
     console: silentConsole,
     crypto: webcrypto,
@@ -171,7 +205,8 @@ export function platformOf({ now, random }: Fixed): Platform {
     timers: () => ({ ...timers, promises: timerPromises }),
     "timers/promises": () => timerPromises,
     tty: (real) => refused("tty", real, HINTS.io, { isatty: () => false }),
-    util: (real) => withMembers(real, { promisify }),
+    util: (real) => withMembers("util", real, { promisify, callbackify, types: typesOfModel }),
+    "util/types": () => typesOfModel,
   };
   const builtIn = (specifier: string) => {
     const name = specifier.replace(/^node:/, "");
@@ -179,19 +214,4 @@ export function platformOf({ now, random }: Fixed): Platform {
     return PURE.test(name) ? real : (modules[name]?.(real) ?? refused(name, real));
   };
   return { globals, builtIn };
-}
-
-/** Returns the global object for one instance of a bundle, and the object that holds what user code adds to it. */
-export function globalObjectOf({ globals }: Platform): { readonly global: object; readonly added: object } {
-  const added = {};
-  // Packages keep registries on the global object. Flows may change them, like any other package variable.
-  const ofPackages = {};
-  const ownerOf = (key: PropertyKey) =>
-    [added, ofPackages, globals].find((each) => Object.hasOwn(each, key)) ?? globalThis;
-  const global = new Proxy(added, {
-    set: (_, key, value) => Reflect.set(startsInPackage(currentStack()) ? ofPackages : added, key, value),
-    get: (_, key) => Reflect.get(ownerOf(key), key),
-    has: (_, key) => key in ownerOf(key),
-  });
-  return { global, added };
 }

@@ -1,17 +1,24 @@
 /** The functions that an instrumented bundle calls. */
 import { SynodError } from "synod";
 import { runningLoop } from "../replay/event-loop.ts";
+import { asyncFunction, asyncMethods } from "./async-functions.ts";
 import { HELPERS } from "./async-generators.ts";
-import type { Variable, Variables } from "./variables.ts";
+import type { Origin, Variable, Variables } from "./variables.ts";
 
 /** The object that a bundle accesses as `$probes`. */
 export interface Probes {
   readonly helpers: typeof HELPERS;
+  readonly asyncFunction: typeof asyncFunction;
+  readonly asyncMethods: typeof asyncMethods;
+  /** Called with every object to which the application's own code assigns. */
+  written<T>(object: T): T;
+  /** Called with every argument of `bind`. */
+  bound<T>(origin: Origin, value: T): T;
   /** Called with every error that a `catch` clause receives. */
   caught(thrown: unknown): void;
   /** Wraps the function that imports a module. A flow may be the first to call it. */
   importing<T>(initialize: () => T): () => T;
-  /** Receives the variables of each scope of the user's code. It is set only while a module is being imported. */
+  /** Receives the variables of each scope. It is set only while a module is being imported. */
   variables?: ((variables: readonly Variable[]) => void) | undefined;
   /** Receives each object that has private fields. It is also set only during the import. */
   privateFields?: ((owner: object, read: () => unknown[]) => void) | undefined;
@@ -30,6 +37,16 @@ export function probesFor(variables: Variables): Probes {
   };
   const probes: Probes = {
     helpers: HELPERS,
+    asyncFunction,
+    asyncMethods,
+    written(object) {
+      if (probes.variables === undefined) variables.written.add(object);
+      return object;
+    },
+    bound(origin, value) {
+      probes.variables?.([[origin, () => value]]);
+      return value;
+    },
     caught,
     importing(initialize) {
       let isImported = false;

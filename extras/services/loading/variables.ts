@@ -2,97 +2,124 @@
  * Detects changes to the memory that a module sets up when it is imported. Each replay has its own copy of that memory,
  * so a flow would never see another flow's writes to it, although it would in Node.js.
  */
-import { types } from "node:util";
+import type { Node } from "@babel/types";
+import { isInPackage, type Mapped, packageOf, placeText } from "../replay/stack.ts";
+import { type Cell, hasChanged, MAX_OBJECTS, opaqueKindOf, Snapshot } from "./snapshot.ts";
+
+/** The name of a variable, and where it is declared. A variable of a package has no place. */
+export interface Origin {
+  readonly name: string;
+  readonly place: string;
+  readonly packageName?: string | undefined;
+}
 
 /** A variable that exists before any flow does. */
-export type Variable = readonly [name: string, place: string, read: () => unknown];
+export type Variable = readonly [origin: Origin, read: () => unknown];
 
-/** The maximum number of values examined in one variable. */
-const MAX_VALUES = 100_000;
+/** Returns the origin of a name in a bundle, or undefined if the bundler added it. */
+export function originOf(name: string, { loc }: Node, mapped: Mapped): Origin | undefined {
+  const source = loc && mapped.sourceOf(loc.start.line, loc.start.column + 1);
+  if (!source) return undefined;
+  if (isInPackage(source.file)) return { name, place: "", packageName: packageOf(source.file) };
+  return { name, place: placeText(source) };
+}
 
-/** The keys that each weak collection has been given, since it cannot list them. They live as long as it does. */
-const keysOf = new WeakMap<object, Set<object>>();
-const noteKey = (collection: object, key: object) =>
-  keysOf.set(collection, (keysOf.get(collection) ?? new Set()).add(key));
+/** The package name of memory that all packages use. */
+export const ANY_PACKAGE = "*";
 
-/** The weak collections for loaded code. */
-export const weakCollections = {
-  WeakMap: class extends WeakMap<object, unknown> {
-    override set(key: object, value: unknown): this {
-      noteKey(this, key);
-      return super.set(key, value);
-    }
-  },
-  WeakSet: class extends WeakSet<object> {
-    override add(value: object): this {
-      noteKey(this, value);
-      return super.add(value);
-    }
-  },
-};
+/** Names a variable in a warning. */
+export function variableText({ name, place, packageName }: Origin): string {
+  if (packageName === undefined) return `${name} (${place})`;
+  return packageName === ANY_PACKAGE ? `what packages keep in ${name}` : `the package ${packageName}`;
+}
+
+export interface Change extends Origin {
+  /**
+   * Whether the application itself changed its data. Any other change may be an internal cache, or lazy
+   * initialization.
+   */
+  readonly isOwn: boolean;
+}
 
 /** The names that the bundler or the probes make up, which mean little to the user. */
 const GENERATED = /^(?:import_|require_|this$|(?:exports|module)\d*$)|_(?:default|exports)$/;
 
 export class Variables {
+  /** The objects to which the application's own code has assigned since the import. */
+  readonly written = new Set<unknown>();
   private readonly variables: Variable[] = [];
   private readonly privateFields = new Map<object, (() => unknown[])[]>();
-  private readonly isPreferred: (name: string) => boolean;
-  private before: unknown[][] = [];
-  /** The objects in the snapshot. Other keys of a weak collection belong to a flow, so no other flow can use them. */
-  private shared: ReadonlySet<unknown> | undefined;
-  private changedEarlier: Variable[] = [];
+  private readonly isPreferred: (origin: Origin) => boolean;
+  private readonly isExcluded: (object: object) => boolean;
+  private snapshot: Snapshot<Variable> | undefined;
+  private changedEarlier: Change[] = [];
 
   /** An object is attributed to the first variable that reaches it. `isPreferred` selects those that come first. */
-  constructor(isPreferred: (name: string) => boolean) {
+  constructor(isPreferred: (origin: Origin) => boolean, isExcluded: (object: object) => boolean) {
     this.isPreferred = isPreferred;
+    this.isExcluded = isExcluded;
   }
 
   add(variables: readonly Variable[]): void {
-    this.variables.push(...variables);
+    for (const variable of variables) this.variables.push(variable);
   }
 
   addPrivateFields(owner: object, read: () => unknown[]): void {
     this.privateFields.set(owner, [...(this.privateFields.get(owner) ?? []), read]);
   }
 
-  /** Runs an import, and then takes a snapshot. A flow may import further modules, which is not a change. */
+  /** Runs an import, and then takes a snapshot. A flow may import further modules. */
   importing<T>(run: () => T): T {
-    this.changedEarlier = this.changed();
+    const earlier = this.changed(true);
     try {
       return run();
     } finally {
-      const rankOf = ([name]: Variable) => (this.isPreferred(name) ? 0 : GENERATED.test(name) ? 2 : 1);
-      this.variables.sort((one, other) => rankOf(one) - rankOf(other));
-      const seen = new Set<unknown>();
-      this.shared = undefined;
-      this.before = this.contents(seen);
-      this.shared = seen;
+      // The bundler declares the variables of a module before it is imported, so their first value is no change.
+      const byImport = this.cells(true).filter(
+        (cell) => (cell.object || cell.before[0] !== undefined) && hasChanged(cell),
+      );
+      this.changedEarlier = [...earlier, ...byImport.map(({ owner: [origin] }) => ({ ...origin, isOwn: false }))];
+      this.snapshot = this.recorded();
     }
   }
 
-  /** Returns the variables that code has changed other than during an import. */
-  changed(): Variable[] {
-    const now = this.contents(new Set());
-    const differs = (at: number) => this.before[at]?.some((each, place) => !Object.is(each, now[at]?.[place]));
-    return [...this.changedEarlier, ...this.variables.filter((_, at) => differs(at))];
+  private recorded(): Snapshot<Variable> {
+    const rankOf = ([origin]: Variable) => (this.isPreferred(origin) ? 0 : GENERATED.test(origin.name) ? 2 : 1);
+    const sorted = this.variables.toSorted((one, other) => rankOf(one) - rankOf(other));
+    const isOwn = ([{ packageName }]: Variable) => packageName === undefined;
+    const privateFieldsOf = (object: object) => this.privateFields.get(object)?.flatMap(readSafely) ?? [];
+    return new Snapshot<Variable>(this.isExcluded, privateFieldsOf).record(
+      sorted.filter(isOwn),
+      sorted.filter((each) => !isOwn(each)),
+      ([, read]) => readSafely(read),
+    );
   }
 
-  /** Returns the values reachable from each variable, in an order that is stable as long as nothing changes. */
-  private contents(seen: Set<unknown>): unknown[][] {
-    return this.variables.map(([, , read]) => {
-      const values = [readSafely(read)];
-      // This is a worklist: the loop appends to the array as it iterates.
-      for (const value of values) {
-        // A proxy is a client, or a module that is not bundled.
-        if (Object(value) !== value || types.isProxy(value) || seen.has(value)) continue;
-        if (values.length > MAX_VALUES) break;
-        seen.add(value);
-        const hidden = this.privateFields.get(value as object)?.flatMap((each) => readSafely(each)) ?? [];
-        for (const part of [...partsOf(value as object, this.shared), ...hidden]) values.push(part);
-      }
-      return values;
-    });
+  private cells(withInternals: boolean): Cell<Variable>[] {
+    const { data = [], internals = [] } = this.snapshot?.cells ?? {};
+    return withInternals ? [...data, ...internals] : data;
+  }
+
+  /** Returns the changes since the import. Internals are many, so they are compared only on request. */
+  changed(withInternals: boolean): Change[] {
+    const data = new Set(this.cells(false).filter(hasChanged));
+    const internals = withInternals ? (this.snapshot?.cells.internals.filter(hasChanged) ?? []) : [];
+    const changes = [...data, ...internals].map((cell) => ({
+      ...cell.owner[0],
+      isOwn: data.has(cell) || this.written.has(cell.object),
+    }));
+    return [...this.changedEarlier, ...changes];
+  }
+
+  /** Describes the memory in which a change would not be noticed. */
+  unchecked(): string[] {
+    const { oversized = [], owners = [] } = this.snapshot ?? {};
+    const gaps = [...oversized].map(([origin]) => `${variableText(origin)} beyond its first ${MAX_OBJECTS} objects`);
+    for (const [object, [origin]] of owners) {
+      const kind = opaqueKindOf(object);
+      if (kind !== undefined) gaps.push(`${kind} in ${variableText(origin)}`);
+    }
+    return gaps;
   }
 }
 
@@ -103,25 +130,4 @@ function readSafely(read: () => unknown): unknown {
     // The enclosing function returned before the variable was initialized.
     return undefined;
   }
-}
-
-/** Returns the parts of an object, preceded by a value that changes when their number does. */
-function partsOf(value: object, shared: ReadonlySet<unknown> | undefined): unknown[] {
-  if (types.isMap(value)) return [value.size, ...value.keys(), ...value.values()];
-  if (types.isSet(value)) return [value.size, ...value];
-  if (types.isWeakMap(value) || types.isWeakSet(value)) {
-    const keys = [...(keysOf.get(value) ?? [])].filter((key) => value.has(key) && shared?.has(key) !== false);
-    return [keys.length, ...keys, ...keys.map((key) => "get" in value && value.get(key))];
-  }
-  if (types.isDate(value)) return [value.getTime()];
-  if (types.isRegExp(value)) return [value.lastIndex];
-  if (value instanceof URL || value instanceof URLSearchParams) return [String(value)];
-  // The global `Headers` is slow to load.
-  if (Object.prototype.toString.call(value) === "[object Headers]") return [[...(value as Headers)].join()];
-  if (ArrayBuffer.isView(value)) return [Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("hex")];
-  // A schema (standardschema.dev) behaves as a constant, but builds parts of itself when it is first used.
-  if ("~standard" in value) return [];
-  const names = Object.keys(value);
-  // Getters are not called, since they may have effects.
-  return [names.join(), ...names.map((name) => Object.getOwnPropertyDescriptor(value, name)?.value)];
 }

@@ -59,6 +59,12 @@ export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
   readonly #isEager: boolean;
   #started: (Started<T> & { readonly run: Run }) | undefined;
 
+  static {
+    // An operation is typed as a promise, so loaded code must recognize it as one.
+    Object.setPrototypeOf(Awaitable.prototype, ReplayedPromise.prototype);
+    Reflect.deleteProperty(Awaitable.prototype, "constructor");
+  }
+
   constructor(recipe: Recipe<T>) {
     const loop = runningLoop();
     this.#recipe = recipe;

@@ -24,8 +24,26 @@ export class ReplayedPromise<T> implements Promise<T> {
   readonly #reactions: (() => void)[] = [];
 
   constructor(executor: (resolve: Resolve<T>, reject: Reject) => void) {
+    if (new.target !== ReplayedPromise)
+      currentLoop().warnings.add("uses a subclass of Promise, whose methods return plain promises here");
     // The bundler starts every `async` function in an executor, so generator mode ends here.
     currentLoop().inMode(false, () => this.#resolveWith(executor));
+  }
+
+  static {
+    Object.defineProperty(ReplayedPromise, "name", { value: "Promise" });
+  }
+
+  /** A native promise counts too, so that code awaits it and gets an error, instead of silently skipping it. */
+  static [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: it may be a subclass
+    const prototypes = [this.prototype, ...(this === ReplayedPromise ? [Promise.prototype] : [])];
+    return prototypes.some((each) => Object.prototype.isPrototypeOf.call(each, value as object));
+  }
+
+  /** Returns the state and the value of a promise, and an empty array for any other object. */
+  static stateOf(object: object): unknown[] {
+    return #state in object ? [object.#state, object.#value] : [];
   }
 
   get [Symbol.toStringTag](): string {
@@ -113,8 +131,9 @@ export class ReplayedPromise<T> implements Promise<T> {
   }
 
   static resolve<T>(value?: T | PromiseLike<T>): ReplayedPromise<T> {
-    const promise = (value as Partial<Promising<T>> | undefined)?.[PROMISE]?.() ?? value;
-    if (promise instanceof ReplayedPromise) return promise;
+    // An operation starts here at the latest. It has the methods of a promise, so it is returned as it is.
+    const promise: unknown = (value as Partial<Promising<T>> | undefined)?.[PROMISE]?.() ?? value;
+    if (typeof promise === "object" && promise !== null && #state in promise) return value as ReplayedPromise<T>;
     return new ReplayedPromise((resolve) => resolve(value as T));
   }
 
