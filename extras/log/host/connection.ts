@@ -10,7 +10,7 @@ import type { Network } from "./network.ts";
  * rolling upgrades remain possible.
  */
 const OLDEST = 1;
-export const NEWEST = 3;
+export const NEWEST = 4;
 /** The version that introduced identities and the transfer of large messages. */
 export const IDENTIFIED = 3;
 

@@ -1,7 +1,9 @@
 // Starts logs in this process, and closes their servers and clients after each test.
+import { cpSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach } from "vitest";
 import { type ConnectOptions, connect, replicatedLog, type ServeOptions, serve } from "../../../extras/log/index.ts";
+import { unpacked } from "../../../extras/log/sharing.ts";
 import { freeEndpoints } from "./host/ports.ts";
 
 export const store = replicatedLog({
@@ -17,10 +19,22 @@ export async function until(isTrue: () => unknown): Promise<void> {
   while (!isTrue()) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
+export const closeAll = (all: readonly { close(): unknown }[]) => Promise.all(all.map((each) => each.close()));
+
+/** Returns the state of a server's commands. */
+export const dataOf = (server: { readonly state: unknown }) =>
+  unpacked((server.state as { state: { state: unknown } }).state.state).state as Record<string, unknown>;
+
+/** Copies the folder of a running server as a kill would leave it, and returns the copy. */
+export function copyFiles(folder: string, copy: string): string {
+  cpSync(folder, copy, { recursive: true, filter: (path) => !statSync(path).isSocket() });
+  return copy;
+}
+
 export function clustersIn(parent: string) {
   const open = new Set<{ close(): unknown }>();
   afterEach(async () => {
-    await Promise.all([...open].map((each) => each.close()));
+    await closeAll([...open]);
     open.clear();
   });
   const closedLater = <T extends { close(): unknown }>(each: T): T => {

@@ -1,4 +1,4 @@
-// Servers of the release f1964df2 are upgraded one at a time under load. That release is built from the git history.
+// Servers of earlier releases are upgraded one at a time under load. Those releases are built from the git history.
 import { type ChildProcess, execFileSync, fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
@@ -13,7 +13,7 @@ import { freeEndpoints } from "./host/ports.ts";
 
 const root = resolve(import.meta.dirname, "../../..");
 const folder = temporaryFolder("rolling-upgrade");
-const LIBRARIES = { old: join(folder, "release/dist/log.js"), new: join(root, "dist/log.js") };
+const CURRENT = join(root, "dist/log.js");
 const counter = { initial: 0, commands: { draw: (last: number) => ({ state: last + 1, reply: last + 1 }) } };
 const SERVER = `
   const { serve } = await import(process.argv[2]);
@@ -28,8 +28,8 @@ afterEach(() => {
   for (const server of running.splice(0)) server.kill("SIGKILL");
 });
 
-async function start(release: keyof typeof LIBRARIES, options: { self: number }) {
-  const argv = [pathToFileURL(LIBRARIES[release]).href, JSON.stringify(options)];
+async function start(library: string, options: { self: number }) {
+  const argv = [pathToFileURL(library).href, JSON.stringify(options)];
   running[options.self] = fork(join(folder, "server.mjs"), argv, { execArgv: [] });
   await once(running[options.self] as ChildProcess, "message");
 }
@@ -39,11 +39,13 @@ async function stop(self: number, signal: NodeJS.Signals) {
   await once(running[self] as ChildProcess, "exit");
 }
 
-describe.runIf(process.env.SYNOD_FULL)("a rolling upgrade from f1964df2", () => {
+describe.runIf(process.env.SYNOD_FULL).each(["f1964df2", "1075dcb0"])("a rolling upgrade from %s", (release) => {
+  const cwd = join(folder, release);
+  const released = join(cwd, "dist/log.js");
+
   beforeAll(() => {
-    const cwd = join(folder, "release");
     mkdirSync(cwd);
-    execFileSync("git", ["archive", "--output", join(folder, "release.tar"), "f1964df2"], { cwd: root });
+    execFileSync("git", ["archive", "--output", join(folder, "release.tar"), release], { cwd: root });
     execFileSync("tar", ["-xf", "../release.tar"], { cwd });
     symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"));
     execFileSync(process.execPath, ["build.mjs"], { cwd });
@@ -58,9 +60,9 @@ describe.runIf(process.env.SYNOD_FULL)("a rolling upgrade from f1964df2", () => 
     { timeout: 120_000 },
     async (signal, order) => {
       const servers = await freeEndpoints(3);
-      const optionsOf = (self: number) => ({ servers, self, folder: join(folder, `${signal}-${self}`) });
-      await Promise.all(order.map((self) => start("old", { ...optionsOf(self), isFirstStart: true } as never)));
-      const old = await import(pathToFileURL(LIBRARIES.old).href);
+      const optionsOf = (self: number) => ({ servers, self, folder: join(folder, `${release}-${signal}-${self}`) });
+      await Promise.all(order.map((self) => start(released, { ...optionsOf(self), isFirstStart: true } as never)));
+      const old = await import(pathToFileURL(released).href);
       const replies: number[][] = [[], []];
       let isOver = false;
       const loads = [old.connect, connect].map(async (connectTo, at) => {
@@ -76,7 +78,7 @@ describe.runIf(process.env.SYNOD_FULL)("a rolling upgrade from f1964df2", () => 
         await bothClientsAdvance();
         await stop(self, signal);
         await bothClientsAdvance();
-        await start("new", optionsOf(self));
+        await start(CURRENT, optionsOf(self));
       }
       await bothClientsAdvance();
       isOver = true;

@@ -130,7 +130,7 @@ test.each([
   "s.marked.add(1)",
   "s.index.more = 1",
   "Reflect.set(s, 'undo', 1)",
-  "Object.defineProperty(Object.freeze(s), 'undo', { value: 1 })",
+  "Object.defineProperty(Object.freeze(s.running), 'n', { value: 5 })",
   "Object.setPrototypeOf(s, null)",
   "Object.getOwnPropertyDescriptor(s, 'running').value.n = 2",
   "({ ...s }).running.n++",

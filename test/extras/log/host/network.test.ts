@@ -94,7 +94,7 @@ test("sends nothing to a node whose certificate is for another host", async ({ s
 
 test("rejects a caller with another protocol or protocol version with a clear message", async () => {
   for (const [greeting, reason] of [
-    ["synod 4 5", "it uses protocol version 5, but this program uses 3"],
+    ["synod 5 6", "it uses protocol version 6, but this program uses 4"],
     ["GET / HTTP/1.1", "it is not a node of Synod, or rejects this certificate"],
   ]) {
     const { lines, port } = await started(`greeting-${greeting?.length}`);
