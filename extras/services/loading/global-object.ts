@@ -4,7 +4,12 @@ import type { AssignedGlobal } from "./compile.ts";
 import { ANY_PACKAGE, type Variable } from "./variables.ts";
 
 /** Returns the object, the scopes that make its properties global variables, and those variables. */
-export function globalObjectOf(platform: object, assigned: readonly AssignedGlobal[], place: string) {
+export function globalObjectOf(
+  platform: object,
+  assigned: readonly AssignedGlobal[],
+  place: string,
+  onWritten: (object: object) => void,
+) {
   const ofApplication = {};
   // Packages keep registries on the global object.
   const ofPackages = {};
@@ -13,6 +18,7 @@ export function globalObjectOf(platform: object, assigned: readonly AssignedGlob
   const global = new Proxy(ofApplication, {
     set(_, key, value) {
       const isOwn = ownerOf(key) === ofApplication || !startsInPackage(currentStack());
+      if (isOwn) onWritten(ofApplication);
       return Reflect.set(isOwn ? ofApplication : ofPackages, key, value);
     },
     get: (_, key) => Reflect.get(ownerOf(key), key),

@@ -154,17 +154,14 @@ class LoadedModule {
   private evaluated(instances: EventLoop["instances"]): ModuleInstance {
     const { path, perFlow } = this;
     const module = { exports: {} };
-    const {
-      global,
-      scopes,
-      variables: globals,
-    } = globalObjectOf(this.platform.globals, this.bundle.assignedGlobals, this.name);
     // The bundler adds a number to a name that several modules use.
     const isPerFlow = ({ name, packageName }: Origin) =>
       packageName === undefined && (perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, "")));
     const variables = new Variables(isPerFlow, this.outside.record().has);
-    variables.add(globals);
     const $probes = probesFor(variables);
+    const globals = globalObjectOf(this.platform.globals, this.bundle.assignedGlobals, this.name, $probes.written);
+    const { global, scopes } = globals;
+    variables.add(globals.variables);
     const locals = {
       Promise: this.platform.globals.Promise,
       module,

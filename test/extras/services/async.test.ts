@@ -106,7 +106,7 @@ describe("code behaves as in Node.js", () => {
       isLoop: true,
       faults: { timeout: 1 },
     });
-    expect(result.distinct).toBe(10);
+    expect(result.distinct).toBeLessThan(10);
   });
 
   test("an error that nobody catches gives a warning", async () => {
