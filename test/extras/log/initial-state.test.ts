@@ -8,7 +8,7 @@ import { closeAll, clustersIn, copyFiles, dataOf, store, until } from "./cluster
 
 const parent = temporaryFolder("initial-state");
 const { cluster } = clustersIn(parent);
-const changed = { ...store, initial: { "0a": "Crew" } };
+const changed: typeof store = { ...store, initial: { "0a": "Crew" } };
 const isFirstStart = true;
 
 test.each([
