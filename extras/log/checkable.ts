@@ -95,10 +95,11 @@ export function checkable<State, All extends Commands<State>>(
 
 /** Returns a server whose state is that of the commands, without the record of shared objects. */
 function serverFor(program: Program): ReturnType<typeof server> {
-  const options = { servers: 3, window: 9, outstanding: 1, program, rules: soundRules };
+  const bare = { ...program, initial: unpacked(program.initial).state };
+  const options = { servers: 3, window: 9, outstanding: 1, program: bare, rules: soundRules };
   const plain = server(options);
   const executing = (self: Server): Program => ({
-    ...program,
+    ...bare,
     apply(before, command) {
       // The checker reorders a state, which that record would not survive. So it is rebuilt from the log.
       const stored = commandsBefore(self).reduce((last, each) => program.apply(last, each).state, program.initial);

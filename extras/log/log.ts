@@ -14,10 +14,11 @@ import {
   servedSizes,
 } from "../../models/replicated-log/assembly.ts";
 import type { Bug } from "../../models/replicated-log/bugs.ts";
+import type { Server } from "../../models/replicated-log/server.ts";
 import { CLOSE, OPEN } from "../../models/replicated-log/sessions.ts";
 import { marked, markedForAll, programByMark, replyIn, uncheckedProgramOf } from "./program.ts";
 
-export { commandText, errorIn, measureData, programOf, replyIn } from "./program.ts";
+export { commandText, errorIn, isOfCurrentRules, measureData, programOf, replyIn } from "./program.ts";
 
 /**
  * A pure function that returns the next state and a reply. Every server executes it, so it must depend only on its
@@ -104,6 +105,8 @@ export const MAX_LENGTH_IN_FLIGHT = 25_000_000;
 /** The first journal format whose servers validate commands and have these features. */
 const VALIDATING_VERSION = 3;
 const LATER_FEATURES: readonly Feature[] = ["rejoining", "leadership", "forwarding"];
+/** The first journal format whose servers record shared objects. */
+const SHARING_VERSION = 4;
 
 /** Returns the server node, which combines the core protocol with all extensions. */
 export function serverOf<State, All extends Commands<State>>(
@@ -113,20 +116,21 @@ export function serverOf<State, All extends Commands<State>>(
   /** Rules to override, for seeding a bug. */
   broken: Bug["breaks"] = {},
   /** The journal format. A node for an earlier format behaves as the servers that wrote it did. */
-  version = VALIDATING_VERSION,
+  version = SHARING_VERSION,
 ): ServerNode {
   const all = addressesOf(servers);
   const commands = { ...log.commands, [MEMBERS]: (_: State, ...named: readonly number[]) => membersFrom(named, all) };
   const isKnown = (command: string) => unknownIn(command, log.commands) === undefined;
   const validates = version >= VALIDATING_VERSION;
-  const program = (validates ? programByMark : uncheckedProgramOf)({ initial: log.initial, commands });
+  const machine = { initial: log.initial, commands };
+  const program = validates ? programByMark(machine, version >= SHARING_VERSION) : uncheckedProgramOf(machine);
   const features = ALL_FEATURES.filter((each) => validates || !LATER_FEATURES.includes(each));
   const allSizes = servedSizes({ servers, ...sizes, maxLength: validates ? MAX_LENGTH_IN_FLIGHT : undefined });
   const node = assemble(allSizes, features, { program, isKnown, membersIn }, broken);
   return validates ? marking(node) : node;
 }
 
-/** Makes a server mark each command that it receives, so that every server validates it. */
+/** Marks the commands that `withRules` has not seen, which are those in the journals of format 3. */
 const marking = (node: ServerNode): ServerNode => ({
   ...node,
   on: {
@@ -138,9 +142,11 @@ const marking = (node: ServerNode): ServerNode => ({
 });
 
 /** Chooses the rules for a request before it is journaled, so that replaying the journal makes the same choice. */
-export const withRules: NonNullable<HostOptions["prepared"]> = (message, isUpgrading) => {
+export const withRules: NonNullable<HostOptions["prepared"]> = (message, isUpgrading, { leadership }: Server) => {
+  // Only a leader has been running for long enough to know the other servers' releases.
+  const isCautious = isUpgrading || leadership?.phase !== "leading";
   const { command, request } = message as { readonly command?: unknown; readonly request?: { command: unknown } };
-  const ruled = (text: unknown) => ({ command: markedForAll(String(text), isUpgrading) });
+  const ruled = (text: unknown) => ({ command: markedForAll(String(text), isCautious) });
   if (message.type === "request") return { ...message, ...ruled(command) };
   return message.type === "forward" ? { ...message, request: { ...request, ...ruled(request?.command) } } : message;
 };

@@ -6,7 +6,7 @@ import type { Membered } from "../../models/replicated-log/members.ts";
 import type { Program, Server } from "../../models/replicated-log/server.ts";
 import { CLOSE, OPEN } from "../../models/replicated-log/sessions.ts";
 import { type AnyCommands, type Call, type Result, resultIn, returnedBy, unknownFieldIn } from "./results.ts";
-import { packed, type Shared, type Sharing, sharingIn, unpacked } from "./sharing.ts";
+import { packed, type Shared, type Sharing, sharingIn, TAG, unpacked } from "./sharing.ts";
 import { DEEPEST, type Measured, measured, type Size } from "./values.ts";
 import { Views } from "./views.ts";
 
@@ -76,39 +76,31 @@ export function errorIn(reply: string): Error {
 
 /** Returns a program that validates every command. Throws SYN012 or SYN015 if the initial state cannot be stored. */
 export function programOf({ initial, commands }: Machine): CheckingProgram {
-  const { value, bytes } = measured(initial, { what: "the initial state", limit: { bytes: LARGEST, depth: DEEPEST } });
-  const atFirst = sharingIn(initial, new Views());
-  const firstText = atFirst && toJson(value);
-  // Earlier releases must be able to read the initial state, so its sharing is recorded only by the first command.
-  const sharingOf = (state: Measured) =>
-    atFirst && state.bytes === bytes && toJson(state.value) === firstText ? atFirst : undefined;
-  return checking(initial, (before, sharing, text) => execute(commands, before, sharing ?? sharingOf(before), text));
+  measured(initial, { what: "the initial state", limit: { bytes: LARGEST, depth: DEEPEST } });
+  // The first command freezes the state in place, which must not affect the caller's object.
+  const first = packed({ state: detached(initial), sharing: sharingIn(initial, new Views()) });
+  return { initial: first, apply: checking((before, sharing, text) => execute(commands, before, sharing, text)) };
 }
 
 type Executed = Shared & { readonly reply: string };
 
-/** Returns a program that replies with an error, and leaves the state as it was, if `run` refuses a command. */
+/** Returns an `apply` that replies with an error, and leaves the state as it was, if `run` refuses a command. */
 function checking(
-  initial: unknown,
   run: (before: Measured, sharing: Sharing | undefined, text: string) => Executed,
-): CheckingProgram {
-  return {
-    // The first command freezes the state in place, which must not affect the caller's object.
-    initial: packed({ state: detached(initial) }),
-    apply(last, text, sessions) {
-      let { state, sharing } = unpacked(isDraft(last) ? detached(last) : last);
-      // A chosen command must be executed, because all later ones wait for it. Every server gets the same error.
-      try {
-        const before = adopted(state);
-        state = before.value;
-        const after = run(before, sharing, text);
-        if (sessions !== undefined) requireRoomFor(after.reply, sessions);
-        return { state: packed(after), reply: after.reply };
-      } catch (thrown) {
-        const kind = thrown instanceof SynodError ? thrown.kind : undefined;
-        return { state: packed({ state, sharing }), reply: toJson({ error: messageOf(thrown), kind }) };
-      }
-    },
+): CheckingProgram["apply"] {
+  return (last, text, sessions) => {
+    let { state, sharing } = unpacked(isDraft(last) ? detached(last) : last);
+    // A chosen command must be executed, because all later ones wait for it. Every server gets the same error.
+    try {
+      const before = adopted(state);
+      state = before.value;
+      const after = run(before, sharing, text);
+      if (sessions !== undefined) requireRoomFor(after.reply, sessions);
+      return { state: packed(after), reply: after.reply };
+    } catch (thrown) {
+      const kind = thrown instanceof SynodError ? thrown.kind : undefined;
+      return { state: packed({ state, sharing }), reply: toJson({ error: messageOf(thrown), kind }) };
+    }
   };
 }
 
@@ -244,24 +236,31 @@ export const marked = (command: string): string =>
 export const markedForAll = (command: string, isUpgrading: boolean): string =>
   isAboutSession(command) ? command : command.trimEnd() + (isUpgrading ? MARKS.validated : MARKS.current);
 
-/** Returns a program that executes each command under the rules of its mark. */
-export function programByMark(machine: Machine): CheckingProgram {
+/** Returns whether JSON contains a command or state that servers of journal format 3 or earlier would misread. */
+export const isOfCurrentRules = (json: string): boolean =>
+  json.includes(JSON.stringify(MARKS.current).slice(1)) || json.includes(`"${TAG}"`);
+
+/**
+ * Returns a program that executes each command under the rules of its mark. Before journal format 4, the first state
+ * had no record of its shared objects.
+ */
+export function programByMark(machine: Machine, recordsSharing = true): CheckingProgram {
   const current = programOf(machine);
-  const validating = validatingProgramOf(machine);
+  const validating = validatingApply(machine.commands);
   const unchecked = uncheckedProgramOf(machine);
   return {
-    initial: current.initial,
+    initial: recordsSharing ? current.initial : packed({ state: unpacked(current.initial).state }),
     apply(state, text, sessions) {
       const mark = markOf(text);
       if (mark === "") return unchecked.apply(unpacked(state).state, text);
-      return (mark === MARKS.current ? current : validating).apply(state, text, sessions);
+      return (mark === MARKS.current ? current.apply : validating)(state, text, sessions);
     },
   };
 }
 
-/** Returns the program of the first release that validated commands. Its results must never change. */
-const validatingProgramOf = ({ initial, commands }: Machine): CheckingProgram =>
-  checking(initial, (before, sharing, text) => {
+/** Executes commands as the first release that validated them did. Its results must never change. */
+const validatingApply = (commands: AnyCommands): CheckingProgram["apply"] =>
+  checking((before, sharing, text) => {
     const call = callIn(text);
     const [name] = call;
     const result = attempt(() => resultIn(returnedBy(commands, before.value, call), name));

@@ -40,8 +40,8 @@ export function restoredFrom(
 type Decisions = Map<Slot, Value>;
 
 /**
- * Returns the decisions since a server's snapshot that the lines of its journal contain, if any. A restart forgets them,
- * and the server has no votes for those that were made without it.
+ * Returns the decisions since a server's snapshot that the lines of its journal contain, if any. A restart forgets
+ * them, and the server has no votes for those that were made without it.
  */
 export function decisionsIn(lines: readonly JournalLine[], { snapshot }: Snapshotting): Decisions | undefined {
   const decisions: Decisions = new Map();
@@ -64,8 +64,8 @@ function gapIn({ executed, chosen, votes }: Server): string | undefined {
 }
 
 /**
- * Executes a server's decisions up to the first gap. Where it has not learned the decision, its vote counts, because that
- * command may have been acknowledged.
+ * Executes a server's decisions up to the first gap. Where it has not learned the decision, its vote counts, because
+ * that command may have been acknowledged.
  */
 function executeVotes(server: Server, { on }: ReturnType<HostedSystem["nodeOf"]>, self: Address): void {
   const ignore = () => undefined;

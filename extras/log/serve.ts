@@ -15,6 +15,7 @@ import { firstStateOf, isComplete } from "./first-state.ts";
 import {
   type Commands,
   endpointsOf,
+  isOfCurrentRules,
   measureData,
   type ReplicatedLog,
   type SystemOptions,
@@ -135,6 +136,7 @@ export function serveWith<State, All extends Commands<State>>(
     fromOthers: ["request"],
     gate: new LogGate(log.commands),
     prepared: withRules,
+    endsUpgrade: isOfCurrentRules,
     hasIdentity: true,
     firstState: (kind) => firstStateOf(node, self, kind),
     salvage: decisionsIn,
@@ -142,7 +144,7 @@ export function serveWith<State, All extends Commands<State>>(
     says: (state: Server & Recovering) => describe(state, self, log.commands),
     measure,
     inPlace: true,
-    earlierVersions: { 1: earlier(1), 2: earlier(2) },
+    earlierVersions: { 1: earlier(1), 2: earlier(2), 3: earlier(3) },
   });
 }
 

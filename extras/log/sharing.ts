@@ -19,7 +19,7 @@ export interface Shared {
   readonly sharing?: Sharing | undefined;
 }
 
-const TAG = "synod.sharing";
+export const TAG = "synod.sharing";
 
 const isTagged = (stored: unknown): stored is { readonly [TAG]: Sharing; readonly state: unknown } =>
   isContainer(stored) && Object.hasOwn(stored, TAG);

@@ -49,6 +49,8 @@ export class Views {
   private readonly byLabel = new Map<number, View>();
   /** Whether a view has refused a mutation. The command may have caught the error. */
   hasRefused = false;
+  /** Whether the command has asked what kind of object a Map or Set is, as deep comparisons do first. */
+  needsCopy = false;
   /** A copy that the command has received in place of a proxy, and its fields at that time. */
   private root: { readonly copy: Fields; readonly names: string[]; readonly items: unknown[] } | undefined;
 
@@ -96,14 +98,16 @@ export class Views {
     const { structuredClone: clone } = globalThis;
     globalThis.structuredClone = (value, options) => clone(this.copyOf(value), options);
     try {
-      return command(state);
+      const result = command(state);
+      if (!this.needsCopy) return result;
     } catch (thrown) {
       // `v8.serialize` rejects proxies too, as does a reference to `structuredClone` that was taken earlier.
-      if (!(thrown instanceof Error && thrown.message.endsWith("could not be cloned."))) throw thrown;
-      return this.runOnCopy(state, command);
+      const isOfCloning = thrown instanceof Error && thrown.message.endsWith("could not be cloned.");
+      if (!isOfCloning && !this.needsCopy) throw thrown;
     } finally {
       globalThis.structuredClone = clone;
     }
+    return this.runOnCopy(state, command);
   }
 
   private runOnCopy(state: unknown, command: (state: unknown) => unknown): unknown {
@@ -112,7 +116,8 @@ export class Views {
     try {
       return command(copy);
     } finally {
-      this.hasRefused ||= toJson(copy) !== before;
+      // The first run does not count: lodash assigns to `Symbol.toStringTag` when it asks what kind of object this is.
+      this.hasRefused = toJson(copy) !== before;
     }
   }
 
@@ -145,7 +150,7 @@ class ProxyView implements View, ProxyHandler<Fields> {
   readonly stored: object;
   readonly labels: Labels | undefined;
   readonly parent: View | undefined;
-  private readonly views: Views;
+  protected readonly views: Views;
   private parts: Map<string, unknown> | undefined;
 
   constructor(views: Views, stored: object, labels: Labels | undefined, parent: View | undefined) {
@@ -236,13 +241,15 @@ class ArrayStandIn extends Array {
   }
 }
 
-const MUTATORS = new Set<unknown>(["add", "clear", "delete", "set"]);
+const MUTATORS = new Set<unknown>(["add", "clear", "delete", "getOrInsert", "getOrInsertComputed", "set"]);
 
 /** The view of a Map or Set. Looking up a primitive key takes constant time, and any other method works on a copy. */
 class CollectionView extends ProxyView {
   private copy: object | undefined;
 
   override get(_: Fields, name: string | symbol): unknown {
+    // `util.isDeepStrictEqual` would take a proxy for an object without contents.
+    if (name === Symbol.toStringTag) this.views.needsCopy = true;
     const stored = this.stored as Map<unknown, unknown>;
     const member: unknown = Reflect.get(this.getPrototypeOf(), name, stored);
     if (typeof member !== "function" || name === "constructor") return member;

@@ -53,7 +53,7 @@ export class Caller {
   /** The nodes that are called again even if no message is waiting for them. */
   protected readonly watched = new Set<Address>();
   /** The nodes that had an earlier protocol version when they were last reached. */
-  readonly outdated = new Set<Address>();
+  private readonly outdated = new Set<Address>();
   private readonly called = new Map<Address, Call>();
   private readonly events: CallerEvents;
   private isClosed = false;
@@ -82,6 +82,21 @@ export class Caller {
     else if (letter !== "") call.kept = [...call.kept, letter].slice(-MAX_BUFFERED);
   }
 
+  /** Stops sending to nodes with an earlier protocol version, for as long as they have it. */
+  endUpgrade(): void {
+    this.party = { ...this.party, isUpgraded: true };
+    for (const { connection } of this.called.values()) connection.refuseIfOutdated(this.party);
+  }
+
+  get isUpgraded(): boolean {
+    return this.party.isUpgraded === true;
+  }
+
+  /** Whether a node that this process still sends to had an earlier protocol version when it was last reached. */
+  get isUpgrading(): boolean {
+    return !this.isUpgraded && this.outdated.size > 0;
+  }
+
   close(): void {
     this.isClosed = true;
     for (const { connection } of this.called.values()) connection.socket.destroy();
@@ -91,7 +106,7 @@ export class Caller {
     const { network, identity } = this.party;
     const socket = network.connect(to);
     const onReached = () => {
-      if (socket.destroyed) return;
+      if (socket.destroyed || connection.refuseIfOutdated(this.party)) return;
       call.isReached = true;
       for (const letter of call.kept.splice(0)) connection.write(letter);
     };

@@ -20,12 +20,13 @@ const WAITING = 1 << 26;
 /** After this many milliseconds without an expected sign of life, a connection is closed. */
 export const SILENCE_TIMEOUT = 10_000;
 const UNKNOWN = "unknown";
-const RESTORING = "restoring";
 
 /** What all connections of a process share. */
 export interface Party {
   readonly network: Network;
   readonly identity: Identity | undefined;
+  /** Whether the process no longer calls nodes with an earlier protocol version. */
+  readonly isUpgraded?: boolean;
 }
 
 interface Listeners {
@@ -77,6 +78,13 @@ export class Connection {
     leaving.set(this.socket, `${text}${line}\n`);
   }
 
+  /** Closes a connection that this process has opened, if it must not send to the peer. Returns whether it did. */
+  refuseIfOutdated({ isUpgraded }: Party): boolean {
+    if (!isUpgraded || !this.isOpen || this.version >= NEWEST) return false;
+    this.refuse("it must be upgraded, because the others already use the rules of a later release", "version");
+    return true;
+  }
+
   private read(text: string): void {
     this.rest += text;
     if (this.rest.length > LONGEST) this.refuse("a message is too long");
@@ -88,7 +96,7 @@ export class Connection {
       if (this.socket.destroyed) return;
       if (this.version === 0) this.readGreeting(line);
       else if (line.startsWith("log ")) this.readIdentity(line.slice("log ".length));
-      else if (line.startsWith("origin ")) this.originWords = line.split(" ", 3).slice(1);
+      else if (line.startsWith("origin ")) this.originWords = line.split(" ").slice(1);
       else if (this.isOpen) this.listeners.onLine(line);
       // An acknowledgement must not pause the socket, because the peer's identity may still follow.
       else if (line !== "") this.held.push(line);
@@ -105,11 +113,11 @@ export class Connection {
   }
 
   private readIdentity(name: string): void {
-    const [claimed, mark] = this.originWords;
+    const [claimed, ...tickets] = this.originWords;
     if (![name, claimed ?? UNKNOWN].every((each) => /^[\w-]{1,64}$/.test(each))) return this.refuse();
     const identity = name === UNKNOWN ? undefined : name;
     const origin = identity === undefined ? claimed : originOf(identity);
-    this.theirs = { identity, origin, isRestoring: mark === RESTORING };
+    this.theirs = { identity, origin, tickets };
     this.listeners.onIdentity?.(this.theirs);
     this.compareIdentities();
   }
@@ -132,11 +140,11 @@ export class Connection {
   }
 }
 
-/** The origin and the identity have lines of their own, which earlier releases ignore. They are repeated on a change. */
+/** The origin and identity have lines of their own, which earlier releases ignore. They are repeated on a change. */
 function linesAbout(identity: Identity | undefined): string {
   const last = `log ${identity?.value ?? UNKNOWN}\n`;
   if (identity?.origin === undefined) return last;
-  return `origin ${identity.origin}${identity.isRestoring ? ` ${RESTORING}` : ""}\n${last}`;
+  return `origin ${[identity.origin, ...identity.tickets].join(" ")}\n${last}`;
 }
 
 /** Output buffered per socket during this turn of the event loop, because one write is faster than many. */

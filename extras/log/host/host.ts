@@ -122,6 +122,7 @@ class Host {
     this.identity = hasIdentity ? identityAfter(lines, kind, about, (failure) => this.fail(failure)) : undefined;
     const receiver = { receive: (letter: Letter) => this.receive(letter), wants: (offer: Letter) => this.wants(offer) };
     this.wire = new Wire({ network, identity: this.identity }, receiver);
+    if (lines.some(({ isUpgraded }) => isUpgraded)) this.wire.endUpgrade();
     const others = network.addresses.filter((each) => each !== self);
     this.peers = new Peers(others, lines, this.wire, (what, byDefault) => this.logLine(what, byDefault));
     // Start above every step number used before the disk loss, so that trace validation cannot confuse them.
@@ -293,7 +294,8 @@ class Host {
     const salvaged = this.options.salvage?.([{ n, salvaged: this.salvaged }], this.state as never);
     this.salvaged = salvaged;
     const about = { version: NEWEST, nodes, renewed: [...this.peers.renewed], identity, origin, salvaged };
-    return { n, node: this.options.self, state: detached(this.state), ...about };
+    const isUpgraded = this.wire.isUpgraded || undefined;
+    return { n, node: this.options.self, state: detached(this.state), ...about, isUpgraded };
   }
 
   /** Takes a step and returns whether the event had any effect. */
@@ -318,14 +320,23 @@ class Host {
     this.savedIdentity = known;
     const sends = digestOf(letters);
     const line = { n: node.count, event, sentIn, sends, binds, identity: news?.value, origin: news?.origin };
-    this.lines.push(textOf(isBeginning(event) ? { ...line, ...this.fieldsOfBeginning(event) } : line));
-    this.batchLength += this.lines.at(-1)?.length ?? 0;
+    this.addLine(isBeginning(event) ? { ...line, ...this.fieldsOfBeginning(event) } : line);
     for (const letter of letters) {
       const leaves = isBeginning(event) ? undefined : options.leaves?.[letter.type];
       (leaves === undefined ? this.letters : leaves === "later" ? this.deferred : this.immediate).push(letter);
     }
     this.policy.work += performance.now() - since;
     return true;
+  }
+
+  private addLine(line: JournalLine): void {
+    let text = textOf(line);
+    if (!this.wire.isUpgraded && this.options.endsUpgrade?.(text)) {
+      this.wire.endUpgrade();
+      text = textOf({ ...line, isUpgraded: true });
+    }
+    this.lines.push(text);
+    this.batchLength += text.length;
   }
 
   /** Treats a message as lost. The node must survive it no matter how often it is retransmitted. */
@@ -363,7 +374,7 @@ class Host {
   }
 
   private deliver({ from, message, sentIn }: Letter): boolean {
-    const prepared = this.options.prepared?.(message, this.wire.outdated.size > 0) ?? message;
+    const prepared = this.options.prepared?.(message, this.wire.isUpgrading, this.state as never) ?? message;
     const hasActed = this.happen({ kind: "deliver", node: this.options.self, from, message: prepared }, sentIn);
     if (this.batchLength > MAX_BATCH) this.write();
     return hasActed;

@@ -22,8 +22,10 @@ export const RESTORED = "restored-";
 
 const isRestored = (origin: string | undefined) => origin?.startsWith(RESTORED) === true;
 
+const randomName = () => randomBytes(8).toString("hex");
+
 export const newIdentity = (origin: string | undefined): string =>
-  `${origin === undefined ? "" : `${origin}_`}${randomBytes(8).toString("hex")}`;
+  `${origin === undefined ? "" : `${origin}_`}${randomName()}`;
 
 /** An identity from an earlier release has only a random part or, after a restore, only an origin. */
 export const originOf = (identity: string): string | undefined =>
@@ -33,8 +35,11 @@ export const originOf = (identity: string): string | undefined =>
 export interface Credentials {
   readonly identity: string | undefined;
   readonly origin: string | undefined;
-  /** Whether the process began as a restored node without an identity, and so is not left over from another restore. */
-  readonly isRestoring: boolean;
+  /**
+   * A restored process that has no identity presents a random ticket. The one that creates the identity presents the
+   * tickets of those that it has met, which shows them that it is not left over from another restore.
+   */
+  readonly tickets?: readonly string[];
 }
 
 export interface IdentityOptions {
@@ -54,7 +59,9 @@ export interface IdentityOptions {
 export class Identity {
   value: string | undefined;
   origin: string | undefined;
+  /** Whether the process began as a restored node without an identity. */
   readonly isRestoring: boolean;
+  tickets: readonly string[];
   /** Called once the identity or the origin is known. */
   readonly listeners = new Set<() => void>();
   private readonly options: IdentityOptions;
@@ -69,6 +76,7 @@ export class Identity {
     this.value = value;
     this.origin = value === undefined ? origin : originOf(value);
     this.isRestoring = value === undefined && isRestored(origin);
+    this.tickets = this.isRestoring ? [randomName()] : [];
     this.founders = nodes.length % 2 === 0 ? nodes.slice(0, -1) : nodes;
     this.considerFounding();
   }
@@ -84,7 +92,7 @@ export class Identity {
     return identity !== undefined || isRestored(origin) ? "it was not restored from the same backup" : undefined;
   }
 
-  /** Returns whether to exchange messages with a peer to which there is no objection, or to wait until more is known. */
+  /** Returns whether to exchange messages with a peer that raises no objection, or to wait until more is known. */
   admits({ identity, origin }: Credentials): boolean {
     if (identity !== undefined) return this.value !== undefined;
     if (this.options.self === undefined) return true;
@@ -95,23 +103,25 @@ export class Identity {
   /** Takes note of what the node at an endpoint presents. */
   observe(node: Address, theirs: Credentials): void {
     const { nodes, self, onForeign } = this.options;
-    const { identity } = theirs;
     this.presented.set(node, theirs);
     this.connected.add(node);
     const name = nameIn(theirs);
     if (name === undefined) return;
     const agreeing = nodes.filter((each) => nameIn(this.presented.get(each)) === name);
     const isMajority = agreeing.length > nodes.length / 2;
-    if (this.objectionTo(theirs) !== undefined) {
-      if (isMajority) onForeign(theirs);
-    } else if (this.value !== undefined) return;
-    else if (this.isRestoring) {
-      if (identity !== undefined && (theirs.isRestoring || this.hasMostFounders(agreeing))) this.adopt(identity);
-      else this.considerFounding();
-    }
+    if (this.objectionTo(theirs) !== undefined) return isMajority ? onForeign(theirs) : undefined;
+    if (this.value !== undefined) return;
+    if (this.isRestoring) return this.observeAfterRestore(theirs, agreeing);
     // The first node is believed at once, because it creates the identity and may be the only one to know it.
-    else if (identity !== undefined && (isMajority || (self !== undefined && node === nodes[0]))) this.adopt(identity);
+    const isBelieved = isMajority || (self !== undefined && node === nodes[0]);
+    if (theirs.identity !== undefined && isBelieved) this.adopt(theirs.identity);
     else setTimeout(() => this.adoptMostCommon(), PATIENCE).unref();
+  }
+
+  private observeAfterRestore({ identity, tickets = [] }: Credentials, agreeing: readonly Address[]): void {
+    const hasMetThis = this.tickets.some((own) => tickets.includes(own));
+    if (identity !== undefined && (hasMetThis || this.hasMostFounders(agreeing))) this.adopt(identity);
+    else this.considerFounding();
   }
 
   /** Takes note that the connection to a node is closed. */
@@ -125,7 +135,13 @@ export class Identity {
 
   private considerFounding(): void {
     if (!this.mayFound()) return;
-    setTimeout(() => this.mayFound() && this.adopt(newIdentity(this.origin)), FOUNDING_DELAY).unref();
+    setTimeout(() => this.mayFound() && this.found(), FOUNDING_DELAY).unref();
+  }
+
+  private found(): void {
+    const waiting = this.options.nodes.filter((each) => this.isWaiting(each));
+    this.tickets = waiting.flatMap((each) => this.presented.get(each)?.tickets ?? []);
+    this.adopt(newIdentity(this.origin));
   }
 
   /** Returns whether this is the first restored node of a majority that has no identity. */
@@ -159,7 +175,7 @@ export class Identity {
   private adopt(value: string): void {
     const origin = originOf(value);
     if (isRestored(origin) && !this.isRestoring && this.options.hasHistory?.())
-      return this.options.onForeign({ identity: value, origin, isRestoring: false });
+      return this.options.onForeign({ identity: value, origin });
     this.value = value;
     this.origin = origin;
     this.announce();

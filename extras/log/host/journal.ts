@@ -58,11 +58,11 @@ export interface JournalLine {
   readonly n: number;
   readonly event?: HostedEvent;
   /** The number of the event in which the message was sent. */
-  readonly sentIn?: number;
+  readonly sentIn?: number | undefined;
   /** A digest of the messages sent in the event (0 if none). Detects journals written by different code. */
   readonly sends?: number;
   /** How many of those messages were binding, if the host has the option `binding`. */
-  readonly binds?: number;
+  readonly binds?: number | undefined;
   /**
    * The state after a replacement, after a restart unless it is large, and after a start with the option `firstState`.
    * In a line without an event, a snapshot after the preceding event.
@@ -77,6 +77,8 @@ export interface JournalLine {
   readonly identity?: string | undefined;
   /** The origin of the system (see identity.ts). Present in the same lines as the identity, but may be known sooner. */
   readonly origin?: string | undefined;
+  /** Set in the first line for which the option `endsUpgrade` is true, and in all later snapshots. */
+  readonly isUpgraded?: boolean | undefined;
   /** In a snapshot, what the option `salvage` has kept of the lines that the snapshot replaces. */
   readonly salvaged?: Value | undefined;
   /** In a snapshot, the nodes that are known to have replaced their disk. */

@@ -31,7 +31,12 @@ export interface HostOptions extends NetworkOptions {
    * Rewrites a received message before it is journaled and handled. `isUpgrading` is whether another node had an
    * earlier protocol version when this one last reached it.
    */
-  readonly prepared?: (message: Message, isUpgrading: boolean) => Message;
+  readonly prepared?: (message: Message, isUpgrading: boolean, state: never) => Message;
+  /**
+   * Returns whether a journal line has something that a node with an earlier protocol version would misread. From the
+   * first such line on, this node sends nothing to those nodes. It requires `hasIdentity`.
+   */
+  readonly endsUpgrade?: (line: string) => boolean;
   /**
    * The size in bytes at which the journal is replaced by a snapshot of the state. By default that happens at 64 MB, or
    * sooner if replaying the journal would take long.
@@ -91,7 +96,7 @@ export interface LargeMessage {
 export function networkIn(options: HostOptions): Network {
   const { self, folder, isFirstStart, compactAfter, timers, measure, leaves, inPlace, fromOthers, ...rest } = options;
   const { says, earlierVersions, binding, large, hasIdentity, isComplete, atClose, restored, ...others } = rest;
-  const { firstState, salvage, gate, prepared, ...ofNetwork } = others;
+  const { firstState, salvage, gate, prepared, endsUpgrade, ...ofNetwork } = others;
   const network = new Network(ofNetwork);
   if (!network.has(self))
     throw new SynodError("badParameter", `${self} has no endpoint`, {

@@ -29,6 +29,7 @@ export class Transfers {
     socket.setTimeout(SILENCE_TIMEOUT, () => socket.destroy()).on("close", () => this.outgoing.delete(letter.to));
     const connection: Connection = new Connection(socket, party, {
       onOpen() {
+        if (connection.refuseIfOutdated(party)) return;
         if (connection.version < IDENTIFIED) stream(slicesOf(letter), socket);
         else connection.write(`${OFFER}${toJson({ ...letter, message: summary })}`);
       },

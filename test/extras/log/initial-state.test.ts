@@ -25,6 +25,18 @@ test.each([
   expect(Object.keys(dataOf(restarted))).toEqual(["filler", "1a", "2a"]);
 });
 
+test("a server keeps the shared objects of its initial state", async () => {
+  const job = { name: "invoice" };
+  const commands = {
+    ...store.commands,
+    all: (all: typeof store.initial) => ({ reply: { is: all.one === all.other } }),
+  };
+  const log = await cluster("sharing", 1);
+  await log.start(0, { isFirstStart }, { commands, initial: { one: job, other: job } }).close();
+  log.start(0, {}, { commands, initial: {} });
+  expect(await log.client().all()).toEqual({ is: true });
+});
+
 test("a restore from a killed server's folder uses that log's initial state", async () => {
   const log = await cluster("source", 1);
   log.create();

@@ -35,6 +35,18 @@ test.each([0, 2])("the folder of server %i from another restore of the same back
   expect(await log.client().all()).toEqual({ "1a": name });
 });
 
+test("a server of another restore is refused even if it is still running", async () => {
+  const restore = await backupOf("running");
+  const log = await cluster("running");
+  const earlier = log.create(restore);
+  await log.client().put("2a", "Tester");
+  await until(() => earlier.every((each) => "2a" in dataOf(each)));
+  await closeAll(earlier.slice(0, 2));
+  for (const self of [0, 1]) log.start(self, { ...restore, folder: `${log.folderOf(self)}-again` });
+  await expect(earlier[2]?.stopped).rejects.toThrow("but most servers belong to");
+  expect(await log.client({ log: () => undefined }).all()).toEqual({ "1a": "running" });
+});
+
 test("a server that is restored late joins the others, even if they have restarted", async () => {
   const restore = await backupOf("late");
   const log = await cluster("late");

@@ -1,6 +1,6 @@
 // A command has the same effect on a log as on plain objects, whenever the log restarts, or else it is refused.
 import { join } from "node:path";
-import { inspect } from "node:util";
+import { inspect, isDeepStrictEqual } from "node:util";
 import { deserialize, serialize } from "node:v8";
 import fc from "fast-check";
 import { check } from "synod";
@@ -119,7 +119,7 @@ type Calling = (...args: unknown[]) => Promise<unknown>;
 function run(body: string, isStrict = false) {
   const { initial, apply } = programOf(loaded({ run: body }, isStrict));
   const { state, reply } = apply(initial, '["run",0,"a"]');
-  return { isChanged: toJson(unpacked(state).state) !== toJson(initial), ...replyIn(reply) };
+  return { isChanged: toJson(unpacked(state).state) !== toJson(unpacked(initial).state), ...replyIn(reply) };
 }
 
 test.each([
@@ -159,6 +159,25 @@ test("a stored constant is never identical to the constant, nor to what another 
   const kept = apply(apply(initial, '["keep",0,"a"]').state, '["keep",0,"b"]').state;
   for (const state of [kept, reloaded(kept)])
     expect(replyIn(apply(apply(state, '["both"]').state, '["ask"]').reply).value).toEqual([false, false, 2, true]);
+});
+
+test("Maps and Sets in the state can be compared deeply", () => {
+  type Sets = Record<"one" | "other", Set<number>>;
+  const { initial, apply } = programOf({
+    initial: { one: new Set([1]), other: new Set([2]) },
+    commands: {
+      compare: ({ one, other }: Sets) => ({
+        reply: [isDeepStrictEqual(one, other), isDeepStrictEqual(new Set([1]), one)],
+      }),
+    },
+  });
+  expect(replyIn(apply(initial, '["compare"]').reply).value).toEqual([false, true]);
+});
+
+test("asking for the raw tag of a Map, as lodash does, is no mutation", () => {
+  const body = "const tag = s.index[Symbol.toStringTag]; try { s.index[Symbol.toStringTag] = undefined; } catch {}";
+  expect(run(`${body} return { reply: tag }`)).toEqual({ isChanged: false, value: "Map" });
+  expect(run(`${body} s.index.set(1, 2); return {}`)).toMatchObject({ kind: "mutation" });
 });
 
 test("the state can be printed and serialized", () => {
@@ -253,6 +272,8 @@ test("the leader decides on the rules, even for a forwarded request", () => {
   const request = { type: "request", command: markedForAll("[]", false) };
   const earlier = { type: "request", command: marked("[]") };
   const forward = (inner: object) => ({ type: "forward", request: inner });
-  expect(withRules(forward(request), true)).toEqual(forward(earlier));
-  expect(withRules(earlier, false)).toEqual(request);
+  const leader = { leadership: { phase: "leading" } } as never;
+  expect(withRules(forward(request), true, leader)).toEqual(forward(earlier));
+  expect(withRules(earlier, false, leader)).toEqual(request);
+  expect(withRules(request, false, { leadership: null } as never)).toEqual(earlier);
 });
