@@ -141,8 +141,8 @@ export class Roots {
         const isLate = vertex.abandoned.has(wait.id) && !isQueued;
         if (isBegun) return [];
         const { to, message } = wait;
-        const mayBeOvertaken = vertex.ready.length > 1;
-        const call = { key: connection, connection, to, message, isLate, mayBeOvertaken, ...provenance };
+        const overtakenBy = overtakerOf(wait, vertex);
+        const call = { key: connection, connection, to, message, isLate, overtakenBy, ...provenance };
         if (delayed === undefined) return step(call);
         // Fairness tells steps apart by name, and the name of a connection is unique for as long as the call is open.
         const name = `${delayed.isCut ? "loses" : "receives"} the response to ${message.type} [${connection}]`;
@@ -152,12 +152,21 @@ export class Roots {
       const name = unique(`${request}${wait.branch}`);
       if (wait.kind !== "timer") return step({ key: name, kind: "act", name, flow, ...provenance });
       const { delay } = wait;
-      // The shortest delay only lets other code run, so it does not count as a timeout.
-      const kind = delay === 1 ? "act" : "timeout";
+      const kind = isTimeout(wait) ? "timeout" : "act";
       const label = `time passes [${name}]${delay === undefined ? "" : ` (${delay} ms)`}`;
       return step({ key: name, kind, name: label, flow, mayBeSleep: !wait.isTimeout, ...provenance });
     });
   }
+}
+
+/** The shortest delay only lets other code run, so it does not count as a timeout. */
+const isTimeout = (wait: Wait) => wait.kind === "timer" && wait.delay !== 1;
+
+/** Returns the kind of event that can run a flow's code while it waits for a response. */
+function overtakerOf(call: Wait, { ready }: Vertex): "timeout" | "any" | undefined {
+  const others = ready.filter((wait) => wait !== call);
+  if (others.length === 0) return undefined;
+  return others.every(isTimeout) ? "timeout" : "any";
 }
 
 function answerOf(running: Running): Step[] {

@@ -39,12 +39,12 @@ export function suggestionFor(word: string, known: readonly string[]): string {
 export function nearMiss(word: string, known: readonly string[]): string | undefined {
   const given = plain(word);
   const sortedLetters = (text: string) => [...text].sort().join("");
-  const withoutDigits = (text: string) => text.replaceAll(/\d/g, "");
+  const digitsOf = (text: string) => text.replaceAll(/\D/g, "");
   return known.find((each) => {
     const other = plain(each);
     if (other === given) return true;
     // Short names and numbered names, such as `to` or `line2`, often differ by one character on purpose.
-    if (Math.max(given.length, other.length) < 4 || withoutDigits(given) === withoutDigits(other)) return false;
+    if (Math.max(given.length, other.length) < 4 || digitsOf(given) !== digitsOf(other)) return false;
     const isTransposed = sortedLetters(given) === sortedLetters(other);
     return nearest(given, [other], isTransposed ? 2 : 1) !== undefined;
   });

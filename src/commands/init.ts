@@ -52,7 +52,7 @@ const SERVICE = {
     ...SETTINGS,
   },
   searched: "check every state of the service, which has a bug",
-  next: "node_modules/synod/docs/guides/services.md explains how to read the trace and fix the bug.",
+  next: "node_modules/synod/docs/extras/services.md explains how to read the trace and fix the bug.",
 };
 
 export async function initCommand({ folder, stdout }: Terminal, { words, services }: Options): Promise<number> {

@@ -39,8 +39,8 @@ export interface Scenario<State> {
  *     server 1             timeout
  *
  * Any field may be omitted. If an event has several outcomes, add its changes to select one, as in
- * `toss side: none → heads`. A lane, as in `api 0·b`, selects one of a node's requests. `initial` is the index of the
- * initial state. Throws SYN022 if a step is not enabled or is ambiguous.
+ * `toss side: none → heads`. A lane, as in `api 0·b`, selects one of a node's requests. `initial` is the index of
+ * the initial state. Throws SYN022 if a step is not enabled or is ambiguous.
  */
 export function scenario<State>(system: System<State>, text: string, initial = 0): Scenario<State> {
   const { states, steps } = replay(system.fresh(), initial, stepsIn(system, text, initial));

@@ -12,7 +12,7 @@ const PROTOTYPES: Readonly<Record<string, object>> = {
 };
 
 /** A method may have a computed name, so it is recognized by a comment at the end of its code. */
-const MARK = /\/\*(__async\w*)\*\/\)(?:;\s*\})?$/;
+const MARK = /\/\*(__async\w*)\*\/\)(?:\)|;\s*\})?$/;
 
 /** Returns the call that runs the body of a function, if that function was `async`. */
 function helperCallOf(node: Node): { readonly helper: string; readonly end: number } | undefined {

@@ -15,6 +15,7 @@ export function globalObjectOf(
   const ofPackages = {};
   const ownerOf = (key: PropertyKey) =>
     [ofApplication, ofPackages, platform].find((each) => Object.hasOwn(each, key)) ?? globalThis;
+  const unassigned = new Set<PropertyKey>();
   const global = new Proxy(ofApplication, {
     set(_, key, value) {
       const isOwn = ownerOf(key) === ofApplication || !startsInPackage(currentStack());
@@ -22,17 +23,19 @@ export function globalObjectOf(
       return Reflect.set(isOwn ? ofApplication : ofPackages, key, value);
     },
     get: (_, key) => Reflect.get(ownerOf(key), key),
-    has: (_, key) => key in ownerOf(key),
+    has: (_, key) => key in ownerOf(key) && !unassigned.has(key),
   });
   const variables: Variable[] = [];
   // An assignment to a name that no scope has would reach the real global object, which outlives the replay.
   for (const { isSloppy, ...origin } of assigned) {
     const { name } = origin;
     if (Object.hasOwn(ofApplication, name) || !(isSloppy || name in global)) continue;
+    if (!(name in global)) unassigned.add(name);
     let value: unknown = Reflect.get(global, name);
     const get = () => value;
     const set = (given: unknown) => {
       value = given;
+      unassigned.delete(name);
     };
     Object.defineProperty(ofApplication, name, { get, set, configurable: true });
     variables.push([origin, get]);

@@ -22,7 +22,7 @@ export function insertionsFor(program: Program, mapped: Mapped): Insertion[] {
   babel().traverseFast(program, (node) => {
     insertions.push(...forErrors(node), ...forHelpers(node), ...forAsyncFunctions(node));
     insertions.push(...forVariables(node, mapped), ...forPrivateFields(node));
-    insertions.push(...forWrites(node, mapped), ...forBinding(node, mapped));
+    insertions.push(...forBuiltIns(node, mapped), ...forWrites(node, mapped), ...forBinding(node, mapped));
   });
   return insertions;
 }
@@ -108,7 +108,18 @@ function forBinding(node: Node, mapped: Mapped): Insertion[] {
   const origin = babel().isIdentifier(node.callee.property, { name: "bind" }) && originOf("this", node, mapped);
   if (!origin) return [];
   const bound = node.arguments.filter((each) => babel().isExpression(each));
-  return bound.flatMap((each) => wrapped(each, "$probes.bound", `${JSON.stringify(origin)}, `));
+  return bound.flatMap((each) => wrapped(each, "$probes.kept", `${JSON.stringify(origin)}, `));
+}
+
+/** A built-in object keeps what a module assigns to it, as in `Math.memo = new Map()`. */
+function forBuiltIns(node: Node, mapped: Mapped): Insertion[] {
+  if (node.type !== "AssignmentExpression" || node.left.type !== "MemberExpression") return [];
+  let owner: Node = node.left;
+  while (owner.type === "MemberExpression") owner = owner.object;
+  if (owner.type !== "Identifier" || !Object.hasOwn(globalThis, owner.name) || owner.name.startsWith("global"))
+    return [];
+  const origin = originOf(owner.name, node, mapped);
+  return origin ? wrapped(node, "$probes.kept", `${JSON.stringify(origin)}, `) : [];
 }
 
 /** Notes the objects to which the application's own code assigns. */

@@ -13,7 +13,7 @@ import { type Bundle, bundleOf, moduleAt, SYNOD } from "./bundle.ts";
 import { forwarded } from "./exports.ts";
 import { globalObjectOf } from "./global-object.ts";
 import { type LoadOptions, validOptions } from "./options.ts";
-import { type Before, Outside } from "./outside.ts";
+import { type Before, Outside, type Root } from "./outside.ts";
 import { changesUnshared, type Platform, platformOf } from "./platform.ts";
 import { probesFor } from "./probes.ts";
 import { type Origin, Variables, variableText } from "./variables.ts";
@@ -61,6 +61,11 @@ const LOCALS = [
   ...["globalThis", "global", "Promise", "$probes"],
 ];
 
+/** Most globals of Node.js are not enumerable, unlike those that a program assigns. These are the other exceptions. */
+const ENUMERABLE_GLOBALS = ["atob", "btoa", "global", "structuredClone"];
+
+const LAST_MATCH = ["$1", "$2", "$3", "lastMatch", "lastParen", "leftContext", "rightContext"];
+
 const SHARED =
   "Flows cannot share it. To check requests that do, start them all in one flow, and list the name in `perFlow`. " +
   "Otherwise list it there only if it affects no result, as with metrics.";
@@ -102,7 +107,7 @@ class LoadedModule {
       throw new SynodError("badDefinition", `\`replace\` names ${unused}, which ${this.name} does not import`, {
         hint: "Give a package its name, and a file its path from the loaded module, with the real file extension.",
       });
-    this.outside = new Outside(Object.entries(replace), this.builtIns());
+    this.outside = new Outside(Object.entries(replace), this.namedGlobals());
     try {
       this.sample = this.evaluated(new Map());
     } catch (cause) {
@@ -113,18 +118,21 @@ class LoadedModule {
     }
   }
 
-  /** Returns the globals and the built-in modules that the code names. */
-  private builtIns(): [name: string, value: unknown][] {
+  /** Returns the globals and built-in modules that the code names. `added` has the globals that are not built in. */
+  private namedGlobals(): { builtIns: Root[]; added: Root[] } {
     const { externals, undeclared } = this.bundle;
-    // A getter of Node.js may load a large module, or print a warning.
-    const globalOf = (name: string): unknown =>
-      [this.platform.globals, globalThis].map((each) => Object.getOwnPropertyDescriptor(each, name)).find(Boolean)
-        ?.value;
-    const modules = externals.filter((name) => isBuiltin(name) && !this.modules.has(this.nameOf(name)));
-    return [
-      ...[...undeclared, "Promise"].map((name): [string, unknown] => [name, globalOf(name)]),
-      ...modules.map((name): [string, unknown] => [name, this.required(name)]),
-    ];
+    const builtIns: Root[] = [];
+    const added: Root[] = [];
+    for (const name of [...undeclared, "Promise"]) {
+      const ofPlatform = Object.getOwnPropertyDescriptor(this.platform.globals, name);
+      // A getter of Node.js may load a large module, or print a warning.
+      const { value, enumerable } = ofPlatform ?? Object.getOwnPropertyDescriptor(globalThis, name) ?? {};
+      const isAdded = enumerable && ofPlatform === undefined && !ENUMERABLE_GLOBALS.includes(name);
+      (isAdded ? added : builtIns).push([name, value]);
+    }
+    for (const name of externals)
+      if (isBuiltin(name) && !this.modules.has(this.nameOf(name))) builtIns.push([name, this.required(name)]);
+    return { builtIns, added };
   }
 
   private nameOf(specifier: string): string {
@@ -155,8 +163,7 @@ class LoadedModule {
     const { path, perFlow } = this;
     const module = { exports: {} };
     // The bundler adds a number to a name that several modules use.
-    const isPerFlow = ({ name, packageName }: Origin) =>
-      packageName === undefined && (perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, "")));
+    const isPerFlow = ({ name }: Origin) => perFlow.includes(name) || perFlow.includes(name.replace(/\d+$/, ""));
     const variables = new Variables(isPerFlow, this.outside.record().has);
     const $probes = probesFor(variables);
     const globals = globalObjectOf(this.platform.globals, this.bundle.assignedGlobals, this.name, $probes.written);
@@ -204,8 +211,11 @@ class LoadedModule {
     for (const name of assigned) loop.refuse(`changes shared memory in ${name}`, REPLACED, "");
     for (const name of changed) loop.warnings.add(changesUnshared(`memory in ${name}`));
     for (const gap of before.unchecked) loop.warnings.add(notChecked(gap));
-    if (this.bundle.undeclared.has("captureRejections"))
+    const { undeclared } = this.bundle;
+    if (undeclared.has("captureRejections"))
       loop.warnings.add("may use `captureRejections`, whose `error` events do not reach the flow");
+    if (undeclared.has("RegExp") && LAST_MATCH.some((name) => undeclared.has(name)))
+      loop.warnings.add(notChecked("the last match of a regular expression, such as RegExp.$1"));
   }
 }
 

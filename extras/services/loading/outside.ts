@@ -6,7 +6,7 @@ import { types } from "node:util";
 import { isForwarded } from "./exports.ts";
 import { type Cell, hasChanged, MAX_OBJECTS, opaqueKindOf, propertiesOf, Snapshot } from "./snapshot.ts";
 
-type Root = readonly [name: string, value: unknown];
+export type Root = readonly [name: string, value: unknown];
 
 /** Returns an object and its `prototype`. A proxy is a view that reports changes itself. */
 function withPrototype(value: unknown): object[] {
@@ -37,9 +37,9 @@ export class Outside {
   private readonly changed = new WeakMap<object, string>();
   private readonly changedBy = new Map<string, Set<string>>();
 
-  constructor(replacements: readonly Root[], builtIns: readonly Root[]) {
+  constructor(replacements: readonly Root[], { builtIns, added }: Record<"builtIns" | "added", readonly Root[]>) {
     const named = replacements.map(([name, value]): Root => [`the replacement of ${name}`, value]);
-    this.roots = [...named, ["globalThis", globalThis]];
+    this.roots = [...named, ...added, ["globalThis", globalThis]];
     for (const root of builtIns) for (const object of withPrototype(root[1])) this.builtIns.set(object, root);
   }
 

@@ -166,6 +166,8 @@ export function platformOf({ now, random }: Fixed): Platform {
   );
   const processOfModel = refused("process", process, HINTS.io, {
     ...pick(process, PURE_PROCESS),
+    // Packages such as lodash probe for this deprecated function.
+    binding: undefined,
     env: environment(),
     nextTick,
     hrtime,

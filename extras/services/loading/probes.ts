@@ -12,8 +12,8 @@ export interface Probes {
   readonly asyncMethods: typeof asyncMethods;
   /** Called with every object to which the application's own code assigns. */
   written<T>(object: T): T;
-  /** Called with every argument of `bind`. */
-  bound<T>(origin: Origin, value: T): T;
+  /** Called with each value that may outlive the import without a variable, such as an argument of `bind`. */
+  kept<T>(origin: Origin, value: T): T;
   /** Called with every error that a `catch` clause receives. */
   caught(thrown: unknown): void;
   /** Wraps the function that imports a module. A flow may be the first to call it. */
@@ -43,7 +43,7 @@ export function probesFor(variables: Variables): Probes {
       if (probes.variables === undefined) variables.written.add(object);
       return object;
     },
-    bound(origin, value) {
+    kept(origin, value) {
       probes.variables?.([[origin, () => value]]);
       return value;
     },

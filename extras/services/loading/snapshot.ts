@@ -130,6 +130,10 @@ export class Snapshot<Owner> {
       const keys = [...(givenTo.get(value) ?? [])].filter((key) => value.has(key) && isShared(key));
       return [...keys, ...keys.map((key) => "get" in value && value.get(key))];
     }
+    if (tagOf(value) === "AbortController" && !Object.hasOwn(value, "constructor")) {
+      const { signal } = value as AbortController;
+      return [signal, signal.aborted];
+    }
     if (types.isDate(value)) return [value.getTime()];
     if (types.isRegExp(value)) return [value.lastIndex];
     if (types.isAnyArrayBuffer(value)) return [Buffer.from(value).toString("latin1")];
@@ -192,12 +196,18 @@ function internalsOf(value: object): unknown[] {
   return [Object.getPrototypeOf(value), ...ReplayedPromise.stateOf(value), ...propertiesOf(value, internal)];
 }
 
+/** The classes available to loaded code that keep their state outside JavaScript. */
+const NATIVE_CLASSES = ["Hash", "Hmac", "TextDecoder"];
+
 /** Returns a noun for an object whose state cannot be read, such as an iterator. */
 export function opaqueKindOf(value: object): string | undefined {
   if (types.isProxy(value) || Object.hasOwn(value, "constructor")) return undefined;
   if (types.isGeneratorObject(value)) return "a generator";
   if (value instanceof WeakRef) return "a WeakRef";
   if (types.isPromise(value)) return "a native promise";
+  const prototype = Object.getPrototypeOf(value);
+  const className = prototype && Object.getOwnPropertyDescriptor(prototype, "constructor")?.value?.name;
+  if (NATIVE_CLASSES.includes(className)) return `a ${className}`;
   const tag = tagOf(value);
   return typeof tag === "string" && tag.endsWith(" Iterator") ? "an iterator" : undefined;
 }

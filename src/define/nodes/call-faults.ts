@@ -47,7 +47,7 @@ export function crashes(calls: Calls, self: Value, other: Value, request: Reques
       const choices = responses.flatMap(({ reaction }) => reaction.requests?.choices ?? []);
       const crash = withChoices(event, choices);
       const prompt = jointResult(crash, server.restartAction, [...turns, [caller, notified]]);
-      if (!request.mayBeOvertaken) return prompt;
+      if (!calls.mayBeOvertaken(request)) return prompt;
       const unaware: Turn = [caller, calls.delay(self, key, "crashed")];
       return [prompt, jointResult(delayed(crash), server.restartAction, [...turns, unaware])];
     });

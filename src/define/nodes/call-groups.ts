@@ -6,11 +6,15 @@ import { Calls } from "./calls.ts";
 import { type Budget, mayStrike } from "./faults.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { groupOf, spending } from "./results.ts";
+import { budgetAgainstTimers } from "./stopped-timers.ts";
 
 /** Returns the groups for each node with sequential code and the nodes that it might call. */
 export function callsAmong(steps: readonly NodeSteps[], budgets: readonly Budget[]): Group[] {
   const calling = steps.filter(({ node }) => node.definition.sequential !== undefined);
-  const pairs = calling.flatMap((caller) => steps.map((server) => new Calls(caller, server)));
+  const pairs = calling.flatMap((caller) => {
+    const hasTimeouts = budgetAgainstTimers(budgets, caller.node.identity.address) === undefined;
+    return steps.map((server) => new Calls(caller, server, hasTimeouts));
+  });
   const faulty = budgets.flatMap((budget) => {
     const struck = pairs.filter(({ hasFaults, server }) => hasFaults && mayStrike(budget, server.node));
     if (budget.calls) return calling.flatMap((caller) => disconnectionsOf(caller, struck, budget));

@@ -27,10 +27,18 @@ export class Calls {
   private readonly served = new WeakMap<object, Map<string, readonly Response[]>>();
   /** Caches the caller's responses by its state, the request, and the answer or incident. */
   private readonly resumed = new WeakMap<object, Map<string, Response>>();
+  /** Whether the timeout budget lets the caller's timers fire at all. */
+  private readonly hasTimeouts: boolean;
 
-  constructor(caller: NodeSteps, server: NodeSteps) {
+  constructor(caller: NodeSteps, server: NodeSteps, hasTimeouts: boolean) {
     this.caller = caller;
     this.server = server;
+    this.hasTimeouts = hasTimeouts;
+  }
+
+  /** Returns whether delaying the outcome of a request can make a difference. */
+  mayBeOvertaken({ overtakenBy }: Request): boolean {
+    return overtakenBy === "any" || (overtakenBy === "timeout" && this.hasTimeouts);
   }
 
   /** Returns the requests to the callee that are pending in a state of the caller. */
@@ -58,7 +66,7 @@ export class Calls {
       }
       const prompt = jointResult(event, action, [served, [caller, this.resume(before, key, answer)]]);
       // An answer that follows is a separate step already.
-      if (!request.mayBeOvertaken || "follows" in answer) return prompt;
+      if (!this.mayBeOvertaken(request) || "follows" in answer) return prompt;
       return [prompt, jointResult(delayed(event), action, [served, [caller, this.delay(before, key, answer)]])];
     });
   }

@@ -9,7 +9,7 @@ import type { ActorGroup } from "./layer.ts";
 import type { Inbox } from "./network.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { groupOf, type Result, spending } from "./results.ts";
-import { warnOfStoppedTimers } from "./stopped-timers.ts";
+import { budgetAgainstTimers, warnOfStoppedTimers } from "./stopped-timers.ts";
 
 /** `kinds` are the kinds of the group's events, unless they are faults of the network. */
 export interface NodeGroup extends ActorGroup {
@@ -31,9 +31,7 @@ function freeSteps(steps: NodeSteps, budgets: readonly Budget[]): NodeGroup[] {
     ([self, messages], asked) => steps.deliveries(self, messages as Inbox, asked),
     steps.handlesAtOnce,
   );
-  const excluding = budgets.find(
-    ({ fault, limit, allows }) => fault === "timeout" && (limit === 0 || !allows(identity.address)),
-  );
+  const excluding = budgetAgainstTimers(budgets, identity.address);
   const own = (name: string, kinds: readonly ("act" | "timeout")[]): NodeGroup => {
     const resultsIn = ([self]: readonly Value[], asked?: Asked) => {
       if (excluding !== undefined) warnOfStoppedTimers(steps, self, excluding);

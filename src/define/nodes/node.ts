@@ -106,8 +106,8 @@ export type Pending = Provenance &
         readonly message: Message;
         /** Set if the caller has crashed or abandoned the call. The request may or may not still arrive. */
         readonly isLate?: boolean;
-        /** Set if other events can run the same code before the answer arrives. It requires `Sequential.delay`. */
-        readonly mayBeOvertaken?: boolean;
+        /** Which other events can run the same code before the answer arrives. It requires `Sequential.delay`. */
+        readonly overtakenBy?: "timeout" | "any" | undefined;
         /** Set if the answer is in flight. An internal step receives it, so only faults apply to the call. */
         readonly isHandled?: boolean;
       }
@@ -137,7 +137,7 @@ export type Incident = "queued" | "dropped" | "disconnected" | "crashed";
  * A node's sequential code, in a form that the checker can explore. The node's state determines which events the code
  * is waiting for, and any of them may happen next. A call is one atomic step in which the callee handles the message
  * and the caller receives the answer. This loses no behaviours as long as no other event changes the part of the state
- * that `resume` uses, because a delayed answer would find that part unchanged. Any other call needs `mayBeOvertaken`.
+ * that `resume` uses, because a delayed answer would find that part unchanged. Any other call needs `overtakenBy`.
  */
 export interface Sequential {
   pending(self: object): readonly Pending[];

@@ -3,10 +3,15 @@
  * also stops a sleep, and the code after that sleep then goes unchecked.
  */
 import { basename } from "node:path";
+import type { Address } from "../event.ts";
 import { authorIn } from "../site.ts";
 import type { Value } from "../value.ts";
 import type { Budget } from "./faults.ts";
 import type { NodeSteps } from "./node-steps.ts";
+
+/** Returns the budget under which the timers of a node never fire, if there is one. */
+export const budgetAgainstTimers = (budgets: readonly Budget[], node: Address): Budget | undefined =>
+  budgets.find(({ fault, limit, allows }) => fault === "timeout" && (limit === 0 || !allows(node)));
 
 /** Call this for a state of a node in which the budget lets none of its timers fire. */
 export function warnOfStoppedTimers({ node, shared }: NodeSteps, local: Value, { limit, allows }: Budget): void {

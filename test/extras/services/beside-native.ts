@@ -88,8 +88,8 @@ function asFlow(program: Program): RunningFlow {
         .filter((tick) => !inFlight.has(tick)),
     hasTimer: () => timer() !== undefined,
     delay(tick, answer) {
-      const { key, connection, mayBeOvertaken } = callOf(tick);
-      if (!mayBeOvertaken) return false;
+      const { key, connection, overtakenBy } = callOf(tick);
+      if (overtakenBy === undefined) return false;
       delay?.(state, key, answer, context);
       inFlight.set(tick, connection);
       return true;

@@ -22,6 +22,13 @@ const BOTH = `
   await Promise.all([note("a"), note("b")]);
   await say(order).catch(() => {});`;
 
+test("a timer that the budget never lets fire adds no delayed responses", async () => {
+  const setup = { faults: { timeout: 0 } };
+  const plain = await checked(main('await call("server 0", "ping");'), setup);
+  const guarded = await checked(main('await within(call("server 0", "ping"));'), setup);
+  expect(guarded.distinct).toBe(plain.distinct);
+});
+
 describe("a response can be overtaken", () => {
   test("by the response to another call", async () => {
     expect(await heard(BOTH)).toEqual(["a b a,b", "a b b,a", "b a a,b", "b a b,a"]);

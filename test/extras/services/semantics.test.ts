@@ -45,6 +45,10 @@ describe.each(["without", "with"])("strict mode, %s a strict tsconfig.json", (ts
   });
 });
 
+test("a package may probe for `process.binding`", async () => {
+  expect(await evaluated('process.binding?.("util") ?? "absent"')).toBe("absent");
+});
+
 test("errors name the right line in and after a sloppy module", async () => {
   const files = { "clock.cjs": "exports.a = 1;\nexports.b = 2;\nexports.now = () => Date.now();" };
   const top = 'import { now } from "./clock.cjs";';
@@ -64,6 +68,8 @@ test.each([
   ["declared", "AsyncFunction"],
   ["declared.bind(null)", "AsyncFunction"],
   ["async () => 1", "AsyncFunction"],
+  ["async (a) => a", "AsyncFunction"],
+  ["(a) => async (b) => a + b", "Function"],
   ["async function (a = 1) {}", "AsyncFunction"],
   ['({ async ["a" + 1]() {} }).a1', "AsyncFunction"],
   ["new (class { async save() {} })().save", "AsyncFunction"],

@@ -28,6 +28,7 @@ test.each<[top: string, code: string, name: string]>([
   ["let next; class Ids { static { let count = 0; next = () => count++; } }", "next()", "count"],
   ["const add = Array.prototype.push.bind([]);", "add(1)", "this"],
   ["const ready = Promise.resolve({});", "(await ready).user = 1", "ready"],
+  ["const controller = new AbortController();", "controller.abort()", "controller"],
   ["", 'globalThis[Symbol.for("user")] = 1', "globalThis"],
   ['import { set } from "./implicit.cjs";', "set()", "account"],
 ])("refuses a flow that changes shared memory: %s %s", async (top, code, name) => {
@@ -103,7 +104,32 @@ test("refuses a flow that assigns to a built-in prototype, or to the real global
   await expect(checked('import set from "./self.cjs";', "set()", { files })).rejects.toThrow("memory in globalThis");
 });
 
+test("reports a change below a global of the model, or below what a module adds to a built-in object", async () => {
+  Object.assign(globalThis, { sessions: { byUser: new Map() } });
+  onTestFinished(() => {
+    Reflect.deleteProperty(globalThis, "sessions");
+    Reflect.deleteProperty(Math, "memo");
+  });
+  expect((await checked("", "sessions.byUser.set(1, 2)")).warnings).toEqual([changes("memory in sessions")]);
+  await expect(checked("Math.memo ??= new Map();", "Math.memo.set(1, 2)")).rejects.toThrow("shared variable Math");
+});
+
+test("an implicit global does not exist before it is assigned", async () => {
+  const files = { "limits.cjs": 'if (!("LIMITS" in globalThis)) LIMITS = {}; exports.kind = typeof LIMITS;' };
+  const { heard } = await checked('import { kind } from "./limits.cjs";', "await say(kind)", { files });
+  expect(heard).toEqual(["object end"]);
+});
+
+test("`perFlow` can name an object of a package", async () => {
+  install("settings", "export const config = {};");
+  const options = { perFlow: ["config"] };
+  const { warnings } = await checked('import { config } from "settings";', "config.language = 1", { options });
+  expect(warnings).toEqual([expect.stringContaining("changes its own copy of config")]);
+});
+
 test.each([
+  ['import { createHash } from "node:crypto"; const ids = createHash("md5");', "a Hash in ids"],
+  ["const ids = () => RegExp.$1;", "such as RegExp.$1"],
   ["const ids = (function* () { yield 1; })();", "a generator in ids"],
   ["const ids = [1, 2].values();", "an iterator in ids"],
   ["const ids = Array.from({ length: 100_001 }, () => ({}));", "beyond its first 100000 objects"],
