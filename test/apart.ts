@@ -29,6 +29,7 @@ export const starting = [
   "commands/workers",
   "hunt/threads",
   "extras/services/mutants",
+  "extras/services/watch",
   "extras/follow/guide",
   "extras/services/store",
   "extras/services/redis",

@@ -1,10 +1,11 @@
 // `synod check --watch` rechecks only the models that a change affects.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { temporaryFolder } from "../folder.ts";
 import { root, watching } from "./started.ts";
+import { projectsIn } from "./watched-project.ts";
 
 const modelCalled = (name: string) => `
 import { always, defineModel, transitionSystem, violation } from "synod";
@@ -49,21 +50,7 @@ test("rechecks affected models, survives an error, and exits on Ctrl-C", async (
   rmSync(folder, { recursive: true, force: true });
 });
 
-const projects = temporaryFolder("watch");
-
-/** Watches a project with the given files. `ending` is the extension of its model file. */
-function watchProject(type: string, ending: string, files: Readonly<Record<string, string>>) {
-  const folder = mkdtempSync(join(projects, "project-"));
-  const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
-  const imports = { "#most": "./most.ts" };
-  write("package.json", JSON.stringify({ type, imports, synod: { models: `./models.${ending}` } }));
-  mkdirSync(join(folder, "node_modules"));
-  symlinkSync(root, join(folder, "node_modules/synod"));
-  for (const [name, text] of Object.entries(files)) write(name, text);
-  const { child, until } = watching(folder, ["check", "--watch"]);
-  onTestFinished(() => void child.kill("SIGKILL"));
-  return { write, nextRound: () => until("watching") };
-}
+const watchProject = projectsIn(temporaryFolder("watch"));
 
 const importing = (name: string, specifier: string) => modelCalled(name).replace(`./${name}-most.ts`, specifier);
 const aliasTo = (file: string) => JSON.stringify({ compilerOptions: { paths: { "@lib/most": [file] } } });
@@ -106,13 +93,4 @@ test("follows createRequire, and the imports of a required ES module, in plain J
   expect(await nextRound()).toContain("3 held");
   write("most.cjs", "exports.most = 5;");
   expect(await nextRound()).toContain("3 failed");
-});
-
-test.each(["module", "commonjs"])("follows the files that `load` bundles in a %s project", async (type) => {
-  const starter = (name: string) => readFileSync(join(root, "starter/services", name), "utf8");
-  const files = { "models.ts": starter("tickets.ts"), "flows.ts": starter("flows.ts"), "shop.ts": starter("shop.ts") };
-  const { write, nextRound } = watchProject(type, "ts", files);
-  expect(await nextRound()).toContain("✗ a-seat-for-each-ticket");
-  write("shop.ts", starter("shop.ts").replace("left > 0", "left > 0 && body.order === 0"));
-  expect(await nextRound()).toContain("✓ tickets  held");
 });
