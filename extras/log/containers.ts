@@ -1,7 +1,7 @@
 /** Takes the containers of plain data apart and builds them again: arrays, objects, Maps and Sets. */
 import { Buffer } from "node:buffer";
 import { freeze } from "synod/host";
-import { mapPlaces } from "./views.ts";
+import { mapPlaces, objectOf } from "./views.ts";
 
 /** The contents of a container, without looking inside its items. */
 export interface Contents {
@@ -103,14 +103,6 @@ export function rebuilt({ shape, names = [] }: Contents, items: readonly unknown
   const map = new Map<unknown, unknown>();
   for (let at = 0; at < items.length; at += 2) map.set(newTo(map, items[at]), items[at + 1]);
   return map;
-}
-
-function objectOf(names: readonly string[], items: readonly unknown[]): object {
-  // `Object.fromEntries` is several times slower, but assignment cannot create a field named `__proto__`.
-  if (names.includes("__proto__")) return Object.fromEntries(names.map((name, at) => [name, items[at]]));
-  const object: Record<string, unknown> = {};
-  for (let at = 0; at < names.length; at++) object[names[at] as string] = items[at];
-  return object;
 }
 
 /** Two keys that differ for a command may be one object in memory, such as a constant that was stored twice. */

@@ -7,7 +7,7 @@ import type { Program, Server } from "../../models/replicated-log/server.ts";
 import { CLOSE, OPEN } from "../../models/replicated-log/sessions.ts";
 import { type AnyCommands, type Call, type Result, resultIn, returnedBy, unknownFieldIn } from "./results.ts";
 import { packed, type Shared, type Sharing, sharingIn, TAG, unpacked } from "./sharing.ts";
-import { DEEPEST, type Measured, measured, type Size } from "./values.ts";
+import { DEEPEST, isFlat, type Measured, measured, type Size } from "./values.ts";
 import { Views } from "./views.ts";
 
 /** What a program needs of a `ReplicatedLog`. */
@@ -127,7 +127,7 @@ function adopted(state: unknown): Measured {
 function execute(commands: AnyCommands, before: Measured, sharing: Sharing | undefined, text: string): Executed {
   const call = callIn(text);
   const [name] = call;
-  const views = new Views();
+  const views = new Views(isFlat);
   const given = views.ofState(before.value, sharing?.labels, before.width ?? 0);
   let refusal: SynodError | undefined;
   const result = attempt(() => {

@@ -5,7 +5,7 @@
  */
 import { SynodError } from "synod";
 import { DEEPEST } from "./values.ts";
-import { isContainer, type Labels, mapPlaces, type Views } from "./views.ts";
+import { isContainer, type Labels, mapPlaces, type View, type Views } from "./views.ts";
 
 export interface Sharing {
   readonly labels?: Labels;
@@ -67,19 +67,24 @@ function repetitionsIn(state: unknown, { byProxy }: Views) {
   const placed = new Set<object>();
   const repeated = new Set<object>();
   const enclosing = new Set<object>();
+  const placedViews: View[] = [];
   const pending = isContainer(state) ? [state] : [];
   for (let part = pending.pop(); part !== undefined; part = pending.pop()) {
-    if (placed.has(part)) repeated.add(part);
-    else if (!byProxy.has(part)) for (const item of partsOf(part)) if (isContainer(item)) pending.push(item);
+    if (placed.has(part)) {
+      repeated.add(part);
+      continue;
+    }
     placed.add(part);
+    const view = byProxy.get(part);
+    if (view !== undefined) placedViews.push(view);
+    else for (const item of partsOf(part)) if (isContainer(item)) pending.push(item);
   }
   // A view also occurs inside every view through which it was reached.
-  for (const part of placed) {
-    const parent = byProxy.get(part)?.parent;
+  for (const { proxy, parent } of placedViews) {
     let holder = parent;
     while (holder !== undefined && !placed.has(holder.proxy)) holder = holder.parent;
     if (holder === undefined) continue;
-    repeated.add(part);
+    repeated.add(proxy);
     for (let each = parent; each !== undefined; each = each.parent) enclosing.add(each.proxy);
   }
   return { repeated, enclosing };

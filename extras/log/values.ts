@@ -50,6 +50,9 @@ const LONG_STRING = 4096;
 /** Measures a value. Throws SYN012 if it is not plain data or is nested too deeply, and SYN015 if it is too large. */
 export const measured = (value: unknown, rules: Rules): Measured => new Walk(rules).over(value);
 
+/** Returns whether a container is known to be frozen and to have only primitives. */
+export const isFlat = (container: object): boolean => frozen.get(container)?.depth === 1;
+
 /** A container whose items are being visited. */
 interface Frame {
   readonly original: object;

@@ -31,7 +31,15 @@ export function mapPlaces(container: object, replace: (part: unknown, place: str
   );
 }
 
-interface View {
+export function objectOf(names: readonly string[], items: readonly unknown[]): object {
+  // `Object.fromEntries` is several times slower, but assignment cannot create a field named `__proto__`.
+  if (names.includes("__proto__")) return Object.fromEntries(names.map((name, at) => [name, items[at]]));
+  const object: Record<string, unknown> = {};
+  for (let at = 0; at < names.length; at++) object[names[at] as string] = items[at];
+  return object;
+}
+
+export interface View {
   /** What the command sees. */
   readonly proxy: object;
   readonly stored: object;
@@ -52,7 +60,13 @@ export class Views {
   /** Whether the command has asked what kind of object a Map or Set is, as deep comparisons do first. */
   needsCopy = false;
   /** A copy that the command has received in place of a proxy, and its fields at that time. */
-  private root: { readonly copy: Fields; readonly names: string[]; readonly items: unknown[] } | undefined;
+  private root: { readonly copy: object; readonly names: string[]; readonly items: unknown[] } | undefined;
+  private readonly isFlat: (stored: object) => boolean;
+
+  /** `isFlat` may return true for a frozen container that has only primitives, whose view is faster. */
+  constructor(isFlat: (stored: object) => boolean = () => false) {
+    this.isFlat = isFlat;
+  }
 
   /** Whether the command has mutated the state, or tried to. */
   get isMutated(): boolean {
@@ -71,12 +85,13 @@ export class Views {
   ofState(stored: unknown, labels: Labels | undefined, width: number): unknown {
     if (width > WIDEST_COPY || !isContainer(stored) || Object.getPrototypeOf(stored) !== Object.prototype)
       return this.of(stored, labels);
-    const copy: Fields = { ...stored };
-    const view = { proxy: copy, stored, labels, parent: undefined };
+    const view = { proxy: stored, stored, labels, parent: undefined };
+    const names = Object.keys(stored);
+    const items = Object.values(stored).map((part, at) => this.of(part, labelsAt(labels, names[at] as string), view));
+    const copy = objectOf(names, items);
+    view.proxy = copy;
     this.byProxy.set(copy, view);
-    const names = Object.keys(copy);
-    for (const name of names) copy[name] = this.of(copy[name], labelsAt(labels, name), view);
-    this.root = { copy, names, items: Object.values(copy) };
+    this.root = { copy, names, items };
     return copy;
   }
 
@@ -86,7 +101,8 @@ export class Views {
     const id = labels?.id;
     const known = id === undefined ? undefined : this.byLabel.get(id);
     if (known !== undefined) return known.proxy;
-    const Kind = stored instanceof Map || stored instanceof Set ? CollectionView : ProxyView;
+    const isCollection = stored instanceof Map || stored instanceof Set;
+    const Kind = isCollection ? CollectionView : this.isFlat(stored) ? FlatView : NestedView;
     const view = new Kind(this, stored, labels, parent);
     this.byProxy.set(view.proxy, view);
     if (id !== undefined) this.byLabel.set(id, view);
@@ -141,24 +157,63 @@ const PLAIN = new Set<unknown>([null, Object.prototype, Array.prototype, Map.pro
 
 type Fields = Record<PropertyKey, unknown>;
 
-/**
- * The handler of one proxy. A proxy must return the fields of a frozen target unchanged, so its target is an empty
- * stand-in for the stored object. The stand-in is filled only if the command freezes it, or asks whether it is frozen.
- */
-class ProxyView implements View, ProxyHandler<Fields> {
+/** The handler of one proxy, which refuses all changes. */
+abstract class ProxyView implements View, ProxyHandler<Fields> {
   readonly proxy: object;
   readonly stored: object;
   readonly labels: Labels | undefined;
   readonly parent: View | undefined;
   protected readonly views: Views;
-  private parts: Map<string, unknown> | undefined;
 
   constructor(views: Views, stored: object, labels: Labels | undefined, parent: View | undefined) {
     this.views = views;
     this.stored = stored;
     this.labels = labels;
     this.parent = parent;
-    this.proxy = new Proxy((Array.isArray(stored) ? new ArrayStandIn() : new StandIn()) as unknown as Fields, this);
+    this.proxy = new Proxy(this.targetFor(stored) as Fields, this);
+  }
+
+  protected abstract targetFor(stored: object): object;
+
+  protected refuse(): never {
+    this.views.hasRefused = true;
+    throw new TypeError("the state is read-only");
+  }
+
+  /** `Object.freeze` redefines every field without changing it. */
+  defineProperty(target: Fields, key: string | symbol, descriptor: PropertyDescriptor): boolean {
+    return (!Object.isExtensible(target) && Reflect.defineProperty(target, key, descriptor)) || this.refuse();
+  }
+
+  deleteProperty(_: Fields, key: string | symbol): boolean {
+    return !Object.hasOwn(this.stored, key) || this.refuse();
+  }
+
+  set(): never {
+    this.refuse();
+  }
+
+  setPrototypeOf(): never {
+    this.refuse();
+  }
+}
+
+/** The view of a container of primitives, which is read without any traps. */
+class FlatView extends ProxyView {
+  protected targetFor(stored: object): object {
+    return stored;
+  }
+}
+
+/**
+ * The view of a container whose parts need views too. A proxy must return the fields of a frozen target unchanged, so
+ * its target is an empty stand-in. That is filled only if the command freezes it, or asks whether it is frozen.
+ */
+class NestedView extends ProxyView {
+  private parts: Map<string, unknown> | undefined;
+
+  protected targetFor(stored: object): object {
+    return Array.isArray(stored) ? new ArrayStandIn() : new StandIn();
   }
 
   protected partAt(part: unknown, place: string): unknown {
@@ -167,11 +222,6 @@ class ProxyView implements View, ProxyHandler<Fields> {
     const view = this.parts.get(place) ?? this.views.of(part, labelsAt(this.labels, place), this);
     this.parts.set(place, view);
     return view;
-  }
-
-  protected refuse(): never {
-    this.views.hasRefused = true;
-    throw new TypeError("the state is read-only");
   }
 
   get(_: Fields, key: string | symbol): unknown {
@@ -209,23 +259,6 @@ class ProxyView implements View, ProxyHandler<Fields> {
     Object.freeze(Object.setPrototypeOf(standIn, this.getPrototypeOf()));
     return true;
   }
-
-  /** `Object.freeze` redefines every field without changing it. */
-  defineProperty(standIn: Fields, key: string | symbol, descriptor: PropertyDescriptor): boolean {
-    return (!Object.isExtensible(standIn) && Reflect.defineProperty(standIn, key, descriptor)) || this.refuse();
-  }
-
-  deleteProperty(_: Fields, key: string | symbol): boolean {
-    return !Object.hasOwn(this.stored, key) || this.refuse();
-  }
-
-  set(): never {
-    this.refuse();
-  }
-
-  setPrototypeOf(): never {
-    this.refuse();
-  }
 }
 
 /** `console.log` bypasses the traps, but calls this method of the target on the proxy. */
@@ -244,7 +277,7 @@ class ArrayStandIn extends Array {
 const MUTATORS = new Set<unknown>(["add", "clear", "delete", "getOrInsert", "getOrInsertComputed", "set"]);
 
 /** The view of a Map or Set. Looking up a primitive key takes constant time, and any other method works on a copy. */
-class CollectionView extends ProxyView {
+class CollectionView extends NestedView {
   private copy: object | undefined;
 
   override get(_: Fields, name: string | symbol): unknown {
