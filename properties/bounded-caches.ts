@@ -4,19 +4,19 @@
  */
 import { alwaysEach, violation } from "synod";
 
-interface Keeper {
+interface CachingLearner {
   readonly name: string;
   readonly caches: readonly { readonly client: string; readonly replies: readonly object[] }[];
 }
 
 interface BoundedView {
-  readonly learners: readonly Keeper[];
+  readonly learners: readonly CachingLearner[];
   /** The maximum number of outstanding requests per client. */
   readonly outstandingLimit: number;
 }
 
 /** Invariant: a learner caches no more replies for a client than the client may have outstanding requests. */
-export const cachesAreBounded = alwaysEach<BoundedView, Keeper>(
+export const cachesAreBounded = alwaysEach<BoundedView, CachingLearner>(
   "caches-are-bounded",
   ({ learners }) => learners,
   ({ name, caches }, { outstandingLimit }) => {

@@ -6,17 +6,17 @@ import { alwaysEach, violation } from "synod";
 import { type LogMeaning, replay } from "./replay.ts";
 import { executedBy, type ReplayableLearner } from "./state-follows-from-log.ts";
 
-type Keeper = Pick<ReplayableLearner, "name" | "executed" | "learned" | "caches">;
+type CachingLearner = Pick<ReplayableLearner, "name" | "executed" | "learned" | "caches">;
 
 /** The view read by `keepsReplies`. */
 export interface KeepersView extends LogMeaning {
   /** All learners, in a stable order. */
-  readonly learners: readonly Keeper[];
+  readonly learners: readonly CachingLearner[];
   readonly clients: readonly { readonly name: string; readonly returned: readonly { readonly seq: number }[] }[];
 }
 
 /** Invariant: a learner caches the reply to each executed request until the client has received it. */
-export const keepsReplies = alwaysEach<KeepersView, Keeper>(
+export const keepsReplies = alwaysEach<KeepersView, CachingLearner>(
   "keeps-replies",
   ({ learners }) => learners,
   (learner, view) => {

@@ -54,7 +54,7 @@ function checked<Call, Result>(operation: TimedOperation<Call, Result>): TimedOp
 }
 
 /** How many of a client's operations have been invoked and completed so far, while a history is being serialized. */
-interface Progress<Call, Result> {
+interface ClientPosition<Call, Result> {
   readonly client: Address;
   readonly operations: readonly Operation<Call, Result>[];
   called: number;
@@ -66,7 +66,7 @@ interface Progress<Call, Result> {
  * preceding it have completed.
  */
 class Clock<Call, Result> {
-  private readonly clients: readonly Progress<Call, Result>[];
+  private readonly clients: readonly ClientPosition<Call, Result>[];
   private readonly seen: TimedOperation<Call, Result>[][];
   private now = 0;
 
@@ -86,14 +86,14 @@ class Clock<Call, Result> {
     return this.seen.flat().sort((a, b) => a.invokedAt - b.invokedAt);
   }
 
-  private hasMore({ operations, called, returned }: Progress<Call, Result>): boolean {
+  private hasMore({ operations, called, returned }: ClientPosition<Call, Result>): boolean {
     return (
       called < operations.length ||
       (returned < called && operations[returned] !== undefined && hasReturned(operations[returned]))
     );
   }
 
-  private advance(client: Progress<Call, Result>, index: number): void {
+  private advance(client: ClientPosition<Call, Result>, index: number): void {
     const { operations, called, returned } = client;
     const seen = this.seen[index] ?? [];
     const next = operations[called];
@@ -110,12 +110,12 @@ class Clock<Call, Result> {
     }
   }
 
-  private isTimeFor({ after }: Operation<Call, Result>, caller: Progress<Call, Result>): boolean {
+  private isTimeFor({ after }: Operation<Call, Result>, caller: ClientPosition<Call, Result>): boolean {
     return this.clients.every((other) => other === caller || other.returned === (after[other.client] ?? 0));
   }
 
   /** Returns false while another client still has to invoke an operation that does not follow this completion. */
-  private isFreeToReturn({ client, returned }: Progress<Call, Result>): boolean {
+  private isFreeToReturn({ client, returned }: ClientPosition<Call, Result>): boolean {
     return this.clients.every((other) => {
       const next = other.operations[other.called];
       return other.client === client || next === undefined || (next.after[client] ?? 0) > returned;

@@ -40,7 +40,7 @@ import { type LogDefinition, validateDefinition } from "./definition.ts";
 import { followInputs } from "./files.ts";
 import type { FollowOptions, FollowProgress } from "./limits.ts";
 import { fileInput, type Input } from "./read.ts";
-import type { Followed, Place, Unexplained, Violation } from "./result.ts";
+import type { Followed, LinePosition, Unexplained, Violation } from "./result.ts";
 
 type AnyLog = LogDefinition<unknown, unknown> | HostedSystem;
 
@@ -207,7 +207,7 @@ function sentenceOn({
   return verdict === "gave up" ? `${found}; ${reason}` : `${found}, but ${unexplained && nameOf(unexplained)} is not`;
 }
 
-type LogLine = Place & Pick<Unexplained, "node" | "event">;
+type LogLine = LinePosition & Pick<Unexplained, "node" | "event">;
 
 const numberOf = ({ source, line }: LogLine): number => source?.line ?? line;
 
@@ -293,7 +293,7 @@ const partsOf = (event: object): string => showValue(event).slice(1, -1);
 export function dataOf({ model, about, unexplained, violation, run: _, finding: __, ...log }: FollowedLog): object {
   const { differences, possible, others } = unexplained ?? {};
   const failing = unexplained ?? violation?.at;
-  const placeOf = (line: Place) => ({ file: line.source?.file, line: numberOf(line) });
+  const placeOf = (line: LinePosition) => ({ file: line.source?.file, line: numberOf(line) });
   return {
     ...log,
     model: model.name,

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { callUserCode, type System, sum, type Values } from "../../src/internal.ts";
 import { errorAt, type LogDefinition, requireStep, type Told } from "./definition.ts";
 import { Fields } from "./fields.ts";
-import type { Place, Source } from "./result.ts";
+import type { LinePosition, Source } from "./result.ts";
 
 /** The parsed lines of a log, in order. */
 export interface Log<Line> {
@@ -128,7 +128,7 @@ export class Lines<State, Line> {
     return this.logs[log]?.file ?? `log ${log + 1}`;
   }
 
-  placeOf(log: number, index: number): Place {
+  placeOf(log: number, index: number): LinePosition {
     const source = this.logs[log]?.sourceOf?.(index);
     return { line: index, ...(this.logs.length > 1 && { log }), ...(source && { source }) };
   }
@@ -144,7 +144,7 @@ export class Lines<State, Line> {
 }
 
 /** Formats a position, for example `line 7 of server.log`. */
-export function placeText({ line, log, source }: Place): string {
+export function placeText({ line, log, source }: LinePosition): string {
   if (source !== undefined) return `line ${source.line} of ${source.file}`;
   return log === undefined ? `line ${line + 1}` : `line ${line + 1} of log ${log + 1}`;
 }

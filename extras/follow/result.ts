@@ -11,7 +11,7 @@ export interface Source {
 }
 
 /** The position of a line in a log. */
-export interface Place {
+export interface LinePosition {
   /** The index among the parsed lines of the log, or the event number in a journal. */
   readonly line: number;
   /** The index of the log, if several logs are merged. */
@@ -21,7 +21,7 @@ export interface Place {
 }
 
 /** The first log line that does not match any step of the model. */
-export interface Unexplained extends Place {
+export interface Unexplained extends LinePosition {
   /** The node that wrote the journal. */
   readonly node?: Address;
   /** The event, as the line describes it. */
@@ -33,14 +33,14 @@ export interface Unexplained extends Place {
   /** The steps enabled at this point. Empty if the time or memory limit was reached. */
   readonly possible: readonly string[];
   /** The next lines of the other merged logs. */
-  readonly others?: readonly Place[];
+  readonly others?: readonly LinePosition[];
 }
 
 /** The first violation of an invariant or a step property in a run that explains the whole log. */
 export interface Violation extends Evidence {
   readonly property: string;
   /** The line of the violating step or, if that is unlogged, the preceding line. Absent before the first line. */
-  readonly at?: Place;
+  readonly at?: LinePosition;
   /** Whether the violating step is missing from the log. */
   readonly isUnlogged: boolean;
 }

@@ -45,7 +45,7 @@ interface Backlog {
   readonly length: number;
 }
 
-export interface Outcome {
+export interface MatchResult {
   /** "undecided" means that a limit or a model bound prevented a complete search. */
   readonly kind: "found" | "none" | "undecided";
   /** The end of the run that was found or, failing that, of the run that got furthest. */
@@ -111,7 +111,7 @@ export class Search<State, Line> {
   }
 
   /** `budget` caps the states visited by this search. The limit shared by all searches still applies. */
-  run(budget = Number.POSITIVE_INFINITY): Outcome {
+  run(budget = Number.POSITIVE_INFINITY): MatchResult {
     const { subject, open } = this;
     const { lines, limits } = subject;
     const maxStates = Math.min(limits.maxStates ?? MOST_STATES + lines.total, subject.visited + budget);
@@ -147,7 +147,7 @@ export class Search<State, Line> {
   }
 
   /** Repeats the search with symmetry reduction. Returns undefined if the reduction does not apply. */
-  private outcomeWithSymmetry(): Outcome | undefined {
+  private outcomeWithSymmetry(): MatchResult | undefined {
     if (this.hasTriedSymmetry) return undefined;
     this.hasTriedSymmetry = true;
     const { steps, lines, limits } = this.subject;
@@ -157,7 +157,7 @@ export class Search<State, Line> {
     return symmetry.holds ? outcome : undefined;
   }
 
-  private undecided(reason: string): Outcome {
+  private undecided(reason: string): MatchResult {
     return { kind: "undecided", point: this.furthest, reason };
   }
 

@@ -17,11 +17,11 @@ interface Machine {
 }
 
 type Sessions = Server["sessions"];
-type Outcome = ReturnType<Program["apply"]>;
+type Applied = ReturnType<Program["apply"]>;
 
 /** A program that also limits the cached replies, if it is given the sessions. */
 interface CheckingProgram extends Program {
-  apply(state: unknown, command: string, sessions?: Sessions): Outcome;
+  apply(state: unknown, command: string, sessions?: Sessions): Applied;
 }
 
 /** The maximum length of a command or reply. A single promise may carry the commands of all slots in flight. */

@@ -1,14 +1,14 @@
 /** The step in which a flow reads or updates the state of its process. */
 import { canonicalText, SynodError } from "synod";
 import type { Doing } from "./flows.ts";
-import { copied, type Outcome, outcomeOf } from "./outcome.ts";
+import { copied, outcomeOf, type Settlement } from "./outcome.ts";
 import { Awaitable, settled } from "./replay/awaitable.ts";
 import { withLoop } from "./replay/event-loop.ts";
 import type { Access } from "./replay/run.ts";
 import { withSourceStack } from "./replay/stack.ts";
 
 /** Runs a callback of `here` on a state, through a proxy that is revoked afterwards. */
-export function accessed(what: string, access: Access, self: object, doing: Doing): Outcome {
+export function accessed(what: string, access: Access, self: object, doing: Doing): Settlement {
   const { proxy, revoke } = Proxy.revocable(self, {});
   const run = () => {
     settled();

@@ -1,20 +1,20 @@
 /** An HTTP service with idempotency keys. Repeating a request with the same key returns the original response. */
 import { canonicalText, type Draft } from "synod";
-import { copied, Failure, later, type Outcome, outcomeOf, withFields } from "./outcome.ts";
+import { copied, Failure, later, outcomeOf, type Settlement, withFields } from "./outcome.ts";
 import { defineProcess, type Handlers, type Handling, type Process } from "./process.ts";
 import { requireOptions } from "./words.ts";
 
 interface Answered {
   readonly key: string;
   readonly request: string;
-  readonly outcome: Outcome;
+  readonly outcome: Settlement;
 }
 
 /** A request that has begun but has not been answered yet. */
 interface Running {
   readonly connection: string;
   /** Present once the request has taken effect. */
-  readonly outcome?: Outcome;
+  readonly outcome?: Settlement;
 }
 
 /** The state that a service keeps about idempotency keys. */
@@ -90,7 +90,7 @@ interface KeyedRequest {
 }
 
 /** Returns the stored outcome for the key, or else runs the handler and stores its outcome. */
-function handleOnce({ self, key, request, run }: KeyedRequest): Outcome | typeof later {
+function handleOnce({ self, key, request, run }: KeyedRequest): Settlement | typeof later {
   const earlier = self.answered.find((each) => each.key === key);
   if (earlier && earlier.request !== request) return { failed: "idempotency key of another request" };
   if (earlier) return copied(earlier.outcome);
@@ -101,7 +101,7 @@ function handleOnce({ self, key, request, run }: KeyedRequest): Outcome | typeof
 }
 
 /** Lets the first request with a key pause once before and once after its effect, and refuses others meanwhile. */
-function handleInPhases(keyed: KeyedRequest, { connection, choose }: Handling): Outcome | typeof later {
+function handleInPhases(keyed: KeyedRequest, { connection, choose }: Handling): Settlement | typeof later {
   const { self, key } = keyed;
   const running = Object.entries(self.keysInUse ?? {}).find(([each]) => each === key)?.[1];
   if (running && running.connection !== connection) return { failed: "idempotency key in use" };
@@ -110,7 +110,7 @@ function handleInPhases(keyed: KeyedRequest, { connection, choose }: Handling): 
   if (connection === undefined || isRepeated) return handleOnce(keyed);
   const others = Object.fromEntries(Object.entries(self.keysInUse ?? {}).filter(([each]) => each !== key));
   const pauses = () => choose(["goes on", "pauses"]) === "pauses";
-  const hold = (outcome?: Outcome): typeof later => {
+  const hold = (outcome?: Settlement): typeof later => {
     Object.assign(self, { keysInUse: { ...others, [key]: { connection, ...(outcome && { outcome }) } } });
     return later;
   };

@@ -1,6 +1,6 @@
 /** The part of a process's state that tracks its flows, and the pending steps derived from it. */
 import type { Address, Pending } from "synod";
-import type { Outcome } from "./outcome.ts";
+import type { Settlement } from "./outcome.ts";
 import type { Sending } from "./replay/awaitable.ts";
 import { decoded, type Entry, encoded } from "./replay/history.ts";
 import type { Positions, Vertex } from "./replay/positions.ts";
@@ -20,12 +20,12 @@ export interface Root {
   /** The encoded position. Absent if the flow is not waiting for anything. */
   readonly position?: string | undefined;
   /** The calls that have been sent, by id. */
-  readonly calls: Readonly<Record<string, Progress>>;
+  readonly calls: Readonly<Record<string, CallStatus>>;
   /** The names of its dedicated connections, by id. */
   readonly connections: Readonly<Record<string, string>>;
   /** The caller waiting for the flow's answer, and that answer once it is known. */
   readonly caller?: { readonly to: Address; readonly connection: string } | undefined;
-  readonly answer?: Outcome | undefined;
+  readonly answer?: Settlement | undefined;
   /** Set once the flow has returned or thrown. */
   readonly hasEnded?: true;
   /**
@@ -37,14 +37,14 @@ export interface Root {
 }
 
 /** The progress of a call. */
-export interface Progress {
+export interface CallStatus {
   readonly connection: string;
   /** Whether the callee has received the request and queued it. */
   readonly isQueued?: true | undefined;
   /** Whether the callee has started a flow that will send the answer. */
   readonly isBegun?: true;
   /** The answer to a durable flow's call. A crash before the flow resumes loses it. */
-  readonly received?: Outcome;
+  readonly received?: Settlement;
   /** The outcome of a call whose response is in flight. Other events of the flow may overtake it. */
   readonly delayed?: Entry[1];
 }
@@ -201,7 +201,7 @@ export const connectionsOf = ({ calls, connections }: Root): string[] => [
 
 /** Returns a flow at a new position, with a name for each new call and connection. */
 export function movedTo(key: string, root: Root, vertex: Vertex, others: readonly string[]): Root {
-  const calls: Record<string, Progress> = {};
+  const calls: Record<string, CallStatus> = {};
   const connections: Record<string, string> = {};
   const open = vertex.ready.filter((wait) => wait.kind === "call");
   for (const { id } of open) if (root.calls[id]) calls[id] = root.calls[id];

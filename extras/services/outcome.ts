@@ -15,7 +15,7 @@ export function requestOf({ type: _, ...request }: Request): object {
 export const CONNECTION_LOST = "connection lost";
 
 /** The outcome of awaited code. `ok` holds the return value and is absent if nothing was returned. */
-export type Outcome = { readonly ok?: unknown } | { readonly failed: string };
+export type Settlement = { readonly ok?: unknown } | { readonly failed: string };
 
 /** An error that fails a call. Handlers and flows throw it, and the caller may catch it. */
 export class Failure extends Error {}
@@ -27,7 +27,7 @@ export class Failure extends Error {}
 export const later: unique symbol = Symbol("later");
 
 /** Runs code and captures its result or its `Failure`. `what` identifies the code in error messages. */
-export function outcomeOf(run: () => unknown, what = "a flow"): Outcome {
+export function outcomeOf(run: () => unknown, what = "a flow"): Settlement {
   try {
     const ok = run();
     return ok === undefined ? {} : { ok };

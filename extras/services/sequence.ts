@@ -15,19 +15,19 @@ import { accessed, effectsOf, observed } from "./here.ts";
 import {
   ANSWER,
   addLost,
+  type CallStatus,
   connectionsOf,
   freeName,
   type Lost,
   type Memory,
   movedTo,
-  type Progress,
   type Root,
   Roots,
   type Running,
   remainsOf,
   type Step,
 } from "./memory.ts";
-import { CONNECTION_LOST, copied, type Outcome, type Request, requestOf, withFields } from "./outcome.ts";
+import { CONNECTION_LOST, copied, type Request, requestOf, type Settlement, withFields } from "./outcome.ts";
 import { type Entry, SERIAL } from "./replay/history.ts";
 import { cutOf, type Origin, Positions, type Vertex } from "./replay/positions.ts";
 import type { Access, Wait } from "./replay/run.ts";
@@ -76,7 +76,7 @@ export function sequenceOf(node: Node, settings: Settings): Node {
       ...on,
       ...Object.fromEntries(flows),
       [ANSWER]: trusted((self: object, message: Request, context: Delivery<Request>) =>
-        sequence.answered(self as Memory, requestOf(message) as Outcome, context),
+        sequence.answered(self as Memory, requestOf(message) as Settlement, context),
       ),
     },
     optional: [...(node.optional ?? []), ANSWER],
@@ -157,7 +157,7 @@ class Sequence {
   }
 
   /** Receives the answer from a flow in another process. */
-  answered(self: Memory, outcome: Outcome, context: Delivery<Request>): void {
+  answered(self: Memory, outcome: Settlement, context: Delivery<Request>): void {
     const connection = context.call?.connection;
     for (const running of this.roots.runningIn(self))
       for (const [id, progress] of Object.entries(running.root.calls))
@@ -182,7 +182,7 @@ class Sequence {
       else self.lost[step.place] = { name: lost.name, ...(lost.last && { last: lost.last }) };
     } else if (answer === undefined) this.takeOwnStep(self, context, step.running, step.wait);
     else if ("follows" in answer) this.note(self, step.running, step.wait.id, { isBegun: true });
-    else this.receive(self, context, step.running, step.wait.id, answer as Outcome);
+    else this.receive(self, context, step.running, step.wait.id, answer as Settlement);
   }
 
   /** Handles an event on a call other than its answer. Leaving the state unchanged declines a fault. */
@@ -203,7 +203,7 @@ class Sequence {
   /** Keeps the outcome of a call in flight, so that the flow's other events can overtake it. */
   delay(self: Memory, key: string, outcome: Answer | "crashed"): void {
     const { running, wait } = this.stepAt(self, key, true) as Step & { kind: "wait" };
-    const delayed = outcome === "crashed" ? cutOf(wait.id)[1] : (outcome as Outcome);
+    const delayed = outcome === "crashed" ? cutOf(wait.id)[1] : (outcome as Settlement);
     this.note(self, running, wait.id, { delayed, isQueued: undefined });
   }
 
@@ -261,13 +261,13 @@ class Sequence {
     return this.roots.stepsIn(self).find(({ pending }) => pending.key === key && "to" in pending === isCall) as Step;
   }
 
-  private note(self: Memory, { key, root }: Running, id: string, news: Partial<Progress>): void {
-    const progress = { ...(root.calls[id] as Progress), ...news };
+  private note(self: Memory, { key, root }: Running, id: string, news: Partial<CallStatus>): void {
+    const progress = { ...(root.calls[id] as CallStatus), ...news };
     this.roots.write(self, key, { ...root, calls: { ...root.calls, [id]: progress } });
   }
 
   /** Delivers an answer to a flow. A durable flow resumes in a later step, so a crash in between loses the answer. */
-  private receive(self: Memory, context: Context<Request>, running: Running, id: string, outcome: Outcome): void {
+  private receive(self: Memory, context: Context<Request>, running: Running, id: string, outcome: Settlement): void {
     const isRecorded = this.durable.includes(running.root.flow) && !running.vertex?.abandoned.has(id);
     if (isRecorded) this.note(self, running, id, { received: outcome });
     else this.advance(self, context, running, [id, outcome]);

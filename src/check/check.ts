@@ -20,7 +20,7 @@ import { resultOf } from "./conclusion.ts";
 import { type CheckContext, SLICE } from "./context.ts";
 import { thrownIn } from "./counterexample.ts";
 import { coverageOf } from "./diagram-findings.ts";
-import { DiagramRun, Rival, searchWithDiagrams } from "./diagrams.ts";
+import { DiagramRace, DiagramRun, searchWithDiagrams } from "./diagrams.ts";
 import { type Findings, findingsOf, withEarlier } from "./findings.ts";
 import { afterFirstStates, FIRST_STATES } from "./first-states.ts";
 import { LongSearch } from "./growth.ts";
@@ -126,11 +126,11 @@ async function searchWithSecondThread<State>(
   if (options.engine === "diagrams" || hasTime(part)) return undefined;
   let sharedStore = start === "at once" ? new SharedStore() : undefined;
   const search = new Search(part.system, part.properties, { limits: context.limits() });
-  const rival = leavesChoice(options) ? new Rival(search, part, {}, context) : undefined;
+  const race = leavesChoice(options) ? new DiagramRace(search, part, {}, context) : undefined;
   try {
-    return await foundBy(search, context, rival, () => {
+    return await foundBy(search, context, race, () => {
       if (context.seconds() > SECONDS_ALONE) sharedStore ??= new SharedStore();
-      if (sharedStore?.state === "ready" && search.visited.size >= STATES_ALONE) search.hand(sharedStore);
+      if (sharedStore?.state === "ready" && search.visited.size >= STATES_ALONE) search.useStore(sharedStore);
     });
   } catch (thrown) {
     if (search.threads > 1) return undefined;
@@ -157,8 +157,10 @@ async function searchAlone<State>(
   const search = (reduction?: Reduction<State>) => {
     const explicit = new Search(part.system, part.properties, { ...goal, limits: context.limits(), reduction });
     // Diagrams do not drop covered zones, so with time they are rarely faster, and cannot tell whether they are ahead.
-    const hasRival = suitsDiagrams && !reduce && leavesChoice(options) && !hasTime(part);
-    return foundBy(explicit, context, hasRival ? new Rival(explicit, part, goal, context) : undefined).then(finished);
+    const hasRace = suitsDiagrams && !reduce && leavesChoice(options) && !hasTime(part);
+    return foundBy(explicit, context, hasRace ? new DiagramRace(explicit, part, goal, context) : undefined).then(
+      finished,
+    );
   };
   // An unreduced, single-threaded search always returns findings.
   return reducible.length === 0 ? (await search())! : foundInRounds(part, reducible, search);
@@ -235,22 +237,22 @@ export async function foundInRounds<State, Found>(
 }
 
 /**
- * Runs a search, decides its progress properties, and releases its memory for reuse. If the rival takes over, returns
+ * Runs a search, decides its progress properties, and releases its memory for reuse. If diagrams take over, returns
  * its search. Returns undefined if the result must be discarded, because the reduction was invalid or a two-threaded
  * search found a violation.
  */
 async function foundBy<State>(
   search: Search<State>,
   context: CheckContext,
-  rival: Rival<State> | undefined,
+  race: DiagramRace<State> | undefined,
   beforeSlice = () => {},
 ): Promise<Findings | DiagramRun<State> | undefined> {
   const pace = context.companion?.paceFor(search);
   const { widths } = search;
   const isPaceDue = () => pace?.isDue(search.work, widths.last / Math.max(1, widths.previous)) ?? false;
   // Both must be asked at every checkpoint.
-  const mustPause = () => [isPaceDue(), rival?.mustStart()].includes(true);
-  const onTurn = () => context.onTurn(rival?.leader ?? search);
+  const mustPause = () => [isPaceDue(), race?.mustStart()].includes(true);
+  const onTurn = () => context.onTurn(race?.leader ?? search);
 
   /** Works for one time slice. If that throws, one of the `evaluators` may know in which state. */
   async function step(
@@ -277,17 +279,17 @@ async function foundBy<State>(
       await step(search, [search, ...search.ends]);
       if (!search.isDone) await pace?.takeTurn(onTurn);
       if (pace?.isOver && !search.isDone) search.interrupt();
-      const successor = search.isDone ? undefined : await rival?.takeTurn();
+      const successor = search.isDone ? undefined : await race?.takeTurn();
       if (successor !== undefined) return replacedBy(successor);
     }
     if (search.reduction?.isWrong) return undefined;
     if (search.threads > 1 && search.isViolated) return replacedBy(undefined);
-    const successor = rival?.leave(pace?.isOver === true);
+    const successor = race?.leave(pace?.isOver === true);
     if (successor !== undefined) return replacedBy(successor);
     const progress = new ProgressCheck(search, context.limits());
     while (!progress.isDone) await step(progress, progress.all);
     const findings = findingsOf(search, progress);
-    const diagrams = rival?.answeredIn;
+    const diagrams = race?.answeredIn;
     return diagrams === undefined ? findings : { ...findings, delays: { ...findings.delays, diagrams } };
   } finally {
     search.leave();

@@ -119,7 +119,7 @@ const SHARE_IF_BEHIND = 1 / 2;
 const SHARED_MEMORY = 1 / 2;
 
 /** Brings in decision diagrams beside an explicit search. */
-export class Rival<State> {
+export class DiagramRace<State> {
   /** The seconds in which the diagrams reached an answer, if they did. */
   answeredIn: number | undefined;
   private run: DiagramRun<State> | undefined;

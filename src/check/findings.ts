@@ -94,14 +94,17 @@ export function withoutTrace(property: string): string {
   return `${property} fails in some state, but the search stopped before it had a trace`;
 }
 
-type Outcome = Pick<PropertyResult, "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty">;
+type PropertyStatus = Pick<
+  PropertyResult,
+  "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty"
+>;
 
 /**
  * Returns the results of the state, step, progress and terminal-state properties. Witnesses are reported separately.
  */
 function propertyResults<State>(search: Search<State>, progress: ProgressCheck<State>): PropertyResult[] {
   const { evaluator, goals, liveness, endings } = search;
-  const resultOf = (property: Property<State>, evaluations = 0, outcome: Outcome) => {
+  const resultOf = (property: Property<State>, evaluations = 0, outcome: PropertyStatus) => {
     const { name, about, source, definedAt } = property;
     const kind = property.kind as PropertyResult["kind"];
     return located({ name, kind, about, source, evaluations, ...outcome }, definedAt);
@@ -142,7 +145,7 @@ export function blamingImpurity<State, Result>(space: Space<State>, reproduce: (
 }
 
 /** Returns the outcome of a terminal-state property, which is always unknown in a staged search. */
-function endOutcome<State>(search: Search<State>, property: Ending<State>): [evaluations: number, Outcome] {
+function endOutcome<State>(search: Search<State>, property: Ending<State>): [evaluations: number, PropertyStatus] {
   const tracked = search.ends.find((each) => each.property === property);
   if (tracked === undefined) return [0, { status: "unknown" }];
   const { evaluations } = tracked.evaluator;
@@ -153,7 +156,7 @@ function endOutcome<State>(search: Search<State>, property: Ending<State>): [eva
   return [evaluations, { ...outcome, cutOff }];
 }
 
-function outcomeOf<State>(search: Search<State>, found: Found<State>, hasSeenAll: boolean): Outcome {
+function outcomeOf<State>(search: Search<State>, found: Found<State>, hasSeenAll: boolean): PropertyStatus {
   if (found.decidedAt >= 0) return { status: "violated", counterexample: counterexampleOf(search, found) };
   return { status: hasSeenAll ? "held" : "unknown" };
 }

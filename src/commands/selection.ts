@@ -196,8 +196,8 @@ function chosenFrom(entry: Entry, name: string, options: Options): Chosen {
  */
 function nameAmong(entries: readonly Entry[], entry: Entry, folder: string): string {
   const { model, file } = entry;
-  const isTwin = entries.some((each) => each.model !== model && each.model.modelName === model.modelName);
-  return isTwin && file !== undefined ? `${nameOf(entry)}/${placeOf(folder, file)}` : nameOf(entry);
+  const isAmbiguous = entries.some((each) => each.model !== model && each.model.modelName === model.modelName);
+  return isAmbiguous && file !== undefined ? `${nameOf(entry)}/${placeOf(folder, file)}` : nameOf(entry);
 }
 
 /** Returns a file's path relative to the project folder, with forward slashes. */
@@ -211,8 +211,8 @@ export function groupsOf(chosen: readonly Chosen[], folder: string) {
   const firsts = chosen.filter((each, at) => chosen.findIndex((other) => isSame(other, each)) === at);
   return firsts.map((first) => {
     const model = baseOf(first.name);
-    const isTwin = firsts.some((other) => other !== first && baseOf(other.name) === model);
-    const place = isTwin && first.file !== undefined ? `/${placeOf(folder, first.file)}` : "";
+    const isAmbiguous = firsts.some((other) => other !== first && baseOf(other.name) === model);
+    const place = isAmbiguous && first.file !== undefined ? `/${placeOf(folder, first.file)}` : "";
     return { model: model + place, members: chosen.filter((each) => isSame(each, first)) };
   });
 }

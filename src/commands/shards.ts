@@ -107,8 +107,9 @@ export function requireRelated(shards: readonly [AnyShard, ...AnyShard[]]): void
     const { part, of, path } = shard;
     if (questionOf(shard) !== questionOf(first))
       throw new SynodError("badShards", `${first.path} and ${path} are not shards of the same ${name}`, { hint });
-    const twin = paths.get(part);
-    if (twin !== undefined) throw new SynodError("badShards", `${twin} and ${path} are both shard ${part}/${of}`);
+    const duplicate = paths.get(part);
+    if (duplicate !== undefined)
+      throw new SynodError("badShards", `${duplicate} and ${path} are both shard ${part}/${of}`);
     paths.set(part, path);
   }
 }

@@ -7,7 +7,7 @@ import { count, megabytes, rough, seconds } from "../base/numbers.ts";
 import type { Progressing } from "../check/result.ts";
 import { growthTexts } from "../report/account.ts";
 import { fitted } from "../report/parts/layout.ts";
-import type { Progress } from "../simulate/simulate.ts";
+import type { SimulationProgress } from "../simulate/simulate.ts";
 import type { Terminal } from "./terminal.ts";
 
 const REDRAW_SECONDS = 0.1;
@@ -15,7 +15,7 @@ const HEARTBEAT_SECONDS = 10;
 const ERASE = "\r\u001b[2K";
 
 /** The progress of a search or simulation. */
-export type Covered = Progressing | Progress;
+export type Covered = Progressing | SimulationProgress;
 export type OnProgress = (covered: Covered, seconds: number) => void;
 
 export class StatusLine {

@@ -9,7 +9,7 @@ import { Inboxes } from "./inboxes.ts";
 import { type Domain, type Interner, ValueDomain } from "./interner.ts";
 import type { Layout } from "./layout.ts";
 
-export interface Place {
+export interface ProjectedComponent {
   readonly component: number;
   readonly projection: Projection | undefined;
   readonly domain: Domain;
@@ -24,7 +24,7 @@ const LENGTH = 4;
 const FIELDS = 5;
 
 export class Projections {
-  readonly places: Place[] = [];
+  readonly places: ProjectedComponent[] = [];
   private readonly numbers: Map<Projection | undefined, number>[];
   private readonly interner: Interner;
   private readonly domains: readonly Domain[];
@@ -88,7 +88,7 @@ export class Projections {
     return known !== 0 ? known - 1 : this.learn(place, id);
   }
 
-  private project({ component, projection, domain }: Place, id: number): number {
+  private project({ component, projection, domain }: ProjectedComponent, id: number): number {
     const whole = this.domains[component]!;
     if (projection === undefined) return id;
     if (domain instanceof Inboxes) return (whole as Inboxes).selected(id, projection.messages!, domain);

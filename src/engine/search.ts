@@ -185,7 +185,7 @@ export class Search<State> {
    * Continues with a second thread. If a property is violated after this point, a single-threaded search must determine
    * which violation comes first (check.ts).
    */
-  hand(store: SharedStore): void {
+  useStore(store: SharedStore): void {
     if (this.untimed !== undefined) throw new Error("the second thread cannot compare zones");
     this.store = store;
   }

@@ -51,8 +51,8 @@ function findingOf(model: Checkable, result: PropertyResult): TrialFinding {
   if (counterexample === undefined) return { property: name, status: status === "held" ? "held" : "unknown" };
   // A property that is too strong fails with any bug, so the same steps must be harmless without it.
   const sound = model.sound?.();
-  const twin = sound?.properties.find((each) => each.name === name);
-  const needsNoBug = sound !== undefined && twin !== undefined && reproduces(sound.system, twin, counterexample);
+  const inSound = sound?.properties.find((each) => each.name === name);
+  const needsNoBug = sound !== undefined && inSound !== undefined && reproduces(sound.system, inSound, counterexample);
   const isWrong = model.expect === undefined || needsNoBug;
   const { steps, evidence } = counterexample;
   return { property: name, status: isWrong ? "wrong" : "caught", steps: steps.length, message: evidence.message };

@@ -20,7 +20,7 @@ import { Mutant } from "./mutant.ts";
 import { type Baseline, built, nameOfTarget, Original, phasesOf, type Target } from "./original.ts";
 import type { Program } from "./program.ts";
 import { Proposer } from "./proposals.ts";
-import type { DismissalComment, Mutation, Outcome, Plan, Position, Proof } from "./result.ts";
+import type { DismissalComment, MutantStatus, Mutation, Plan, Position, Proof } from "./result.ts";
 import { type Lead, routineCheck, type Survival } from "./routine.ts";
 import { dismissalsIn } from "./source/dismissals.ts";
 import type { Edit } from "./source/mutators.ts";
@@ -38,7 +38,7 @@ export interface Job {
   /** The configurations of the routine check. */
   readonly targets: readonly Target[];
   /** Restricts the mutants to these files or directories, and lines. An empty array means all. */
-  readonly places: readonly Place[];
+  readonly places: readonly LineRange[];
   /** The CPU seconds for the check of each mutant, and again for larger configurations. */
   readonly budget: number | undefined;
   /** Whether the default budgets are ten times as large. */
@@ -47,7 +47,7 @@ export interface Job {
   readonly limits: Omit<CommandLimits, "signal">;
 }
 
-export interface Place {
+export interface LineRange {
   readonly path: string;
   readonly from: number;
   readonly to: number;
@@ -63,7 +63,7 @@ interface Change {
 }
 
 export interface Examined {
-  readonly outcome: Outcome;
+  readonly outcome: MutantStatus;
   /** Returns the run that fails or, for an unnoticed mutant, the run that leads to the first step that differs. */
   readonly trace: () => Promise<Counterexample | ModelError | undefined>;
 }
@@ -124,7 +124,7 @@ export class Analysis {
   /** Checks a mutant. `onSurvival` is called if it passes the routine check, before the larger configurations. */
   async examine(index: number, onSurvival = () => {}): Promise<Examined> {
     const mutant = this.mutantAt(index);
-    const failing = (outcome: Outcome): Examined => ({ outcome, trace: async () => mutant.failingRun });
+    const failing = (outcome: MutantStatus): Examined => ({ outcome, trace: async () => mutant.failingRun });
     const verdict = await routineCheck(mutant, this.baselines, new Budget(this.seconds.routine, this.limits));
     if (verdict.status === "caught") return failing(verdict);
     if (verdict.status === "survived") onSurvival();
@@ -132,7 +132,7 @@ export class Analysis {
     const budget = new Budget(this.seconds.larger, this.limits);
     const { proof, unconfirmed, leads } = await this.larger.revealedAbout(mutant, budget, { wantsLeads });
     if (proof !== undefined) return failing(this.withProof(verdict, proof));
-    const traceless = (outcome: Outcome): Examined => ({ outcome, trace: async () => undefined });
+    const traceless = (outcome: MutantStatus): Examined => ({ outcome, trace: async () => undefined });
     if (verdict.status === "undecided") return traceless(verdict);
     if (unconfirmed) return traceless({ status: "undecided", configuration: unconfirmed.configuration, unconfirmed });
 
@@ -150,7 +150,7 @@ export class Analysis {
   }
 
   /** Tries a survivor on the commands that have proved other holes, and returns its outcome after that. */
-  async retried(index: number, outcome: Outcome, proofs: readonly Proof[]): Promise<Outcome> {
+  async retried(index: number, outcome: MutantStatus, proofs: readonly Proof[]): Promise<MutantStatus> {
     const mutant = this.mutantAt(index);
     for (const other of proofs) {
       const proof = await this.larger.proofLike(other, mutant);
@@ -159,7 +159,7 @@ export class Analysis {
     return outcome;
   }
 
-  private withProof(outcome: Outcome | Survival, proof: Proof): Outcome {
+  private withProof(outcome: MutantStatus | Survival, proof: Proof): MutantStatus {
     const { kind, by, configuration, set, random } = proof;
     const leftOut = this.tooLarge.find(({ name }) => name === configuration && Object.keys(set).length === 0);
     // `synod check` includes that configuration, so this is no hole, unless a random run has gone beyond its stages.
@@ -181,7 +181,7 @@ export class Analysis {
     return await approachTo(at.call, model, new Budget(this.seconds.routine, this.limits));
   }
 
-  private unexercised({ probe, edit }: Mutant): Outcome {
+  private unexercised({ probe, edit }: Mutant): MutantStatus {
     const tallies = this.sound.flatMap(phasesOf);
     const occurs = (outcomes?: readonly number[]) => tallies.some((tally) => tally.count(probe, outcomes) > 0);
     const neverRuns = !occurs();
@@ -221,9 +221,9 @@ function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, original: Origin
     throw new SynodError("noModels", "found no handler code to mutate", {
       hint: "Code in node_modules is not mutated. Pass the source file that defines the model.",
     });
-  const isOnLines = ({ source, edit }: Change, { path, from, to }: Place) =>
+  const isOnLines = ({ source, edit }: Change, { path, from, to }: LineRange) =>
     (source.path === path || source.path.startsWith(path + sep)) && edit.syntax.line >= from && edit.syntax.line <= to;
-  const isAt = (change: Change, place: Place) =>
+  const isAt = (change: Change, place: LineRange) =>
     isOnLines(change, place) && (place.number ?? change.number) === change.number;
   const unused = places.find((place) => !all.some((change) => isAt(change, place)));
   if (unused !== undefined) {

@@ -59,7 +59,7 @@ export interface Proposal {
   readonly code: string;
 }
 
-export type Outcome =
+export type MutantStatus =
   /** The check fails. */
   | { readonly status: "caught"; readonly failure: Failure }
   /** The check passes, but a property fails in a larger configuration. */
@@ -88,9 +88,9 @@ export type Outcome =
       readonly unconfirmed?: Failure & Pick<Proof, "set">;
     };
 
-export type Status = Outcome["status"];
+export type Status = MutantStatus["status"];
 
-export type MutantResult = Mutation & Outcome;
+export type MutantResult = Mutation & MutantStatus;
 
 /** The word that starts a comment with which an author dismisses survivors. */
 export const DISMISS = "synod-dismiss";
@@ -120,9 +120,10 @@ export interface Plan {
 }
 
 /** Returns whether a mutant has survived without being known to break a property. */
-export const lacksProof = (outcome: Outcome): boolean => outcome.status !== "caught" && proofOf(outcome) === undefined;
+export const lacksProof = (outcome: MutantStatus): boolean =>
+  outcome.status !== "caught" && proofOf(outcome) === undefined;
 
-export const proofOf = (outcome: Outcome): Proof | undefined => ("proof" in outcome ? outcome.proof : undefined);
+export const proofOf = (outcome: MutantStatus): Proof | undefined => ("proof" in outcome ? outcome.proof : undefined);
 
 /** A comment cannot dismiss a change that is known to break a property. */
 export const isDismissed = (result: MutantResult): boolean => result.dismissed !== undefined && lacksProof(result);

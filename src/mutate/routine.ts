@@ -12,7 +12,7 @@ import { Facts } from "./facts.ts";
 import type { Mutant } from "./mutant.ts";
 import { type Baseline, type Probed, phasesOf, type Target } from "./original.ts";
 import { type Call, firstDifference, hasSameStartAndActions, systemsOf } from "./recording.ts";
-import type { Failure, Outcome } from "./result.ts";
+import type { Failure, MutantStatus } from "./result.ts";
 
 /** How a mutant differs from the original. If a step differs, `at` is the call that computes it. */
 export interface Lead {
@@ -28,7 +28,7 @@ export interface Survival {
   readonly facts: Facts;
 }
 
-type Verdict = Survival | Extract<Outcome, { status: "caught" | "undecided" }>;
+type Verdict = Survival | Extract<MutantStatus, { status: "caught" | "undecided" }>;
 
 /** Decision diagrams do not count generated states. */
 const usedDiagrams = ({ generated }: CheckResult): boolean => Number.isNaN(generated);

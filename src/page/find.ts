@@ -1,6 +1,6 @@
 /** Searches a run for steps by text, or for states by a condition such as `any server.epoch >= 2`. */
 import { reasonOf } from "../errors.ts";
-import { type Condition, conditionIn, isMet, type Place } from "../report/page/condition.ts";
+import { type Condition, conditionIn, isMet, type StateReference } from "../report/page/condition.ts";
 import type { Picture } from "../report/page/picture.ts";
 import type { Values } from "./values.ts";
 
@@ -32,8 +32,8 @@ function stepsWith({ steps }: Picture, wanted: string): number[] {
 }
 
 function statesWhere({ states }: Picture, values: Values, condition: Condition): Found {
-  const textAt = ({ part, fields }: Place, row: number) => values.textAt(states[row]?.[part], fields);
-  const isThere = (place: Place) => states.some((_, row) => textAt(place, row) !== undefined);
+  const textAt = ({ part, fields }: StateReference, row: number) => values.textAt(states[row]?.[part], fields);
+  const isThere = (place: StateReference) => states.some((_, row) => textAt(place, row) !== undefined);
   const missing = condition.places.find(
     ({ text }) => !condition.places.some((place) => place.text === text && isThere(place)),
   );

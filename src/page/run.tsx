@@ -223,11 +223,11 @@ function isTyping(target: EventTarget | null): boolean {
   return target instanceof HTMLInputElement;
 }
 
-interface Place extends Pick<Keys, "last" | "loop"> {
+interface Cursor extends Pick<Keys, "last" | "loop"> {
   readonly selected: number;
 }
 
-function rowAfter(key: string, { selected, last, loop }: Place): number | undefined {
+function rowAfter(key: string, { selected, last, loop }: Cursor): number | undefined {
   switch (key) {
     case "ArrowDown":
     case "j":

@@ -56,13 +56,13 @@ function stepsIn(system: System<unknown>, text: string, initial: number): TraceS
   const steps: TraceStep[] = [];
   for (const line of stepTexts(text)) {
     const lanes = system.pendingIn === undefined ? [] : [...line.matchAll(LANE)];
-    const isInLanes = (outcome: Outcome) => {
+    const isInLanes = (outcome: DescribedStep) => {
       if (lanes.length === 0) return true;
       const names = lanesOfLast(system, [...states, outcome.after], [...steps, outcome]);
       return lanes.every(([, number, letter]) => names.some((name) => name.endsWith(`${number}·${letter}`)));
     };
     // A response arrives in the step of its call unless the line says otherwise.
-    const isMeant = ({ event }: Outcome) => !("isDelayed" in event) || line.includes(DELAYED);
+    const isMeant = ({ event }: DescribedStep) => !("isDelayed" in event) || line.includes(DELAYED);
     const outcomes = outcomesIn(system, states.at(-1) ?? []).filter(isMeant);
     const wanted = lanes.length === 0 ? line : line.replaceAll(LANE, "$1");
     const { event, choice, after } = outcomeFor(wanted, steps.length + 1, outcomes, isInLanes);
@@ -72,14 +72,14 @@ function stepsIn(system: System<unknown>, text: string, initial: number): TraceS
   return steps;
 }
 
-interface Outcome extends Enabled, TraceStep {
+interface DescribedStep extends Enabled, TraceStep {
   readonly shown: Event;
   /** The event's description, normalised by `plain`. */
   readonly words: string;
   readonly changes: readonly string[];
 }
 
-function outcomesIn(system: System<unknown>, values: Values): Outcome[] {
+function outcomesIn(system: System<unknown>, values: Values): DescribedStep[] {
   return choicesIn(system, values).map((each) => {
     const shown = shownEvent(each.event, system.show);
     return {
@@ -96,9 +96,9 @@ function outcomesIn(system: System<unknown>, values: Values): Outcome[] {
 function outcomeFor(
   wanted: string,
   step: number,
-  outcomes: readonly Outcome[],
-  isInLanes: (outcome: Outcome) => boolean,
-): Outcome {
+  outcomes: readonly DescribedStep[],
+  isInLanes: (outcome: DescribedStep) => boolean,
+): DescribedStep {
   const matching = matchesOf(wanted, outcomes).filter(isInLanes);
   // Different outcomes of the same event are distinguished by their changes.
   const withChanges = (much: "all" | "some" | "more") =>
@@ -156,7 +156,7 @@ export function stepTexts(text: string): string[] {
  * Returns the outcomes of the event that the text spells out in full or, failing that, of every event that starts with
  * the text.
  */
-function matchesOf(text: string, outcomes: readonly Outcome[]): readonly Outcome[] {
+function matchesOf(text: string, outcomes: readonly DescribedStep[]): readonly DescribedStep[] {
   const full = outcomes.filter(({ words }) => begins(text, words));
   const longest = Math.max(...full.map(({ words }) => words.length));
   if (full.length > 0) return full.filter(({ words }) => words.length === longest);
@@ -164,7 +164,7 @@ function matchesOf(text: string, outcomes: readonly Outcome[]): readonly Outcome
 }
 
 /** Returns the outcomes that match all of the fields in the text, in any order, and any changes listed after them. */
-function matchesByFields(text: string, outcomes: readonly Outcome[]): readonly Outcome[] {
+function matchesByFields(text: string, outcomes: readonly DescribedStep[]): readonly DescribedStep[] {
   const matches = outcomes.flatMap((outcome) => {
     const rest = textAfterFields(text, outcome.shown);
     if (rest === undefined) return [];
@@ -199,7 +199,7 @@ function textAfterFields(text: string, event: Event): string | undefined {
 const MESSAGES = /(?:^|; )(?:sends|drops|cut link drops) .*/;
 
 /** Returns whether the text after the event lists all of its changes, a prefix of them, or also its messages. */
-function changesIn(text: string, { words, changes }: Outcome): "all" | "some" | "more" | "none" {
+function changesIn(text: string, { words, changes }: DescribedStep): "all" | "some" | "more" | "none" {
   const rest = text.startsWith(words) ? text.slice(words.length).trim() : "";
   const all = plain(changes.join("; "));
   if (rest === all) return "all";

@@ -70,11 +70,11 @@ async function searched<View>(
 ): Promise<Search<View>> {
   const limits = limitsFrom({ maxDepth });
   const search = new Search(system, properties, { limits, until: ["what never happens"], ...how });
-  const keeper = isKept ? new SharedStore() : undefined;
-  while (keeper?.state === "loading") await new Promise((resolve) => setTimeout(resolve, 1));
-  if (keeper !== undefined) search.hand(keeper);
+  const sharedStore = isKept ? new SharedStore() : undefined;
+  while (sharedStore?.state === "loading") await new Promise((resolve) => setTimeout(resolve, 1));
+  if (sharedStore !== undefined) search.useStore(sharedStore);
   while (!search.isDone) search.run(1000);
-  await keeper?.dismiss();
+  await sharedStore?.dismiss();
   return search;
 }
 

@@ -16,7 +16,7 @@ import {
 import { describe, expect, test, vi } from "vitest";
 import { resultOf } from "../../src/check/conclusion.ts";
 import { diagramFindings } from "../../src/check/diagram-findings.ts";
-import { DiagramRun, Rival } from "../../src/check/diagrams.ts";
+import { DiagramRace, DiagramRun } from "../../src/check/diagrams.ts";
 import { withEarlier } from "../../src/check/findings.ts";
 import { type DiagramOptions, DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
@@ -149,7 +149,7 @@ describe("the first run", () => {
 });
 
 describe("beside an explicit search with more states", () => {
-  /** Lets the diagrams run until their limit on states, then stops the explicit search. Returns the rival's result. */
+  /** Lets the diagrams run until their limit on states, then stops the explicit search. Returns the race's result. */
   async function afterTurns(sharedMemory: number, stoppedBy: "time" | undefined) {
     const model = modelOf(digits(), neverFull);
     const explicit = {
@@ -162,11 +162,11 @@ describe("beside an explicit search with more states", () => {
     let limits = limitsFrom({ maxMemory: sharedMemory });
     const setAside = vi.fn();
     const context = { seconds: () => 0, limits: () => limits, onTurn: async () => false, setAside };
-    const rival = new Rival(explicit, model, {}, context);
+    const race = new DiagramRace(explicit, model, {}, context);
     limits = limitsFrom(HALF);
-    expect(rival.mustStart()).toBe(true);
-    expect(await rival.takeTurn()).toBeUndefined();
-    const left = rival.leave(false);
+    expect(race.mustStart()).toBe(true);
+    expect(await race.takeTurn()).toBeUndefined();
+    const left = race.leave(false);
     if (left instanceof DiagramRun) return left.finish();
     const own = { stoppedBy, properties: [{ name: neverFull.name, status: "unknown" }], warnings: [] };
     const found = setAside.mock.calls.flat().reduce(withEarlier, own);

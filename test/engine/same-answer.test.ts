@@ -19,7 +19,7 @@ import {
   violation,
 } from "synod";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { DiagramRun, Rival } from "../../src/check/diagrams.ts";
+import { DiagramRace, DiagramRun } from "../../src/check/diagrams.ts";
 import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import type { Search } from "../../src/engine/search.ts";
@@ -273,10 +273,10 @@ describe("decision diagrams", () => {
       stoppedBy: "time",
     } as unknown as Search<Components>;
     const context = { seconds: () => 0, limits: limitsFrom, onTurn: async () => false };
-    const rival = new Rival(explicit, modelOf(counters([9]), reached), {}, context);
-    rival.mustStart();
-    await rival.takeTurn();
-    expect(await rival.leave(false)?.finish()).toMatchObject({ witnesses: [{ reached: true }] });
+    const race = new DiagramRace(explicit, modelOf(counters([9]), reached), {}, context);
+    race.mustStart();
+    await race.takeTurn();
+    expect(await race.leave(false)?.finish()).toMatchObject({ witnesses: [{ reached: true }] });
   });
 
   test("check the time limit before each evaluation of a property", async () => {
@@ -337,10 +337,15 @@ describe("decision diagrams", () => {
       seconds: Number.POSITIVE_INFINITY,
       stoppedBy: "time",
     } as unknown as Search<Components>;
-    const rival = new Rival(explicit, model, {}, { seconds: () => 0, limits: limitsFrom, onTurn: async () => false });
-    rival.mustStart();
-    await rival.takeTurn();
-    const left = rival.leave(false);
+    const race = new DiagramRace(
+      explicit,
+      model,
+      {},
+      { seconds: () => 0, limits: limitsFrom, onTurn: async () => false },
+    );
+    race.mustStart();
+    await race.takeTurn();
+    const left = race.leave(false);
     expect(left instanceof DiagramRun && (await left.finish()).stoppedBy).toBe("time");
   });
 });

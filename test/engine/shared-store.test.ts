@@ -54,16 +54,16 @@ let sent = 0;
 async function kept<State>(checked: Checked<State>, setting: Setting): Promise<Search<State>> {
   const search = searchOf(checked, setting);
   if (setting.after !== undefined) search.run(setting.after);
-  const keeper = new SharedStore();
-  while (keeper.state === "loading") await new Promise((resolve) => setTimeout(resolve, 1));
-  expect(keeper.state).toBe("ready");
-  const send = vi.spyOn(keeper, "send");
-  search.hand(keeper);
+  const sharedStore = new SharedStore();
+  while (sharedStore.state === "loading") await new Promise((resolve) => setTimeout(resolve, 1));
+  expect(sharedStore.state).toBe("ready");
+  const send = vi.spyOn(sharedStore, "send");
+  search.useStore(sharedStore);
   while (!search.isDone) search.run(1000);
   sent = send.mock.calls.length;
   // Vitest retains a spy and its arguments, which would keep the whole search alive.
   send.mockRestore();
-  await keeper.dismiss();
+  await sharedStore.dismiss();
   return search;
 }
 
@@ -189,10 +189,10 @@ test.each<[string, Property<Components>]>([
 
 test("does not wait forever for a thread that has exited", async () => {
   const search = searchOf(twoPhaseCommit({ rms: 6 }), {});
-  const keeper = new SharedStore(50);
-  while (keeper.state === "loading") await new Promise((resolve) => setTimeout(resolve, 1));
-  await keeper.dismiss();
-  expect(keeper.state).toBe("over");
-  search.hand(keeper);
+  const sharedStore = new SharedStore(50);
+  while (sharedStore.state === "loading") await new Promise((resolve) => setTimeout(resolve, 1));
+  await sharedStore.dismiss();
+  expect(sharedStore.state).toBe("over");
+  search.useStore(sharedStore);
   expect(() => search.run(60_000)).toThrow("the thread that maintains the visited set has failed");
 });

@@ -1,6 +1,6 @@
 // `synod mutants` ends within its limits, and says what they left out.
 import { describe, expect, test } from "vitest";
-import { Progress } from "../../src/commands/mutants/progress.ts";
+import { MutationReporter } from "../../src/commands/mutants/progress.ts";
 import type { MutantResult } from "../../src/mutate/result.ts";
 import { Probes } from "../../src/mutate/source/outcomes.ts";
 import { temporaryFolder } from "../folder.ts";
@@ -112,7 +112,7 @@ describe("progress", () => {
   const linesOf = (secondsOfCheck: number) => {
     const lines: string[] = [];
     const status = { keep: (line: string) => void lines.push(line), show: () => undefined };
-    const progress = new Progress(status, { total: 100, secondsOfCheck, width: 80, elapsed: () => 1 });
+    const progress = new MutationReporter(status, { total: 100, secondsOfCheck, width: 80, elapsed: () => 1 });
     progress.show("lock.ts");
     progress.addSurvivor(survivor);
     progress.show("lock.ts");

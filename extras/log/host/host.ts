@@ -29,7 +29,7 @@ import { JOURNAL, Journal, type JournalLine, lineIn, saveSnapshot, textOf } from
 import { lock } from "./lock.ts";
 import { type HostOptions, networkIn } from "./options.ts";
 import { Peers } from "./peers.ts";
-import { Progress } from "./progress.ts";
+import { ProgressFile } from "./progress.ts";
 import { bindingIn, replay, requireOwn, truncation } from "./replay.ts";
 import { Timers } from "./timers.ts";
 import { isUnsupported } from "./unsupported.ts";
@@ -65,7 +65,7 @@ class Host {
   private readonly node: HostedNode;
   private readonly options: HostOptions;
   private readonly journal: Journal;
-  private readonly progress: Progress;
+  private readonly progress: ProgressFile;
   private readonly policy: CompactionPolicy;
   private readonly wire: Wire;
   private readonly peers: Peers;
@@ -110,7 +110,7 @@ class Host {
     this.policy = new CompactionPolicy(options.compactAfter);
     this.timers = new Timers(Object.keys(definition.timers ?? {}), options.timers ?? {}, (name) => this.fire(name));
     this.journal = new Journal(join(folder, JOURNAL));
-    this.progress = new Progress(folder);
+    this.progress = new ProgressFile(folder);
     const lines = this.load();
     const kind = beginningAfter(lines, this.node, options);
     this.hasHistory = kind === "restart" && lines[0]?.event?.kind !== "replace";

@@ -10,7 +10,7 @@ import { lineIn, PRIVATE, textOf } from "./journal.ts";
 /** Every record has this length, so that it overwrites the previous one. */
 const LENGTH = 64;
 
-export class Progress {
+export class ProgressFile {
   private readonly path: string;
   private file = -1;
 

@@ -5,7 +5,7 @@ import { type Address, type AnyNode, roleOf, SynodError, type Value } from "../.
 import { NEWEST } from "./connection.ts";
 import { digestOf, HostedNode, type HostedSystem, type Posted } from "./hosted-node.ts";
 import { JOURNAL, type JournalLine, JournalReader } from "./journal.ts";
-import { Progress } from "./progress.ts";
+import { ProgressFile } from "./progress.ts";
 
 /** Returns the node that wrote a journal. */
 const ownerOf = ([first]: readonly JournalLine[]): Address | undefined => first?.event?.node ?? first?.node;
@@ -83,7 +83,7 @@ export interface LastState {
 export function lastStateIn(system: HostedSystem, path: string): LastState {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory();
   if (isFolder === undefined) throw new SynodError("cannotRead", `${path} does not exist`);
-  const synced = isFolder ? new Progress(path).read() : 0;
+  const synced = isFolder ? new ProgressFile(path).read() : 0;
   const reader = new JournalReader(isFolder ? join(path, JOURNAL) : path);
   const lines: JournalLine[] = [];
   try {

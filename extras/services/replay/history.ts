@@ -1,12 +1,12 @@
 /** The history of a flow, and its encoding as a string. */
 import { canonicalText } from "synod";
-import type { Outcome } from "../outcome.ts";
+import type { Settlement } from "../outcome.ts";
 
 /**
  * The outcome of one awaited operation. Ids number the operations in the order in which they start, so `2.1` is the
  * second operation started inside the third. `isCut` is set if the connection of a call broke.
  */
-export type Entry = readonly [id: string, outcome: Outcome & { readonly isCut?: true }];
+export type Entry = readonly [id: string, outcome: Settlement & { readonly isCut?: true }];
 
 /** The entries in the order in which they happened. */
 export type History = readonly Entry[];

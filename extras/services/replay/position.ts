@@ -1,7 +1,7 @@
 /** The position of a flow after a history: its open operations, and its outcome if it has ended. */
 import { promiseHooks } from "node:v8";
 import { canonicalText, SynodError } from "synod";
-import { Failure, type Outcome } from "../outcome.ts";
+import { Failure, type Settlement } from "../outcome.ts";
 import { bodyOf, isGenerator, settled, type Waiting } from "./awaitable.ts";
 import { type Instance, runningLoop } from "./event-loop.ts";
 import { type Entry, plainText } from "./history.ts";
@@ -28,7 +28,7 @@ export interface Position {
   readonly waits: readonly Wait[];
   readonly connections: readonly Connection[];
   /** Set once the flow has returned or thrown. Code that it started may still be running. */
-  readonly ended: Outcome | undefined;
+  readonly ended: Settlement | undefined;
   /** Whether it threw something other than a `Failure`. */
   readonly hasThrownError: boolean;
   /** Two positions have the same signature if the flow's next operations are the same. */
@@ -51,7 +51,7 @@ export interface ReplayOptions {
 /** Runs a flow from the start, and delivers the steps to it one at a time. */
 export function replay({ self, what, start }: Beginning, steps: readonly Step[], options: ReplayOptions): Position {
   const run = new Run(what, { ...options, self, history: steps.map(({ entry }) => entry) });
-  let ended: Outcome | undefined;
+  let ended: Settlement | undefined;
   let hasThrownError = false;
   const succeed = (ok: unknown) => {
     const unstarted = isGenerator(ok) ? "generator" : typeof ok === "function" && "function";
@@ -102,7 +102,7 @@ function isMistake(thrown: unknown): boolean {
   return thrown instanceof Error && (kinds.includes(thrown.constructor) || thrown.name === "AssertionError");
 }
 
-function signatureOf(waits: readonly Wait[], connections: readonly Connection[], ended?: Outcome): string {
+function signatureOf(waits: readonly Wait[], connections: readonly Connection[], ended?: Settlement): string {
   const open = waits.map((wait) => (wait.kind === "call" ? [wait.id, wait.to, wait.message] : [wait.id, wait.kind]));
   const result = plainText(ended) ?? "an object";
   return canonicalText([new Set(open), new Set(connections.map(({ id }) => id)), result]);

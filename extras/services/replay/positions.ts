@@ -3,8 +3,8 @@
  * no matter how many states it occurs in.
  *
  * A replay skips some code: the callbacks of `here`, finished scopes, and failed attempts. That is unsound if the
- * skipped code assigns to an outer variable. To detect this, a position keeps its twins: the histories that lead to it
- * with nothing skipped. Every step from the position must have the same result for its twins.
+ * skipped code assigns to an outer variable. To detect this, a position keeps its full histories: those that lead to it
+ * with nothing skipped. Every step from the position must have the same result for each of them.
  */
 import { SynodError } from "synod";
 import { elsewhere } from "../../../src/internal.ts";
@@ -17,9 +17,9 @@ import { relevantStack } from "./stack.ts";
 
 /** The maximum number of positions and rehearsed states that are cached per flow. Beyond it, the cache is cleared. */
 const MAX_REMEMBERED = 100_000;
-/** A position accepts a new twin only if its twin count times the weight of the new twin is below this budget. */
-const TWIN_BUDGET = 128;
-/** The weight that skipped code adds to a twin. A `here` has one twin per state, so it weighs more. */
+/** A position accepts a full history only if their number times the weight of the new one is below this budget. */
+const HISTORY_BUDGET = 128;
+/** The weight that skipped code adds to a full history. A `here` has one per state, so it weighs more. */
 const WEIGHTS = { region: 1, here: 16 };
 /** The maximum number of replays used to show that what a finished flow has left open has no effect. */
 const MAX_PROBES = 32;
@@ -48,14 +48,14 @@ export interface Vertex extends Position {
   /** The operations that can complete next. */
   readonly ready: readonly Wait[];
   readonly edges: Map<string, { readonly entry: Entry; readonly to: Vertex }>;
-  readonly twins: Twin[];
+  readonly fullHistories: FullHistory[];
   /** The callbacks of `here` that have been rehearsed, each paired with the state that it ran on. */
   readonly rehearsed: Set<string>;
   /** The stack traces of the waits that have been asked for, by id. */
   readonly stacks: Map<string, string | undefined>;
 }
 
-interface Twin {
+interface FullHistory {
   readonly steps: readonly Step[];
   readonly weight: number;
 }
@@ -105,8 +105,9 @@ export class Positions {
     from.edges.set(label, { entry: stored, to });
     const weight = to === full ? 0 : WEIGHTS.region;
     try {
-      for (const twin of [...from.twins]) this.addTwin(to, [...twin.steps, { entry: stored }], twin.weight + weight);
-      if (to !== full) this.addTwin(to, stepsOf(full.history), weight);
+      for (const other of [...from.fullHistories])
+        this.addFullHistory(to, [...other.steps, { entry: stored }], other.weight + weight);
+      if (to !== full) this.addFullHistory(to, stepsOf(full.history), weight);
     } catch (thrown) {
       from.edges.delete(label);
       throw thrown;
@@ -122,10 +123,14 @@ export class Positions {
     const [id] = entry;
     const label = `${id} ${state}`;
     if (from.rehearsed.has(label)) return;
-    const histories = [stepsOf(from.history), ...from.twins.map(({ steps }) => steps)];
+    const histories = [stepsOf(from.history), ...from.fullHistories.map(({ steps }) => steps)];
     const effects = histories.map((steps) => effectOf(this.accessAfter(from.origin, steps, id)));
     if (new Set(effects).size > 1) throw notRepeatable(this.beginningOf(from.origin).what);
-    this.addTwin(this.after(from, entry), [...stepsOf(from.history), { entry, rehearse: effectOf }], WEIGHTS.here);
+    this.addFullHistory(
+      this.after(from, entry),
+      [...stepsOf(from.history), { entry, rehearse: effectOf }],
+      WEIGHTS.here,
+    );
     from.rehearsed.add(label);
     this.remembered++;
   }
@@ -189,7 +194,7 @@ export class Positions {
     const ready = readyAmong(waits);
     // Code that attaches no rejection handler does not expect the call to fail, so by default it does not.
     const abandoned = [...position.abandoned].filter((id) => this.tried(origin, [...history, cutOf(id)]));
-    const links = { edges: new Map(), twins: [], rehearsed: new Set<string>(), stacks: new Map() };
+    const links = { edges: new Map(), fullHistories: [], rehearsed: new Set<string>(), stacks: new Map() };
     return { ...position, text, origin, history, ready, abandoned: new Set(abandoned), ...links };
   }
 
@@ -258,16 +263,16 @@ export class Positions {
     return this.tried(origin, shorter)?.signature === signature ? this.of(origin, shorter) : vertex;
   }
 
-  /** Adds a twin. Throws SYN006 if it does not lead to the position, or if the two diverge at a known step. */
-  private addTwin(vertex: Vertex, steps: readonly Step[], weight: number): void {
+  /** Adds a full history. Throws SYN006 if it does not lead to the position, or diverges at a known step. */
+  private addFullHistory(vertex: Vertex, steps: readonly Step[], weight: number): void {
     const { signature } = this.replayed(vertex.origin, steps);
     if (signature !== vertex.signature) throw notRepeatable(this.beginningOf(vertex.origin).what);
-    if (vertex.twins.length * weight >= TWIN_BUDGET) return;
-    vertex.twins.push({ steps, weight });
+    if (vertex.fullHistories.length * weight >= HISTORY_BUDGET) return;
+    vertex.fullHistories.push({ steps, weight });
     vertex.rehearsed.clear();
     for (const { entry, to } of vertex.edges.values()) {
       const isShortened = to.history.length <= vertex.history.length;
-      this.addTwin(to, [...steps, { entry }], weight + (isShortened ? WEIGHTS.region : 0));
+      this.addFullHistory(to, [...steps, { entry }], weight + (isShortened ? WEIGHTS.region : 0));
     }
   }
 }

@@ -1,7 +1,7 @@
 /** One replay of a flow: the code runs from the start, receives its history, and stops at its open operations. */
 import { createHash } from "node:crypto";
 import { type Address, canonicalText, SynodError } from "synod";
-import { CONNECTION_LOST, copied, Failure, type Outcome, type Request } from "../outcome.ts";
+import { CONNECTION_LOST, copied, Failure, type Request, type Settlement } from "../outcome.ts";
 import { currentLoop, EventLoop, type Instance } from "./event-loop.ts";
 import { type Entry, type History, isInside, plainText, SERIAL } from "./history.ts";
 import { ReplayedPromise } from "./promise.ts";
@@ -46,7 +46,7 @@ export interface Region {
 export interface Forgettable {
   readonly id: string;
   readonly since: number;
-  readonly outcome?: Outcome;
+  readonly outcome?: Settlement;
 }
 
 export interface RunOptions {
@@ -110,7 +110,7 @@ export class Run extends EventLoop {
   /** Starts an operation, and returns its result as a promise. */
   promiseOf<T>(operation: Operation, stack?: Stack, at?: Placed): { id: string; promise: ReplayedPromise<T> } {
     const { promise, resolve, reject } = ReplayedPromise.withResolvers<T>();
-    const settle = (outcome: Outcome) =>
+    const settle = (outcome: Settlement) =>
       "failed" in outcome ? reject(new Failure(outcome.failed)) : resolve(copied(outcome.ok) as T);
     return { id: this.start(operation, settle, stack, at), promise };
   }
@@ -145,7 +145,7 @@ export class Run extends EventLoop {
    * Counts repeated outcomes. A successful call with a new request or result is progress, and resets the counts. A
    * failed call never is, since a retry often carries a new number or id.
    */
-  private count(wait: Wait, outcome: Outcome): void {
+  private count(wait: Wait, outcome: Settlement): void {
     const hasFailed = "failed" in outcome;
     const request = wait.kind === "call" ? [wait.to, hasFailed ? wait.message.type : wait.message] : wait.kind;
     const key = canonicalText([request, outcome, wait.kind === "here" && String(wait.access)]);
@@ -196,7 +196,7 @@ export class Run extends EventLoop {
   }
 
   /** Offers to replace the contents of a region with its outcome, if that is plain data. */
-  offerToForget({ id, since }: Region, outcome?: Outcome): void {
+  offerToForget({ id, since }: Region, outcome?: Settlement): void {
     if (plainText(outcome) !== undefined) this.forgettable.push({ id, since, ...(outcome && copied({ outcome })) });
   }
 

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
-export interface Place {
+export interface SourceLine {
   readonly file: string;
   readonly line: number;
   readonly column: number;
@@ -12,7 +12,7 @@ export interface Place {
 /** A bundle that can appear in a stack trace. */
 export interface Mapped {
   /** Returns the source of a position in the bundle, or undefined for code that the bundler added. */
-  sourceOf(line: number, column: number): Place | undefined;
+  sourceOf(line: number, column: number): SourceLine | undefined;
   /** Returns whether a source file imports Synod, and is therefore part of the model rather than of the service. */
   isModel(file: string): boolean;
 }
@@ -39,7 +39,7 @@ export function currentStack(): Stack {
 
 const FRAME = /^\s+at (?:.*? \()?((?:file:|\/|[A-Za-z]:\\).*?):(\d+):(\d+)\)?$/;
 
-interface Frame extends Place {
+interface Frame extends SourceLine {
   readonly isDeployed: boolean;
 }
 
@@ -73,7 +73,7 @@ function byRelevance(stack: string): Frame[] {
   return [...frames.filter(isOwn), ...frames.filter((frame) => !isOwn(frame))];
 }
 
-const textOf = (frames: readonly Place[]) =>
+const textOf = (frames: readonly SourceLine[]) =>
   frames.map(({ file, line, column }) => `    at ${file}:${line}:${column}`).join("\n");
 
 /** Reorders a stack trace so that it starts with the line that is most useful in a counterexample. */
@@ -108,7 +108,7 @@ export const startsInPackage = (stack: Stack): boolean => isInPackage(foreignFra
 /** Returns the name of the package that a file belongs to, if any. */
 export const packageOf = (file: string): string | undefined => /.*node_modules.((?:@[^\\/]+.)?[^\\/]+)/.exec(file)?.[1];
 
-export const placeText = ({ file, line }: Place): string => `${relative(process.cwd(), file)}:${line}`;
+export const placeText = ({ file, line }: SourceLine): string => `${relative(process.cwd(), file)}:${line}`;
 
 /** Returns ` at service.ts:14` for the innermost line of user code in a stack trace, with the package that it calls. */
 export function whereIn(stack: Stack = currentStack()): string {

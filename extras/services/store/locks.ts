@@ -1,7 +1,7 @@
 /** Determines when transactions block each other on row locks and on new unique index entries. */
 import { Failure } from "../outcome.ts";
 import { type Key, keyOf, type Row, tableOf } from "./rows.ts";
-import type { Progress, Server, Store, Transaction, Work } from "./state.ts";
+import type { LockingScan, Server, Store, Transaction, Work } from "./state.ts";
 
 /** Returns whether the current statement has to wait. It may throw a Failure if the wait is part of a deadlock. */
 export function isBlocked({ store, connection, server }: Work): boolean {
@@ -43,7 +43,7 @@ function isDeadlocked(store: Store, connection: string, server: Server): boolean
   return false;
 }
 
-interface Place {
+interface IndexSlot {
   /** The entry to add to the index. Absent if a column is null, because nulls are never equal. */
   readonly entry?: string;
   /** The connection whose outcome determines whether the entry is free. */
@@ -53,9 +53,9 @@ interface Place {
 }
 
 /** Looks up the unique index entry that the current statement is about to add. */
-export function lookUp(store: Store, connection: string, { unique }: Server): Place {
+export function lookUp(store: Store, connection: string, { unique }: Server): IndexSlot {
   const { statement, writes } = store.open[connection] as Transaction;
-  const { rest, indexed = 0 } = statement as Progress;
+  const { rest, indexed = 0 } = statement as LockingScan;
   const key = rest[0] as Key;
   const table = tableOf(key);
   const columns = unique?.[table]?.[indexed - 1];
@@ -64,19 +64,19 @@ export function lookUp(store: Store, connection: string, { unique }: Server): Pl
   const row = statement?.row ?? writes[key];
   if (columns?.some((column) => (row?.[column] ?? null) === null)) return {};
   const entry = columns && row ? entryOf(row) : key;
-  const rival = Object.values(store.tables[table] ?? {}).find(
+  const conflicting = Object.values(store.tables[table] ?? {}).find(
     (each) => entryOf(each) === entry && !(keyOf(table, each) in writes),
   );
   const holder = othersIn(store, connection).find(
     ([, other]) =>
       other.entries.includes(entry) ||
       other.statement?.entries?.includes(entry) ||
-      (rival && keyOf(table, rival) in other.writes),
+      (conflicting && keyOf(table, conflicting) in other.writes),
   )?.[0];
   // Once the row has been written, it must not conflict with itself.
   const written = columns && statement?.row === undefined ? key : undefined;
   const own = Object.entries(writes).find(
     ([each, other]) => other && each !== written && tableOf(each as Key) === table && entryOf(other) === entry,
   )?.[1];
-  return { entry, holder, owner: rival ?? own ?? undefined };
+  return { entry, holder, owner: conflicting ?? own ?? undefined };
 }

@@ -25,7 +25,7 @@ export interface Transaction {
   /** The snapshot rows that others have since changed, with the isolation level of the first writer. */
   old: Record<Key, { row: Row | null; by: Level }>;
   /** The progress of a blocked statement. */
-  statement?: Progress;
+  statement?: LockingScan;
   /** The result of a standalone statement that has paused before its commit. */
   result?: Result;
   /** Present only for serializable transactions. */
@@ -35,7 +35,7 @@ export interface Transaction {
 /** The rows that a statement returns, or the number of rows that it has changed. */
 export type Result = readonly Partial<Row>[] | number;
 
-export interface Progress {
+export interface LockingScan {
   /** The rows still to be locked, in order, and those already locked. */
   rest: Key[];
   found: Key[];

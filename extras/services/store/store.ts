@@ -22,8 +22,8 @@ import {
 import { check, forget, keep, read } from "./serializable.ts";
 import {
   committed,
+  type LockingScan,
   newest,
-  type Progress,
   type Read,
   type Result,
   type Server,
@@ -144,7 +144,7 @@ function scanOf({ me }: Work, statement: Scan, rows: readonly Row[]): Read {
   return { ...scan, end: { last: copied(last), ids } };
 }
 
-function begin(work: Work, statement: Changing): Progress {
+function begin(work: Work, statement: Changing): LockingScan {
   const keysOf = (rows: readonly Row[]) => rows.map((row) => keyOf(statement.table, row));
   if (statement.does === "insert") return { rest: keysOf([statement.row]), found: [], indexed: 0 };
   const rows = found(work, statement);
@@ -155,13 +155,13 @@ function begin(work: Work, statement: Changing): Progress {
 }
 
 /** Returns the row that a statement is working on, or else the one that it turns to next. */
-function nextKey(work: Work, at: Progress): Key | undefined {
+function nextKey(work: Work, at: LockingScan): Key | undefined {
   if (at.rest.length === 0 && at.ties) at.rest = takeNext(work, at.ties);
   return at.rest[0];
 }
 
 /** Runs a statement until it blocks or completes. */
-function proceed(work: Work, at: Progress, statement: Changing): Answer {
+function proceed(work: Work, at: LockingScan, statement: Changing): Answer {
   const { store, me } = work;
   if (statement.does === "insert") {
     const { table, row, onConflict } = statement;
@@ -179,7 +179,7 @@ function proceed(work: Work, at: Progress, statement: Changing): Answer {
 }
 
 /** Locks and changes the rows that a statement has found, one at a time. */
-function scan(work: Work, at: Progress, statement: Scan): typeof later | undefined {
+function scan(work: Work, at: LockingScan, statement: Scan): typeof later | undefined {
   for (let done = 0; statement.does !== "select" || at.found.length !== statement.limit; done++) {
     const key = nextKey(work, at);
     if (key === undefined) break;
@@ -204,7 +204,7 @@ function isOvertaken({ store, connection, server }: Work, statement: Scan): bool
   return Object.keys(store.open).some(canResume) && server.choose(["goes on", "pauses"]) === "pauses";
 }
 
-function step(work: Work, at: Progress, key: Key, statement: Scan): Step {
+function step(work: Work, at: LockingScan, key: Key, statement: Scan): Step {
   if (at.indexed === undefined) {
     const isLocked = lock(work, key, statement);
     if (isLocked !== true || statement.does === "select") return isLocked;
@@ -237,7 +237,7 @@ function lock(work: Work, key: Key, statement: Scan): Step {
 /** Returns whether a scan locks the transaction's own row, and may stop before the deleted row with the same key. */
 function isOwnFirst({ me, server }: Work, key: Key, statement: Scan): boolean {
   if (statement.does !== "select" || !fits(me.writes[key], statement.where)) return false;
-  const { found: locked, ties } = me.statement as Progress;
+  const { found: locked, ties } = me.statement as LockingScan;
   const mayStop = ties ? ties.flat().includes(key) : locked.length + 1 === statement.limit;
   return mayStop && server.choose([false, true]);
 }
@@ -263,7 +263,7 @@ function commit(work: Work): undefined {
   return end(store, connection);
 }
 
-function leaveOut(at: Progress, key: Key): void {
+function leaveOut(at: LockingScan, key: Key): void {
   const without = (keys: readonly Key[]) => keys.filter((each) => each !== key);
   at.rest = without(at.rest);
   if (at.ties) at.ties = at.ties.map(without);

@@ -7,11 +7,11 @@ import { Failure, later } from "../outcome.ts";
 import { isBlocked, lookUp } from "./locks.ts";
 import { changed, fits, type Insert, include, type Key, keyOf, type OnConflict, type Row } from "./rows.ts";
 import { check, read } from "./serializable.ts";
-import { indexesOf, type Progress, placeOfIndex, type Work } from "./state.ts";
+import { indexesOf, type LockingScan, placeOfIndex, type Work } from "./state.ts";
 import { duplicate, index, type Step, write } from "./writes.ts";
 
 /** Runs the statement until it blocks or completes. The row that it has written is then the first of `at.rest`. */
-export function upsert(work: Work, at: Progress, statement: Insert): Step {
+export function upsert(work: Work, at: LockingScan, statement: Insert): Step {
   switch (at.stage) {
     case "inserts":
     case "withdraws":
@@ -34,7 +34,7 @@ function arbitersOf({ server }: Work, { table, onConflict }: Insert): number[] {
   return [...indexesOf(server, table).keys()];
 }
 
-function probe(work: Work, at: Progress, statement: Insert): Step {
+function probe(work: Work, at: LockingScan, statement: Insert): Step {
   const { store, connection, server } = work;
   const { table, row } = statement;
   const arbiters = arbitersOf(work, statement);
@@ -53,7 +53,7 @@ function probe(work: Work, at: Progress, statement: Insert): Step {
 }
 
 /** Adds the row to each unique index. A conflict in an arbiter is only noted, and withdraws the row at the end. */
-function insert(work: Work, at: Progress, statement: Insert): Step {
+function insert(work: Work, at: LockingScan, statement: Insert): Step {
   const { store, connection, me, server } = work;
   const { table, row } = statement;
   const key = keyOf(table, row);
@@ -78,7 +78,7 @@ function insert(work: Work, at: Progress, statement: Insert): Step {
 }
 
 /** Handles a conflict with an existing row. */
-function resolve(work: Work, at: Progress, { table, onConflict }: Insert, existing: Row): Step {
+function resolve(work: Work, at: LockingScan, { table, onConflict }: Insert, existing: Row): Step {
   const { me } = work;
   const key = keyOf(table, existing);
   const action: OnConflict = typeof onConflict === "object" ? onConflict : {};

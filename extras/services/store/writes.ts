@@ -3,7 +3,7 @@ import { Failure, later } from "../outcome.ts";
 import { isBlocked, lookUp } from "./locks.ts";
 import { include, type Key, type Row, tableOf } from "./rows.ts";
 import { check, checkDuplicate } from "./serializable.ts";
-import { indexesOf, type Progress, type Work } from "./state.ts";
+import { indexesOf, type LockingScan, type Work } from "./state.ts";
 
 /** Whether a statement has affected a row, or `later` if it has to wait. */
 export type Step = boolean | typeof later;
@@ -14,7 +14,7 @@ export function write({ me }: Work, key: Key, row: Row | null): void {
 }
 
 /** Adds a row to each unique index in turn. Other transactions can already see it in the earlier indexes. */
-export function index(work: Work, at: Progress, key: Key, inserted?: Row): Step {
+export function index(work: Work, at: LockingScan, key: Key, inserted?: Row): Step {
   const { store, connection, me, server } = work;
   const { length } = indexesOf(server, tableOf(key));
   for (; at.indexed !== undefined && at.indexed < length; at.indexed++) {

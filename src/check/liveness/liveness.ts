@@ -13,7 +13,7 @@ import type { KnownEvent } from "../../engine/traits.ts";
 import { graphOf, type StateGraph } from "../state-graph.ts";
 import { componentsOf } from "./components.ts";
 import { lassoOf } from "./lasso.ts";
-import { OpenStates, type Outcome } from "./open-states.ts";
+import { type LivenessFinding, OpenStates } from "./open-states.ts";
 
 /** The number of states processed between limit checks. */
 const STRIDE = 32;
@@ -132,7 +132,7 @@ function discharge<State>(graph: StateGraph<State>, open: readonly OpenStates<St
   }
 }
 
-function* outcomeOf<State>(open: OpenStates<State>): Generator<undefined, Outcome> {
+function* outcomeOf<State>(open: OpenStates<State>): Generator<undefined, LivenessFinding> {
   const { property, left } = open;
   if (property.kind === "possible") {
     if (left === 0) return { status: "held" };

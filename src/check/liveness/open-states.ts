@@ -52,7 +52,7 @@ export interface Lasso {
 }
 
 /** Either a violation, or the fields of the result that describe to what extent the property holds. */
-export type Outcome =
+export type LivenessFinding =
   /** For `possible`: the first state from which the goal is unreachable. */
   | { readonly lostIn: number }
   | { readonly lasso: Lasso }
@@ -62,7 +62,7 @@ export class OpenStates<State> {
   readonly property: Possible<State> | Eventual<State>;
   readonly evaluator: GoalEvaluator<State>;
   /** Undefined until the property is decided. */
-  outcome: Outcome | undefined;
+  outcome: LivenessFinding | undefined;
   /** The number of live states. */
   left = 0;
   /** Whether a run may terminate in a live state that has no live successors. */

@@ -5,7 +5,7 @@ import { numberOf, roleOf } from "../../define/event.ts";
 import type { System } from "../../define/system.ts";
 import type { Value } from "../../define/value.ts";
 import { SynodError } from "../../errors.ts";
-import { type Clause, conditionIn, type Place } from "../../report/page/condition.ts";
+import { type Clause, conditionIn, type StateReference } from "../../report/page/condition.ts";
 import type { Part } from "../../report/page/picture.ts";
 import { partsOf, shownIn } from "../../report/page/picture-of.ts";
 import { showValue } from "../../trace/describe.ts";
@@ -35,14 +35,14 @@ export function propertySource<State>(system: System<State>, text: string, run: 
   const isOfStep = places.some(({ isBefore }) => isBefore);
   const now = isOfStep ? "after" : "state";
   const given = isOfStep ? "before, after" : "state";
-  const isOwn = ({ name }: Place) => parts.some((part) => part.name === name);
+  const isOwn = ({ name }: StateReference) => parts.some((part) => part.name === name);
   // Only nodes are stored in arrays, so only they support `some`.
-  const isListed = ({ part }: Place) => parts[part]?.kind === "node";
+  const isListed = ({ part }: StateReference) => parts[part]?.kind === "node";
   const picked = [...new Set(places.filter((each) => !isOwn(each) && isListed(each)).map(({ name }) => name))].sort();
   // Bind `any server` before `another server`, which refers to it.
   const variables = new Map(picked.reverse().map((name, at) => [name, "ijklmnop"[at] as string]));
   const access = (at: number): string => {
-    const { name, isBefore } = places[at] as Place;
+    const { name, isBefore } = places[at] as StateReference;
     const [first = "", ...rest] = ways[at] ?? [];
     const inner = rest.map((key, depth) => {
       if (first === "nodes" && depth < 2) return depth === 0 ? member(key) : `[${variables.get(name) ?? key}]`;
@@ -102,7 +102,7 @@ type Columns<T> = readonly (readonly T[])[];
  * Throws SYN030 if a place never has a value in the run, or if its displayed values differ from those that properties
  * read.
  */
-function requireReadable(places: readonly Place[], values: Columns<unknown>, shown: Columns<Value>): void {
+function requireReadable(places: readonly StateReference[], values: Columns<unknown>, shown: Columns<Value>): void {
   for (const [at, { text }] of places.entries()) {
     if (shown.every((column, other) => places[other]?.text !== text || column.every((each) => each === undefined)))
       throw new SynodError("cannotWrite", `no state in this run has ${text}`, {
@@ -115,7 +115,7 @@ function requireReadable(places: readonly Place[], values: Columns<unknown>, sho
   }
 }
 
-function wayTo({ part, fields, text }: Place, parts: readonly Part[]): Way {
+function wayTo({ part, fields, text }: StateReference, parts: readonly Part[]): Way {
   const { name = "", kind } = parts[part] ?? {};
   const inner = fields.map((field) => (/^\d+$/.test(field) ? Number(field) : field));
   if (kind === "node") return ["nodes", roleOf(name), numberOf(name), ...inner];

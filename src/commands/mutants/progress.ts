@@ -22,7 +22,7 @@ interface Setting {
   readonly elapsed: () => number;
 }
 
-export class Progress {
+export class MutationReporter {
   private readonly status: Pick<StatusLine, "show" | "keep">;
   private readonly setting: Setting;
   private readonly startedAt: number;

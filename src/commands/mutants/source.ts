@@ -9,12 +9,12 @@ import { PACKAGE } from "../../define/site.ts";
 import { canonicalText } from "../../define/value.ts";
 import { limitsFrom } from "../../engine/limits.ts";
 import { SynodError } from "../../errors.ts";
-import { Analysis, type Job, type Place } from "../../mutate/analysis.ts";
+import { Analysis, type Job, type LineRange } from "../../mutate/analysis.ts";
 import type { Size } from "../../mutate/baselines.ts";
 import { isOver } from "../../mutate/budget.ts";
 import type { Target } from "../../mutate/original.ts";
 import { Program } from "../../mutate/program.ts";
-import { lacksProof, type Mutation, type Outcome, type Plan, proofOf } from "../../mutate/result.ts";
+import { lacksProof, type MutantStatus, type Mutation, type Plan, proofOf } from "../../mutate/result.ts";
 import { commandOf } from "../../report/mutation/findings.ts";
 import type { SourceRun } from "../../report/mutation/run.ts";
 import { mutantTraceText } from "../../report/mutation/trace.ts";
@@ -29,7 +29,7 @@ import { layoutOf, type Terminal } from "../terminal.ts";
 import { sideBySide } from "../threads/side-by-side.ts";
 import { tsconfigOf } from "../tsconfig.ts";
 import { indicesOfShard } from "./conclusion.ts";
-import { Progress } from "./progress.ts";
+import { MutationReporter } from "./progress.ts";
 import { workersFor } from "./seeded.ts";
 
 /** What a worker thread needs in order to repeat the analysis. */
@@ -92,7 +92,7 @@ interface Run {
   readonly analysis: Analysis;
   readonly status: StatusLine;
   readonly elapsed: () => number;
-  readonly outcomes: (Outcome | null)[];
+  readonly outcomes: (MutantStatus | null)[];
 }
 
 /** Once the command is stopped, the latest outcome must be discarded, because its searches were cut short. */
@@ -117,7 +117,7 @@ async function checkShare(run: Run): Promise<number> {
   const pieces = share.length;
   const work = sideBySide(terminal.signal, workersFor(options), { pieces, data, make }, SECONDS_WORTH_THREADS);
   const { width } = layoutOf(terminal, options);
-  const progress = new Progress(status, { total: pieces, secondsOfCheck, width, elapsed });
+  const progress = new MutationReporter(status, { total: pieces, secondsOfCheck, width, elapsed });
   let file = "";
   const redraw = setInterval(() => progress.show(file), 100);
   try {
@@ -172,7 +172,7 @@ export async function joinAnalysis({ job, share, expected }: SourceInput): Promi
   const analysis = await Analysis.of(job, await programFor(job), stop.signal);
   // A file may have changed since, or a configuration near the size limit may have been left out by only one thread.
   if (!isDeepStrictEqual(analysis.plan, expected)) throw new Error("this thread has found different mutants");
-  joinPool<Outcome>(async (at, _, signal) => {
+  joinPool<MutantStatus>(async (at, _, signal) => {
     signal.onabort = () => stop.abort();
     return (await analysis.examine(share[at] as number)).outcome;
   });
@@ -225,7 +225,7 @@ async function sourceOf(folder: string, { model, file }: Entry): Promise<string>
 }
 
 /** Parses `server.ts:40#2`. Throws SYN004 if it has another form, or if there is no such file. */
-function parseName(folder: string, text: string): Place {
+function parseName(folder: string, text: string): LineRange {
   const [, file = "", line, number] = /^(.+):(\d+)#(\d+)$/.exec(text) ?? [];
   const path = resolve(folder, file);
   if (number === undefined || !existsSync(path))
@@ -236,7 +236,7 @@ function parseName(folder: string, text: string): Place {
 }
 
 /** Parses `server.ts`, `server.ts:40` or `server.ts:40-60`. Throws SYN004 if there is no such file. */
-function parsePlace(folder: string, text: string): Place {
+function parsePlace(folder: string, text: string): LineRange {
   const [, name = text, from, to = from] = /^(.+):(\d+)(?:-(\d+))?$/.exec(text) ?? [];
   const path = resolve(folder, name);
   if (!existsSync(path))

@@ -15,7 +15,7 @@ export interface Sent {
 }
 
 /** What a reducer has done up to some point. */
-export interface PartialOutcome {
+export interface PartialReducerResult {
   readonly local: Value;
   readonly sent: readonly Sent[];
   readonly recorded: readonly Value[];
@@ -24,7 +24,7 @@ export interface PartialOutcome {
 }
 
 /** A call of `sync()`, with what came before it. `choices` is the number of earlier choices. */
-export interface Sync extends PartialOutcome {
+export interface Sync extends PartialReducerResult {
   readonly choices: number;
 }
 
@@ -70,7 +70,7 @@ export function answersAfter(earlier: Requests | undefined, answers: Answers): A
 export function joinedRequests(
   earlier: Requests | undefined,
   later: Requests | undefined,
-  done: Omit<PartialOutcome, "local">,
+  done: Omit<PartialReducerResult, "local">,
   isHandled: (sent: Sent) => boolean,
 ): Requests | undefined {
   if (later === undefined) return earlier;
@@ -101,10 +101,10 @@ export class Recorder implements Environment {
   private failure: SynodError | undefined;
   private readonly what: string;
   private readonly answers: Answers | undefined;
-  private readonly soFar: () => PartialOutcome;
+  private readonly soFar: () => PartialReducerResult;
 
   /** Without `answers`, the reducer can neither choose nor read its clock. */
-  constructor(what: string, answers: Answers | undefined, soFar: () => PartialOutcome) {
+  constructor(what: string, answers: Answers | undefined, soFar: () => PartialReducerResult) {
     this.what = what;
     this.answers = answers;
     this.soFar = soFar;

@@ -26,7 +26,7 @@ import {
   answersAfter,
   joinedRequests,
   noRequests,
-  type PartialOutcome,
+  type PartialReducerResult,
   Recorder,
   type Requests,
   type Sent,
@@ -39,7 +39,7 @@ enableMapSet();
 const { produce } = new Immer({ autoFreeze: false });
 
 /** The effects of a reducer. */
-export interface Reaction extends Outcome {
+export interface Reaction extends ReducerResult {
   /** True if the reducer left the state unchanged, sent and recorded nothing, and neither synced nor reset a timer. */
   readonly isNoop: boolean;
   /** The types of self-addressed messages that the node handled in the same step, excluding any that it ignored. */
@@ -47,7 +47,7 @@ export interface Reaction extends Outcome {
 }
 
 /** The outcome of one run of a reducer. */
-interface Outcome extends PartialOutcome {
+interface ReducerResult extends PartialReducerResult {
   /** Likely mistakes. Only the first warning for each subject is reported. */
   readonly warnings: readonly (readonly [subject: string, sentence: string])[];
   /** The answer, if the event was a call. */
@@ -139,14 +139,14 @@ export function trustedReaction(identity: Identity, local: Value, stimulus: Stim
   return reactionFrom(local, outcomeWith(freeze(after, true)));
 }
 
-function reactionFrom(base: Value, outcome: Outcome): Reaction {
+function reactionFrom(base: Value, outcome: ReducerResult): Reaction {
   const isNoop = isSilent(outcome) && sameValue(outcome.local, base);
   // Adding a field to a spread object takes longer than a small reducer.
   const { sent, recorded, reached, warnings, answer, requests } = outcome;
   return { local: isNoop ? base : outcome.local, sent, recorded, reached, warnings, answer, requests, isNoop };
 }
 
-function isSilent({ sent, recorded, requests }: Pick<Outcome, "sent" | "recorded" | "requests">): boolean {
+function isSilent({ sent, recorded, requests }: Pick<ReducerResult, "sent" | "recorded" | "requests">): boolean {
   if (sent.length > 0 || recorded.length > 0) return false;
   return requests === undefined || requests.syncs.length + requests.resets.length === 0;
 }
@@ -158,7 +158,7 @@ function runOnDraft(
   base: object,
   stimulus: Stimulus,
   answers: Answers | undefined,
-): Outcome {
+): ReducerResult {
   const { what, run } = stimulus;
   let self: object | undefined;
   const { context, warnings, outcomeWith, exchanged } = recorderOf(identity, stimulus, answers, () => self);
@@ -194,7 +194,7 @@ interface Rerun {
 }
 
 /** Runs the reducer on a plain copy. The resulting state is not frozen, and its parts keep their identity. */
-function runOnCopy(node: Reacting, base: object, copy: PlainCopy, { stimulus, answers, order }: Rerun): Outcome {
+function runOnCopy(node: Reacting, base: object, copy: PlainCopy, { stimulus, answers, order }: Rerun): ReducerResult {
   const { what, run, runWith, heard } = stimulus;
   const { context, outcomeWith, exchanged } = recorderOf(node.identity, stimulus, answers, () => copy.state);
   const message = heard && order !== UNCHANGED ? messageCopy(heard, order) : undefined;
@@ -215,7 +215,7 @@ function runOnCopy(node: Reacting, base: object, copy: PlainCopy, { stimulus, an
   return outcomeWith(left === base ? copy.state : left);
 }
 
-function requireValues(what: string, base: object, { local, sent, recorded, answer }: Outcome): void {
+function requireValues(what: string, base: object, { local, sent, recorded, answer }: ReducerResult): void {
   if (local !== base) requireValue(local, pathFrom(`${what}: state`), "are refused");
   for (const { message } of sent) requireValue(message, pathFrom(`${what}: message`), "are refused");
   for (const event of recorded) requireValue(event, pathFrom(`${what}: event`), "are refused");
@@ -263,7 +263,7 @@ function recorderOf(
     };
     Object.assign(context, { call: { connection, choose: environment.chooseInCall, answer: reply } });
   }
-  const outcomeWith = (local: Value): Outcome => {
+  const outcomeWith = (local: Value): ReducerResult => {
     environment.requireSuccess();
     return { local, sent, recorded, reached, warnings, answer, requests: environment.requests };
   };
@@ -275,7 +275,7 @@ function given<T extends Value>(value: T): T {
   return freeze(asKept(detached(value)), true);
 }
 
-function differenceBetween(a: Outcome, b: Outcome): string | undefined {
+function differenceBetween(a: ReducerResult, b: ReducerResult): string | undefined {
   if (!sameValue(a.answer, b.answer)) return "it answered differently";
   if (!sameValue(a.local, b.local)) return `it produced two different ${differingPartOf(a.local, b.local)}`;
   if (!sameValue(byReceiver(a.sent), byReceiver(b.sent))) return "it sent different messages";

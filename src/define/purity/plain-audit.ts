@@ -69,10 +69,10 @@ export class PlainAudit {
     this.warn = warn;
   }
 
-  /** Records the traits of an initial state. `twin` is the result of calling its initialiser a second time. */
-  noteInitial(what: string, state: Value, twin: Value): void {
+  /** Records the traits of an initial state. `rerun` is the result of calling its initialiser a second time. */
+  noteInitial(what: string, state: Value, rerun: Value): void {
     this.warnOfUnstored(what, state, undefined);
-    this.traits.note(what, state, twin, twin);
+    this.traits.note(what, state, rerun, rerun);
   }
 
   /** If the function behaves differently on plain data, warns or throws SYN012 or SYN013. */
@@ -141,8 +141,8 @@ export class PlainAudit {
       const { result: plain, size } = largestIteratedBy(() => elsewhere(run));
       const difference = call.differenceBetween(result, plain);
       const seesStoredInput = call.hasOtherInput || (call.message !== undefined && orderOfMessage === UNCHANGED);
-      const twins = seesStoredInput ? [] : (leaves?.(result) ?? []);
-      const found = leaves?.(plain).flatMap((state, at) => this.traits.note(what, state, twins[at], call.state)) ?? [];
+      const reruns = seesStoredInput ? [] : (leaves?.(result) ?? []);
+      const found = leaves?.(plain).flatMap((state, at) => this.traits.note(what, state, reruns[at], call.state)) ?? [];
       if (found.length > 0) this.last = undefined;
       this.unexamined.push(...found);
       return { difference, restored, exposed: Math.max(size, copy.largestDictionary) };

@@ -15,7 +15,7 @@ import {
   UNCHANGED,
   watched,
 } from "./orders.ts";
-import { hasGapsBelow, keyFor, keyForMapKey, type Place, partnerOf, type Trait } from "./traits.ts";
+import { hasGapsBelow, keyFor, keyForMapKey, partnerOf, type StatePath, type Trait } from "./traits.ts";
 
 export class PlainCopy {
   readonly state: object;
@@ -30,16 +30,16 @@ export class PlainCopy {
   private readonly collections = new Set<object>();
   private readonly order: Order;
   private readonly isWanted: (trait: Trait) => boolean;
-  private readonly made = new Map<Place, { readonly original: object; readonly copy: object }>();
+  private readonly made = new Map<StatePath, { readonly original: object; readonly copy: object }>();
 
-  constructor(state: object, order: Order, root: Place, isWanted: (trait: Trait) => boolean) {
+  constructor(state: object, order: Order, root: StatePath, isWanted: (trait: Trait) => boolean) {
     this.order = order;
     this.isWanted = isWanted;
     this.state = this.copy(state, root) as object;
   }
 
   /** `place` is undefined if no traits are known for the value or anything inside it. */
-  private copy(value: Value, place: Place | undefined): Value {
+  private copy(value: Value, place: StatePath | undefined): Value {
     if (typeof value !== "object" || value === null) return value;
     if (place === undefined || place.traits.length === 0) return this.newObject(value, place);
     const copy = this.knownObject(value, place) ?? this.newObject(value, place);
@@ -48,7 +48,7 @@ export class PlainCopy {
   }
 
   /** Returns an object that an ordinary program might share between this location and another. */
-  private knownObject(value: object, place: Place): object | undefined {
+  private knownObject(value: object, place: StatePath): object | undefined {
     for (const trait of place.traits) {
       // An equal value with a hole or undefined field is a different object, and using the constant would hide that.
       if (trait.kind === "constant" && hasGapsBelow(place)) continue;
@@ -64,13 +64,13 @@ export class PlainCopy {
     return undefined;
   }
 
-  private newObject(value: object, place: Place | undefined): object {
+  private newObject(value: object, place: StatePath | undefined): object {
     const copy = Array.isArray(value) ? this.array(value, place) : this.collection(value, place);
     this.parts.push(copy);
     return copy;
   }
 
-  private array(items: readonly Value[], place: Place | undefined): object {
+  private array(items: readonly Value[], place: StatePath | undefined): object {
     const copy: Value[] = [];
     for (let at = 0; at < items.length; at++) {
       const child = place?.children.get(at);
@@ -80,7 +80,7 @@ export class PlainCopy {
     return copy;
   }
 
-  private collection(value: object, place: Place | undefined): object {
+  private collection(value: object, place: StatePath | undefined): object {
     const part = (item: Value, key: Value) => this.copy(item, place?.children.get(keyFor(key)));
     if (value instanceof Set)
       return watched(
@@ -93,7 +93,7 @@ export class PlainCopy {
     return watched(new Map(entries.map(([key, item]) => [copyOfKey(key), part(item, key)])));
   }
 
-  private object(fields: Readonly<Record<string, Value>>, place: Place | undefined): object {
+  private object(fields: Readonly<Record<string, Value>>, place: StatePath | undefined): object {
     const copy: Record<string, Value> = {};
     const size = isDictionary(fields) ? Object.keys(fields).length : 0;
     this.largestDictionary = Math.max(this.largestDictionary, size);
@@ -120,7 +120,7 @@ export class PlainCopy {
     return isRepeated ? REVERSED : UNCHANGED;
   }
 
-  private restores(place: Place | undefined, kind: Trait["kind"]): boolean {
+  private restores(place: StatePath | undefined, kind: Trait["kind"]): boolean {
     const trait = place?.traits.find((each) => each.kind === kind && this.isWanted(each));
     if (trait !== undefined) this.restored.push(trait);
     return trait !== undefined;

@@ -8,22 +8,22 @@ import { canonicalText, sameValue, type Value } from "../value.ts";
 import { largestCollectionIn } from "./orders.ts";
 
 /** A location in a state, such as `jobs[0]`. */
-export interface Place {
-  readonly parent: Place | undefined;
+export interface StatePath {
+  readonly parent: StatePath | undefined;
   readonly key: Value;
-  readonly children: Map<Value, Place>;
+  readonly children: Map<Value, StatePath>;
   readonly traits: Trait[];
 }
 
 type Detail =
   | { readonly kind: "hole" | "undefined field" }
   /** The same object also appears at another location. */
-  | { readonly kind: "shared"; readonly other: Place }
+  | { readonly kind: "shared"; readonly other: StatePath }
   /** An object that outlives a step, such as a module-level constant. */
   | { readonly kind: "constant"; readonly constant: object };
 
 /** `by` names the function that produced the trait. */
-export type Trait = Detail & { readonly place: Place; readonly by: string };
+export type Trait = Detail & { readonly place: StatePath; readonly by: string };
 
 /** Limits on the number of locations tracked per node or transition system, and of constants tracked per location. */
 const MOST_PLACES = 4096;
@@ -36,7 +36,7 @@ interface Route {
 }
 
 export class Traits {
-  readonly root: Place = placeIn(undefined, undefined);
+  readonly root: StatePath = placeIn(undefined, undefined);
   private places = 0;
   private readonly constants = new WeakSet<object>();
   /** Maps each constant that a step has stored in the state to the function that stored it. */
@@ -49,10 +49,10 @@ export class Traits {
   }
 
   /**
-   * Records the traits of a plain state and returns the new ones. `twin` is the result of another run of the same
+   * Records the traits of a plain state and returns the new ones. `rerun` is the result of another run of the same
    * function, so any object that appears in both must be a constant. `before` is the input state of that other run.
    */
-  note(by: string, state: Value, twin: Value, before: Value): Trait[] {
+  note(by: string, state: Value, rerun: Value, before: Value): Trait[] {
     const found: Trait[] = [];
     const seen = new Map<object, Route | undefined>();
     const add = (route: Route | undefined, detail: Detail) => {
@@ -85,11 +85,11 @@ export class Traits {
         else if (!((key as number) in value)) add({ up: route, key }, { kind: "hole" });
       });
     };
-    if (typeof state === "object" && state !== null) visit(state, twin, undefined);
+    if (typeof state === "object" && state !== null) visit(state, rerun, undefined);
     return found;
   }
 
-  private placeOf(route: Route | undefined): Place | undefined {
+  private placeOf(route: Route | undefined): StatePath | undefined {
     if (route === undefined) return this.root;
     const parent = this.placeOf(route.up);
     if (parent === undefined || this.places >= MOST_PLACES) return parent?.children.get(route.key);
@@ -100,11 +100,11 @@ export class Traits {
   }
 }
 
-function placeIn(parent: Place | undefined, key: Value): Place {
+function placeIn(parent: StatePath | undefined, key: Value): StatePath {
   return { parent, key, children: new Map(), traits: [] };
 }
 
-function isNewAt(place: Place, detail: Detail): boolean {
+function isNewAt(place: StatePath, detail: Detail): boolean {
   const known = place.traits.filter(({ kind }) => kind === detail.kind);
   if (detail.kind === "shared") return known.every((trait) => partnerOf(trait, place) !== detail.other);
   if (detail.kind !== "constant") return known.length === 0;
@@ -113,7 +113,7 @@ function isNewAt(place: Place, detail: Detail): boolean {
 }
 
 /** Returns the other location of a shared object. */
-export function partnerOf(trait: Trait, place: Place): Place | undefined {
+export function partnerOf(trait: Trait, place: StatePath): StatePath | undefined {
   if (trait.kind !== "shared") return undefined;
   return trait.place === place ? trait.other : trait.place;
 }
@@ -156,12 +156,12 @@ function valueAlong(route: Route | undefined, state: Value): Value {
   return route === undefined ? state : partOf(valueAlong(route.up, state), route.key);
 }
 
-function valueAt({ parent, key }: Place, state: Value): Value {
+function valueAt({ parent, key }: StatePath, state: Value): Value {
   return parent === undefined ? state : partOf(valueAt(parent, state), key);
 }
 
 /** Returns whether a hole or undefined field has been recorded anywhere below a location. */
-export function hasGapsBelow({ children }: Place): boolean {
+export function hasGapsBelow({ children }: StatePath): boolean {
   const isGap = ({ kind }: Trait) => kind === "hole" || kind === "undefined field";
   for (const child of children.values()) if (child.traits.some(isGap) || hasGapsBelow(child)) return true;
   return false;
@@ -176,7 +176,7 @@ export function mayHaveLost(state: Value, trait: Trait): boolean {
 }
 
 /** Formats a location for use in a message, as in `jobs[0].owner`. */
-export function nameOf({ parent, key }: Place): string {
+export function nameOf({ parent, key }: StatePath): string {
   if (parent === undefined) return "";
   const above = nameOf(parent);
   if (typeof key !== "string" || !/^[A-Za-z_$][\w$]*$/.test(key)) return `${above}[${canonicalText(key).slice(0, 40)}]`;

@@ -16,7 +16,7 @@ interface OpenEnds {
   readonly steps: number;
 }
 
-export class Progress<State> {
+export class ProgressCheck<State> {
   /** The evaluator of each property's goal. */
   readonly goals = new Map<Property<State>, SetEvaluator<State>>();
   /** The properties that hold, those whose goal no state satisfies, and those that a bound leaves open. */

@@ -17,7 +17,7 @@ import { isClosed } from "./closure.ts";
 import { type RunEnd, someRunTo } from "./descent.ts";
 import { explore, FIRST_CHECKPOINT } from "./exploration.ts";
 import { Layers, type Run, shortestRunInto } from "./layers.ts";
-import { Progress } from "./progress.ts";
+import { ProgressCheck } from "./progress.ts";
 import { type OnHit, PropertyThrew, SetEvaluator } from "./set-evaluator.ts";
 import { Sets } from "./sets.ts";
 import { isOverflow, Stopped, Stopper } from "./stopping.ts";
@@ -80,7 +80,7 @@ export class DiagramSearch<State> {
   readonly space: Space<State>;
   readonly sets: Sets<State>;
   readonly evaluator: Evaluator<State>;
-  readonly progress: Progress<State>;
+  readonly progress: ProgressCheck<State>;
   readonly decided = new Map<Property<State>, Decision>();
   stoppedBy: LimitKind | undefined;
   /** Whether the memory that stopped the search was the stack. */
@@ -114,7 +114,7 @@ export class DiagramSearch<State> {
     this.untimed = this.sets.countWithoutZones(EMPTY);
     this.evaluator = new Evaluator(this.space, properties.filter(isEvaluable));
     this.properties = new SetEvaluator(this.sets, this.evaluator, options.warmUpStates);
-    this.progress = new Progress(this.sets, options.isPart ? [] : properties);
+    this.progress = new ProgressCheck(this.sets, options.isPart ? [] : properties);
     this.work = this.sets.holding([this.reached], this.search());
   }
 

@@ -9,8 +9,8 @@ import {
   isDismissed,
   isOpen,
   type MutantResult,
+  type MutantStatus,
   type Mutation,
-  type Outcome,
   type Proof,
   proofOf,
   type Status,
@@ -113,7 +113,7 @@ function failureText({ kind, by, configuration }: Failure): string {
 }
 
 /** Returns the command that fails once the change has been made, if one is known. */
-export function commandOf(outcome: Outcome): string | undefined {
+export function commandOf(outcome: MutantStatus): string | undefined {
   const proof = proofOf(outcome);
   if (proof === undefined) return undefined;
   const { selector, set, random } = proof;

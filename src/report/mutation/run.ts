@@ -3,12 +3,12 @@
  * was interrupted or reached a limit before it was known.
  */
 import type { MadeRow } from "../../measure/mutants.ts";
-import type { Outcome, Plan } from "../../mutate/result.ts";
+import type { MutantStatus, Plan } from "../../mutate/result.ts";
 
 export interface SourceRun {
   readonly plan: Plan;
   /** In the order of `plan.mutations`. */
-  readonly outcomes: readonly (Outcome | null)[];
+  readonly outcomes: readonly (MutantStatus | null)[];
   readonly seconds: number;
   /** The number of mutants that the time limit left unchecked, or not tried on the commands of the proven holes. */
   readonly unfinished?: number;

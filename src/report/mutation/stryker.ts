@@ -1,5 +1,5 @@
 /** The report format of Stryker's mutation-testing-elements (schema version 2), whose viewer shows the source. */
-import { isDismissed, type MutantResult, type Mutation, type Outcome } from "../../mutate/result.ts";
+import { isDismissed, type MutantResult, type MutantStatus, type Mutation } from "../../mutate/result.ts";
 import { present } from "../parts/layout.ts";
 import { commandOf, explanationOf } from "./findings.ts";
 import type { SourceRun } from "./run.ts";
@@ -20,7 +20,7 @@ export function strykerText({ plan, outcomes }: SourceRun): string {
   return `${JSON.stringify(report, null, 2)}\n`;
 }
 
-function mutantOf(mutation: Mutation, outcome: Outcome | null | undefined, id: number) {
+function mutantOf(mutation: Mutation, outcome: MutantStatus | null | undefined, id: number) {
   const { mutator, replacement, start, end, dismissed } = mutation;
   const common = { id: String(id), mutatorName: mutator, replacement, location: { start, end } };
   if (!outcome) return { ...common, status: "Pending", statusReason: "the time limit left it unchecked" };

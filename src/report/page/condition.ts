@@ -7,7 +7,7 @@ import { SynodError } from "../../errors.ts";
 import { isLane, type Part } from "./picture.ts";
 
 /** A reference to a part of the state, or to a field within it. */
-export interface Place {
+export interface StateReference {
   readonly part: number;
   readonly fields: readonly string[];
   /** The part's name as the user wrote it, such as `any server`. */
@@ -27,7 +27,7 @@ export interface Comparison {
 export type Clause = Comparison | { readonly all: readonly Clause[] } | { readonly some: readonly Clause[] };
 
 export interface Condition {
-  readonly places: readonly Place[];
+  readonly places: readonly StateReference[];
   /** One instance of the clause for each binding of `any` and `another` to nodes. At least one must hold. */
   readonly readings: readonly Clause[];
 }
@@ -81,7 +81,7 @@ export function conditionIn(text: string, parts: readonly Part[]): Condition | u
   const isAbout = (name: string) => begun.startsWith(name);
   const isOfStep = /\swas\b/i.test(text) && ["any ", "another ", ...parts.map(({ name }) => name)].some(isAbout);
   if (!isOfStep && !text.match(TOKENS)?.some((token) => SIGN.test(token))) return undefined;
-  const places: Place[] = [];
+  const places: StateReference[] = [];
   return { places, readings: meaningsOf(text, parts).map((names) => clauseIn(text, names, parts, places)) };
 }
 
@@ -110,7 +110,7 @@ function meaningsOf(text: string, parts: readonly Part[]): readonly Names[] {
 }
 
 /** Parses a condition under one binding of the names. Its places are added to `places`, which all bindings share. */
-function clauseIn(text: string, names: Names, parts: readonly Part[], places: Place[]): Clause {
+function clauseIn(text: string, names: Names, parts: readonly Part[], places: StateReference[]): Clause {
   const tokens = [...text.matchAll(TOKENS)];
   let next = 0;
   const rest = () => text.slice(tokens[next]?.index ?? text.length).trim();
@@ -131,14 +131,14 @@ function clauseIn(text: string, names: Names, parts: readonly Part[], places: Pl
     }
     return before.slice(0, before.length - rest().length).trim();
   };
-  const numberOf = (place: Place): number => {
-    const isSamePlace = (each: Place) =>
+  const numberOf = (place: StateReference): number => {
+    const isSamePlace = (each: StateReference) =>
       each.part === place.part && each.isBefore === place.isBefore && each.fields.join() === place.fields.join();
     const known = places.findIndex(isSamePlace);
     return known >= 0 ? known : places.push(place) - 1;
   };
   /** Consumes an operator and a value. The operator defaults to equality. */
-  const compared = (place: Place, ...ends: readonly RegExp[]): Comparison => {
+  const compared = (place: StateReference, ...ends: readonly RegExp[]): Comparison => {
     const sign = take(SIGN)?.replace(/==+$/, "=") ?? "=";
     const right = phrase(...ends);
     if (right === "") throw refused(`a value is missing after "${place.text} ${sign}"`);
@@ -203,7 +203,7 @@ export function fieldIn<T>(path: readonly string[], read: (name: string) => T | 
 }
 
 /** Parses a reference that starts with the name of a part of the state, optionally in quotes. */
-function placeIn(phrase: string, names: Names): Place | undefined {
+function placeIn(phrase: string, names: Names): StateReference | undefined {
   const text = phrase.replace(/^(?:"([^"]*)"|'([^']*)')/, "$1$2");
   const isIn = (name: string) => text.startsWith(name) && /^(?:$|[.\s[])/.test(text.slice(name.length));
   const [name] = [...names.keys()].filter(isIn).sort((a, b) => b.length - a.length);

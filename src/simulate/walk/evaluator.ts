@@ -15,7 +15,7 @@ import { frozen, requireNoViewInTheMaking } from "../../define/views.ts";
 import { stateOf } from "../../trace/interpret.ts";
 import type { Atom } from "./atom.ts";
 import type { WalkAudit } from "./audit.ts";
-import { Place } from "./places.ts";
+import { TrackedPlace } from "./places.ts";
 import { type Reader, ReadTree } from "./read-tree.ts";
 import { type Cell, type Cells, NOTHING } from "./step.ts";
 import type { Walk } from "./walk.ts";
@@ -41,7 +41,7 @@ interface Part<State> {
 
 /** A place, with the parts that have read it. */
 interface Watched<State> {
-  readonly place: Place;
+  readonly place: TrackedPlace;
   readonly readers: Part<State>[];
   readonly ends: [before: End<State>, after: End<State>];
 }
@@ -215,7 +215,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
 
   private watch(component: number, projection: Projection | undefined): Watched<State> {
     const ends: End<State>[] = [];
-    const watched = { place: new Place(component, projection), readers: [], ends } as unknown as Watched<State>;
+    const watched = { place: new TrackedPlace(component, projection), readers: [], ends } as unknown as Watched<State>;
     for (const isAfter of [false, true])
       ends.push({ watched, isAfter, cell: undefined, other: undefined, atom: undefined, readIn: 0 });
     this.places[component]!.push(watched);

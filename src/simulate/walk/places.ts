@@ -9,7 +9,7 @@ import type { Tables } from "./tables.ts";
 /** The rough size of an entry of a Map, in bytes. */
 const ENTRY = 50;
 
-export class Place {
+export class TrackedPlace {
   readonly component: number;
   private readonly projection: Projection | undefined;
   /** The results of a projection that is not just a field, by the atom that they are computed from. */
