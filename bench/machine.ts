@@ -22,3 +22,8 @@ export function thisMachine(): Machine {
     versions: { node: process.versions.node, ...Object.fromEntries(tools) },
   };
 }
+
+export function machineText({ cpu, cores, memory, platform, versions }: Machine): string {
+  const tools = Object.entries(versions).map(([program, version]) => `${program} ${version}`);
+  return `${cpu}, ${cores} cores, ${(memory / 2 ** 30).toFixed(0)} GiB, ${platform}; ${tools.join(", ")}.`;
+}

@@ -7,6 +7,10 @@ export interface Column {
   readonly align: Align;
 }
 
+/** Returns a column of names, followed by columns of figures. */
+export const columnsOf = (...titles: readonly string[]): Column[] =>
+  titles.map((title, at) => ({ title, align: at === 0 ? "left" : "right" }));
+
 export function table(columns: readonly Column[], rows: readonly (readonly string[])[]): string {
   const widths = columns.map(({ title }, at) => Math.max(3, title.length, ...rows.map((row) => row[at]?.length ?? 0)));
   const line = (cells: readonly string[]) =>

@@ -13,7 +13,8 @@ export const HELP = `npm run bench -- [options]
   --save-baseline   update the baseline for the rows that were run
 
 Writes reports/bench.md, reports/bench.json and, with --growth,
-reports/growth.svg. Rows measured earlier on the same day are kept.
+reports/growth.svg. Rows measured earlier on the same day are kept. To update
+the committed report, run `npm run reports bench`.
 `;
 
 export interface Options {

@@ -3,7 +3,7 @@
  *
  *     node --conditions=synod-source --import tsx bench/random-runs.ts WHAT [--seconds N] [--seeds N] [--row PATTERN]
  *
- * - `published --by check|simulate|runs|fast-check`: the time to find each published bug, and its trace length.
+ * - `published --by check,simulate,runs,fast-check`: the time to find each published bug, and its trace length.
  * - `five-servers [--against DIR]`: the time to find twenty bugs at five servers, with this or another version.
  * - `bugs --against DIR`: the time to find the seeded bugs, beside another version.
  * - `rates --against DIR [--repeats N]`: steps per second, beside another version and beside a bare loop over Immer.
@@ -39,10 +39,10 @@ function against(): string {
   throw new BenchFailure("--against must name a built checkout of another version");
 }
 
-function method(): Method {
-  const found = METHODS.find((each) => each === values.by);
-  if (found !== undefined) return found;
-  throw new BenchFailure(`--by must be one of ${METHODS.join(", ")}`);
+function methods(): Method[] {
+  const named = (values.by ?? "").split(",");
+  if (named.every((each): each is Method => METHODS.some((method) => method === each))) return named;
+  throw new BenchFailure(`--by must list some of ${METHODS.join(", ")}`);
 }
 
 function sampling(seconds: number): Sampling {
@@ -52,7 +52,7 @@ function sampling(seconds: number): Sampling {
 async function measure(what: string | undefined, folder: string): Promise<void> {
   switch (what) {
     case "published":
-      return await findPublished(method(), sampling(120), folder);
+      return await findPublished(methods(), sampling(120), folder);
     case "five-servers":
       return await bugsAtFiveServers(resolve(values.against ?? ROOT), sampling(30), folder);
     case "bugs":

@@ -5,6 +5,7 @@ import { growthText } from "./growth.ts";
 import type { Machine } from "./machine.ts";
 import { type Column, table } from "./markdown.ts";
 import type { Result } from "./race.ts";
+import { summaryText } from "./summary.ts";
 import { count, digits, megabytes, short } from "./units.ts";
 
 export interface Report {
@@ -15,33 +16,28 @@ export interface Report {
   readonly growth: readonly Result[];
 }
 
-const METHOD = `Each run is a separate process, and the checkers in a row are interleaved. All rows were measured on the same day,
-though possibly by separate invocations. Every run found exactly the number of states in the heading.
+const METHOD = `Each run is a separate process, and the checkers in a row are interleaved. Every run found exactly the number of states
+in the heading.
 
 CPU is user plus system time. Times are medians, with the range in parentheses if there were several runs. Rates are per
 CPU second. Memory is the peak of the whole process, and "net" is bytes per state after subtracting the memory used for
 the smallest instance of the model. Model compilation is timed separately. SPIN rounds transition counts of 100 million
 or more. See [the method](../docs/reference/benchmarks.md) for how the models were made comparable.`;
 
-export function reportText({ machine, date, results, growth }: Report): string {
+export function reportText({ results, growth }: Report): string {
   const all = [...results, ...growth];
   return [
     "# Benchmarks",
-    `${date}. ${machineText(machine)}`,
     METHOD,
     howText(all),
     absentText(all),
+    summaryText(results),
     ...results.map(resultText),
     ...(growth.length === 0 ? [] : [growthText(growth)]),
   ]
     .filter((part) => part !== "")
     .join("\n\n")
     .concat("\n");
-}
-
-function machineText({ cpu, cores, memory, platform, versions }: Machine): string {
-  const tools = Object.entries(versions).map(([program, version]) => `${program} ${version}`);
-  return `${cpu}, ${cores} cores, ${(memory / 2 ** 30).toFixed(0)} GiB, ${platform}; ${tools.join(", ")}.`;
 }
 
 function howText(results: readonly Result[]): string {

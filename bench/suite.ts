@@ -53,13 +53,13 @@ export const ROWS: readonly Row[] = [
   // Measures start-up time, since the state space is tiny.
   row("two-phase-commit", { rms: 3 }, 288, "small", ["node", "yardstick"]),
   row("two-phase-commit", { rms: 5 }, 8_832, "small", ["naive"]),
-  row("two-phase-commit", { rms: 7 }, 296_448, "small", ["spin", "rumur"]),
-  row("lamport-paxos", { ballots: 3, values: 2 }, 185_369, "small", ["spin", "rumur"]),
+  row("two-phase-commit", { rms: 7 }, 296_448, "small", ["from source", "spin", "rumur"]),
+  row("lamport-paxos", { ballots: 3, values: 2 }, 185_369, "small", ["from source", "spin", "rumur"]),
   row("register-paxos", { clients: 2 }, 16_668, "small", ["naive"]),
   row("register-paxos", { clients: 3 }, 1_194_428, "small", ["yardstick"]),
   row("two-phase-commit", { rms: 6 }, 50_816, "large", ["naive"]),
-  row("two-phase-commit", { rms: 9 }, 10_340_352, "large", ["two threads", "spin", "rumur"]),
-  row("lamport-paxos", { ballots: 4, values: 2 }, 8_220_065, "large", ["two threads", "spin", "rumur"]),
+  row("two-phase-commit", { rms: 9 }, 10_340_352, "large", ["two threads", "diagrams", "spin", "rumur"]),
+  row("lamport-paxos", { ballots: 4, values: 2 }, 8_220_065, "large", ["two threads", "diagrams", "spin", "rumur"]),
   // Three servers and two terms, with messages in flight that can be reordered.
   row("raft", { timeouts: 4, restarts: 0 }, 8_328_575, "large", ["spin", "yardstick"]),
   row("multi-paxos/leads-twice-announced", {}, 5_680_545, "large", ["two threads", "yardstick"]),
@@ -68,17 +68,11 @@ export const ROWS: readonly Row[] = [
   withFourInvariants(
     row("multi-paxos/pipelining", { losses: 4, duplications: 2 }, 6_817_375, "large", ["two threads", "yardstick"]),
   ),
-  withDiagrams(row("two-phase-commit", { rms: 9 }, 10_340_352, "large", ["spin"])),
-  withDiagrams(row("lamport-paxos", { ballots: 4, values: 2 }, 8_220_065, "large", ["spin"])),
   // No other checker can finish these. The prototype of the engine found the same counts.
   { ...byDefault("replicated-log/members", { servers: 3 }, 39_606_611_290), properties: ["one-order"] },
   byDefault("multi-paxos/snapshots-announced", { epochs: 3 }, 22_012_109_203),
   byDefault("replicated-log", { clients: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" }, 1_222_339_064),
 ];
-
-function withDiagrams(row: Row): Row {
-  return { ...row, name: `${row.name}, diagrams`, subject: "diagrams" };
-}
 
 function byDefault(model: string, size: Size, distinct: number): Row {
   const name = `${nameOf(model, size)}, by default`;

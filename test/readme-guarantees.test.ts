@@ -14,7 +14,7 @@ const rows = section
   .split("\n")
   .filter((line) => line.startsWith("| **"))
   .map((line) => {
-    const [, guarantee = "", properties, configuration, bounds = "", states = "", , bug] = line.split("|");
+    const [, guarantee = "", properties, configuration, bounds = "", states = "", bug] = line.split("|");
     return {
       guarantee: guarantee.split(/\*\*|:/)[1] ?? "",
       properties: namesIn(properties),

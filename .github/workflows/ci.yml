@@ -33,3 +33,31 @@ jobs:
           name: reports-${{ strategy.job-index }}
           path: reports/
           if-no-files-found: ignore
+
+  # The first commands of a new user, on the systems where the test suite does not run.
+  starter:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 15
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci
+      - run: mkdir ../project && npm pack --pack-destination ../project
+      - name: Run init and check in a new project
+        run: |
+          cd ../project
+          npm init -y
+          npm install --save-dev ./synod-*.tgz
+          npx --no-install synod init
+          npm install
+          npx --no-install synod check

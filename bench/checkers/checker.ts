@@ -6,6 +6,7 @@ import type { Tool } from "../tools.ts";
 
 export type CheckerName =
   | "synod"
+  | "from source"
   | "two threads"
   | "diagrams"
   | "default"

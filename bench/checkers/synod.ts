@@ -15,6 +15,18 @@ export const synod: Checker = {
   countsIn: synodCounts,
 };
 
+export const fromSource: Checker = {
+  name: "from source",
+  about: "the same command on the model's TypeScript files, without the transpiler's cache",
+  needs: [],
+  prepare(job) {
+    const model = join(ROOT, "models", job.model, "index.ts");
+    const { program, args } = check({ ...job, model }, ["--engine", "explicit", "--workers", "1"]);
+    return { program: "env", args: ["TSX_DISABLE_CACHE=1", program, ...args] };
+  },
+  countsIn: synodCounts,
+};
+
 export const twoThreads: Checker = {
   name: "two threads",
   about: "the same command with `--workers 2`, which reduces wall-clock time",

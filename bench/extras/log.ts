@@ -70,7 +70,7 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exi
 
 for (const place of folders.split(",")) {
   const folder = mkdtempSync(join(place, "synod-bench-"));
-  console.log(`${place}:`);
+  if (folders.includes(",")) console.log(`\n${place}:\n`);
   try {
     await PARTS[part as keyof typeof PARTS]({ ...settings, folder });
   } finally {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "rolldown";
 import { BenchFailure } from "../failure.ts";
+import { columnsOf, table } from "../markdown.ts";
 import { CASES, type Edit } from "./five-server-cases.ts";
 import { medianOverSeeds, type Sampling, timeOrMiss } from "./seeds.ts";
 import { modelIn, secondsToFind, type Version, versionIn } from "./version.ts";
@@ -28,6 +29,7 @@ async function modelsWith({ file, right, wrong }: Edit, root: string, output: st
 export async function bugsAtFiveServers(root: string, { seeds, seconds, row }: Sampling, folder: string) {
   const version = await versionIn(root);
   const times: number[] = [];
+  const rows: string[][] = [];
   for (const { model, name, violates, configuration, set, edit } of CASES) {
     const title = `${model}/${name}`;
     if (!row.test(title)) continue;
@@ -35,7 +37,8 @@ export async function bugsAtFiveServers(root: string, { seeds, seconds, row }: S
     const built = () => ({ ...modelIn({ models }, model).configured(configuration, set), expect: { violates } });
     const time = await medianOverSeeds(seeds, (seed) => secondsToFind(version, built(), seed, seconds));
     times.push(time);
-    console.log(title.padEnd(52), timeOrMiss(time).padStart(8));
+    rows.push([`\`${title}\``, timeOrMiss(time)]);
   }
-  console.log(`${times.filter(Number.isFinite).length} of ${times.length} found within ${seconds} s, in the median`);
+  console.log(`${table(columnsOf("bug", "time"), rows)}\n`);
+  console.log(`${times.filter(Number.isFinite).length} of ${times.length} are found within ${seconds} s.`);
 }

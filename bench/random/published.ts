@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import type { Model } from "synod";
 import { shortestRuns } from "../../test/models/published/shortest-runs.ts";
+import { columnsOf, table } from "../markdown.ts";
 import { run } from "../process.ts";
 import { ROOT } from "../root.ts";
 import { secondsForPlainLoop } from "./plain-loop.ts";
@@ -30,30 +31,38 @@ function commanded(args: readonly string[], limit: number, folder: string) {
   return { seconds: length === undefined ? Number.POSITIVE_INFINITY : cost.cpu, length };
 }
 
-/** The seed of `check` is fixed, so its repetitions differ only in the machine's noise. */
-export async function findPublished(method: Method, { seeds, seconds, row }: Sampling, folder: string) {
+const TITLES: Readonly<Record<Method, string>> = {
+  check: "synod check",
+  simulate: "synod simulate",
+  runs: "Synod's random runs",
+  "fast-check": "plain loop",
+};
+
+/** Prints a table with a column for each method. The seed of `check` is fixed, so its repetitions differ only in noise. */
+export async function findPublished(methods: readonly Method[], { seeds, seconds, row }: Sampling, folder: string) {
   const version = await versionIn(ROOT);
   const published: Record<string, Model> = await builtIn(ROOT, "models/published.js");
-  const ratios: number[] = [];
+  const hasTraces = methods.some((method) => method === "check" || method === "simulate");
+  const rows: string[][] = [];
   for (const model of Object.values(published).filter(({ modelName }) => row.test(modelName))) {
     const target = `models/published/${model.modelName}.ts/natural`;
     const lengths: number[] = [];
-    const time = await medianOverSeeds(seeds, (seed) => {
+    const secondsFor = (method: Method, seed: number) => {
       if (method === "runs") return secondsToFind(version, model.configured("natural"), seed, seconds);
       if (method === "fast-check") return secondsForPlainLoop(model.configured("natural"), seed, seconds);
       const seeded = method === "simulate" ? ["--seed", `${seed}`] : [];
       const found = commanded([method, target, ...seeded], seconds, folder);
       if (found.length !== undefined) lengths.push(found.length);
       return found.seconds;
-    });
-    const shortest = shortestKnown(model.modelName);
+    };
+    const times: number[] = [];
+    for (const method of methods) times.push(await medianOverSeeds(seeds, (seed) => secondsFor(method, seed)));
     // A livelock has no shortest known run.
-    if (lengths.length > 0 && shortest > 0) ratios.push(median(lengths) / shortest);
-    const known = shortest > 0 ? `; shortest ${shortest}` : "";
-    const traces = lengths.length > 0 ? `${median(lengths)} steps (${lengths.join(", ")})${known}` : "";
-    console.log(model.modelName.padEnd(32), timeOrMiss(time).padStart(8), traces);
+    const traces = [times.some(Number.isFinite) ? median(lengths) : "", shortestKnown(model.modelName) || ""];
+    rows.push([`\`${model.modelName}\``, ...times.map(timeOrMiss), ...(hasTraces ? traces.map(String) : [])]);
   }
-  if (ratios.length > 0) console.log(`trace length / shortest known: median ${median(ratios).toFixed(2)}`);
+  const titles = [...methods.map((method) => TITLES[method]), ...(hasTraces ? ["steps", "shortest known"] : [])];
+  console.log(table(columnsOf("bug", ...titles), rows));
 }
 
 function shortestKnown(name: string): number {

@@ -1,8 +1,9 @@
 /** Simulates the sound configurations that are too large to search, for a long time, and measures the memory. */
 import { join } from "node:path";
+import { columnsOf, table } from "../markdown.ts";
 import { run } from "../process.ts";
 import { ROOT } from "../root.ts";
-import { count, digits, megabytes } from "../units.ts";
+import { count, megabytes } from "../units.ts";
 import type { Sampling } from "./seeds.ts";
 import { versionIn } from "./version.ts";
 
@@ -15,11 +16,19 @@ export async function simulateSound({ seconds, row }: Sampling, folder: string):
     configurations.filter(({ name }) => name.endsWith("large")).map(({ name }) => `${modelName}/${name}`),
   );
   const options = ["--seed", "1", "--time", `${seconds}`, "--workers", "1", "--reporter", "json", "--out", folder];
+  const rows: string[][] = [];
   for (const title of titles.filter((each) => row.test(each))) {
     const args = [join(ROOT, "dist/cli.cjs"), "simulate", title, ...options];
     const { cost, printed } = run({ program: process.execPath, args }, folder, EXIT_CODES);
     const { verdict, runs, steps } = JSON.parse(printed).models[0];
-    const spent = `${digits(cost.cpu)} s of CPU, ${megabytes(cost.rss)}`;
-    console.log(`${title}: ${verdict} in ${count(runs)} runs, ${count(steps)} steps; ${spent}`);
+    rows.push([
+      `\`${title}\``,
+      verdict,
+      count(runs),
+      count(steps),
+      count(Math.round(steps / cost.cpu)),
+      megabytes(cost.rss),
+    ]);
   }
+  console.log(table(columnsOf("configuration", "verdict", "runs", "steps", "steps per CPU second", "memory"), rows));
 }

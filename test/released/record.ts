@@ -15,6 +15,7 @@ import { modelsAsTheyAre } from "./models.ts";
 const programs: Readonly<Record<string, readonly string[]>> = {
   "55d9db7": ["recorded.ts", "search.ts", "tools.ts"],
   "511fa53": ["recording.ts", "search.ts", "tools.ts"],
+  "1075dcb0": ["search.ts"],
 };
 
 /** These run in order in one directory, because some read files that others write. */
@@ -65,6 +66,15 @@ const commands: Readonly<Record<string, string>> = {
     explore primary-backup --text --set backups=1
     replay reports/traces/post.confirms-early.what-is-confirmed-was-read.json post.ts --reporter json
     list turns.ts --reporter json
+  `,
+  "1075dcb0": `
+    list counters.ts --reporter json
+    check counters.ts --workers 1 --reporter json
+    check counters.ts --engine diagrams --reporter json
+    check counters.ts/overflows --engine explicit --reporter json
+    simulate counters.ts/large --runs 50 --seed 7 --workers 1 --shrink-time 0 --reporter json
+    replay reports/traces/counters.overflows.total-is-bounded.json counters.ts --reporter json
+    mutants counters.ts --only seeded --workers 1 --reporter json
   `,
 };
 

@@ -23,7 +23,7 @@ const isFull = process.env.SYNOD_FULL !== undefined;
 
 let today: Readonly<Record<string, ReleasedModel>> | undefined;
 
-describe.each(["55d9db7", "511fa53"])("%s", (commit) => {
+describe.each(["55d9db7", "511fa53", "1075dcb0"])("%s", (commit) => {
   const folder = temporaryFolder("released");
   const lines = readFileSync(join(import.meta.dirname, `${commit}.jsonl`), "utf8")
     .trim()

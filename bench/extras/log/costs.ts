@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Cluster } from "./cluster.ts";
 import { startEtcd } from "./etcd.ts";
 import { alternately, cpuOf, type Figures, load, putAt, type Workload } from "./load.ts";
-import { medianOf, printRow, type Settings, spreadOf } from "./part.ts";
+import { medianOf, printHead, printRow, type Settings, spreadOf } from "./part.ts";
 import { startSynod } from "./synod.ts";
 
 const BUSY = { clients: 10, outstanding: 8 };
@@ -16,6 +16,8 @@ const cpuIn = (figures: readonly Figures[] = []) => figures.map(({ cpu }) => cpu
 export async function race(settings: Settings): Promise<void> {
   const { folder, etcd, rows } = settings;
   const clusters = [await startSynod(join(folder, "synod")), await startEtcd(etcd, join(folder, "etcd"))];
+  const titles = ["Synod", "etcd"].flatMap((name) => [`${name} req/s`, "Latency, ms", "CPU, µs"]);
+  printHead("Workload", ...titles);
   for (const row of rows) {
     const runs = clusters.map((cluster) => [cluster, row] as const);
     const cells = (await alternately(runs, settings)).flatMap((all) => {
@@ -30,7 +32,7 @@ export async function race(settings: Settings): Promise<void> {
 export async function against(settings: Settings): Promise<void> {
   const { folder, against: checkout, rows } = settings;
   const clusters = [await startSynod(join(folder, "this")), await startSynod(join(folder, "other"), { checkout })];
-  printRow("Workload", "This checkout, µs per request", "The other checkout", "Ratio of the medians");
+  printHead("Workload", "This checkout, µs per request", "The other checkout", "Ratio of the medians");
   for (const row of rows) {
     const runs = clusters.map((cluster) => [cluster, row] as const);
     const [own = [], other = []] = (await alternately(runs, settings)).map(cpuIn);
@@ -53,7 +55,7 @@ export async function tables(settings: Settings): Promise<void> {
     runs.push([cluster, { ...BUSY, keys }]);
   }
   const all = (await alternately(runs, settings)).map(cpuIn);
-  printRow("Keys", "µs per request", "Ratio to the first row");
+  printHead("Keys", "µs per request", "Ratio to the first row");
   for (const [at, cpu] of all.entries())
     printRow(`${settings.keys[at]}`, spreadOf(cpu), (medianOf(cpu) / medianOf(all[0] ?? [])).toFixed(2));
 }

@@ -7,7 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { type Cluster, killAll, leaderOf, SERVERS, stop } from "./cluster.ts";
 import { startEtcd } from "./etcd.ts";
 import { putAt, startLoad } from "./load.ts";
-import { printRow, type Settings, spreadOf } from "./part.ts";
+import { printHead, printRow, type Settings, spreadOf } from "./part.ts";
 import { startSynod } from "./synod.ts";
 
 /** Returns functions that start a Synod cluster and an etcd cluster. */
@@ -18,7 +18,7 @@ function startersOf({ folder, etcd }: Settings, hasProxies: boolean): (() => Pro
 
 /** Measures the gap in service after the leader receives a signal. */
 export async function failover(settings: Settings): Promise<void> {
-  printRow("Signal to the leader", "Synod, gap in ms", "etcd");
+  printHead("Signal to the leader", "Synod, gap in ms", "etcd");
   for (const signal of ["SIGKILL", "SIGSTOP", "SIGTERM"] as const) {
     const gaps: number[][] = [[], []];
     for (let round = 0; round < settings.rounds; round++)
@@ -48,7 +48,7 @@ async function gapAfter(signal: NodeJS.Signals, cluster: Cluster): Promise<numbe
 
 /** Counts elections while a follower is cut off from the leader, or from both other servers. */
 export async function elections(settings: Settings): Promise<void> {
-  printRow(`For ${settings.watch} s`, "Synod", "etcd");
+  printHead(`For ${settings.watch} s`, "Synod", "etcd");
   for (const isIsolated of [false, true]) {
     const clusters: Cluster[] = [];
     for (const start of startersOf(settings, true)) clusters.push(await start());

@@ -25,3 +25,9 @@ export const spreadOf = (numbers: readonly number[]) =>
   `${medianOf(numbers).toFixed(0)} (${Math.min(...numbers).toFixed(0)} to ${Math.max(...numbers).toFixed(0)})`;
 
 export const printRow = (...cells: readonly (string | number)[]) => console.log(`| ${cells.join(" | ")} |`);
+
+/** Prints the head of a Markdown table, whose first column has names. */
+export function printHead(...titles: readonly string[]): void {
+  printRow(...titles);
+  printRow(...titles.map((_, at) => (at === 0 ? "---" : "---:")));
+}

@@ -5,7 +5,7 @@ import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers/promises";
 import { type Cluster, killAll, leaderOf, SERVERS, stop } from "./cluster.ts";
 import { putAt, startLoad } from "./load.ts";
-import { printRow, type Settings, spreadOf } from "./part.ts";
+import { printHead, printRow, type Settings, spreadOf } from "./part.ts";
 import { startSynod } from "./synod.ts";
 
 const VALUE = "x".repeat(100_000);
@@ -22,7 +22,7 @@ async function fill(cluster: Cluster, megabytes: number): Promise<void> {
 
 /** Compares the start of a leader that was killed under load with its next start, which follows a clean close. */
 export async function starts({ folder, megabytes, rounds, load }: Settings): Promise<void> {
-  printRow("Added state, MB", "Start after kill -9, ms", "Start after close()");
+  printHead("Added state, MB", "Start after kill -9, ms", "Start after close()");
   for (const size of new Set([0, megabytes])) {
     const cluster = await startSynod(join(folder, `${size}`));
     await fill(cluster, size);
@@ -70,6 +70,6 @@ export async function returning({ folder, megabytes, load }: Settings): Promise<
   await setTimeout(2000);
   await end();
   const received = ((cluster.received[follower] ?? 0) - before.bytes) / 1e6;
-  printRow("State, MB", "Received, MB", "Return, s", "Slowest reply before, ms", "Slowest reply during the return");
+  printHead("State, MB", "Received, MB", "Return, s", "Slowest reply before, ms", "Slowest reply during the return");
   printRow(megabytes, received.toFixed(1), took, before.slowest.toFixed(0), slowest.toFixed(0));
 }

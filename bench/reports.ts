@@ -1,0 +1,120 @@
+/**
+ * `npm run reports [name…]` regenerates the committed reports, or the named ones. It needs Linux, GNU time, SPIN, rumur,
+ * gcc and etcd.
+ */
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { machineText, thisMachine } from "./machine.ts";
+import { REPORTS, ROOT } from "./root.ts";
+
+const FROM_SOURCE = "node --conditions=synod-source --import tsx";
+
+/** A command that prints a table, and the text that introduces it. */
+interface Section {
+  readonly title: string;
+  readonly about: string;
+  readonly command: string;
+}
+
+/** A report is either written by one command, or put together from sections. */
+type Recipe = { readonly command: string } | { readonly title: string; readonly sections: readonly Section[] };
+
+const RANDOM_RUNS: readonly Section[] = [
+  {
+    title: "Published bugs, with `synod check`",
+    about:
+      "The CPU time of the whole command with `--workers 1`, including start-up and shrinking. Its seed is fixed, so it\n" +
+      "runs once. A miss means that the bug was not found in 60 seconds.",
+    command: `${FROM_SOURCE} bench/random-runs.ts published --by check --seeds 1 --seconds 60`,
+  },
+  {
+    title: "Published bugs, with `synod simulate`",
+    about: "The same for `synod simulate`, as medians over three seeds.",
+    command: `${FROM_SOURCE} bench/random-runs.ts published --by simulate --seeds 3 --seconds 60`,
+  },
+  {
+    title: "Published bugs, beside a plain fast-check loop",
+    about:
+      "The CPU time to the first failure, without start-up and shrinking, as medians over three seeds with a limit of 10\n" +
+      "seconds. The loop runs the same reducers and properties, and each generated number picks a pending event.",
+    command: `${FROM_SOURCE} bench/random-runs.ts published --by runs,fast-check --seeds 3 --seconds 10`,
+  },
+  {
+    title: "Seeded bugs among five servers",
+    about:
+      "The CPU time to the first failure, while checking all properties at every step, as medians over three seeds. These\n" +
+      "cases were used to tune the search.",
+    command: `${FROM_SOURCE} bench/random-runs.ts five-servers --seeds 3 --seconds 15`,
+  },
+  {
+    title: "Sound configurations that are too large to search",
+    about: "One simulation of 20 seconds each, on one thread, with all properties and including start-up.",
+    command: `${FROM_SOURCE} bench/random-runs.ts sound --seconds 20`,
+  },
+];
+
+const LOG: readonly Section[] = [
+  {
+    title: "Throughput and latency beside etcd",
+    about:
+      "Three servers of each system run on this machine, and are measured in turns. Each request writes 16 bytes to one\n" +
+      "of 1,024 keys. A workload is clients × outstanding requests. Latency is the median and the 99th percentile, and CPU\n" +
+      "time is per request, summed over the servers. Each figure is the median of five 2-second measurements.",
+    command: "node --import tsx bench/extras/log.ts --folders /tmp",
+  },
+  {
+    title: "Failover beside etcd",
+    about:
+      "etcd runs with `--pre-vote`, and its client tries the next server after 50 ms. The range is in parentheses.",
+    command: "node --import tsx bench/extras/log.ts --part failover --rounds 3",
+  },
+  {
+    title: "The size of a `table`",
+    about: "CPU time per request, summed over the servers, for 10 clients with 8 outstanding requests each.",
+    command: "node --import tsx bench/extras/log.ts --part tables --rounds 3",
+  },
+];
+
+const RECIPES: Readonly<Record<string, Recipe>> = {
+  bench: { command: `${FROM_SOURCE} bench/bench.ts --runs 3` },
+  "random-runs": { title: "Finding bugs with random runs", sections: RANDOM_RUNS },
+  mutants: { command: "node dist/cli.cjs mutants --only seeded --full" },
+  shrinking: { command: `${FROM_SOURCE} bench/shrinking.ts` },
+  log: { title: "The replicated log", sections: LOG },
+};
+
+function printedBy(command: string): string {
+  console.error(`$ ${command}`);
+  const [, ...args] = command.split(" ");
+  return execFileSync(process.execPath, args, { cwd: ROOT, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
+}
+
+const codeBlock = (command: string) => `\`\`\`sh\n${command}\n\`\`\``;
+
+const sectionText = ({ title, about, command }: Section) =>
+  [`## ${title}`, about, codeBlock(command), printedBy(command).trim()].join("\n\n");
+
+/** Returns the paragraphs of a report, starting with its title. */
+function paragraphsOf(recipe: Recipe, path: string): string[] {
+  if ("sections" in recipe) return [`# ${recipe.title}`, ...recipe.sections.map(sectionText)];
+  printedBy(recipe.command);
+  const [title = "", ...rest] = readFileSync(path, "utf8").trim().split("\n\n");
+  return [title, codeBlock(recipe.command), ...rest];
+}
+
+function regenerate(name: string, recipe: Recipe): void {
+  const path = join(REPORTS, `${name}.md`);
+  const [title, ...rest] = paragraphsOf(recipe, path);
+  const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+  const origin = `Synod ${version}, ${new Date().toISOString().slice(0, 10)}, \`npm run reports ${name}\`.`;
+  writeFileSync(path, `${[title, `${origin}\n${machineText(thisMachine())}`, ...rest].join("\n\n")}\n`);
+}
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(RECIPES);
+const unknown = names.find((name) => !Object.hasOwn(RECIPES, name));
+if (unknown === undefined) for (const name of names) regenerate(name, RECIPES[name] as Recipe);
+else {
+  console.error(`there is no report ${unknown}; use ${Object.keys(RECIPES).join(", ")}`);
+  process.exitCode = 2;
+}
