@@ -42,6 +42,7 @@ export const starting = [
   "ci/published-schemas",
   "extras/log/host/lock",
   "extras/log/rolling-upgrade",
+  "extras/log/torture/time-limit",
   "old-faults/old-faults",
 ].map(pathOf);
 

@@ -11,7 +11,6 @@ import {
   indented,
   type Layout,
   layoutOf,
-  lookingAt,
   type Options,
   plural,
   printable,
@@ -56,8 +55,6 @@ export async function tortureCommand(terminal: Terminal, options: Options): Prom
   for (let run = 2; existsSync(resolve(folder, place)); run++) place = join(out, "torture", `${seed}-${run}`);
   const setting = { file, folder: resolve(folder, place), servers, clients, seed, time, signal };
   const tortured = await torture(system, setting);
-  // The time limit applies to the run, not to the checks that follow it.
-  lookingAt("");
   // Do not list journals that pass validation, and write the pages next to the journals.
   const following = { ...options, quiet: true, out: place, limits: FOLLOW_LIMITS };
   const follow = (within: string) => followLogs(terminal, following, system, journalsIn(within, servers));

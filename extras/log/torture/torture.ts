@@ -5,7 +5,7 @@
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
 import { setTimeout as wait } from "node:timers/promises";
-import { Random, SEEDS, SynodError, seedOfRun } from "../../../src/internal.ts";
+import { lookingAt, Random, SEEDS, SynodError, seedOfRun } from "../../../src/internal.ts";
 import type { Torturable, Used } from "../host/torturable.ts";
 import { type Fault, faultsFrom, isLoss } from "./faults.ts";
 import { startServers, TIMEOUT } from "./servers.ts";
@@ -91,6 +91,8 @@ export async function torture(system: Torturable, options: TortureOptions): Prom
     await Promise.all(strikes);
     await servers.close();
   }
+  // The time limit applies to the run, not to the checks that follow it.
+  lookingAt("");
   const checked = used && { used: { ...used, ...used.judge() } };
   return { seconds, faults, ...checked, ...(failure !== undefined && { failure }) };
 }
