@@ -1,6 +1,6 @@
 /** Model parameters. Their types, defaults and limits are used to validate and document `--set name=value`. */
-import { closest } from "fastest-levenshtein";
 import { SynodError } from "../errors.ts";
+import { nearest } from "./names.ts";
 import { requireKind } from "./value.ts";
 
 export type ParameterValue = number | string | boolean;
@@ -91,9 +91,8 @@ export function changedFrom(parameters: Parameters, values: Settings): Settings 
 }
 
 function unknownParameter(model: string, name: string, known: readonly string[]): SynodError {
+  const meant = nearest(name, known, Number.POSITIVE_INFINITY);
   const hint =
-    known.length === 0
-      ? `${model} has no parameters.`
-      : `Did you mean ${closest(name, [...known])}? ${model} has ${known.join(", ")}.`;
+    meant === undefined ? `${model} has no parameters.` : `Did you mean ${meant}? ${model} has ${known.join(", ")}.`;
   return new SynodError("unknownOption", `${model} has no parameter ${name}`, { hint });
 }
