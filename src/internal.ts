@@ -64,7 +64,7 @@ export { fileName, writeWhole } from "./trace/trace-file.ts";
 /** @internal */
 export { awaitSignal, EXIT, exitBy } from "./commands/exit.ts";
 /** @internal */
-export { exportsOf, withMethods } from "./commands/models.ts";
+export { exportsOf, withMethods } from "./commands/modules.ts";
 /** @internal */
 export type { Options } from "./commands/options.ts";
 /** @internal */

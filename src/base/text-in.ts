@@ -12,6 +12,15 @@ export function textIn(path: string): string {
   }
 }
 
+/** Parses a JSON file, or text already read from it. Throws SYN024 on failure. */
+export function jsonIn(path: string, text = textIn(path)): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (failure) {
+    throw new SynodError("cannotRead", `cannot read ${path}: ${reasonOf(failure)}`);
+  }
+}
+
 /** Converts a failure to read or decode a file into a SynodError. */
 export function unreadable(path: string, failure: unknown): SynodError {
   if ((failure as NodeJS.ErrnoException).code !== "ERR_ENCODING_INVALID_ENCODED_DATA")

@@ -4,7 +4,7 @@ import { type Addition, isModel, isProperty, type Model } from "../define/model.
 import type { Parameters } from "../define/parameters.ts";
 import { isObject } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
-import { moduleExports } from "./models.ts";
+import { moduleExports } from "./modules.ts";
 
 export interface Additions {
   readonly additions: readonly Addition<Parameters, unknown>[];

@@ -4,7 +4,8 @@
  */
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
-import { textIn } from "../base/text-in.ts";
+import { filesAbove } from "../base/files-above.ts";
+import { jsonIn, textIn } from "../base/text-in.ts";
 import { PACKAGE } from "../define/site.ts";
 import { isObject } from "../define/value.ts";
 import { reasonOf, SynodError } from "../errors.ts";
@@ -13,7 +14,6 @@ import { TOOL } from "../report/run.ts";
 import { writeWhole } from "../trace/trace-file.ts";
 import { EXIT } from "./exit.ts";
 import { type GitignoreChange, gitignoreChange } from "./gitignore.ts";
-import { filesAbove, jsonIn } from "./models.ts";
 import type { Options } from "./options.ts";
 import type { Terminal } from "./terminal.ts";
 

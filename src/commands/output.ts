@@ -7,7 +7,7 @@ import { printable, widest } from "../report/parts/layout.ts";
 import { type AnyOutcome, goneIn, isFound, resultsIn } from "../report/run.ts";
 import { coverageLines } from "../report/runs-covered.ts";
 import { briefText, resultText } from "../report/text.ts";
-import { isFile } from "./models.ts";
+import { isFile } from "./model-argument.ts";
 import type { Options } from "./options.ts";
 import { type Chosen, groupsOf } from "./selection.ts";
 import { type Covered, StatusLine } from "./status-line.ts";

@@ -6,7 +6,8 @@ import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
 import { baseOf } from "../trace/saved.ts";
 import { additionsIn, nothingAdded, withAdditions } from "./additions.ts";
-import { loadModels, modelNamed, partsOf, type Word } from "./models.ts";
+import { partsOf, type Word } from "./model-argument.ts";
+import { loadModels, modelNamed } from "./models.ts";
 import type { Options } from "./options.ts";
 
 export interface Chosen {

@@ -2,12 +2,12 @@
 import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { plural } from "../base/numbers.ts";
+import { jsonIn } from "../base/text-in.ts";
 import { canonicalText, isObject } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import type { CommandRun } from "../report/run.ts";
 import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../report/shard.ts";
 import type { Shard, SimulationResult } from "../simulate/result.ts";
-import { jsonIn } from "./models.ts";
 import type { Options } from "./options.ts";
 import type { NamedReporter } from "./reporters.ts";
 import type { Chosen } from "./selection.ts";

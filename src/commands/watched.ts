@@ -3,9 +3,10 @@
  * it.
  */
 import { dirname, resolve } from "node:path";
+import { filesAbove } from "../base/files-above.ts";
 import { isAuthored } from "../define/site.ts";
 import type { Imports } from "./imports.ts";
-import { filesAbove, filesOfModels } from "./models.ts";
+import { filesOfModels } from "./models.ts";
 import type { Chosen } from "./selection.ts";
 import { tsconfigOf } from "./tsconfig.ts";
 

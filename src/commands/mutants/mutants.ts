@@ -1,7 +1,7 @@
 /** `synod mutants`: tests a model's check against its seeded bugs, and against changes to its source. */
 import { SynodError } from "../../errors.ts";
 import type { MutantsRun } from "../../report/mutation/run.ts";
-import { usesBundledModels } from "../models.ts";
+import { usesBundledModels } from "../manifest.ts";
 import type { Options } from "../options.ts";
 import { type Entry, entriesFor } from "../selection.ts";
 import type { Terminal } from "../terminal.ts";
