@@ -4,6 +4,7 @@
 const layers = {
   base: [],
   define: [],
+  rewrite: [],
   threads: ["define"],
   trace: ["define"],
   engine: ["define", "threads", "trace"],
@@ -13,7 +14,7 @@ const layers = {
   refine: ["define", "trace"],
   hunt: ["define", "threads", "trace", "engine", "check", "simulate", "shrink"],
   measure: ["define", "trace", "engine", "check", "simulate", "shrink", "hunt"],
-  mutate: ["define", "trace", "check", "simulate", "hunt"],
+  mutate: ["define", "rewrite", "trace", "check", "simulate", "hunt"],
   report: ["define", "trace", "engine", "check", "simulate", "shrink", "measure", "mutate"],
   page: ["define", "report"],
   testing: ["define", "trace", "engine", "check", "simulate", "shrink", "hunt", "report"],
@@ -162,10 +163,10 @@ export default {
     ),
     rule(
       "services-stand-alone",
-      "may import only the checker, their own directory, Node's modules, and the tools that `load` needs",
+      "may import only the checker, their own directory, Node's modules, and the types of the tools of `load`",
       { path: "^extras/services/" },
       {
-        pathNot: ["^extras/services/", "^src/", "^node_modules/(?:esbuild|@babel/(?:parser|types))/"],
+        pathNot: ["^extras/services/", "^src/", "^node_modules/(?:esbuild|@babel/types)/"],
         dependencyTypesNot: ["core"],
       },
     ),

@@ -59,7 +59,8 @@ export { applied, type Enabled, enabledIn, startOf, stepsWith, type Values, view
 export { type Replay, replay, type TraceStep } from "./trace/replay.ts";
 export { fileName, writeWhole } from "./trace/trace-file.ts";
 
-// Only the commands use these. They are left out of the published declarations, which must not need Node's types.
+// Only the commands and `load` use these. They are left out of the published declarations, which must not need the
+// types of Node, esbuild or Babel.
 
 /** @internal */
 export { awaitSignal, EXIT, exitBy } from "./commands/exit.ts";
@@ -71,5 +72,13 @@ export type { Options } from "./commands/options.ts";
 export { StatusLine } from "./commands/status-line.ts";
 /** @internal */
 export { layoutOf, type Terminal } from "./commands/terminal.ts";
+/** @internal */
+export { bundleSync } from "./rewrite/bundler.ts";
+/** @internal */
+export { type Insertion, readerOf } from "./rewrite/insertions.ts";
+/** @internal */
+export { babel } from "./rewrite/tools.ts";
+/** @internal */
+export { parse, visitOwn } from "./rewrite/tree.ts";
 /** @internal */
 export { threadFile } from "./threads/thread.ts";

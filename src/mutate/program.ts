@@ -5,12 +5,13 @@
 import { createRequire, isBuiltin } from "node:module";
 import { resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type BuildOptions, build, type Message, type OnResolveResult, type Plugin } from "esbuild";
+import type { BuildOptions, OnResolveResult, Plugin } from "esbuild";
 import { textIn } from "../base/text-in.ts";
 import { memoised } from "../define/memo.ts";
 import { isModel, type Model } from "../define/model.ts";
 import { isObject } from "../define/value.ts";
-import { reasonOf, SynodError } from "../errors.ts";
+import { SynodError } from "../errors.ts";
+import { bundle } from "../rewrite/bundler.ts";
 import { PROBES } from "./source/instrument.ts";
 import type { Probes } from "./source/outcomes.ts";
 import { parsed, type Source } from "./source/syntax.ts";
@@ -55,25 +56,18 @@ export class Program {
     const contents = `${imports.join("\n")}\n$done([${this.entries.map((_, at) => `entry${at}`)}]);`;
     const options = {
       stdin: { contents, resolveDir: sep },
-      bundle: true,
-      write: false,
       metafile: this.imports.size === 0,
       absWorkingDir: process.cwd(),
       format: "esm",
-      platform: "node",
-      target: `node${process.versions.node}`,
-      keepNames: true,
       // Imports may be there only for their side effects, whatever package.json claims.
       ignoreAnnotations: true,
-      logLevel: "silent",
       plugins: [this.plugin(textOf)],
       ...(this.tsconfig !== undefined && { tsconfig: this.tsconfig }),
     } satisfies BuildOptions;
-    const { outputFiles, metafile } = await build(options).catch((failure: { errors?: Message[] }) => {
-      const [first] = failure.errors ?? [];
-      if (first?.detail instanceof SynodError) throw first.detail;
-      throw new SynodError("noModels", `cannot compile the model's source: ${first?.text ?? reasonOf(failure)}`);
-    });
+    const { outputFiles, metafile } = await bundle(
+      options,
+      ({ text }) => new SynodError("noModels", `cannot compile the model's source: ${text}`),
+    );
     for (const [file, input] of Object.entries(metafile?.inputs ?? {}))
       this.imports.set(resolve(file), new Map(input.imports.map(({ original, path }) => [original, resolve(path)])));
     const run = new AsyncFunction(PROBES, "$packages", "$done", "require", `"use strict";${outputFiles[0]?.text}`);

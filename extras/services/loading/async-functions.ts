@@ -3,7 +3,8 @@
  * runner decides whether to await them.
  */
 import type { Node } from "@babel/types";
-import { argumentsOf, babel, type Insertion, scopeOf, startOf, wrapped } from "./syntax.ts";
+import { babel, type Insertion } from "../../../src/internal.ts";
+import { argumentsOf, scopeOf, startOf, wrapped } from "./syntax.ts";
 
 /** The prototypes, keyed by the bundler's helper that runs the body of such a function. */
 const PROTOTYPES: Readonly<Record<string, object>> = {

@@ -1,8 +1,9 @@
 /** Bundles a module and all its imports into one function, in which `async` functions become generators. */
-import { createRequire, SourceMap } from "node:module";
+import { SourceMap } from "node:module";
 import { dirname, resolve } from "node:path";
-import type * as Esbuild from "esbuild";
+import type { BuildOptions, Message } from "esbuild";
 import { SynodError } from "synod";
+import { bundleSync } from "../../../src/internal.ts";
 import { bundles, type Mapped, packageOf, placeText } from "../replay/stack.ts";
 import { type Compiled, compiled, isJavaScript } from "./compile.ts";
 
@@ -78,38 +79,27 @@ function builtWithScripts(path: string, replaced: readonly string[]) {
   return built(path, replaced, { stdin: { contents, resolveDir } });
 }
 
-function built(path: string, replaced: readonly string[], entry: Pick<Esbuild.BuildOptions, "entryPoints" | "stdin">) {
-  // Loaded on demand, so that programs that load no module do not pay for it.
-  const { buildSync } = createRequire(import.meta.url)("esbuild") as typeof Esbuild;
-  try {
-    return buildSync({
-      ...entry,
-      absWorkingDir: dirname(path),
-      outfile: `${path}.cjs`,
-      write: false,
-      metafile: true,
-      bundle: true,
-      platform: "node",
-      format: "cjs",
-      target: `node${process.versions.node}`,
-      supported: Object.fromEntries(UNSUPPORTED.map((feature) => [feature, false])),
-      external: ["synod", ...replaced],
-      define: { "import.meta": "$importMeta" },
-      keepNames: true,
-      sourcemap: "external",
-      sourcesContent: false,
-      logLevel: "silent",
-    });
-  } catch (failure) {
-    const [first] = (failure as Partial<Esbuild.BuildFailure>).errors ?? [];
-    if (first === undefined) throw failure;
-    const { text, location } = first;
-    const where = location && placeText({ ...location, file: resolve(dirname(path), location.file) });
-    const reason = text.startsWith("Top-level await") ? "a loaded module cannot use top-level `await`" : text;
-    throw new SynodError("badDefinition", `cannot load ${where ?? path}: ${reason}`, {
-      hint: `To leave out ${packageOf(location?.file ?? "") ?? "a module"}, or a file that imports it, use \`replace\`.`,
-    });
-  }
+function built(path: string, replaced: readonly string[], entry: Pick<BuildOptions, "entryPoints" | "stdin">) {
+  const options = {
+    ...entry,
+    absWorkingDir: dirname(path),
+    outfile: `${path}.cjs`,
+    format: "cjs",
+    supported: Object.fromEntries(UNSUPPORTED.map((feature) => [feature, false])),
+    external: ["synod", ...replaced],
+    define: { "import.meta": "$importMeta" },
+    sourcemap: "external",
+    sourcesContent: false,
+  } satisfies BuildOptions;
+  return bundleSync(options, (first) => cannotLoad(path, first));
+}
+
+function cannotLoad(path: string, { text, location }: Message): SynodError {
+  const where = location && placeText({ ...location, file: resolve(dirname(path), location.file) });
+  const reason = text.startsWith("Top-level await") ? "a loaded module cannot use top-level `await`" : text;
+  return new SynodError("badDefinition", `cannot load ${where ?? path}: ${reason}`, {
+    hint: `To leave out ${packageOf(location?.file ?? "") ?? "a module"}, or a file that imports it, use \`replace\`.`,
+  });
 }
 
 /** Returns a function that looks up a one-based position in a source map. */

@@ -6,9 +6,10 @@ import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import type { Identifier, Node, ObjectMethod, Program } from "@babel/types";
+import { babel, parse, readerOf } from "../../../src/internal.ts";
 import type { Mapped } from "../replay/stack.ts";
 import { insertionsFor } from "./instrument.ts";
-import { argumentsOf, babel, bindingsOf, type Insertion, programOf, scopeOf, targetOf } from "./syntax.ts";
+import { argumentsOf, bindingsOf, scopeOf, targetOf } from "./syntax.ts";
 import { type Origin, originOf } from "./variables.ts";
 
 /** A global variable that the code assigns to. Sloppy code creates it if it does not exist. */
@@ -59,26 +60,10 @@ function namesIn(root: Node) {
   return { used, declared, assigned };
 }
 
-/** Returns a function that returns a range of the code with its insertions. The ranges must be in ascending order. */
-function readerOf(code: string, insertions: Insertion[]): (end: number) => string {
-  const sorted = (insertions as [number, string][]).sort(([one], [other]) => one - other);
-  let position = 0;
-  let next = 0;
-  return (end) => {
-    let text = "";
-    for (let insertion = sorted[next]; insertion && insertion[0] <= end; insertion = sorted[++next]) {
-      text += code.slice(position, insertion[0]) + insertion[1];
-      [position] = insertion;
-    }
-    text += code.slice(position, end);
-    position = end;
-    return text;
-  };
-}
-
 /** Instruments and compiles a bundle. Line numbers are preserved, so the source map stays valid. */
 export function compiled(code: string, filename: string, mapped: Mapped, locals: readonly string[]): Compiled {
-  const program = programOf(code);
+  // The bundler may have declared sloppy code to be strict, which is corrected below.
+  const { program } = parse(code, { errorRecovery: true });
   const sloppy = sloppyModulesOf(program, dirname(filename));
   const topLevel = new Set(scopeOf(program)?.declarations.flatMap((each) => bindingsOf(each).map(({ name }) => name)));
   const functionOf = (parameters: readonly string[], body: string, lineOffset: number) => {

@@ -1,20 +1,10 @@
 /** Instruments a bundle with calls to the functions in `Probes`. No insertion contains a line break. */
 import type { Class, Node, Program } from "@babel/types";
+import { babel, type Insertion, visitOwn } from "../../../src/internal.ts";
 import type { Mapped } from "../replay/stack.ts";
 import { forAsyncFunctions } from "./async-functions.ts";
 import { HELPERS } from "./async-generators.ts";
-import {
-  argumentsOf,
-  babel,
-  before,
-  bindingsOf,
-  type Insertion,
-  scopeOf,
-  startOf,
-  targetOf,
-  visitOwn,
-  wrapped,
-} from "./syntax.ts";
+import { argumentsOf, before, bindingsOf, scopeOf, startOf, targetOf, wrapped } from "./syntax.ts";
 import { originOf } from "./variables.ts";
 
 export function insertionsFor(program: Program, mapped: Mapped): Insertion[] {

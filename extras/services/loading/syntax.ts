@@ -1,31 +1,6 @@
 /** Reads the syntax tree of a bundle, and describes insertions into its code. */
-import { createRequire } from "node:module";
-import type * as Parser from "@babel/parser";
-import type * as Types from "@babel/types";
-import type { Identifier, Node, Program } from "@babel/types";
-
-export type Insertion = readonly [offset: number | null | undefined, text: string];
-
-// Babel is loaded on demand, so that programs that load no module do not pay for it.
-const require = createRequire(import.meta.url);
-let types: typeof Types | undefined;
-
-export function babel(): typeof Types {
-  types ??= require("@babel/types") as typeof Types;
-  return types;
-}
-
-export function programOf(code: string): Program {
-  const { parse } = require("@babel/parser") as typeof Parser;
-  // The bundler may have declared sloppy code to be strict, which is corrected later.
-  return parse(code, { allowReturnOutsideFunction: true, attachComment: false, errorRecovery: true }).program;
-}
-
-/** Visits the nodes of a function's body, except those in nested functions. */
-export function visitOwn(body: Node, see: (node: Node) => void): void {
-  const { traverseFast, isFunction } = babel();
-  traverseFast(body, (node) => (isFunction(node) ? traverseFast.skip : see(node)));
-}
+import type { Identifier, Node } from "@babel/types";
+import { babel, type Insertion } from "../../../src/internal.ts";
 
 /** Returns the names that a declaration declares, or that a pattern binds. */
 export const bindingsOf = (node: Node): Identifier[] => Object.values(babel().getOuterBindingIdentifiers(node));

@@ -1,6 +1,8 @@
 /** Rewrites a source file so that it calls `Probes`. The result behaves like the original. */
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
+import { type Insertion, withInsertions } from "../../rewrite/insertions.ts";
+import { babel } from "../../rewrite/tools.ts";
 import type { ProbeKind } from "./outcomes.ts";
 import { isFunction, type Source, type SyntaxNode, textOf } from "./syntax.ts";
 
@@ -10,51 +12,65 @@ export const PROBES = "$synod";
 /** The probes on each node, with their numbers. A probe on a function observes that the function was called. */
 export type Placed = ReadonlyMap<SyntaxNode, Partial<Record<ProbeKind, number>>>;
 
-const isLoop = ({ node }: SyntaxNode): boolean => /^(?:For|ForIn|ForOf|While|DoWhile)Statement$/.test(node.type);
+/** Text to insert before and after a node. */
+type Wrapper = readonly [opening: string, closing: string];
+
+const isLoop = ({ node }: SyntaxNode): boolean => babel().isLoop(node);
 
 /** Adds the given probes to a file, and a counter to each of its loops. */
 export function instrumented(source: Source, placed: Placed): string {
-  const { text, root } = source;
+  const insertions: Insertion[] = [];
 
-  function withChildren(syntax: SyntaxNode): string {
-    let code = "";
-    let from = syntax.start;
-    for (const child of syntax.children) {
-      // A shorthand import or export has two nodes for one name.
-      if (child.start < from) continue;
-      code += text.slice(from, child.start) + asBody(child, codeOf(child));
-      from = child.end;
-    }
-    return code + text.slice(from, syntax.end);
-  }
-
-  /** Adds to the body of a function or loop what must run whenever it is entered. */
-  function asBody({ node, parent }: SyntaxNode, code: string): string {
-    if (parent === undefined || !("body" in parent.node) || parent.node.body !== node) return code;
-    if (isLoop(parent)) return `{${PROBES}.iteration(++$iterations);${code}\n}`;
-    const probe = isFunction(parent) ? placed.get(parent)?.ran : undefined;
-    if (probe === undefined) return code;
-    const call = `${PROBES}.ran(${probe})`;
-    return node.type === "BlockStatement" ? `{${call};${code.slice(1)}` : `(${call}, ${code})`;
-  }
-
-  function codeOf(syntax: SyntaxNode): string {
-    const { node } = syntax;
-    const { ran, truth, order } = placed.get(syntax) ?? {};
-    let code = locationIn(source, syntax);
+  function visit(syntax: SyntaxNode): void {
+    const { node, start, end, children } = syntax;
+    const wrappers = wrappersOf(syntax, placed);
+    for (const [opening] of wrappers) insertions.push([start, opening]);
+    const entered = entryProbeOf(syntax, placed);
+    if (entered !== undefined && node.type === "BlockStatement") insertions.push([start + 1, `${entered};`]);
+    const location = locationIn(source, syntax);
+    if (location !== undefined) insertions.push([start, location, end]);
+    const order = placed.get(syntax)?.order;
     if (order !== undefined && node.type === "BinaryExpression") {
-      const [left, right] = syntax.children.map(codeOf);
-      code = `${PROBES}.order(${order}, ${left}, "${node.operator}", ${right})`;
-    }
-    code ??= withChildren(syntax);
-    // The leading spaces separate the probe from a keyword, as in `return!a`.
-    if (truth !== undefined) code = ` ${PROBES}.truth(${truth}, (${code}))`;
-    if (ran !== undefined && node.type === "ExpressionStatement") code = `{${PROBES}.ran(${ran});${code}\n}`;
-    else if (ran !== undefined && !isFunction(syntax)) code = ` ${PROBES}.after(${PROBES}.ran(${ran}), ${code})`;
-    return startsLoop(syntax) ? `{let $iterations = 0;${code}\n}` : code;
+      const [left, right] = children as [SyntaxNode, SyntaxNode];
+      insertions.push([start, `${PROBES}.order(${order}, `]);
+      visit(left);
+      insertions.push([left.end, `, "${node.operator}", `, right.start]);
+      visit(right);
+      insertions.push([end, ")"]);
+    } else children.forEach(visit);
+    for (const [, closing] of wrappers.toReversed()) insertions.push([end, closing]);
   }
 
-  return text.slice(0, root.start) + codeOf(root);
+  visit(source.root);
+  return withInsertions(source.text, insertions);
+}
+
+/** Returns the code that goes around a node, outermost first. */
+function wrappersOf(syntax: SyntaxNode, placed: Placed): Wrapper[] {
+  const { type } = syntax.node;
+  const { ran, truth } = placed.get(syntax) ?? {};
+  const entered = entryProbeOf(syntax, placed);
+  const owner = ownerOfBody(syntax);
+  const wrappers: Wrapper[] = [];
+  if (owner !== undefined && isLoop(owner)) wrappers.push([`{${PROBES}.iteration(++$iterations);`, "\n}"]);
+  if (entered !== undefined && type !== "BlockStatement") wrappers.push([`(${entered}, `, ")"]);
+  if (startsLoop(syntax)) wrappers.push(["{let $iterations = 0;", "\n}"]);
+  // The leading spaces separate a probe from a keyword, as in `return!a`.
+  if (ran !== undefined && type === "ExpressionStatement") wrappers.push([`{${PROBES}.ran(${ran});`, "\n}"]);
+  else if (ran !== undefined && !isFunction(syntax)) wrappers.push([` ${PROBES}.after(${PROBES}.ran(${ran}), `, ")"]);
+  if (truth !== undefined) wrappers.push([` ${PROBES}.truth(${truth}, (`, "))"]);
+  return wrappers;
+}
+
+/** Returns the node of which this one is the body, if any. */
+const ownerOfBody = ({ node, parent }: SyntaxNode): SyntaxNode | undefined =>
+  parent !== undefined && "body" in parent.node && parent.node.body === node ? parent : undefined;
+
+/** Returns the call that must run first, if the node is the body of a function with a probe. */
+function entryProbeOf(syntax: SyntaxNode, placed: Placed): string | undefined {
+  const owner = ownerOfBody(syntax);
+  const probe = owner !== undefined && isFunction(owner) ? placed.get(owner)?.ran : undefined;
+  return probe === undefined ? undefined : `${PROBES}.ran(${probe})`;
 }
 
 /** A label must stay next to its loop, so the counter goes around both. */

@@ -1,5 +1,6 @@
 /** The mutation operators. Each looks at one node of the syntax tree and proposes edits to the text. */
 import type { BinaryExpression, Node } from "@babel/types";
+import { withInsertions } from "../../rewrite/insertions.ts";
 import { ANY_OUTCOME, type OrderOperator, type ProbeKind, TRUE_ON, TRUTH } from "./outcomes.ts";
 import {
   around,
@@ -44,7 +45,7 @@ export function editsOf(source: Source): Edit[] {
 
 /** Returns the text of a file with one edit applied. */
 export function edited({ text }: Source, edit: Edit): string {
-  return text.slice(0, edit.syntax.start) + codeOf(edit) + text.slice(edit.syntax.end);
+  return withInsertions(text, [[edit.syntax.start, codeOf(edit), edit.syntax.end]]);
 }
 
 /** Removed code leaves a placeholder, so that the commas and `else` clauses around it stay valid. */

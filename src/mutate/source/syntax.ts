@@ -1,7 +1,9 @@
 /** Parses a source file, and provides a syntax tree that can be walked in both directions. */
-import { type ParserPlugin, parse } from "@babel/parser";
+import type { ParserPlugin } from "@babel/parser";
 import type { Comment, Function as FunctionNode, Node } from "@babel/types";
 import { reasonOf, SynodError } from "../../errors.ts";
+import { babel } from "../../rewrite/tools.ts";
+import { childrenOf, parse } from "../../rewrite/tree.ts";
 
 /** A node of the syntax tree, with its position and its neighbours. */
 export interface SyntaxNode<Kind extends Node = Node> {
@@ -29,19 +31,19 @@ export function parsed(path: string, text: string): Source {
   if (path.endsWith("x")) plugins.push("jsx");
   try {
     // With nodes for parentheses, only an operator can stand between two operands.
-    const options = { createParenthesizedExpressions: true, attachComment: false, allowReturnOutsideFunction: true };
-    const { program, comments } = parse(text, { sourceType: "unambiguous", plugins, ...options });
+    const { program, comments } = parse(text, {
+      sourceType: "unambiguous",
+      plugins,
+      createParenthesizedExpressions: true,
+    });
     return { path, text, root: treeOf(program, undefined), comments: comments ?? [] };
   } catch (failure) {
     throw new SynodError("noModels", `cannot parse ${path}: ${reasonOf(failure)}`, { cause: failure });
   }
 }
 
-const isNode = (value: unknown): value is Node =>
-  typeof value === "object" && value !== null && typeof (value as Node).type === "string";
-
 /** The fields that hold types, which do not run. */
-const TYPES = new Set(["typeAnnotation", "typeParameters", "typeArguments", "returnType", "superTypeParameters"]);
+const TYPES = ["typeAnnotation", "typeParameters", "typeArguments", "returnType", "superTypeParameters"];
 
 function treeOf(node: Node, parent: SyntaxNode | undefined): SyntaxNode {
   const line = node.loc?.start.line ?? 1;
@@ -49,8 +51,7 @@ function treeOf(node: Node, parent: SyntaxNode | undefined): SyntaxNode {
   if (node.type === "TSInterfaceDeclaration" || node.type === "TSTypeAliasDeclaration") return syntax;
   // In `{ name }`, the key and the value are the same text.
   const isShorthand = node.type === "ObjectProperty" && node.shorthand;
-  const fields = Object.entries(node).filter(([name]) => !TYPES.has(name) && !(isShorthand && name === "key"));
-  const children = fields.flatMap(([, value]) => value).filter(isNode);
+  const children = childrenOf(node, isShorthand ? ["key"] : TYPES);
   for (const child of children) syntax.children.push(treeOf(child, syntax));
   syntax.children.sort((a, b) => a.start - b.start);
   return syntax;
@@ -70,17 +71,7 @@ export function* around({ parent }: SyntaxNode): Generator<SyntaxNode> {
 export const textOf = ({ text }: Source, { start, end }: Pick<Node, "start" | "end">): string =>
   text.slice(start ?? 0, end ?? 0);
 
-const FUNCTIONS = [
-  "ArrowFunctionExpression",
-  "FunctionExpression",
-  "FunctionDeclaration",
-  "ObjectMethod",
-  "ClassMethod",
-  "ClassPrivateMethod",
-];
-
-export const isFunction = (syntax: SyntaxNode): syntax is SyntaxNode<FunctionNode> =>
-  FUNCTIONS.includes(syntax.node.type);
+export const isFunction = (syntax: SyntaxNode): syntax is SyntaxNode<FunctionNode> => babel().isFunction(syntax.node);
 
 export const functionAround = (syntax: SyntaxNode): SyntaxNode | undefined => [...around(syntax)].find(isFunction);
 
