@@ -63,6 +63,15 @@ test("the tarball is well formed", async () => {
   expect(complaints.map((message) => formatMessage(message, pkg))).toEqual([]);
 });
 
+test("the package contains the dismissals of the bundled models", () => {
+  const dismissalsUnder = (folder: string) =>
+    readdirSync(join(folder, "models"), { recursive: true, encoding: "utf8" })
+      .filter((path) => path.endsWith("synod-dismissals.json"))
+      .sort();
+  expect(dismissalsUnder(root)).not.toEqual([]);
+  expect(dismissalsUnder(join(consumer, "node_modules/synod"))).toEqual(dismissalsUnder(root));
+});
+
 test("the package contains every file that its docs link to", () => {
   const installed = join(consumer, "node_modules/synod");
   const pages = readdirSync(installed, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(".md"));

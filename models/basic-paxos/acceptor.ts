@@ -51,7 +51,7 @@ export interface AcceptorOptions {
 
 export function acceptor({ learning, nacks, rules }: AcceptorOptions) {
   const refuse = ({ promised }: Acceptor, { from, send }: Delivery<Message>) => {
-    // synod-dismiss: always sending nacks is safe too, since they only help proposers to pick their next epoch.
+    // Nacks are not needed for safety. They only help proposers to pick their next epoch.
     if (nacks) send(from, { type: "nack", promised });
   };
 
@@ -62,7 +62,6 @@ export function acceptor({ learning, nacks, rules }: AcceptorOptions) {
     on: {
       /** Phase 1b: promise not to vote in any earlier epoch, and report the latest vote. */
       prepare(self, { epoch }, context) {
-        // synod-dismiss: without the nack, the proposer might only retry with an epoch that is still too low.
         if (!rules.mayPromise(self, epoch)) return refuse(self, context);
         const vote = rules.report(self);
         rules.promise(self, epoch);
@@ -74,7 +73,6 @@ export function acceptor({ learning, nacks, rules }: AcceptorOptions) {
        * message delay, directly to every learner.
        */
       accept(self, { epoch, value }, context) {
-        // synod-dismiss: without the nack, the proposer might only retry with an epoch that is still too low.
         if (!rules.mayVote(self, epoch)) return refuse(self, context);
         rules.vote(self, { epoch, value });
         context.record({ type: "voted", epoch, value });

@@ -139,7 +139,6 @@ export const bugs = {
     topic: "failure recovery",
     violates: "agreement",
     needs: { restarts: 1 },
-    // synod-dismiss: losing both fields is a bug too.
     breaks: { acceptorKeeps: ["vote"] },
   },
   "lose-vote": {
@@ -147,7 +146,6 @@ export const bugs = {
     topic: "failure recovery",
     violates: "agreement",
     needs: { restarts: 1 },
-    // synod-dismiss: losing both fields is a bug too.
     breaks: { acceptorKeeps: ["promised"] },
   },
   amnesia: {
@@ -177,7 +175,6 @@ export const bugs = {
     topic: "epochs and promises",
     violates: null,
     needs: {},
-    // synod-dismiss: `>=` would only turn this harmless variant back into the sound rule.
     breaks: { mayPromise: (self, epoch) => epoch > self.promised },
   },
 } satisfies Record<string, Bug>;

@@ -12,7 +12,7 @@ export interface Client {
   reply: Value | null;
 }
 
-// synod-dismiss: no configuration has clients. They serve `synod costs`, which measures the time to the first reply.
+// Clients serve only `synod costs`, which measures the time to the first reply.
 export const client = defineNode<Client, Message>({
   name: "client",
   initial: () => ({ reply: null }),
@@ -31,7 +31,6 @@ export function asked(proposer: NodeDefinition<Proposer, Message, Happening>): t
 }
 
 /** Makes a learner reply to its client as soon as it learns the decision. */
-// synod-dismiss: like `client`, this serves only `synod costs`.
 export function answering<L extends Learner>(learner: NodeDefinition<L, Message>): typeof learner {
   const { learn, accepted } = learner.on;
   const thenAnswer =

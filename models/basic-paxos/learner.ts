@@ -39,7 +39,6 @@ export const notifiedLearner = defineNode<Learner, Message>({
   initial: () => ({ decided: null }),
   on: {
     learn(self, { value }) {
-      // synod-dismiss: a later result could just as well overwrite this one, because it has the same value.
       self.decided ??= value;
     },
   },
@@ -52,14 +51,12 @@ export function countingLearner({ acceptors, rules }: { readonly acceptors: numb
     initial: () => ({ decided: null, heard: [] }),
     on: {
       accepted(self, { epoch, value }, { from }) {
-        // synod-dismiss: a learner that kept counting would only decide the same value again.
         if (self.decided !== null) return;
         const vote = { from, epoch, value };
         self.heard = including(self.heard, vote, textOf);
         const voters = self.heard.filter((other) => rules.countTogether(other, vote)).map((other) => other.from);
         if (new Set(voters).size < majority(acceptors)) return;
         self.decided = value;
-        // synod-dismiss: the votes are never read again, so clearing them only saves states.
         self.heard = [];
       },
     },

@@ -18,7 +18,6 @@ function positionOf<T>(key: string, set: readonly T[], keyOf: (item: T) => strin
   let high = set.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    // synod-dismiss: `>` sorts in descending order, which finds duplicates just as well.
     if (keyOf(set[middle] as T) < key) low = middle + 1;
     else high = middle;
   }

@@ -115,7 +115,6 @@ export function proposer({ acceptors, proposers, wishes, epochs, rules }: Propos
         attempt.votes = including(attempt.votes, from, (voter) => voter);
         if (attempt.votes.length < quorum) return;
         const { value } = attempt;
-        // synod-dismiss: without this, each further vote would only announce the same value again.
         self.attempt = { phase: "done", epoch, value };
         broadcast("learner", { type: "learn", value });
       },
@@ -125,7 +124,6 @@ export function proposer({ acceptors, proposers, wishes, epochs, rules }: Propos
        * continues, because the remaining acceptors may still form a quorum.
        */
       nack(self, { promised }) {
-        // synod-dismiss: `>=` is equivalent, because it would assign the same epoch.
         if (promised > self.latest) self.latest = promised;
       },
     },

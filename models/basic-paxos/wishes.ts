@@ -7,6 +7,5 @@ import type { Value } from "./messages.ts";
 export type Wishes = "different" | "equal";
 
 export function wishOf(proposer: number, wishes: Wishes): Value {
-  // synod-dismiss: this only picks the inputs, and Paxos is safe whichever values the proposers want.
   return String.fromCharCode("a".charCodeAt(0) + (wishes === "equal" ? 0 : proposer)) as Value;
 }

@@ -18,6 +18,5 @@ export function isUpToDate(
 ): boolean {
   const ownTerm = lastTerm(mine);
   // A weaker test could elect a candidate that lacks committed entries.
-  // synod-dismiss: a stricter test only withholds votes, which can stall elections but cannot elect the wrong server.
   return theirs.lastLogTerm > ownTerm || (theirs.lastLogTerm === ownTerm && theirs.lastLogIndex >= mine.length);
 }

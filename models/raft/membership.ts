@@ -44,21 +44,17 @@ export function withChangingMembers(
   const removing = (server: Address): Spontaneous<Server, Message> => ({
     enabled: (self, index) =>
       self.role === "leader" &&
-      // synod-dismiss: a leader could safely remove itself, because only members count towards a majority. It would
-      // then have to step down (dissertation, 4.2.2), which the model leaves out.
+      // A leader could safely remove itself, because only members count towards a majority. It would then have to
+      // step down (dissertation, 4.2.2), which the model leaves out.
       server !== all[index] &&
-      // synod-dismiss: removing a server again would only append the same membership.
       membersIn(self.log, all).includes(server) &&
       // One change per term ensures that a leader never has two in progress.
-      // synod-dismiss: ignoring the term is stricter, since it allows only one change in total.
       !self.log.some(({ term, members }) => term === self.currentTerm && members !== undefined) &&
       // See `soundMembership` for what happens without it.
       mayChange(self),
     run(self, { broadcast }) {
       const members = membersIn(self.log, all).filter((member) => member !== server);
-      // synod-dismiss: without the entry, this action would repeat forever, so the check would never finish.
       self.log = [...self.log, { term: self.currentTerm, command: `removal of ${server}`, members }];
-      // synod-dismiss: followers would reject a message without the entry, and the retry would include it.
       broadcast("server", entriesAfter(self, self.log.length - 1));
     },
   });

@@ -84,7 +84,6 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
     timers: {
       /** Followers and candidates (§5.2): start an election if no message has arrived from a leader. */
       "election timeout": {
-        // synod-dismiss: a leader that timed out would start a needless election, which is safe at any time.
         enabled: ({ role }) => role !== "leader",
         run(self, { self: me, broadcast, reached }) {
           if (self.currentTerm === terms) return reached("terms");
@@ -118,15 +117,11 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
         run(self, { broadcast, reached }) {
           const term = self.currentTerm;
           if (term > commands) return reached("commands");
-          // synod-dismiss: this count only bounds the model. Without it, the check would never finish.
           const earlier = self.log.filter((entry) => entry.term === term).length;
           if (earlier >= commandsPerTerm) return reached("commandsPerTerm");
           // Command names are unique, so that the properties can detect when one command replaces another.
-          // synod-dismiss: the protocol never reads the name of a command.
           const command = earlier === 0 ? `command ${term}` : `command ${term}.${earlier + 1}`;
-          // synod-dismiss: without the entry, this action would repeat forever, so the check would never finish.
           self.log = [...self.log, { term, command }];
-          // synod-dismiss: followers would reject a message without the entry, and the retry would include it.
           broadcast("server", entriesAfter(self, self.log.length - 1));
         },
       },
@@ -139,26 +134,22 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
        */
       requestVote(self, message, { from, send }) {
         join(self, message.term);
-        // synod-dismiss: Figure 2 lets the same candidate ask again, but in this model it asks only once per term.
+        // Figure 2 lets the same candidate ask again, but in this model it asks only once per term.
         const isFree = self.votedFor === null || self.votedFor === from;
         const voteGranted = message.term === self.currentTerm && isFree && rules.mayLead(message, self.log);
         if (voteGranted) self.votedFor = from;
-        // synod-dismiss: a rejection only tells a candidate of a later term, so sending more or fewer of them is safe.
         if (voteGranted || message.term < self.currentTerm)
           send(from, { type: "voted", term: self.currentTerm, voteGranted });
       },
 
       /** A candidate becomes the leader once a majority has voted for it (§5.2). */
       voted(self, { term, voteGranted }, { from }) {
-        // synod-dismiss: only a rejection can carry a later term, and ignoring it only prolongs an outdated candidacy.
         join(self, term);
         // Only votes granted in this term count. A rejection of an earlier request can carry this term too.
-        // synod-dismiss: the role check is redundant, because no two servers can get a majority in the same term.
         if (self.role !== "candidate" || term < self.currentTerm || !voteGranted) return;
         self.votes.add(from);
         if (!isMajority(self.votes, self.log)) return;
         self.role = "leader";
-        // synod-dismiss: a leader never reads its votes, so clearing them only saves states.
         self.votes = new Set();
       },
 
@@ -167,9 +158,7 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
         const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
         join(self, term);
         if (term < self.currentTerm)
-          // synod-dismiss: the entries are refused either way. The reply only makes the old leader step down sooner.
           return send(from, { type: "appended", term: self.currentTerm, success: false, index: prevLogIndex });
-        // synod-dismiss: a candidate that carried on could not win, because a majority has voted for this leader.
         self.role = "follower";
         if (termAt(self.log, prevLogIndex) !== prevLogTerm)
           return send(from, { type: "appended", term, success: false, index: prevLogIndex });
@@ -177,9 +166,8 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
         const conflict = entries.findIndex((entry, at) => termAt(self.log, prevLogIndex + at + 1) !== entry.term);
         if (conflict >= 0) self.log = [...self.log.slice(0, prevLogIndex), ...entries];
         const index = prevLogIndex + entries.length;
-        // synod-dismiss: messages always extend to the end of the leader's log, so `leaderCommit` is at most `index`.
         self.commitIndex = Math.max(self.commitIndex, Math.min(leaderCommit, index));
-        // synod-dismiss: acknowledging heartbeats, as Figure 2 does, is safe too. Leaving it out saves states.
+        // Figure 2 acknowledges heartbeats too. Leaving that out saves states.
         if (entries.length > 0) send(from, { type: "appended", term, success: true, index });
       },
 
@@ -188,7 +176,6 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
        * §5.4). The next heartbeat announces the new commit index.
        */
       appended(self, { term, success, index }, { self: me, from, send, record }) {
-        // synod-dismiss: only a rejection can carry a later term. A leader that ignored the term would retry in vain.
         join(self, term);
         // A rejection carries the follower's term, so a deposed leader can get one from the current term. Without the
         // role check, it would answer with its own entries as if it led that term.
@@ -198,17 +185,14 @@ export function server({ terms, commands, commandsPerTerm, rules, isMajority }: 
         // end of a log that has since been truncated, so clamp the index. Otherwise a follower would treat a missing
         // entry as a match and apply stale entries.
         if (!success)
-          // synod-dismiss: the clamp is needed for safety, but the run that shows it is too long to search for. It is
-          // a scenario in the tests instead: `npx vitest run test/models/raft -t "a late rejection"`.
+          // The clamp is needed for safety: see "a late rejection" in the tests of this model.
           return index > 0 ? send(from, entriesAfter(self, Math.min(index - 1, self.log.length))) : undefined;
-        // synod-dismiss: a stale reply would lower the match index to one that is still true, and only delay commits.
         if (index > (self.matchIndex.get(from) ?? 0)) self.matchIndex.set(from, index);
         const isCommitted = (entry: Entry, at: number) =>
           // See `soundRules` for what happens without it.
           rules.mayCount(entry.term, self.currentTerm) && isMajority(holdersOf(self, me, at + 1), self.log);
         const last = self.log.findLastIndex(isCommitted) + 1;
         // Otherwise a leader would recommit entries that were committed while it was a follower.
-        // synod-dismiss: `<` is equivalent, because the rest does nothing if the two are equal.
         if (last <= self.commitIndex) return;
         for (let each = self.commitIndex + 1; each <= last; each++)
           record({ index: each, entry: self.log[each - 1], term: self.currentTerm });

@@ -119,10 +119,8 @@ function rulesFor({ outstanding }: Sizes, features: readonly Feature[], { isKnow
     ...(features.includes("acknowledgements") && acknowledgementRules),
     canExecute(self: Server): boolean {
       if (!soundRules.canExecute(self)) return false;
-      // synod-dismiss: `next` only serves the rule below, which guards.test.ts checks.
       const next = self.chosen.get(self.executed) ?? NOOP;
       // A server running older code stalls at an unknown command until it receives a snapshot or is upgraded.
-      // synod-dismiss: all servers of the model run the same code, so guards.test.ts checks this rule instead.
       if (next !== NOOP && !isKnown(next.command)) return false;
       return !hasSessions || nextForSessions(self, outstanding) === undefined;
     },

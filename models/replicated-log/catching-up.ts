@@ -13,7 +13,6 @@ export const catchingUp: NodeExtension<Server, object, Message | Missing, Voted>
   timers: {
     ask: {
       // Ask only when a later slot is known to be chosen.
-      // synod-dismiss: otherwise servers would ask when they have missed nothing, which only costs messages.
       enabled: ({ chosen, executed }) => [...chosen.keys()].some((slot) => slot > executed),
       run: ({ executed }, { broadcast }) => broadcast("server", { type: "missing", slot: executed }),
     },
@@ -22,11 +21,9 @@ export const catchingUp: NodeExtension<Server, object, Message | Missing, Voted>
     /** If a resent request already has an open slot, the proposal may have been lost, so the leader resends it. */
     request(self, { number }, { from, broadcast }, plain) {
       const { leadership } = self;
-      // synod-dismiss: calling the base server changes nothing here, because only a leader handles requests.
       if (leadership?.phase !== "leading") return plain();
       const slot = slotOf(self, leadership, from, number);
       const proposal = leadership.open.get(slot ?? -1);
-      // synod-dismiss: without a slot there is no proposal, so the first test only narrows the type.
       if (slot === undefined || proposal === undefined) plain();
       // Otherwise the slot would stay open for as long as other traffic keeps the servers from timing out.
       else broadcast("server", { type: "accept", epoch: self.promised, slot, value: proposal.value });

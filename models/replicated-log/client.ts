@@ -32,7 +32,6 @@ export function client({ outstanding, commandOf }: ClientOptions) {
     name: "client",
     initial: () => ({ sent: 0, waiting: new Map() }),
     // These fields survive a crash. Without `sent`, the client would reuse request numbers.
-    // synod-dismiss: without `waiting`, it would abandon its outstanding requests, which still execute at most once.
     durable: ["sent", "waiting"],
     start: requestMore,
     on: {
@@ -44,7 +43,6 @@ export function client({ outstanding, commandOf }: ClientOptions) {
     },
     timers: {
       resend: {
-        // synod-dismiss: without an outstanding request, the timer would fire with nothing to resend.
         enabled: ({ waiting }) => waiting.size > 0,
         run({ waiting }, { broadcast }) {
           for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))

@@ -37,10 +37,7 @@ export function withForwarding(
     on: {
       ...inner.on,
       request(self, request: Request, context) {
-        // synod-dismiss: the model's client either always or never reaches the leader, so served-guards.test.ts checks
-        // this rule instead. A route that is kept only costs messages.
         self.routes.delete(context.from);
-        // synod-dismiss: needless forwarding is safe, and served-guards.test.ts checks these conditions.
         if (request.mayForward && self.leader !== null && self.leadership === null)
           context.send(self.leader, { type: "forward", client: context.from, request });
         else onRequest?.(self, request, context);
@@ -48,13 +45,11 @@ export function withForwarding(
       /** A request is forwarded only once, so that two servers cannot pass it back and forth. */
       forward(self, { client, request }, context) {
         // A client whose route is dropped gets its reply when it resends the request.
-        // synod-dismiss: the model forwards for only one client, so served-guards.test.ts checks this limit instead.
         if (self.routes.size >= maxRoutes) self.routes.clear();
         self.routes.set(client, context.from);
         onRequest?.(self, request, { ...routed(self, context), from: client });
       },
       learn(self, message, context) {
-        // synod-dismiss: without routes, the two contexts send the same messages. The test only saves work.
         onLearn?.(self, message, self.routes.size === 0 ? context : routed(self, context));
       },
       relay: (_, { client, answer }, { send }) => send(client, answer),
@@ -70,7 +65,6 @@ function routed({ routes }: Self, context: Delivery<Said, Voted>): Delivery<Mess
       const follower = routes.get(client);
       // A direct answer tells the client who leads. A refusal must arrive only once, because the client then reuses the
       // request's number.
-      // synod-dismiss: the model's client reuses no number, so test/extras/log/servers.test.ts checks this rule.
       if (follower === undefined || (answer.type as string) !== "refused") context.send(client, answer);
       if (follower !== undefined) context.send(follower, { type: "relay", client, answer });
     },

@@ -42,11 +42,9 @@ const mayStand = (self: Base, index: number): boolean =>
   memberRules.mayLead(self, index) && recoveryRules.hasRecovered(self);
 
 /** A server that needs a snapshot is a poor candidate, because its election would have to wait for the transfer. */
-// synod-dismiss: any candidate is safe, so served-guards.test.ts checks this preference instead.
 const needsSnapshot = (executed: Slot, { snapshot }: Snapshotting): boolean => executed < snapshot.executed;
 
 /** Any other member will do if none has answered a heartbeat yet, or if the membership has changed since. */
-// synod-dismiss: any successor is safe, so served-guards.test.ts checks this choice instead.
 function successorOf(self: Server & Following, index: number): Address | undefined {
   const others = membersOf(self).filter((each) => each !== `server ${index}`);
   return others.find((each) => each === self.successor) ?? others[0];
@@ -58,7 +56,6 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
     memberRules.isQuorum(some, options.servers, membersOf(self));
 
   /** Takes over in an epoch after `known`. Otherwise the servers that have promised it would ignore the prepare. */
-  // synod-dismiss: these cases need more timeouts than a default configuration has. served-guards.test.ts has them.
   function elect(self: Self, known: Epoch, context: Context<Said, Voted>): void {
     self.supporters = null;
     if (!mayStand(self, context.index)) return;
@@ -70,7 +67,6 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
     initial: () => ({ leader: null, supporters: null, responders: new Set(), successor: null, checked: 0 }),
     timers: {
       /** Starts a pre-vote instead of an election. It changes no promise, so it cannot depose a leader. */
-      // synod-dismiss: served-guards.test.ts checks who has this timer, and the case of a single member.
       timeout: {
         enabled: (self, index) => !isLeading(self) && mayStand(self, index),
         run(self, context) {
@@ -86,7 +82,6 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
           broadcast("server", { type: "heartbeat", epoch: promised, executed }),
       },
       /** Otherwise the heartbeats of a leader that can send but not receive would prevent every election. */
-      // synod-dismiss: repeating a proposal is safe, and the model has no older code. See served-guards.test.ts.
       "check quorum": {
         enabled: isLeading,
         run(self, context) {
@@ -99,7 +94,6 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
         },
       },
       /** A real server takes this step when it is closed. */
-      // synod-dismiss: served-guards.test.ts checks who has this timer, and that the leader steps down.
       "hand over": {
         enabled: (self, index) => isLeading(self) && successorOf(self, index) !== undefined,
         run(self, { index, broadcast }) {
@@ -110,7 +104,6 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
       },
     },
     on: {
-      // synod-dismiss: served-guards.test.ts checks stale leaders, replacements and followers that are level.
       heartbeat(self, { epoch, executed }, context) {
         if (epoch >= self.promised) {
           self.leader = context.from;
@@ -123,7 +116,6 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
         if (!recoveryRules.hasRecovered(self)) return;
         context.send(context.from, { type: "alive", promised: self.promised, executed: self.executed });
       },
-      // synod-dismiss: stepping down or staying is safe. served-guards.test.ts checks when a leader does which.
       alive(self, { promised, executed }, { from }) {
         // Otherwise a removed server with a high promise would depose one leader after another.
         if (!isLeading(self) || !membersOf(self).includes(from)) return;
@@ -132,20 +124,17 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
         self.responders.add(from);
         if (!needsSnapshot(executed, self)) self.successor = from;
       },
-      // synod-dismiss: any election is safe. served-guards.test.ts checks the refusals that no configuration reaches.
       preVote(self, { executed }, { from, index, send }) {
         if (isLeading(self) || !recoveryRules.hasRecovered(self)) return;
         // A server that considers itself a non-member has no election timer to tell it that its leader is gone.
         if (self.leader !== null && memberRules.mayLead(self, index)) return;
         if (!needsSnapshot(executed, self)) send(from, { type: "preVoted", promised: self.promised });
       },
-      // synod-dismiss: any election is safe. served-guards.test.ts checks late support and five members.
       preVoted(self, { promised }, context) {
         if (self.supporters === null || isLeading(self)) return;
         self.supporters.add(context.from);
         if (isMajority(self, self.supporters)) elect(self, promised, context);
       },
-      // synod-dismiss: any election is safe. served-guards.test.ts checks outdated handovers and the other followers.
       handover(self, { epoch, successor }, context) {
         if (epoch < self.promised) return;
         self.leader = null;
@@ -156,7 +145,6 @@ export function stableLeadership(options: ServerOptions): NodeExtension<Base, Fo
 }
 
 /** Otherwise a lost proposal whose client has gone would block all later slots, since no election would repeat it. */
-// synod-dismiss: the first test only narrows the type, and served-guards.test.ts checks the copies and their order.
 function proposeAgain({ leadership, promised }: Self, { self, send, broadcast }: Context<Said, Voted>): void {
   if (leadership?.phase !== "leading") return;
   for (const [slot, { value }] of [...leadership.open].sort(([a], [b]) => a - b)) {

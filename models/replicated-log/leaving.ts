@@ -8,7 +8,6 @@ export const leaving: NodeExtension<Server, { left: Slot | null }, Message, Vote
   initial: () => ({ left: null }),
   timers: {
     leave: {
-      // synod-dismiss: no other rule reads `left`, so extra firings are safe. They would waste time and journal space.
       enabled: (self, index) => self.left !== (self.state as Membered).since && !memberRules.mayLead(self, index),
       run(self) {
         self.left = (self.state as Membered).since;

@@ -63,7 +63,6 @@ export function serverWithMembers(
     const members = namedIn(command, reply);
     // Otherwise a command that names the current members would be treated as a change.
     if (members === undefined || sameValue(members, present.members))
-      // synod-dismiss: a new object would be equal to the old one; keeping it only saves work.
       return { state: after === state ? self.state : { ...present, state: after }, reply };
     // `executed` has already advanced past this command's slot.
     const since = rules.begin(self.executed - 1, alpha);
@@ -138,7 +137,6 @@ export function changingMembers(
     self.leadership = null;
     if (!rules.mayTakeOver(self)) return;
     const leader = ownerOf(self.promised, servers);
-    // synod-dismiss: this only selects which member takes over at once. If none does, one will when its timer fires.
     const isNext = rules.mayLead(self, leader)
       ? context.index === leader
       : context.self === memberedIn(self).members[0];
@@ -150,7 +148,6 @@ export function changingMembers(
     timers: {
       timeout: {
         // Otherwise non-members would take over.
-        // synod-dismiss: without `isWaiting`, an idle leader would start needless elections, which is safe.
         enabled: (self, index) => rules.mayLead(self, index) && isWaiting(self),
         run: (_, __, plain) => plain(),
       },
@@ -159,7 +156,6 @@ export function changingMembers(
         enabled: ({ ahead }) => ahead !== null,
         run(self, { send }) {
           send(self.ahead as Address, { type: "missing", slot: self.executed });
-          // synod-dismiss: otherwise the server would keep asking after it has caught up, which only costs messages.
           self.ahead = null;
         },
       },
@@ -168,7 +164,6 @@ export function changingMembers(
        * of a change, because the new members would not know that they may lead.
        */
       tell: {
-        // synod-dismiss: announcements from members too would only cost messages.
         enabled: (self, index) => !rules.mayLead(self, index),
         run: ({ executed }, { broadcast }) => broadcast("server", { type: "missing", slot: executed }),
       },
@@ -179,14 +174,11 @@ export function changingMembers(
       accept(self, { slot }, { from }, plain) {
         // See `hasCaughtUp`.
         if (rules.hasCaughtUp(self, slot, alpha)) plain();
-        // synod-dismiss: in the model, `timeout` or `tell` makes up for this. In a real server every accept stops
-        // those timers, so guards.test.ts checks this rule instead.
         else self.ahead = from;
       },
       missing(self, { slot }, { from }, plain) {
         plain();
         // The sender has executed every slot before this one.
-        // synod-dismiss: otherwise two servers that are level would keep asking each other, which is wasteful but safe.
         if (slot > self.executed) self.ahead = from;
       },
     },

@@ -43,7 +43,6 @@ export const votesApart = { toSelf: ["prepare", "learn"] } as const;
 
 /** Returns whether a leader has proposed something that it has not voted for yet (`votesApart`). */
 export const owesVote = ({ leadership, votes, promised }: Server): boolean =>
-  // synod-dismiss: waiting until no proposal is open would be safe too, but could delay a recovery.
   leadership?.phase === "leading" && [...leadership.open.keys()].some((slot) => votes.get(slot)?.epoch !== promised);
 
 export function recovery(
@@ -57,7 +56,6 @@ export function recovery(
     // The server may learn and execute during recovery, but it must still answer for every slot it has not discarded.
     // If it asked only from `executed`, a later leader preparing earlier slots would consider them free.
     const slot = Math.min(executed, ...chosen.keys());
-    // synod-dismiss: otherwise servers that have already answered would be asked again, and their answers ignored.
     for (const each of all) if (unheard.has(each)) send(each, { type: "recover", slot });
   };
 
@@ -75,7 +73,6 @@ export function recovery(
       // Otherwise the replacement might lead in an epoch that the old server has already used.
       timeout: { run: (self, _, plain) => rules.hasRecovered(self) && plain() },
       /** Retries, in case the request or the answer was lost. */
-      // synod-dismiss: once the server has recovered, the timer would find nobody left to ask.
       recover: { enabled: (self) => !rules.hasRecovered(self), run: ask },
     },
     on: {
@@ -83,7 +80,6 @@ export function recovery(
       accept: onceRecovered,
       recover(self, { slot }, { from, send }) {
         // Otherwise two servers recovering at once would take each other's empty state to mean that nothing was sent.
-        // synod-dismiss: the model loses only one disk, so guards.test.ts checks this rule instead.
         if (!rules.hasRecovered(self)) return;
         // Otherwise the destroyed server could hold the only vote for a proposal, and that vote would still be counted.
         if (owesVote(self)) return;
@@ -100,7 +96,6 @@ export function recovery(
 
 export function adoptReport(self: Server, { promised, votes }: Report, rules: Rules): void {
   // Otherwise the replacement might break a promise made by the old server.
-  // synod-dismiss: assigning an equal epoch would change nothing.
   if (promised > self.promised) self.promised = promised;
   // Otherwise a vote cast by the old server might be missing from a quorum.
   for (const [slot, vote] of votes) if (rules.isLater(vote, self.votes.get(slot))) self.votes.set(slot, vote);

@@ -13,7 +13,6 @@ export interface Refused {
 }
 
 /** Returns the total length of the commands that a leader has proposed but not yet executed. */
-// synod-dismiss: the model's commands are too short to matter, so guards.test.ts checks this instead.
 export function lengthInFlight({ leadership, executed, chosen }: Server): number {
   if (leadership?.phase !== "leading") return 0;
   let length = 0;
@@ -32,14 +31,11 @@ export const refusals = (
   on: {
     request(self, { number, command }, { from, send }, plain) {
       const { leadership, executed, sessions } = self;
-      // synod-dismiss: the model's commands are too short to matter, so guards.test.ts checks this limit instead.
       const isTooLong = maxLength !== undefined && lengthInFlight(self) + command.length > maxLength;
       const isFull = isTooLong || (leadership?.phase === "leading" && leadership.next >= executed + window);
       // A request that has already been executed gets its cached reply.
-      // synod-dismiss: no default configuration resends an executed request to a busy leader; guards.test.ts does.
       const isBusy = isFull && !sessions.get(from)?.replies.has(number);
-      // synod-dismiss: a follower ignores requests with or without `plain`. It must not refuse one, because the leader
-      // may run newer code. The model has only one version, so guards.test.ts checks that.
+      // A follower must not refuse a request, because the leader may run newer code.
       if (leadership?.phase !== "leading") plain();
       else if (!isKnown(command)) send(from, { type: "refused", number, reason: "unknown" });
       else if (isBusy) send(from, { type: "refused", number, reason: "busy" });

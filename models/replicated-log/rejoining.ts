@@ -22,18 +22,14 @@ export const rejoining = (
     recover(self, { slot }, { from, send }, plain) {
       plain();
       const since = self.snapshot.executed;
-      // synod-dismiss: a second report beside `known` would be safe. served-guards.test.ts checks that none is sent.
       if (slot >= since) return;
       // The conditions for an answer are those of recovery.ts.
-      // synod-dismiss: no default configuration reaches them here, so served-guards.test.ts checks them instead.
       if (!rules.hasRecovered(self) || owesVote(self)) return;
       send(from, { type: "remaining", since, promised: self.promised, votes: rules.report(self, since) });
     },
     remaining(self, report, { from }) {
-      // synod-dismiss: waiting for one more slot would be safe, but could delay a recovery (served-guards.test.ts).
       if (self.executed < report.since || !self.unheard.delete(from)) return;
       // Otherwise the replacement would report no votes for the discarded slots, as if nothing was chosen in them.
-      // synod-dismiss: a needless snapshot is safe.
       if (self.snapshot.executed < report.since) takeSnapshot(self);
       adoptReport(self, report, rules);
     },

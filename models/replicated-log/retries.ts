@@ -13,7 +13,6 @@ export interface Retrying {
 type ClientNode = ReturnType<typeof client>;
 
 /** Lets the `resend` timer of a client also fire `times` times outside the timeout budget. */
-// synod-dismiss: this only bounds the model, and client.ts has the code that resends.
 export function withRetries(plain: ClientNode, times: number): ClientNode {
   const resend = plain.timers?.resend;
   if (times === 0 || resend === undefined) return plain;

@@ -18,7 +18,6 @@ export interface ServedClient extends Client {
 type Said = Message | Closed | Refused;
 
 /** `commandOf` counts the commands of the session from 1, whatever their request numbers are. */
-// synod-dismiss: this client only generates the load of the model, and `connect` does not run it.
 export function servedClient({ outstanding, commandOf }: ClientOptions) {
   function send(self: ServedClient, number: number, command: string, context: Context<Said, Answered>): void {
     const { waiting, mayForward } = self;

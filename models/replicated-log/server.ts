@@ -78,7 +78,6 @@ function toAll(message: Message, context: ServerContext): void {
 /** Any waiting server may time out, even spuriously. Two concurrent leaders delay progress but are safe. */
 export function isWaiting({ leadership }: Server): boolean {
   // A leader that is waiting for votes can time out too; otherwise lost votes would stall it.
-  // synod-dismiss: timeouts are always safe, so allowing more of them would only cause needless elections.
   return leadership?.phase !== "leading" || leadership.open.size > 0;
 }
 
@@ -100,13 +99,10 @@ function promise(self: Server, epoch: Epoch): void {
 
 /** Reports every vote, because a single vote may be the leader's only evidence that a value was chosen. */
 const report = ({ votes }: Server, first: Slot): [Slot, Vote][] =>
-  // synod-dismiss: votes in earlier slots would only make messages longer. A leader ignores them, and a replacement
-  // may safely keep them (recovery.ts).
   [...votes].filter(([slot]) => slot >= first).sort(([a], [b]) => a - b);
 
 /** Phase 1b. */
 const onPrepare: On<"prepare"> = (self, { epoch, slot }, context, { rules }) => {
-  // synod-dismiss: promising the same epoch again would be safe, because a leader counts each server once.
   if (epoch <= self.promised) return;
   rules.promise(self, epoch);
   if (context.from !== context.self) self.leadership = null; // steps down
@@ -123,7 +119,7 @@ const isQuorum = (some: ReadonlySet<Address>, servers: number): boolean => some.
  * adopted.
  */
 const isLater = (vote: Vote, other: Vote | undefined): boolean =>
-  // synod-dismiss: votes in the same slot and epoch have the same value, so a tie may go either way.
+  // Votes in the same slot and epoch have the same value, so a tie may go either way.
   other === undefined || vote.epoch > other.epoch;
 
 /** If no vote was reported, nothing was chosen in the slot, and a noop fills the gap. */
@@ -188,12 +184,10 @@ const onDisk: readonly (keyof Server)[] = ["promised", "votes"];
 
 /** Returns the slot of a request that has been proposed but not yet executed. */
 export function slotOf(self: Server, { open, next }: Leading, client: Address, number: number): Slot | undefined {
-  // synod-dismiss: the leader has proposed nothing in slot `next`, and a request found there would be chosen already.
   for (let slot = self.executed; slot < next; slot++) {
     // Check both open and chosen slots; otherwise a request that is blocked by a gap would be missed.
     const value = open.get(slot)?.value ?? self.chosen.get(slot);
     // Match on client and number; otherwise every duplicate would be treated as new.
-    // synod-dismiss: a noop has no client, so the first test only narrows the type.
     if (value !== NOOP && value?.client === client && value.number === number) return slot;
   }
   return undefined;
@@ -205,8 +199,7 @@ export function onRequest(self: Server, request: Request, context: ServerContext
   const reply = self.sessions.get(client)?.replies.get(number);
   // 1. Already executed: resend the reply; otherwise a lost reply would never be recovered.
   if (reply !== undefined) return context.send(client, { type: "reply", number, reply });
-  // 2. In flight: wait.
-  // synod-dismiss: otherwise every duplicate would waste a slot, but `isNew` would still let only one execute.
+  // 2. In flight: wait; otherwise every duplicate would waste a slot.
   if (slotOf(self, self.leadership, client, number) !== undefined) return;
   // 3. New: propose it. If the window is full, drop it and let the client resend; otherwise the number of slots in
   // flight would be unbounded.
@@ -223,7 +216,6 @@ export const onLearn: On<"learn"> = (self, { slot, value }, context, options) =>
   self.chosen.set(slot, value);
   while (options.rules.canExecute(self)) {
     const next = self.chosen.get(self.executed++) ?? NOOP; // absent only with a seeded bug
-    // synod-dismiss: noops are skipped here for clarity. They have no number, so `isNew` would reject them too.
     if (next !== NOOP) execute(self, next, context, options);
   }
 };
@@ -248,7 +240,7 @@ function execute(self: Server, request: Request, context: ServerContext, options
   const { state, reply } = program.apply(self.state, command);
   self.state = state;
   self.sessions.set(client, rules.remember(session, request, reply, outstanding));
-  // synod-dismiss: only the leader replies; otherwise the client would get the same reply from every server.
+  // Only the leader replies; otherwise the client would get the same reply from every server.
   if (self.leadership?.phase === "leading") context.send(client, { type: "reply", number, reply });
 }
 

@@ -57,7 +57,6 @@ export const sessions = (
         const request = nextForSessions(self, options.outstanding);
         if (request === undefined) return;
         const answer = openOrClose(self, request, options, rules);
-        // synod-dismiss: otherwise every server would send the same answer, which only costs messages.
         if (self.leadership?.phase === "leading") send(request.client, answer);
       }
     },
@@ -73,10 +72,8 @@ export function nextForSessions({ chosen, executed, sessions }: Server, outstand
   const isInSession =
     session !== undefined &&
     // Otherwise a client that skips numbers could reach the numbers of a later session.
-    // synod-dismiss: the model's clients never do that, so guards.test.ts checks this rule instead.
     number <= lastNumberIn(executed, outstanding) &&
     // Otherwise a client would get no answer if its session was closed and then reopened by a delayed duplicate.
-    // synod-dismiss: the second test is redundant, because only replies after `acknowledged` are cached.
     (number > session.acknowledged || session.replies.has(number));
   return isInSession && command !== CLOSE ? undefined : next;
 }
@@ -94,8 +91,6 @@ function openOrClose(
     if (session !== undefined && number > session.acknowledged) self.sessions.delete(client);
     return { type: "closed", number };
   }
-  // synod-dismiss: a client could also start from the higher number of a repeated open, since the session accepts it
-  // and later sessions begin above every executed number.
   const acknowledged = session?.acknowledged ?? rules.beginsAfter(slot, outstanding);
   if (session === undefined) {
     // Otherwise the servers' memory use would be unbounded.
@@ -116,8 +111,6 @@ function use({ chosen, sessions }: Draft<Server>, slot: Slot): void {
 
 function leastRecentlyUsed({ sessions }: Draft<Server>): Address {
   const all = [...sessions] as [Address, OpenSession][];
-  // synod-dismiss: no default configuration has two open sessions, so guards.test.ts checks this choice instead.
-  // `<=` is equivalent, because no two sessions were last used in the same slot.
   return all.reduce((least, each) => (each[1].used < least[1].used ? each : least))[0];
 }
 
@@ -130,8 +123,6 @@ export const inSession: NodeExtension<Client, object, Message | Closed, Answered
   on: {
     reply(self, { number, reply }, _, plain) {
       // Otherwise a delayed duplicate of this reply would reset the request numbers.
-      // synod-dismiss: only the model has this client. If it ignored the starting number, its requests would be
-      // answered with `closed` and would not execute.
       if (number === 0 && self.waiting.has(0)) self.sent = Number(reply);
       plain();
     },

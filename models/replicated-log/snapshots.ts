@@ -38,11 +38,9 @@ export const snapshots = (
     plain: () => void,
   ): void {
     // See `mayAnswer`.
-    // synod-dismiss: without the epoch check, every delayed message from a former leader would be answered with a full
-    // snapshot, which is safe but wasteful.
+    // Without the epoch check, every delayed message from a former leader would be answered with a full snapshot.
     if (rules.mayAnswer(self, slot) || epoch < self.promised) plain();
     // Otherwise a leader whose own vote is delayed would send itself a snapshot that it already has.
-    // synod-dismiss: a server that received its own snapshot would not install it.
     else if (from !== me) send(from, { type: "snapshot", snapshot: self.snapshot });
   }
 
@@ -53,12 +51,10 @@ export const snapshots = (
     restart(self, _, plain) {
       // Otherwise the learner would restart at slot 0, which other servers may have discarded.
       install(self, self.snapshot);
-      // synod-dismiss: this does nothing yet, because no inner layer has a restart handler.
       plain();
     },
     actions: {
       "take a snapshot": {
-        // synod-dismiss: otherwise the server would take snapshots more often than necessary, which is safe.
         enabled: ({ executed, snapshot }) => executed >= snapshot.executed + every,
         run: rules.takeSnapshot,
       },
@@ -76,13 +72,9 @@ export const snapshots = (
       /** A preparing leader continues from the snapshot and requests the missing promise again. */
       snapshot(self, { snapshot }, { from, send }) {
         // Otherwise a learner might revert to an older snapshot, or never catch up.
-        // synod-dismiss: installing a snapshot of exactly the executed slots would leave the same state.
         if (snapshot.executed > self.executed) install(self, snapshot);
         // Otherwise a recovering server would keep asking for slots that the others have discarded.
-        // synod-dismiss: two snapshots of the same slots are equal, so either may be kept.
         else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot);
-        // synod-dismiss: a server that is not preparing ignores promises, so a prepare from it would be safe. It could
-        // delay an election, because the receiver promises each epoch only once.
         if (self.leadership?.phase !== "preparing") return;
         // Otherwise the leader might wait forever for this promise.
         send(from, { type: "prepare", epoch: self.promised, slot: self.executed });

@@ -48,13 +48,11 @@ type Self = Draft<Server> & Holding;
 type DiskContext = Context<Message, Voted> & Environment;
 
 /** A vote that only its server knows may still be lost, so it is recorded when its message leaves. */
-// synod-dismiss: this models the host, which has its own tests. The seeded bugs show that a message can leave too soon.
 function release({ to, message }: Outgoing, { send, record }: DiskContext): void {
   if (message.type === "accepted") record({ ...message, type: "voted" });
   send(to, message);
 }
 
-// synod-dismiss: this models the host, like `release`.
 function syncAndRelease(self: Self, context: DiskContext): void {
   context.sync();
   for (const each of self.held) release(each, context);
@@ -65,7 +63,6 @@ function syncAndRelease(self: Self, context: DiskContext): void {
  * Runs a server that has `votesApart` as the host does. It changes the context of the inner handlers, which
  * `extendNode` cannot do.
  */
-// synod-dismiss: this models the host, like `release`.
 export function withSyncs(node: ServerNode, servers: readonly Address[], { leaves }: typeof syncRules): ServerNode {
   function holding<C extends DiskContext>(self: Self, context: C): C {
     const send = (to: Address, message: Message) => {
@@ -119,7 +116,6 @@ export function withSyncs(node: ServerNode, servers: readonly Address[], { leave
   return syncing as unknown as ServerNode;
 }
 
-// synod-dismiss: any order of the held messages is correct. A fixed one only saves states.
 function sorted(all: readonly Outgoing[]): Outgoing[] {
   const keyed = all.map((each) => ({ each, key: canonicalText(each) }));
   return keyed.sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key))).map(({ each }) => each);

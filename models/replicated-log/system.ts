@@ -61,7 +61,6 @@ function serverIn(options: Options) {
   return options.syncs ? withSyncs(server, addressesOf(options.servers), { ...syncRules, ...broken }) : server;
 }
 
-// synod-dismiss: this only selects the commands that the model's clients send.
 function clientIn(options: Options): ReturnType<typeof client> {
   const { clients, requests, outstanding, extension, unknownCommand } = options;
   const hasSessions = has(options, "sessions");
@@ -87,7 +86,6 @@ function clientIn(options: Options): ReturnType<typeof client> {
 }
 
 /** Suppresses the behaviour that is irrelevant to a configuration. */
-// synod-dismiss: this only narrows the model, so a change would add runs or steps that the protocol allows.
 function bounded(options: Options, stopped: readonly string[]): NodeExtension<Server, object, Message, Voted> {
   const { late } = options;
   const getsRequests = (index: number) => (index === 0 ? !isCutOff(options) : late !== "learn and request");
@@ -100,7 +98,6 @@ function bounded(options: Options, stopped: readonly string[]): NodeExtension<Se
   };
 }
 
-// synod-dismiss: this only narrows the model, like `bounded`.
 const unlessFromServer0 = (_: object, __: object, { from }: { readonly from: Address }, plain: () => void) =>
   from !== "server 0" && plain();
 

@@ -22,7 +22,7 @@ import type { Program } from "./program.ts";
 import { Proposer } from "./proposals.ts";
 import type { DismissalComment, MutantStatus, Mutation, Plan, Position, Proof } from "./result.ts";
 import { type Lead, routineCheck, type Survival } from "./routine.ts";
-import { dismissalsIn } from "./source/dismissals.ts";
+import { dismissalsOf } from "./source/dismissals-file.ts";
 import type { Edit } from "./source/mutators.ts";
 import { ORDER, TRUTH } from "./source/outcomes.ts";
 import { type Source, textOf } from "./source/syntax.ts";
@@ -240,7 +240,7 @@ function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, original: Origin
   return all.filter((change) => places.length === 0 || places.some((place) => isAt(change, place)));
 }
 
-const fileOf = ({ path }: Source, folder: string): string => relative(folder, path).replaceAll(sep, "/");
+const fileOf = ({ path }: Pick<Source, "path">, folder: string): string => relative(folder, path).replaceAll(sep, "/");
 
 const nameOf = ({ source, edit, number }: Change, folder: string): string =>
   `${fileOf(source, folder)}:${edit.syntax.line}#${number}`;
@@ -257,19 +257,20 @@ function planOf(
 ): Omit<Plan, "digest"> {
   const sources = [...new Set(changes.map(({ source }) => source))];
   const reasons = new Map<number, string>();
-  const comments = sources.flatMap((source) =>
-    dismissalsIn(source).flatMap(({ line, reason, from, to }): DismissalComment[] => {
-      const mutants = changes.flatMap(({ source: file, edit }, at) =>
-        file === source && edit.syntax.line >= from && edit.syntax.line <= to ? [at] : [],
-      );
-      if (reason !== "") for (const at of mutants) reasons.set(at, reason);
-      // With a selection of lines, a comment may apply to mutants that were not checked.
-      const own = places.filter(({ path }) => path === source.path);
-      const isSelected =
-        own.length === 0 || own.some((place) => place.number === undefined && place.from <= from && place.to >= to);
-      return isSelected ? [{ file: fileOf(source, folder), line, hasReason: reason !== "", mutants }] : [];
-    }),
-  );
+  const comments = dismissalsOf(sources).flatMap((dismissal): DismissalComment[] => {
+    const { source, line, reason, from, to, problem } = dismissal;
+    const mutants = changes.flatMap(({ source: file, edit }, at) =>
+      file === source && edit.syntax.line >= from && edit.syntax.line <= to ? [at] : [],
+    );
+    if (reason !== "") for (const at of mutants) reasons.set(at, reason);
+    const comment = { file: fileOf(dismissal, folder), line, hasReason: reason !== "", mutants };
+    if (problem !== undefined) return [{ ...comment, problem }];
+    // With a selection of lines, a dismissal may apply to mutants that were not checked.
+    const own = places.filter(({ path }) => path === source?.path);
+    const isSelected =
+      own.length === 0 || own.some((place) => place.number === undefined && place.from <= from && place.to >= to);
+    return isSelected ? [comment] : [];
+  });
   const mutations = changes.map((change, at): Mutation => {
     const { source, edit } = change;
     const { syntax, mutator, replacement } = edit;

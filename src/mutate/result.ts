@@ -21,7 +21,7 @@ export interface Mutation {
   readonly original: string;
   /** An empty string if the code is removed. */
   readonly replacement: string;
-  /** The reason given in a comment that applies to this code. */
+  /** The reason given in a dismissal that applies to this code. */
   readonly dismissed?: string;
 }
 
@@ -95,11 +95,16 @@ export type MutantResult = Mutation & MutantStatus;
 /** The word that starts a comment with which an author dismisses survivors. */
 export const DISMISS = "synod-dismiss";
 
-/** A comment that was meant to dismiss mutants. */
+/** The file that lists dismissals for the source files in its directory. */
+export const DISMISSALS_FILE = "synod-dismissals.json";
+
+/** A comment, or an entry in a file of dismissals, that was meant to dismiss mutants. */
 export interface DismissalComment {
   readonly file: string;
   readonly line: number;
   readonly hasReason: boolean;
+  /** Why an entry does not identify any code. */
+  readonly problem?: string;
   /** The mutants that it applies to, as indices. */
   readonly mutants: readonly number[];
 }

@@ -185,6 +185,17 @@ describe("--fail-on-survivors", { timeout }, () => {
     expect(ran.stdout.replaceAll("\n", " ")).toContain(warning);
   });
 
+  test("reads dismissals from a file beside the model, and warns about a stale entry", () => {
+    const entry = (code: string) => JSON.stringify({ file: "tally.ts", code, reason: "only a statistic" });
+    const dismissals = `[\n${entry("self.received++")},\n${entry("self.gone++")}\n]`;
+    const { synod } = projectIn(parent, { "tally.ts": TALLY, "synod-dismissals.json": dismissals });
+    const ran = synod(`mutants tally.ts ${at("self.received++")} --budget 60 --fail-on-survivors`);
+    expect(ran).toMatchObject({ code: 0, stdout: expect.stringContaining("1 mutant: 0 caught, 1 dismissed") });
+    expect(ran.stdout.replaceAll(/\s+/g, " ")).toMatch(
+      /synod-dismissals\.json:3\W+this entry is ignored, because no line of tally\.ts begins with `self\.gone\+\+`/,
+    );
+  });
+
   test("is inconclusive if a mutant is undecided", () => {
     const ran = commented("self.hasSent = true", "without it, the client submits forever", 0.3);
     expect(ran).toMatchObject({ code: 3, stdout: expect.stringContaining("1 undecided") });

@@ -4,9 +4,9 @@ import { DISMISS } from "../result.ts";
 import { type Source, type SyntaxNode, within } from "./syntax.ts";
 
 export interface Dismissal {
-  /** The line of the comment. */
+  /** The line on which it is written. */
   readonly line: number;
-  /** An empty string if the comment has no reason, in which case it dismisses nothing. */
+  /** An empty string if it has no reason, in which case it dismisses nothing. */
   readonly reason: string;
   /** The first and the last line of the code that it applies to. */
   readonly from: number;
@@ -42,7 +42,7 @@ function isAdjacent({ text }: Source, from: number, to: number): boolean {
   return !/\n\s*\n/.test(between) && between.replaceAll(/\/\/.*|\/\*[\s\S]*?\*\/|else/g, "").trim() === "";
 }
 
-function reasonIn(lines: readonly string[]): string {
+export function reasonIn(lines: readonly string[]): string {
   const reason = lines
     .join(" ")
     .replaceAll(/\n\s*\*/g, " ")
@@ -52,7 +52,7 @@ function reasonIn(lines: readonly string[]): string {
 }
 
 /** A comment covers the next statement, declaration or property, but only the header of a compound statement. */
-function lastLineOf({ node, line }: SyntaxNode): number {
+export function lastLineOf({ node, line }: SyntaxNode): number {
   if (node.type === "IfStatement") return node.test.loc?.end.line ?? line;
   if (node.type === "ForStatement") return (node.update ?? node.test)?.loc?.end.line ?? line;
   if (node.type === "ForOfStatement" || node.type === "ForInStatement") return node.right.loc?.end.line ?? line;

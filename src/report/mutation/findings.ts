@@ -4,6 +4,7 @@ import { count, plural } from "../../base/numbers.ts";
 import { quoted, withText } from "../../base/shell.ts";
 import {
   DISMISS,
+  DISMISSALS_FILE,
   type DismissalComment,
   type Failure,
   isDismissed,
@@ -154,11 +155,13 @@ export interface CommentWarning extends Pick<DismissalComment, "file" | "line"> 
   readonly message: string;
 }
 
-/** Returns the problems with dismissal comments, as far as the known outcomes reveal them. */
+/** Returns the problems with dismissals, as far as the known outcomes reveal them. */
 export function commentWarnings({ plan, outcomes }: SourceRun): CommentWarning[] {
-  return plan.comments.flatMap(({ file, line, hasReason, mutants }) => {
+  return plan.comments.flatMap(({ file, line, hasReason, problem, mutants }) => {
     const covered = mutants.map((at) => outcomes[at]);
-    const warning = (problem: string) => [{ file, line, message: `this ${DISMISS} comment ${problem}` }];
+    const subject = file.endsWith(DISMISSALS_FILE) ? "this entry" : `this ${DISMISS} comment`;
+    const warning = (predicate: string) => [{ file, line, message: `${subject} ${predicate}` }];
+    if (problem !== undefined) return warning(`is ignored, because ${problem}`);
     if (!hasReason) return warning("gives no reason, so it is ignored");
     if (covered.some((each) => each && proofOf(each))) return warning("cannot dismiss a proven hole");
     return covered.every((each) => each?.status === "caught") ? warning("applies to no surviving mutant") : [];

@@ -40,7 +40,7 @@ export function sourceRunText(run: SourceRun, layout: Layout, pathOf: (proposal:
     lines.push("");
   }
   for (const { file, line, message } of commentWarnings(run))
-    lines.push(...wrapped(`warning: ${printable(file)}:${line}: ${message}`, width).map(style.yellow));
+    lines.push(...wrapped(`warning: ${printable(file)}:${line}: ${printable(message, 1000)}`, width).map(style.yellow));
   lines.push(...wrapped(countsText(results), width));
   lines.push(...indented(scopeOf(run, results), width, style.dim, 0));
   for (const sentence of omissionsOf(run)) lines.push(...wrapped(printable(sentence, 800), width).map(style.yellow));
