@@ -3,24 +3,15 @@
  */
 import type { CostRun, CostTable } from "../define/costs.ts";
 import { isReached } from "../define/evaluate.ts";
-import {
-  type Address,
-  type Event,
-  type Message,
-  numberOf,
-  roleOf,
-  sameEvent,
-  withoutAlternative,
-} from "../define/event.ts";
+import { type Address, type Message, numberOf, roleOf } from "../define/event.ts";
 import type { Checkable, Model } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import type { InFlight } from "../define/nodes/actors.ts";
 import type { Sometimes } from "../define/property.ts";
-import type { System } from "../define/system.ts";
-import type { Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
-import { type Enabled, enabledIn, startOf, stateOf } from "../trace/interpret.ts";
-import { type Copy, Flights } from "../trace/sent.ts";
+import { FaultFreeSchedule } from "../simulate/fault-free-schedule.ts";
+import { stateOf } from "../trace/interpret.ts";
+import { DelayCounter } from "./delays.ts";
 
 export interface Sheet {
   readonly model: string;
@@ -68,6 +59,10 @@ export interface Spent {
 export type Span = Pick<CostRun, "from" | "strikes" | "to">;
 type Surroundings = Pick<CostTable, "together" | "outside">;
 
+/** The limits of a run. */
+const MOST_STEPS = 10_000;
+const MOST_TIMEOUTS = 100;
+
 /**
  * Measures a fault-free run between witnesses. Throws SYN002 for an unknown witness, and SYN006 for a system without
  * messages.
@@ -85,22 +80,29 @@ export function costOf<State>(model: Checkable<State>, span: Span, surroundings:
   const isNear = ({ from, to }: InFlight<Message>) => machineOf(from) === machineOf(to);
   const isCounted = (sent: InFlight<Message>) =>
     !isNear(sent) && ![sent.from, sent.to].some((node) => outside.includes(roleOf(node)));
-  const run = new TimedRun(system, isNear);
+  const run = new DelayCounter(system, isNear);
+  const schedule = new FaultFreeSchedule(run, MOST_TIMEOUTS);
+  let steps = 0;
+  const takeStep = (): boolean => {
+    const next = steps++ < MOST_STEPS ? schedule.next() : undefined;
+    if (next !== undefined) run.take(next);
+    return next !== undefined;
+  };
   const isReachedNow = (witness: Sometimes<State>) => isReached(witness, stateOf(system, run.values));
 
   const cost: Record<string, Spent | null> = Object.fromEntries(span.to.map((name) => [name, null]));
-  while (begin !== undefined && !isReachedNow(begin)) if (!run.step()) return cost;
+  while (begin !== undefined && !isReachedNow(begin)) if (!takeStep()) return cost;
   if (span.strikes !== undefined) run.strike(span.strikes.fault, span.strikes.node);
-  const start = { now: run.now, timeouts: run.timeouts };
+  const start = { now: run.now, timeouts: schedule.timeouts };
   const messages: Record<string, number> = {};
   for (;;) {
-    const timeouts = run.timeouts - start.timeouts;
+    const timeouts = schedule.timeouts - start.timeouts;
     const delays = run.now - (timeouts === 0 ? start.now : run.lastTimeout);
     for (const { name } of ends.filter((each) => cost[each.name] === null && isReachedNow(each)))
       cost[name] = { timeouts, delays, messages: { ...messages } };
     for (const { message } of run.sent.filter(isCounted)) messages[message.type] = (messages[message.type] ?? 0) + 1;
     if (ends.every(({ name }) => cost[name] !== null)) return cost;
-    if (!run.step()) return cost;
+    if (!takeStep()) return cost;
   }
 }
 
@@ -117,109 +119,4 @@ function witnessNamed<State>(model: Checkable<State>, wanted: string): Sometimes
   throw new SynodError("unknownProperty", `${model.name} has no witness ${wanted}`, {
     hint: suggestion(wanted, names),
   });
-}
-
-const isOutcomeOf = (wanted: Event) => (step: Enabled) => sameEvent(withoutAlternative(step.event), wanted);
-
-/** Identifies the timer of a timeout, whatever its handler chooses and however often it has been restarted. */
-const timerOf = (event: Event) => (event.kind === "timeout" ? `${event.node} ${event.timer}` : "");
-
-/** The limits of a run. */
-const MOST_STEPS = 10_000;
-const MOST_TIMEOUTS = 100;
-
-/**
- * A fault-free run with a notion of time. Each message takes one delay, and steps take no time. Messages that arrive
- * together are delivered in the order they were sent, and a message that a node cannot handle yet waits. Nodes take
- * actions only when no message is in flight. Timers fire only when no action is enabled, starting with the one that has
- * fired least often. A handler that chooses takes the first option. These rules leave no choices, so the run is unique.
- *
- * A timer takes longer than any message, by an unknown amount. Time is therefore measured as a number of timeouts plus
- * the delays since the last timeout. Durations only decide which timers can fire next.
- */
-class TimedRun<State> {
-  values: readonly Value[];
-  /** The number of delays since the run began. */
-  now = 0;
-  timeouts = 0;
-  /** The time at which the last timer fired. */
-  lastTimeout = 0;
-  /**
-   * The messages sent by the latest step. Before the first step, these are the messages in flight in the initial state.
-   */
-  sent: readonly Copy[];
-  private readonly system: System<State>;
-  private readonly isNear: (sent: InFlight<Message>) => boolean;
-  private readonly flights: Flights;
-  /** The arrival time of each message in flight. */
-  private readonly arrivals = new Map<Copy, number>();
-  private readonly fired = new Map<string, number>();
-  private steps = 0;
-
-  /** `isNear` returns true for messages that are delivered without delay. */
-  constructor(system: System<State>, isNear: (sent: InFlight<Message>) => boolean) {
-    const placeOf = ({ from }: Copy) => system.components.findIndex(({ name }) => name === from);
-    this.system = system;
-    this.isNear = isNear;
-    this.values = startOf(system, 0);
-    this.flights = new Flights(system.components, this.values);
-    this.sent = this.flights.all.toSorted((a, b) => placeOf(a) - placeOf(b));
-    this.post();
-  }
-
-  /** Takes the next step. Returns false if there is none. */
-  step(): boolean {
-    this.steps += 1;
-    const next = this.steps > MOST_STEPS ? undefined : (this.delivery() ?? this.enabled("act")[0] ?? this.timeout());
-    if (next !== undefined) this.take(next);
-    return next !== undefined;
-  }
-
-  /** Injects a fault, which loses no writes. Throws SYN006 if the fault is not enabled. */
-  strike(fault: "restart" | "destroy", node: Address): void {
-    const struck = this.enabled(fault).find(isOutcomeOf({ kind: fault, node }));
-    if (struck === undefined)
-      throw new SynodError("badDefinition", `${fault} of ${node} is not enabled in the state where counting starts`, {
-        hint: "`faults` must allow it, and the node must have state to lose.",
-      });
-    this.take(struck);
-  }
-
-  private delivery(): Enabled | undefined {
-    const enabled = this.enabled("deliver");
-    for (const [next, arrives] of [...this.arrivals].sort(([, a], [, b]) => a - b)) {
-      const event: Event = { kind: "deliver", node: next.to, from: next.from, message: next.message };
-      const delivery = enabled.find(isOutcomeOf(event));
-      if (delivery === undefined) continue;
-      this.arrivals.delete(next);
-      this.now = Math.max(this.now, arrives);
-      return delivery;
-    }
-    return undefined;
-  }
-
-  private timeout(): Enabled | undefined {
-    const timesFired = ({ event }: Enabled) => this.fired.get(timerOf(event)) ?? 0;
-    const [next] = this.enabled("timeout").sort((a, b) => timesFired(a) - timesFired(b));
-    if (next === undefined || this.timeouts === MOST_TIMEOUTS) return undefined;
-    this.fired.set(timerOf(next.event), timesFired(next) + 1);
-    this.timeouts++;
-    this.lastTimeout = this.now;
-    return next;
-  }
-
-  private enabled(kind: Event["kind"]): Enabled[] {
-    const isWanted = (event: Event) => event.kind === kind;
-    return enabledIn(this.system, this.values, isWanted).filter(({ event }) => isWanted(event));
-  }
-
-  private take({ event, after }: Enabled): void {
-    this.values = after;
-    this.sent = this.flights.step(event, after).sent;
-    this.post();
-  }
-
-  private post(): void {
-    for (const each of this.sent) this.arrivals.set(each, this.now + (this.isNear(each) ? 0 : 1));
-  }
 }

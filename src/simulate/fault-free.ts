@@ -1,9 +1,7 @@
 /**
  * A fault-free run continues from a given state with no asynchronous events, which is the condition under which Paxos
- * terminates. Some nodes may be permanently stopped. Messages are delivered one at a time. When none are left, nodes
- * take their actions, and when no action is enabled, the timer that has fired least often fires. A handler that chooses
- * takes the first option, and cut links have healed. This schedule is deterministic, so each state has exactly one
- * fault-free run.
+ * terminates. Some nodes may be permanently stopped, and cut links have healed. The schedule is deterministic
+ * (fault-free-schedule.ts), so each state has exactly one fault-free run.
  *
  * The run uses a separate system, whose bounds may be larger than those of the original (more epochs, for example).
  */
@@ -20,6 +18,7 @@ import { Steps } from "../engine/single-steps.ts";
 import { Space } from "../engine/space.ts";
 import { SynodError } from "../errors.ts";
 import { describeEvent } from "../trace/describe.ts";
+import { FaultFreeSchedule } from "./fault-free-schedule.ts";
 
 /** Options for `calmRuns`, which determine when a fault-free run stops. */
 export interface Calm<State, Outcome> {
@@ -76,6 +75,9 @@ export function calmRuns<R extends Roles, O extends Observers, Outcome>(
       for (const step of steps.enabledIn(group, ids)) if (eventOf(step).kind === kind) yield step;
   }
 
+  const scheduleFor = (among: Survivors<Outcome>) =>
+    new FaultFreeSchedule<number>({ enabled: (kind) => enabled(kind, among), eventOf }, timeouts);
+
   function take(step: number): void {
     events?.push(eventOf(step));
     steps.take(step, ids);
@@ -87,14 +89,14 @@ export function calmRuns<R extends Roles, O extends Observers, Outcome>(
    * Takes deliveries and actions until only timers are enabled, and returns the number of the resulting state. The
    * result is memoized for every intermediate state, because runs from many states converge.
    */
-  function runToQuiescence(among: Survivors<Outcome>): number {
+  function runToQuiescence(among: Survivors<Outcome>, schedule: FaultFreeSchedule<number>): number {
     const { met, rests } = among;
     const passed: number[] = [];
     while (passed.length < MAX_STEPS) {
       const number = met.numberOf([...ids]);
       passed.push(number);
       const isKnown = rests[number] !== undefined && events === undefined;
-      const step = isKnown ? undefined : (enabled("deliver", among).next().value ?? enabled("act", among).next().value);
+      const step = isKnown ? undefined : schedule.nextDeliveryOrAction();
       if (step === undefined) {
         const rest = rests[number] ?? number;
         for (const each of passed) rests[each] = rest;
@@ -108,19 +110,15 @@ export function calmRuns<R extends Roles, O extends Observers, Outcome>(
     });
   }
 
-  function fireTimers(among: Survivors<Outcome>): Outcome | undefined {
-    const fired = new Map<Event, number>();
-    const timerOf = (step: number) => (steps.eventOf(step).plain ?? steps.eventOf(step)).event;
-    const timesFired = (step: number) => fired.get(timerOf(step)) ?? 0;
-    for (let left = timeouts; ; left--) {
+  function fireTimers(among: Survivors<Outcome>, schedule: FaultFreeSchedule<number>): Outcome | undefined {
+    for (;;) {
       const outcome = until(state);
       if (types.isPromise(outcome)) requireFinished("`until` of calmRuns", outcome);
-      if (outcome !== undefined || left <= 0) return outcome;
-      const [next] = [...enabled("timeout", among)].sort((a, b) => timesFired(a) - timesFired(b));
+      if (outcome !== undefined) return outcome;
+      const next = schedule.nextTimeout();
       if (next === undefined) return undefined;
-      fired.set(timerOf(next), timesFired(next) + 1);
       take(next);
-      runToQuiescence(among);
+      runToQuiescence(among, schedule);
     }
   }
 
@@ -135,7 +133,8 @@ export function calmRuns<R extends Roles, O extends Observers, Outcome>(
 
   const run = (from: ActorState<R, O>, without?: readonly Address[]) => {
     const among = begin(from, without);
-    return memoised(among.known, runToQuiescence(among), () => fireTimers(among));
+    const schedule = scheduleFor(among);
+    return memoised(among.known, runToQuiescence(among, schedule), () => fireTimers(among, schedule));
   };
   return Object.assign(run, {
     // Memoized runs do not record their events, so execute the run again.
@@ -143,8 +142,9 @@ export function calmRuns<R extends Roles, O extends Observers, Outcome>(
       const among = begin(from, without);
       const taken: Event[] = [];
       events = taken;
-      runToQuiescence(among);
-      fireTimers(among);
+      const schedule = scheduleFor(among);
+      runToQuiescence(among, schedule);
+      fireTimers(among, schedule);
       events = undefined;
       return taken.map((event) => describeEvent(shownEvent(event, system.show)));
     },
