@@ -1,5 +1,6 @@
-/** Decides when a journal is replaced by a snapshot, which bounds both its size and the time that a restart takes. */
-import type { Compacted } from "./journal.ts";
+/** Replaces a journal with a snapshot when that is due, which bounds its size and the time that a restart takes. */
+import type { FailStop } from "./fail-stop.ts";
+import type { Compacted, Journal, JournalLine } from "./journal.ts";
 import { isLongerThan } from "./slices.ts";
 
 const DEFAULT_SIZE = 1 << 26;
@@ -33,5 +34,40 @@ export class CompactionPolicy {
   adaptTo({ took, size }: Compacted): void {
     this.maxSize = Math.max(this.configuredSize, 2 * size);
     this.maxWork = REPLAY_TIME + took;
+  }
+}
+
+interface Parts {
+  readonly journal: Journal;
+  readonly policy: CompactionPolicy;
+  readonly failStop: FailStop;
+  readonly snapshot: () => JournalLine;
+}
+
+/** Runs compactions in the background. All lines must have been appended when one starts. */
+export class Compactor {
+  /** The compaction in progress. It never rejects, because a failure stops the node instead. */
+  running: Promise<void> | undefined;
+  private readonly parts: Parts;
+
+  constructor(parts: Parts) {
+    this.parts = parts;
+  }
+
+  compactIfDue(): void {
+    const { journal, policy } = this.parts;
+    if (this.running === undefined && policy.isDue(journal.size)) void this.compact();
+  }
+
+  compact(): Promise<void> {
+    const { journal, policy, failStop, snapshot } = this.parts;
+    const run = async () => policy.adaptTo(await journal.compact(snapshot()));
+    policy.work = 0;
+    this.running = run()
+      .catch((failure) => failStop.fail(failure))
+      .finally(() => {
+        this.running = undefined;
+      });
+    return this.running;
   }
 }

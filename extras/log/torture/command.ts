@@ -23,15 +23,9 @@ import {
   withMethods,
   wrapped,
 } from "../../../src/internal.ts";
-import {
-  dataOf,
-  exitCodeOf,
-  type Finding,
-  type FollowedLog,
-  followLogs,
-  VERDICT_OUTPUT,
-} from "../../follow/command.ts";
+import { exitCodeOf, followLogs } from "../../follow/command.ts";
 import type { FollowOptions } from "../../follow/limits.ts";
+import { dataOf, type Finding, type FollowedLog, VERDICT_OUTPUT } from "../../follow/reporter.ts";
 import type { Torturable } from "../host/torturable.ts";
 import { isLoss } from "./faults.ts";
 import { journalsAtLoss, journalsIn, lossFolder } from "./lost-journals.ts";
