@@ -12,6 +12,9 @@ const A_PROCESS_EACH = 180_000;
 
 test.each([
   ["reference/models", "commonjs"],
+  ["reference/actor-systems", "commonjs"],
+  ["reference/transition-systems", "commonjs"],
+  ["reference/values", "commonjs"],
   ["guides/faults-and-time", "module"],
 ])(
   "the examples in docs/%s.md produce the output shown",
