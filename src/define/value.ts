@@ -60,7 +60,7 @@ export function into(path: Path, key: string | number): Path {
 }
 
 const PLAIN_DATA = "Use null, booleans, finite numbers, strings, arrays, plain objects, Map or Set.";
-const FOR_CLASSES = "To check an existing class, see node_modules/synod/docs/reference/models.md#extracting-a-reducer";
+const FOR_CLASSES = "To check an existing class, see node_modules/synod/docs/reference/values.md#extracting-a-reducer";
 
 function notAValue(what: string, path: Path, hint = PLAIN_DATA): SynodError {
   return new SynodError("notAValue", `${pathText(path)} is ${what}, which cannot be part of a state`, { hint });
