@@ -29,7 +29,7 @@ export type Trait = Detail & { readonly place: StatePath; readonly by: string };
 const MOST_PLACES = 4096;
 const MOST_CONSTANTS = 4;
 
-/** A path into a state. Most routes never need to become a `Place`. */
+/** A path into a state. Most routes never need to become a `StatePath`. */
 interface Route {
   readonly up: Route | undefined;
   readonly key: Value;
