@@ -1,14 +1,16 @@
-// A scenario page is a Markdown file whose `steps` blocks form one run, in report format. These helpers regenerate a
-// page from the current reducers. The first `multi-paxos…` code span on the page names the configuration.
+// Reads docs/protocols/scenarios.md. The `steps` blocks of each section form one run, in report format, and its first
+// `multi-paxos…` code span names the configuration. These helpers regenerate a section from the current reducers.
 
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { type Checkable, type Scenario, scenario, stepsText } from "synod";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { type MultiPaxosState, type MultiPaxosView, viewOf } from "../../../models/multi-paxos/seen/view.ts";
 import { type ReplayedStep, stepTexts } from "../../steps.ts";
 import { optionsWith } from "./words.ts";
 
-/** A parsed and replayed page. */
-export interface ReplayedPage {
+/** A parsed and replayed section. */
+export interface ReplayedSection {
   readonly model: Checkable<MultiPaxosState>;
   readonly run: Scenario<MultiPaxosState>;
   readonly end: MultiPaxosView;
@@ -16,36 +18,51 @@ export interface ReplayedPage {
 
 export const COLUMNS = 100;
 
+export const PAGE = join(import.meta.dirname, "../../../docs/protocols/scenarios.md");
+
+const [first = "", ...rest] = readFileSync(PAGE, "utf8").split(/^(?=## )/m);
+
+export const introduction = first;
+
+/** The text of each scenario, including its heading, by title. */
+export const sections = new Map(rest.map((text) => [text.slice("## ".length, text.indexOf("\n")), text]));
+
+export function sectionTitled(title: string): string {
+  const section = sections.get(title);
+  if (section === undefined) throw new Error(`${PAGE} has no section "${title}"`);
+  return section;
+}
+
 const START = "```steps\n";
 const END = "```\n";
 const BLOCK = /(^```steps\n[\s\S]*?^```\n)/m;
 
-export function replayPage(page: string): ReplayedPage {
-  const model = modelIn(page);
-  const run = scenario(model.system, stepsOn(page));
+export function replaySection(section: string): ReplayedSection {
+  const model = modelIn(section);
+  const run = scenario(model.system, stepsOn(section));
   return { model, run, end: viewOf(optionsWith(model.parameters))(run.end) };
 }
 
-/** Returns the text of all steps on a page. */
-export function stepsOn(page: string): string {
-  return page
+/** Returns the text of all steps in a section. */
+export function stepsOn(section: string): string {
+  return section
     .split(BLOCK)
     .map((part) => bodyOf(part) ?? "")
     .join("\n");
 }
 
-function modelIn(page: string): ReplayedPage["model"] {
-  const [, name = "", settings = ""] = /`multi-paxos\/?([\w-]*)((?: --set \w+=[\w-]+)*)`/.exec(page) ?? [];
+function modelIn(section: string): ReplayedSection["model"] {
+  const [, name = "", settings = ""] = /`multi-paxos\/?([\w-]*)((?: --set \w+=[\w-]+)*)`/.exec(section) ?? [];
   return multiPaxos.configured(
     name,
     Object.fromEntries([...settings.matchAll(/(\w+)=([\w-]+)/g)].map(([, key = "", value = ""]) => [key, value])),
   );
 }
 
-/** Returns the page with its steps regenerated. */
-export function printedAgain(page: string): string {
-  const printed = stepsText(replayPage(page).run.steps.map(followed), COLUMNS).split(/\n(?= *\d+ {2}\S)/);
-  return page
+/** Returns the section with its steps regenerated. */
+export function printedAgain(section: string): string {
+  const printed = stepsText(replaySection(section).run.steps.map(followed), COLUMNS).split(/\n(?= *\d+ {2}\S)/);
+  return section
     .split(BLOCK)
     .map((part) => {
       const steps = bodyOf(part);
@@ -56,7 +73,7 @@ export function printedAgain(page: string): string {
     .join("");
 }
 
-/** The state fields that scenario pages focus on. */
+/** The state fields that scenarios focus on. */
 const FOLLOWED = /^(?:promised|votes|leadership|chosen|application|cache|replies)\b/;
 
 /** Keeps only a step's changes to those fields, or all of its changes if it touches none of them. */

@@ -1,51 +1,47 @@
-// The pages in docs/protocols/scenarios are runs of the real reducers, so their steps and outcomes must match current
-// behaviour. After an intentional change, regenerate them with `npx vitest run
-// test/models/multi-paxos/scenarios.test.ts -u` and review the diff. A new page can abbreviate its steps, as in `server
-// 1 timeout`, and they will be expanded.
-import { readdirSync, readFileSync } from "node:fs";
+// The sections of docs/protocols/scenarios.md are runs of the real reducers, so their steps and outcomes must match
+// current behaviour. After an intentional change, regenerate them with `npx vitest run
+// test/models/multi-paxos/scenarios.test.ts -u` and review the diff. A new section needs an expected outcome below. It
+// can abbreviate its steps, as in `server 1 timeout`, and they will be expanded.
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Property, scenario } from "synod";
 import { describe, expect, test } from "vitest";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
-import { COLUMNS, printedAgain, replayPage } from "./scenario-page.ts";
-
-const folder = join(import.meta.dirname, "../../../docs/protocols/scenarios");
-const read = (page: string) => readFileSync(join(folder, `${page}.md`), "utf8");
+import { COLUMNS, introduction, PAGE, printedAgain, replaySection, sections, sectionTitled } from "./scenario-page.ts";
 
 /**
  * The expected outcome of each scenario: the value chosen in each slot and the replies that each client ends up with.
  */
 const outcomes = {
-  "happy-path": [["c0#1 append a1"], [["a1"]]],
-  duel: [["c0#1 append a1"], [["a1"], []]],
-  gap: [
+  "Happy path": [["c0#1 append a1"], [["a1"]]],
+  "Dueling leaders": [["c0#1 append a1"], [["a1"], []]],
+  "Filling a gap": [
     ["noop", "c1#1 append b1", "c0#1 append a1"],
     [["b1 a1"], ["b1"]],
   ],
-  crash: [
+  "A crash in the pipeline": [
     ["c0#1 append a1", "c1#1 append b1"],
     [["a1"], ["a1 b1"]],
   ],
-  overtaking: [["c0#2 append a2", "c0#1 append a1"], [["a2 a1", "a2"]]],
-  "sent-again": [["c0#1 append a1"], [["a1"]]],
-  minority: [["c2#1 append c1"], [[], [], ["c1"]]],
-  "five-servers": [["c0#1 append a1"], [[], []]],
+  "Reordered requests": [["c0#2 append a2", "c0#1 append a1"], [["a2 a1", "a2"]]],
+  "Retransmitted requests": [["c0#1 append a1"], [["a1"]]],
+  "A network partition": [["c2#1 append c1"], [[], [], ["c1"]]],
+  "A chosen value stays chosen": [["c0#1 append a1"], [[], []]],
 } as const;
 
-const pages = Object.keys(outcomes);
-
-test("every page has an expected outcome", () => {
-  const names = readdirSync(folder).map((name) => name.replace(/\.md$/, ""));
-  expect(names.filter((name) => name !== "README").sort()).toEqual(pages.toSorted());
+test("every section has an expected outcome", () => {
+  expect([...sections.keys()]).toEqual(Object.keys(outcomes));
 });
 
-describe.each(Object.entries(outcomes))("%s", (page, [decided, answered]) => {
-  test("matches the behaviour of the reducers", async () => {
-    await expect(printedAgain(read(page))).toMatchFileSnapshot(join(folder, `${page}.md`));
-  });
+test("the page matches the behaviour of the reducers", async () => {
+  await expect(introduction + [...sections.values()].map(printedAgain).join("")).toMatchFileSnapshot(PAGE);
+});
+
+describe.each(Object.entries(outcomes))("%s", (title, [decided, answered]) => {
+  const section = sectionTitled(title);
 
   test("ends with the expected outcome", () => {
-    const { chosen, clients } = replayPage(read(page)).end;
+    const { chosen, clients } = replaySection(section).end;
     const bySlot = new Map(chosen.map(({ slot, value }) => [slot, value]));
     expect(decided.map((_, slot) => bySlot.get(slot))).toEqual(decided);
     expect(bySlot.size).toBe(decided.length);
@@ -53,22 +49,22 @@ describe.each(Object.entries(outcomes))("%s", (page, [decided, answered]) => {
   });
 
   test("violates no property", () => {
-    const { model, run } = replayPage(read(page));
+    const { model, run } = replaySection(section);
     const broken = model.properties.flatMap((property) => findings(property, run.states));
     expect(broken).toEqual([]);
   });
 
-  test("is short and fits in 80 columns", () => {
-    const blocks = read(page).match(/^```steps\n[\s\S]*?^```\n/gm) ?? [];
+  test(`is short and fits in ${COLUMNS} columns`, () => {
+    const blocks = section.match(/^```steps\n[\s\S]*?^```\n/gm) ?? [];
     const lines = blocks.flatMap((each) => each.split("\n"));
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(COLUMNS);
-    expect(read(page).split("\n").length).toBeLessThan(120);
+    expect(section.split("\n").length).toBeLessThan(120);
   });
 });
 
 test("the documented example of a custom scenario runs", () => {
-  const [, configuration = "", text = ""] =
-    /configured\("(.*)"\)[\s\S]*`([^`]*->[^`]*)`\);/.exec(read("../../guides/testing")) ?? [];
+  const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/testing.md"), "utf8");
+  const [, configuration = "", text = ""] = /configured\("(.*)"\)[\s\S]*`([^`]*->[^`]*)`\);/.exec(guide) ?? [];
   expect(scenario(multiPaxos.configured(configuration).system, text).steps).toHaveLength(4);
 });
 

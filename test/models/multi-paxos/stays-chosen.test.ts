@@ -1,20 +1,18 @@
-// Continues the scenario in docs/protocols/scenarios/five-servers.md, in which two servers vote for a1, two for b1, and
+// Continues the last scenario in docs/protocols/scenarios.md, in which two servers vote for a1, two for b1, and
 // then three for a1. From that state, a1 must stay chosen in every run and under every leader. The scenario comes from
 // a DSLabs test ("two clients, five servers, multiple leader changes"), which also searches from that state.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { type Checkable, check, type Scenario, scenario } from "synod";
 import { describe, expect, test } from "vitest";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { type MultiPaxosState, viewOf } from "../../../models/multi-paxos/seen/view.ts";
 import { enabledIn, stateOf, stepTexts } from "../../steps.ts";
-import { stepsOn } from "./scenario-page.ts";
+import { sectionTitled, stepsOn } from "./scenario-page.ts";
 import { optionsWith } from "./words.ts";
 
-const page = readFileSync(join(import.meta.dirname, "../../../docs/protocols/scenarios/five-servers.md"), "utf8");
+const section = sectionTitled("A chosen value stays chosen");
 const isFull = Boolean(process.env.SYNOD_FULL);
 
-const untilChosen = stepTexts(stepsOn(page)).slice(0, 19);
+const untilChosen = stepTexts(stepsOn(section)).slice(0, 19);
 
 const modelWith = (set: object): Checkable<MultiPaxosState> =>
   multiPaxos({ servers: 5, clients: 2, targets: "spread", learning: "leader-only", ...set });
