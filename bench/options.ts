@@ -14,7 +14,7 @@ export const HELP = `npm run bench -- [options]
 
 Writes reports/bench.md, reports/bench.json and, with --growth,
 reports/growth.svg. Rows measured earlier on the same day are kept. To update
-the committed report, run `npm run reports bench`.
+the committed report, run "npm run reports bench".
 `;
 
 export interface Options {
