@@ -42,7 +42,7 @@ export const starting = [
   "ci/published-schemas",
   "extras/log/host/lock",
   "extras/log/rolling-upgrade",
-  "old-faults/old-faults",
+  "deliberate-faults/checker",
 ].map(pathOf);
 
 /**
@@ -68,6 +68,7 @@ export const alone = [
   "extras/services/deployed",
   "commands/simulate-workers",
   "commands/mutants-workers",
+  "deliberate-faults/runner",
   "bench/spin",
   "extras/log/host/journal",
   "extras/log/host/wire",

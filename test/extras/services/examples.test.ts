@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { leases } from "../../../extras/services/examples/lock.ts";
 import { outbox } from "../../../extras/services/examples/outbox.ts";
 import { payments } from "../../../extras/services/examples/payments.ts";
-import { changedModels } from "../../models/sensitivity/source-changes.ts";
+import { exampleFaults } from "./deliberate-faults.ts";
 
 type Run = readonly [model: Model, configuration: string, steps?: number];
 
@@ -44,7 +44,7 @@ test("every property of the examples has a case in which it fails", () => {
   );
   const failing = [
     ...models.flatMap(({ configurations }) => configurations.flatMap((each) => each.expect?.violates ?? [])),
-    ...changedModels.flatMap(({ changes }) => changes.map(({ fails }) => fails)),
+    ...exampleFaults.map(({ property }) => property),
   ];
   const names = properties.filter(({ kind }) => kind !== "sometimes").map(({ name }) => name);
   expect(names).toContain("queue-can-drain");

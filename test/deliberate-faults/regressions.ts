@@ -1,31 +1,21 @@
 /**
- * Regression bugs. Each one made Synod pass a broken model or report something false while all tests passed. An entry
+ * Fixed bugs. Each one made Synod pass a broken model or report something false while all tests passed. An entry
  * reintroduces the bug by replacing the code that fixed it, and names a test that must then fail, so that coverage
  * survives a rewrite of that code. After such a rewrite, update the entry so that it reintroduces the bug again, or
  * remove it if the bug is no longer possible.
  */
-export interface OldFault {
-  /** The symptom, as a user would see it. */
-  readonly what: string;
-  readonly file: string;
-  /** The correct code, which must occur exactly once, and the faulty code to replace it with. */
-  readonly right: string;
-  readonly wrong: string;
-  /** The test file that must then fail. */
-  readonly test: string;
-}
+import type { CaughtByTest } from "./fault.ts";
 
 const DIFFERENTIAL = "test/differential/differential.test.ts";
 
-const DIAGRAMS = "test/differential/diagrams.test.ts";
-
-export const oldFaults: readonly OldFault[] = [
+export const regressions: readonly CaughtByTest[] = [
   {
     what: "diagrams skipped every crash of a node with unsynced writes once the timeout budget was spent",
     file: "src/define/nodes/actor-system.ts",
     right: "!layers.stepsOnSpentBudget && ",
     wrong: "",
     test: "test/engine/spent-budgets.test.ts",
+    name: "a node with unsynced writes can crash",
   },
   {
     what: "merge mixed the random runs of different builds",
@@ -33,6 +23,7 @@ export const oldFaults: readonly OldFault[] = [
     right: " || build !== first.build",
     wrong: "",
     test: "test/commands/mismatched-shards.test.ts",
+    name: "but not with those of another build or version",
   },
   {
     what: "merge credited a property with the runs of a shard that did not have it",
@@ -40,6 +31,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "requireSameModel(owners, at);",
     wrong: "",
     test: "test/commands/mismatched-shards.test.ts",
+    name: "rejects a simulation whose model had other",
   },
   {
     what: "merge passed although a shard could not read a saved trace",
@@ -54,6 +46,7 @@ export const oldFaults: readonly OldFault[] = [
     right: 'commutes: network.kind !== "fifo"',
     wrong: "commutes: true",
     test: DIFFERENTIAL,
+    name: "searches of actors",
   },
   {
     what: "an unhandled message blocked later messages on an ordered network",
@@ -61,6 +54,7 @@ export const oldFaults: readonly OldFault[] = [
     right: 'kind: "fifo", noop: "consume"',
     wrong: 'kind: "fifo", noop: "leave"',
     test: DIFFERENTIAL,
+    name: "searches of actors",
   },
   {
     what: "only the first message of an ordered channel could be lost or duplicated",
@@ -69,6 +63,7 @@ export const oldFaults: readonly OldFault[] = [
     wrong:
       "for (const place of placesOf(inbox).filter((at) => this.shared.network.deliverable(inbox).includes(inbox[at]))) {",
     test: DIFFERENTIAL,
+    name: "searches of actors",
   },
   {
     what: "an observer that returned undefined lost its state",
@@ -76,6 +71,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "observed === undefined ? seen : observed",
     wrong: "observed",
     test: DIFFERENTIAL,
+    name: "searches of actors",
   },
   {
     what: "a crash turned an array state into an object",
@@ -83,6 +79,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "if (!isRecord(initial)) return initial;",
     wrong: "",
     test: "test/define/actors.test.ts",
+    name: "resets",
   },
   {
     what: "an action that was never enabled was masked by a message with the same name",
@@ -90,15 +87,16 @@ export const oldFaults: readonly OldFault[] = [
     right: "(takenBy.get(plain) ?? kind) === kind",
     wrong: "takenBy",
     test: DIFFERENTIAL,
+    name: "checks and simulations",
   },
   {
     what: "a timer that shared its function with an action was reported as that action",
     file: "src/define/nodes/node-steps.ts",
     right: 'const event = ownEventOf(kind === "action" ? "act" : "timeout", address, name);',
-    wrong: `const [twin] = Object.entries(definition.actions ?? {}).find(([, each]) => each.run === step.run) ?? [];
-      const event =
-        kind === "action" ? ownEventOf("act", address, name) : ownEventOf(twin ? "act" : "timeout", address, twin ?? name);`,
+    wrong:
+      'const [twin] = Object.entries(definition.actions ?? {}).find(([, each]) => each.run === step.run) ?? [];\n      const event =\n        kind === "action" ? ownEventOf("act", address, name) : ownEventOf(twin ? "act" : "timeout", address, twin ?? name);',
     test: "test/define/step-names.test.ts",
+    name: "an action and a timer that share a function",
   },
   {
     what: "a per-element invariant was not evaluated if the array was initially empty",
@@ -106,6 +104,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "return Array.from({ length: last + 1 }",
     wrong: "return Array.from({ length: evaluated(name, () => each.count(initial)) }",
     test: "test/engine/each.test.ts",
+    name: "even if it starts empty",
   },
   {
     what: "a replay evaluated steps that changed nothing that the property reads",
@@ -113,6 +112,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "hasChanged: () => hasChanged",
     wrong: "hasChanged: () => true",
     test: DIFFERENTIAL,
+    name: "replays and shrunk runs",
   },
   {
     what: "a property could remove elements from an array that other properties read",
@@ -120,6 +120,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "types.isProxy(view)",
     wrong: "true",
     test: "test/define/evaluate.test.ts",
+    name: "a property cannot mutate shared state",
   },
   {
     what: "any value returned by an invariant was treated as evidence",
@@ -127,6 +128,7 @@ export const oldFaults: readonly OldFault[] = [
     right: 'if (typeof message === "string") return',
     wrong: 'if (typeof message !== "number") return',
     test: "test/define/evaluate.test.ts",
+    name: "rejects an invariant that returns",
   },
   {
     what: "the effects of a handler after its first `await` were lost",
@@ -134,6 +136,7 @@ export const oldFaults: readonly OldFault[] = [
     right: 'if (types.isPromise(returned)) return "promise";',
     wrong: "if (types.isPromise(returned)) return undefined;",
     test: "test/define/returned.test.ts",
+    name: "may be async if it awaits nothing",
   },
   {
     what: "a state returned by a reducer was ignored",
@@ -141,6 +144,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "if (returned === undefined) return outcomeWith(drafted);",
     wrong: "if (returned !== null) return outcomeWith(drafted);",
     test: "test/define/returned.test.ts",
+    name: "can return a new state",
   },
   {
     what: "a reducer that returned its message got that message as its state",
@@ -148,6 +152,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "const exchanged = () => [heard, ",
     wrong: "const exchanged = () => [",
     test: "test/define/returned.test.ts",
+    name: "even if it resembles a state",
   },
   {
     what: "a fault on a nonexistent node was silently ignored",
@@ -155,6 +160,7 @@ export const oldFaults: readonly OldFault[] = [
     right: ".filter((address) => !addresses.includes(address))",
     wrong: ".filter(() => addresses.length === 0)",
     test: "test/define/names.test.ts",
+    name: "the restart budget names payer 1",
   },
   {
     what: "a fault that applies to no node was not reported",
@@ -162,6 +168,7 @@ export const oldFaults: readonly OldFault[] = [
     right: ", ...unspentBudgets(nodes, budgets)]",
     wrong: "]",
     test: "test/define/names.test.ts",
+    name: "the restart budget has no effect",
   },
   {
     what: "one of two properties with the same name was never reported",
@@ -169,6 +176,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "joined([...alike])",
     wrong: "joined([...alike].slice(0, 1))",
     test: "test/define/names.test.ts",
+    name: "merged into their conjunction",
   },
   {
     what: "a saved failure counted as fixed when the initial states were renumbered",
@@ -176,6 +184,7 @@ export const oldFaults: readonly OldFault[] = [
     right: 'kind === "any" || initial === events.initial',
     wrong: "initial === events.initial",
     test: "test/trace/retrace.test.ts",
+    name: "a saved failure still reproduces",
   },
   {
     what: "a trace with `undefined` in an array could not be replayed",
@@ -183,6 +192,8 @@ export const oldFaults: readonly OldFault[] = [
     right: 'Array.isArray(this) ? { "#undefined": true } : undefined',
     wrong: "undefined",
     test: "test/trace/trace-file.test.ts",
+    name: "round-trips values that JSON cannot represent",
+    cheap: true,
   },
   {
     what: "the search and the replay treated a hole in an array differently",
@@ -197,6 +208,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "const LITTLE = 2 ** 25;",
     wrong: "const LITTLE = 2 ** 45;",
     test: "test/check/stopped-early.test.ts",
+    name: "checks memory use early",
   },
   {
     what: "a staged search passed goals that it had not evaluated",
@@ -211,6 +223,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "if (run === undefined) return shownWhole",
     wrong: "if (run === undefined || run.steps.length === 0) return shownWhole",
     test: DIFFERENTIAL,
+    name: "searches in stages",
   },
   {
     what: "a reducer that stored the current date passed the check",
@@ -218,6 +231,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "globalThis.Date = laterDate;",
     wrong: "",
     test: "test/define/second-run.test.ts",
+    name: "must not depend on the date",
   },
   {
     what: "an invariant that read the first element of a Set passed the check",
@@ -225,6 +239,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "return reordered(value, this.order);",
     wrong: "return value;",
     test: "test/define/order.test.ts",
+    name: "rejects a property that reads the first entry",
   },
   {
     what: "updates declared as commutative were not verified",
@@ -232,6 +247,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "return ++this.claims <= FIRST ||",
     wrong: "return ++this.claims < 0 &&",
     test: "test/engine/declared-updates.test.ts",
+    name: "verifies that updates",
   },
   {
     what: "two nodes were treated as symmetric although only one received a late message",
@@ -246,6 +262,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "if (this.reactions.space.system.components[domain]?.isBudget) return id;",
     wrong: "",
     test: "test/engine/unlike.test.ts",
+    name: "message loss and duplication preserve symmetry",
   },
   {
     what: "a terminal-state property held although a bound had cut runs off at arbitrary states",
@@ -253,6 +270,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "outcomeOf(search, tracked, search.isComplete && open === undefined)",
     wrong: "outcomeOf(search, tracked, search.isComplete)",
     test: "test/check/ends.test.ts",
+    name: "deadlock freedom is unknown",
   },
   {
     what: "a run was blamed for steps beyond a bound, where reaching the bound had consumed a message or step",
@@ -265,9 +283,10 @@ export const oldFaults: readonly OldFault[] = [
     what: "a liveness property held although a bound had kept a crashed node from continuing",
     file: "src/define/nodes/crashes.ts",
     right: "const { local, sent, recorded, requests } = response.reaction;",
-    wrong: `const { local, sent, recorded, requests } = response.reaction;
-      Object.assign(response.reaction, { reached: [] });`,
+    wrong:
+      "const { local, sent, recorded, requests } = response.reaction;\n      Object.assign(response.reaction, { reached: [] });",
     test: "test/check/beyond-bounds.test.ts",
+    name: "a bound reached in a restart handler",
   },
   {
     what: "random runs stopped evaluating a liveness property once a timer had used up its budget",
@@ -275,6 +294,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "of this.cutsOf(group, ids)) if (visit",
     wrong: "of this.cutsOf(group, ids).slice(0, 0)) if (visit",
     test: "test/check/beyond-bounds.test.ts",
+    name: "random runs find a violation long after",
   },
   {
     what: "a bound that two timers reach through one function was attributed only to the first",
@@ -283,6 +303,7 @@ export const oldFaults: readonly OldFault[] = [
     wrong:
       "const hasEffect = !reaction.isNoop || timers !== undefined;\n      if (reaction.isNoop && this.ownSteps.find((each) => each.definition.run === run)?.event !== event) return { event, bounds: [] };",
     test: "test/check/beyond-bounds.test.ts",
+    name: "timers that share a function",
   },
   {
     what: "a liveness property held although every run was exempt from it",
@@ -290,6 +311,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "if ((open.isExempt || bounds.length > 0) &&",
     wrong: "if (!(open.isExempt || bounds.length > 0) &&",
     test: "test/check/beyond-bounds.test.ts",
+    name: "holds only through exemptions",
   },
   {
     what: "the search and the replay treated a message with an undefined field differently",
@@ -297,6 +319,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "record[name] === undefined || ",
     wrong: "",
     test: "test/trace/gaps.test.ts",
+    name: "drops an undefined field",
   },
   {
     what: "`possible` failed after a reduced search if a successor had an inbox that the search had never seen",
@@ -304,6 +327,7 @@ export const oldFaults: readonly OldFault[] = [
     right: "?? successorsByIds(state)",
     wrong: "?? [-1]",
     test: "test/engine/dead-messages.test.ts",
+    name: "a reduced search decides `possible`",
   },
   {
     what: "two nodes were treated as symmetric although only one had a step, in a group with the same reads as another",
@@ -311,83 +335,6 @@ export const oldFaults: readonly OldFault[] = [
     right: "transposition.groups[learned.group]!",
     wrong: "transposition.groups[learned.group]!.slice(0, 1)",
     test: "test/engine/unlike.test.ts",
-  },
-  // The remaining entries are deliberate faults, which show that the comparison of the engines notices mistakes.
-  {
-    what: "diagrams split an ordered inbox by message type, so that messages could overtake each other",
-    file: "src/define/nodes/actor-system.ts",
-    right: 'network.kind === "fifo" ? ("sender" as const) : ("message" as const)',
-    wrong: '"message" as const',
-    test: DIAGRAMS,
-  },
-  {
-    what: "diagrams treated the union of a closed set and any other as closed",
-    file: "src/engine/diagrams/store.ts",
-    right: "this.words[a + CLOSURE] === a && this.words[b + CLOSURE] === b",
-    wrong: "this.words[a + CLOSURE] === a || this.words[b + CLOSURE] === b",
-    test: DIAGRAMS,
-  },
-  {
-    what: "diagrams used cached results after garbage collection had moved the nodes",
-    file: "src/engine/diagrams/store.ts",
-    right: "else this.cache.fill(0);",
-    wrong: "",
-    test: DIAGRAMS,
-  },
-  {
-    what: "diagrams skipped a step that changed a place without reading it",
-    file: "src/engine/diagrams/quotient.ts",
-    right: "return moved === undefined || places.some((place) => hasType(moved, this.typeAt(place)));",
-    wrong: "return false;",
-    test: DIAGRAMS,
-  },
-  {
-    what: "diagrams evaluated a property on a projection that lacked a place it read",
-    file: "src/engine/evaluation/evaluator.ts",
-    right: "if (this.visible?.has(number) === false) this.hidden ??= number;",
-    wrong: "",
-    test: DIAGRAMS,
-  },
-  {
-    what: "diagrams ignored the states that are exempt from a possible property",
-    file: "src/engine/diagrams/progress.ts",
-    right: "new Handle(store.minus(others, exempt))",
-    wrong: "new Handle(others)",
-    test: DIAGRAMS,
-  },
-  {
-    what: "diagrams forgot a violation if a limit stopped their search for a shortest run",
-    file: "src/engine/diagrams/search.ts",
-    right: "this.fallback = { decided: new Map(this.decided), checked: this.checked, untimed: this.untimed };",
-    wrong: "",
-    test: "test/engine/known-violations.test.ts",
-  },
-  {
-    what: "a violation that diagrams knew was dropped when the explicit search stopped at a limit",
-    file: "src/check/diagrams.ts",
-    right: "run.search.knowsViolation || ",
-    wrong: "",
-    test: "test/engine/known-violations.test.ts",
-  },
-  {
-    what: "an exception in a guided run was dropped if a property other than the expected one had failed",
-    file: "src/hunt/hunt.ts",
-    right: "violated.length > 0 && until.every((name) => violated.includes(name))",
-    wrong: "violated.length > 0",
-    test: "test/hunt/check.test.ts",
-  },
-  {
-    what: "a guard in a random run saw copies of equal objects, and enabled a step that the search does not have",
-    file: "src/simulate/walk/working-copy.ts",
-    right: "if (this.isReadOnly) return part?.value;",
-    wrong: "",
-    test: "test/simulate/in-place.test.ts",
-  },
-  {
-    what: "a restart that ran no code was not recorded, so the loss of a durable field was called unexercised",
-    file: "src/mutate/recording.ts",
-    right: "if (!this.isInbox.includes(true)) return false;",
-    wrong: "",
-    test: "test/mutate/claims.test.ts",
+    name: "makes a call that reads the same state",
   },
 ];

@@ -1,14 +1,16 @@
 // A property that has never failed could be `true`. Every shipped property must therefore be the expected violation of
-// a configuration, be violated by a seeded bug that is listed here, or catch a change in source-changes.ts.
+// a configuration, be violated by a seeded bug that is listed here, or catch an edit in one of the tables.
 import { check, type Model } from "synod";
 import * as library from "synod/properties";
 import { expect, test } from "vitest";
-import { basicPaxos } from "../../../models/basic-paxos/index.ts";
-import { models } from "../../../models/index.ts";
-import { multiPaxos } from "../../../models/multi-paxos/index.ts";
-import { replicatedLog } from "../../../models/replicated-log/index.ts";
-import { lock } from "../../../starter/protocols/lock.ts";
-import { changedModels } from "./source-changes.ts";
+import { basicPaxos } from "../../models/basic-paxos/index.ts";
+import { models } from "../../models/index.ts";
+import { multiPaxos } from "../../models/multi-paxos/index.ts";
+import { replicatedLog } from "../../models/replicated-log/index.ts";
+import { lock } from "../../starter/protocols/lock.ts";
+import { protocolFaults } from "./protocols.ts";
+import { logFaults } from "./replicated-log.ts";
+import { logExtensionFaults } from "./replicated-log-extensions.ts";
 
 type Violation = readonly [property: string, bug: string, model: Model, configuration?: string];
 
@@ -52,8 +54,15 @@ test("every shipped property has a case in which it fails", () => {
   const failing = new Set([
     ...shipped.flatMap(({ configurations }) => configurations.flatMap((each) => each.expect?.violates ?? [])),
     ...alsoViolated.map(([property]) => property),
-    ...changedModels.flatMap(({ changes }) => changes.map(({ fails }) => fails)),
+    ...protocolFaults.map(({ property }) => property),
   ]);
   expect(names).toEqual(expect.arrayContaining(["log-matching", "validity", "mutual-exclusion"]));
   expect([...new Set(names)].filter((name) => !failing.has(name))).toEqual([]);
+});
+
+test("every property of the replicated log is violated by some edit", () => {
+  const all = replicatedLog.configurations.flatMap(({ name }) => replicatedLog.configured(name).properties);
+  const names = new Set(all.filter(({ kind }) => kind !== "sometimes").map(({ name }) => name));
+  for (const { property } of [...logFaults, ...logExtensionFaults]) names.delete(property);
+  expect([...names]).toEqual([]);
 });

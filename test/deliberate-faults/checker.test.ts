@@ -1,0 +1,6 @@
+// The tests must catch each fault in the checker.
+import { engineFaults } from "./engines.ts";
+import { regressions } from "./regressions.ts";
+import { testFaults } from "./runner.ts";
+
+testFaults([...regressions, ...engineFaults]);

@@ -1,0 +1,39 @@
+/** The format of the tables in this directory. An entry is an edit that breaks something, and what must catch it. */
+import type { CheckOptions } from "synod";
+
+export interface Edit {
+  /** What goes wrong after the edit. */
+  readonly what: string;
+  readonly file: string;
+  /** The correct code, which must occur exactly once in the file, and the faulty code to replace it with. */
+  readonly right: string;
+  readonly wrong: string;
+  /** Also runs in `npm test`. The full suite runs every entry. */
+  readonly cheap?: true;
+}
+
+/** An edit that must make an assertion fail. */
+export interface CaughtByTest extends Edit {
+  /** The test file. */
+  readonly test: string;
+  /** Runs only the tests whose names contain this string, which must occur in the test file. */
+  readonly name?: string;
+}
+
+/** An edit that a check of the edited model must notice. */
+export interface CaughtByProperty extends Edit {
+  readonly model: ModelSource;
+  /** A default configuration that holds without the edit. */
+  readonly configuration: string;
+  /** The property that is violated, or the witness that is no longer reached. */
+  readonly property: string;
+}
+
+export interface ModelSource {
+  /** The file that exports the model. It must be in the same top-level directory as the edited file. */
+  readonly file: string;
+  readonly exported: string;
+  readonly options?: CheckOptions;
+}
+
+export type Fault = CaughtByTest | CaughtByProperty;

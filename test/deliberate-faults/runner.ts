@@ -1,0 +1,120 @@
+/**
+ * Applies each entry of a table to a copy of the sources, and expects it to be caught. Only a failed assertion, the
+ * named violation or the named missed witness counts. A timeout, a crash or a file that does not load shows nothing
+ * about what a test or a property checks.
+ */
+import { spawn } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { check, type Model } from "synod";
+import { expect, test } from "vitest";
+import { ended, root } from "../commands/started.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
+import { copyRepository } from "../repository.ts";
+import type { CaughtByProperty, CaughtByTest, Edit, Fault, ModelSource } from "./fault.ts";
+import type { RunResult } from "./first-failure.config.ts";
+
+/** Defines the tests of a table. Call it once per test file, so that the entries share a copy of the repository. */
+export function testFaults(faults: readonly Fault[]): void {
+  const forTests = temporaryFolder("faults");
+  const forModels = temporaryFolder("faults", IN_REPOSITORY);
+
+  test("every quoted text occurs exactly once", () => {
+    const stale = faults.filter(({ file, right }) => textOf(root, file).split(right).length !== 2);
+    expect(stale.map(({ file, right }) => `${file}: ${right}`)).toEqual([]);
+  });
+
+  test("every entry names an existing test, or a default configuration and one of its properties", async () => {
+    for (const fault of faults) {
+      if ("test" in fault) expect(textOf(root, fault.test).includes(fault.name ?? ""), fault.what).toBe(true);
+      else expect(await propertiesOfDefault(fault), fault.what).toContain(fault.property);
+    }
+  });
+
+  // Vitest would truncate a name that it reads from an object.
+  const selected = faults.filter(({ cheap }) => cheap || process.env.SYNOD_FULL);
+  for (const fault of selected)
+    test(`${fault.file}: ${fault.what}`, { timeout: 600_000 }, async ({ signal }) => {
+      if (!("test" in fault)) return expectCaughtByProperty(fault, forModels);
+      if (!existsSync(join(forTests, "test"))) copyRepository(forTests, { withTests: true });
+      await expectCaughtByTest(fault, forTests, signal);
+    });
+}
+
+const textOf = (directory: string, file: string) => readFileSync(join(directory, file), "utf8");
+
+function applyEdit({ file, right, wrong }: Edit, directory: string): void {
+  const parts = textOf(directory, file).split(right);
+  expect(parts.length - 1, `occurrences of "${right}" in ${file}`).toBe(1);
+  writeFileSync(join(directory, file), parts.join(wrong));
+}
+
+/** Edits a copy of the repository, runs the test there, and undoes the edit. */
+export async function expectCaughtByTest(fault: CaughtByTest, copy: string, signal: AbortSignal): Promise<void> {
+  const original = textOf(copy, fault.file);
+  applyEdit(fault, copy);
+  try {
+    // The short series usually suffice, and the long ones can take minutes to reach the test that fails.
+    const quick = await runTest(fault, copy, "test", signal);
+    const { kind, detail } = quick.kind === "no failure" ? await runTest(fault, copy, "full", signal) : quick;
+    expect(kind, detail).toBe("failed assertion");
+  } finally {
+    writeFileSync(join(copy, fault.file), original);
+  }
+}
+
+async function runTest(
+  { test: file, name = "" }: CaughtByTest,
+  copy: string,
+  mode: "test" | "full",
+  signal: AbortSignal,
+): Promise<RunResult> {
+  const resultFile = join(copy, "first-failure.json");
+  rmSync(resultFile, { force: true });
+  const args = [
+    join(root, "node_modules/vitest/vitest.mjs"),
+    "run",
+    file,
+    "--config=test/deliberate-faults/first-failure.config.ts",
+    `--mode=${mode}`,
+    `--testNamePattern=${name.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&")}`,
+  ];
+  const env = { PATH: process.env.PATH, NO_COLOR: "1", RESULT_FILE: resultFile };
+  const child = spawn(process.execPath, args, { cwd: copy, env });
+  signal.addEventListener("abort", () => child.kill());
+  const { stderr } = await ended(child);
+  if (!existsSync(resultFile)) return { kind: "other failure", detail: stderr };
+  return JSON.parse(readFileSync(resultFile, "utf8"));
+}
+
+/** Checks an edited copy of the model. Imports are cached by path, so each entry gets a new directory in `parent`. */
+export async function expectCaughtByProperty(fault: CaughtByProperty, parent: string): Promise<void> {
+  const { model, configuration, property } = fault;
+  const copy = mkdtempSync(join(parent, "copy-"));
+  const [directory = ""] = model.file.split("/");
+  cpSync(join(root, directory), join(copy, directory), { recursive: true });
+  applyEdit(fault, copy);
+
+  const checkable = (await load(model, copy)).configured(configuration);
+  if (checkable.properties.some(({ name, kind }) => name === property && kind === "sometimes")) {
+    const { verdict, frontier, witnesses } = await check(checkable, model.options);
+    expect({ verdict, frontier }).toEqual({ verdict: "inconclusive", frontier: 0 });
+    expect(witnesses.filter(({ reached }) => !reached).map(({ name }) => name)).toEqual([property]);
+  } else {
+    // Expecting the violation keeps the search going if another property fails first.
+    const { properties } = await check({ ...checkable, expect: { violates: property } }, model.options);
+    expect(properties.find(({ name }) => name === property)?.status, property).toBe("violated");
+  }
+}
+
+async function load({ file, exported }: ModelSource, directory: string): Promise<Model> {
+  return (await import(join(directory, file)))[exported];
+}
+
+/** Returns no names unless `synod check` runs the configuration by default and expects it to hold. */
+async function propertiesOfDefault({ model, configuration }: CaughtByProperty): Promise<string[]> {
+  const { configurations, configured } = await load(model, root);
+  const defaults = configurations.filter((each) => !each.full && !each.simulateOnly && !each.expect);
+  if (!defaults.some(({ name }) => name === configuration)) return [];
+  return configured(configuration).properties.map(({ name }) => name);
+}
