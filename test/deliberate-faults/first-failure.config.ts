@@ -13,8 +13,9 @@ export interface RunResult {
 const rootCauseOf = (error: SerializedError): SerializedError => (error.cause ? rootCauseOf(error.cause) : error);
 
 function resultOf(error: SerializedError, test: string): RunResult {
-  const { name, message } = rootCauseOf(error);
-  const isAssertion = name === "AssertionError" || /^Snapshot `.*` mismatched/.test(message);
+  const { name = "", message } = rootCauseOf(error);
+  // Vitest prefixes the name of a cause with "Caused by: ".
+  const isAssertion = name.endsWith("AssertionError") || /^Snapshot `.*` mismatched/.test(message);
   return { kind: isAssertion ? "failed assertion" : "other failure", detail: `${test}: ${name}: ${message}` };
 }
 

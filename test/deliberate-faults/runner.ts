@@ -64,7 +64,7 @@ export async function expectCaughtByTest(fault: CaughtByTest, copy: string, sign
 }
 
 async function runTest(
-  { test: file, name = "" }: CaughtByTest,
+  { test: file, name }: CaughtByTest,
   copy: string,
   mode: "test" | "full",
   signal: AbortSignal,
@@ -77,8 +77,8 @@ async function runTest(
     file,
     "--config=test/deliberate-faults/first-failure.config.ts",
     `--mode=${mode}`,
-    `--testNamePattern=${name.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&")}`,
   ];
+  if (name) args.push(`--testNamePattern=${name.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&")}`);
   const env = { PATH: process.env.PATH, NO_COLOR: "1", RESULT_FILE: resultFile };
   const child = spawn(process.execPath, args, { cwd: copy, env });
   signal.addEventListener("abort", () => child.kill());
