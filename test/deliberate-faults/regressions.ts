@@ -39,6 +39,7 @@ export const regressions: readonly CaughtByTest[] = [
     right: "outcomes.every(isFound) ? firstError : undefined",
     wrong: "undefined",
     test: "test/commands/mismatched-shards.test.ts",
+    name: "error that belongs to no configuration",
   },
   {
     what: "only one send order was explored for messages on an ordered network",
@@ -184,7 +185,7 @@ export const regressions: readonly CaughtByTest[] = [
     right: 'kind === "any" || initial === events.initial',
     wrong: "initial === events.initial",
     test: "test/trace/retrace.test.ts",
-    name: "a saved failure still reproduces",
+    name: "only from another initial state",
   },
   {
     what: "a trace with `undefined` in an array could not be replayed",
@@ -201,6 +202,7 @@ export const regressions: readonly CaughtByTest[] = [
     right: "!(at in value) || ",
     wrong: "",
     test: "test/trace/gaps.test.ts",
+    name: "reports a violation after a hole",
   },
   {
     what: "memory use was not checked until there were 2,048 states, however large they were",
@@ -216,6 +218,7 @@ export const regressions: readonly CaughtByTest[] = [
     right: "if (open.length + unevaluated.length === 0) return undefined;",
     wrong: "if (open.length + unevaluated.length >= 0) return undefined;",
     test: "test/check/stages.test.ts",
+    name: "reports `possible` properties as unknown",
   },
   {
     what: "if a landmark was an initial state, the next stage started from all initial states",
@@ -255,6 +258,7 @@ export const regressions: readonly CaughtByTest[] = [
     right: "if (isIgnored) record(reaction);",
     wrong: "",
     test: "test/engine/unlike.test.ts",
+    name: "nodes are not symmetric if",
   },
   {
     what: "no nodes were symmetric if a message could be lost, and this was determined pair by pair",
@@ -278,6 +282,7 @@ export const regressions: readonly CaughtByTest[] = [
     right: "if (reached.length > 0 || !hasEffect)",
     wrong: "if (!hasEffect)",
     test: "test/check/beyond-bounds.test.ts",
+    name: "a run that stops at a bound is not treated as terminal",
   },
   {
     what: "a liveness property held although a bound had kept a crashed node from continuing",
@@ -294,7 +299,7 @@ export const regressions: readonly CaughtByTest[] = [
     right: "of this.cutsOf(group, ids)) if (visit",
     wrong: "of this.cutsOf(group, ids).slice(0, 0)) if (visit",
     test: "test/check/beyond-bounds.test.ts",
-    name: "random runs find a violation long after",
+    name: "a bound reached in `start`",
   },
   {
     what: "a bound that two timers reach through one function was attributed only to the first",

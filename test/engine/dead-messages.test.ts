@@ -308,6 +308,7 @@ test("a reduced search decides `possible` even if a successor has an inbox that 
     ({ nodes }) => nodes.server[0]?.count !== 2 || nodes.server.some(({ count }) => count === 1),
   );
   const system = actorSystem({ nodes, network: set() });
-  const result = await check({ name: "calls", parameters: {}, system, properties: [unfinished] }, { reduce: true });
-  expect(stepsOf(result)).toEqual([7]);
+  const checked = check({ name: "calls", parameters: {}, system, properties: [unfinished] }, { reduce: true });
+  // If the successor is not found, a pure model is rejected as impure.
+  expect(await checked.then(stepsOf, ({ code }) => code)).toEqual([7]);
 });

@@ -11,6 +11,7 @@ import {
   eventually,
   ModelError,
   type Property,
+  possible,
   type System,
   sometimes,
   step,
@@ -139,6 +140,22 @@ test("liveness stays undecided, and the other properties hold", async () => {
     distinct: 1000,
     properties: [{ status: "held" }, { status: "unknown" }],
   });
+});
+
+test("a state that is exempt from a `possible` property need not reach the goal", async () => {
+  const isAt = (value: number) => (state: Components) => state["counter 0"] === value;
+  const resultWith = (unless: number) =>
+    check(modelOf(digits(1), possible("starts", isAt(0), { unless: isAt(unless) })), diagrams);
+  expect((await resultWith(9)).verdict).toBe("held");
+  expect((await resultWith(8)).verdict).toBe("violated");
+});
+
+test("a property sees a component that it reads only in some states", async () => {
+  const apart = always<Components>("apart", (state) =>
+    state["counter 0"] === 3 && state["counter 1"] === 2 ? violation("they meet") : undefined,
+  );
+  const { properties } = await check(modelOf(digits(2), apart), diagrams);
+  expect(properties[0]?.counterexample?.steps.length).toBe(5);
 });
 
 test("the condition of endsOnlyWhen sees only terminal states", async () => {

@@ -29,6 +29,7 @@ const noLeap = step<State>("not", (before, { at }) => (at === 9 ? violation(`fro
 
 type System = ReturnType<typeof systemWith>;
 const far: Events = { initial: 0, steps: [on, on, on, did("jump", 2)] };
+const near: Events = { initial: 0, steps: [on] };
 
 /** Returns the verdict of every function that reruns a trace. */
 async function verdictsOn(system: System, property: Property<State>, events: Events) {
@@ -58,6 +59,7 @@ describe("a saved failure still reproduces", () => {
     ["when there are fewer choices", systemWith({ jumps: [9] }), not(9), far, "at 9"],
     ["when a step property is violated", systemWith({ jumps: [9, 7] }), noLeap, far, "from 3 to 9"],
     ["when the initial states are reordered", systemWith({ starts: [2, 0] }), not(9), far, "at 9"],
+    ["when its steps fail only from another initial state", systemWith({ starts: [0, 2] }), not(3), near, "at 3"],
     ["when there are fewer initial states", systemWith({}), not(9), { ...far, initial: 1 }, "at 9"],
     [
       "when it occurs before the last step",
