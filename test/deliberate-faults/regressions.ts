@@ -145,7 +145,7 @@ export const regressions: readonly CaughtByTest[] = [
     right: "if (returned === undefined) return outcomeWith(drafted);",
     wrong: "if (returned !== null) return outcomeWith(drafted);",
     test: "test/define/returned.test.ts",
-    name: "can return a new state",
+    name: "is rejected if it",
   },
   {
     what: "a reducer that returned its message got that message as its state",

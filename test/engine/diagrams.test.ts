@@ -144,18 +144,24 @@ test("liveness stays undecided, and the other properties hold", async () => {
 
 test("a state that is exempt from a `possible` property need not reach the goal", async () => {
   const isAt = (value: number) => (state: Components) => state["counter 0"] === value;
-  const resultWith = (unless: number) =>
-    check(modelOf(digits(1), possible("starts", isAt(0), { unless: isAt(unless) })), diagrams);
-  expect((await resultWith(9)).verdict).toBe("held");
-  expect((await resultWith(8)).verdict).toBe("violated");
+  // A false violation would not reproduce, and would be reported as an error.
+  const outcomeWith = (exempt: number) =>
+    check(modelOf(digits(1), possible("starts", isAt(0), { unless: isAt(exempt) })), diagrams).then(
+      ({ verdict }) => verdict,
+      ({ code }) => code,
+    );
+  expect(await outcomeWith(9)).toBe("held");
+  expect(await outcomeWith(8)).toBe("violated");
 });
 
-test("a property sees a component that it reads only in some states", async () => {
-  const apart = always<Components>("apart", (state) =>
-    state["counter 0"] === 3 && state["counter 1"] === 2 ? violation("they meet") : undefined,
-  );
-  const { properties } = await check(modelOf(digits(2), apart), diagrams);
-  expect(properties[0]?.counterexample?.steps.length).toBe(5);
+test("a property sees the real values of a component that it reads only in some states", async () => {
+  const seen = new Set<unknown>();
+  const looks = always<Components>("looks", (state) => {
+    if (state["counter 0"] === 2) seen.add(state["counter 1"]);
+    return undefined;
+  });
+  await check(modelOf(counters([2, 2]), looks), diagrams);
+  expect(seen).toEqual(new Set([0, 1, 2]));
 });
 
 test("the condition of endsOnlyWhen sees only terminal states", async () => {
