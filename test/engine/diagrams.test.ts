@@ -157,10 +157,11 @@ test("a state that is exempt from a `possible` property need not reach the goal"
 test("a property sees the real values of a component that it reads only in some states", async () => {
   const seen = new Set<unknown>();
   const looks = always<Components>("looks", (state) => {
-    if (state["counter 0"] === 2) seen.add(state["counter 1"]);
+    // This is too rare for the sample of states from which the search first learns what is read.
+    if ([3, 1, 4, 1].every((value, at) => state[`counter ${at}`] === value)) seen.add(state["counter 4"]);
     return undefined;
   });
-  await check(modelOf(counters([2, 2]), looks), diagrams);
+  await check(modelOf(counters([9, 9, 9, 9, 2]), looks), diagrams);
   expect(seen).toEqual(new Set([0, 1, 2]));
 });
 
