@@ -1,4 +1,4 @@
-/** The Vitest configuration for an edited copy. It stops at the first failure and records what kind of failure it is. */
+/** The Vitest configuration for an edited copy. It stops at the first failure and records its kind. */
 import { writeFileSync } from "node:fs";
 import { defineConfig, mergeConfig } from "vitest/config";
 import type { Reporter, SerializedError } from "vitest/node";

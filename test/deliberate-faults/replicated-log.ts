@@ -126,7 +126,6 @@ export const logFaults: readonly CaughtByProperty[] = [
     model: replicatedLog,
     configuration: "",
     property: "agreement",
-    cheap: true,
   },
   {
     what: "adds up votes of two epochs",

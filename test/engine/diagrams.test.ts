@@ -154,15 +154,23 @@ test("a state that is exempt from a `possible` property need not reach the goal"
   expect(await outcomeWith(8)).toBe("violated");
 });
 
-test("a property sees the real values of a component that it reads only in some states", async () => {
-  const seen = new Set<unknown>();
-  const looks = always<Components>("looks", (state) => {
-    // This is too rare for the sample of states from which the search first learns what is read.
-    if ([3, 1, 4, 1].every((value, at) => state[`counter ${at}`] === value)) seen.add(state["counter 4"]);
-    return undefined;
+test("a property sees the real value of a component that it reads only in some states", async () => {
+  type Twins = { readonly first: number; readonly second: number };
+  const system = transitionSystem<Twins>({
+    initial: { first: 0, second: 0 },
+    actions: [
+      {
+        name: "count",
+        reads: ["first"],
+        next: ({ first }) => (first < 1000 ? { first: first + 1, second: first + 1 } : undefined),
+      },
+    ],
   });
-  await check(modelOf(counters([9, 9, 9, 9, 2]), looks), diagrams);
-  expect(seen).toEqual(new Set([0, 1, 2]));
+  const seen = new Set<number>();
+  // The search first learns what is read from a sample of states, which misses this one.
+  const looks = always<Twins>("looks", (state) => void (state.first === 777 && seen.add(state.second)));
+  await check(modelOf(system, looks), diagrams);
+  expect([...seen]).toEqual([777]);
 });
 
 test("the condition of endsOnlyWhen sees only terminal states", async () => {
