@@ -43,7 +43,7 @@ export const starting = [
   "extras/log/host/lock",
   "extras/log/rolling-upgrade",
   "extras/log/torture/time-limit",
-  "old-faults/old-faults",
+  "deliberate-faults/checker",
 ].map(pathOf);
 
 /**
@@ -69,6 +69,7 @@ export const alone = [
   "extras/services/deployed",
   "commands/simulate-workers",
   "commands/mutants-workers",
+  "deliberate-faults/runner",
   "bench/spin",
   "extras/log/host/journal",
   "extras/log/host/wire",

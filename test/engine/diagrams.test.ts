@@ -11,6 +11,7 @@ import {
   eventually,
   ModelError,
   type Property,
+  possible,
   type System,
   sometimes,
   step,
@@ -139,6 +140,37 @@ test("liveness stays undecided, and the other properties hold", async () => {
     distinct: 1000,
     properties: [{ status: "held" }, { status: "unknown" }],
   });
+});
+
+test("a state that is exempt from a `possible` property need not reach the goal", async () => {
+  const isAt = (value: number) => (state: Components) => state["counter 0"] === value;
+  // A false violation would not reproduce, and would be reported as an error.
+  const outcomeWith = (exempt: number) =>
+    check(modelOf(digits(1), possible("starts", isAt(0), { unless: isAt(exempt) })), diagrams).then(
+      ({ verdict }) => verdict,
+      ({ code }) => code,
+    );
+  expect(await outcomeWith(9)).toBe("held");
+  expect(await outcomeWith(8)).toBe("violated");
+});
+
+test("a property sees the real value of a component that it reads only in some states", async () => {
+  type Twins = { readonly first: number; readonly second: number };
+  const system = transitionSystem<Twins>({
+    initial: { first: 0, second: 0 },
+    actions: [
+      {
+        name: "count",
+        reads: ["first"],
+        next: ({ first }) => (first < 1000 ? { first: first + 1, second: first + 1 } : undefined),
+      },
+    ],
+  });
+  const seen = new Set<number>();
+  // The search first learns what is read from a sample of states, which misses this one.
+  const looks = always<Twins>("looks", (state) => void (state.first === 777 && seen.add(state.second)));
+  await check(modelOf(system, looks), diagrams);
+  expect([...seen]).toEqual([777]);
 });
 
 test("the condition of endsOnlyWhen sees only terminal states", async () => {
