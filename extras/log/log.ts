@@ -14,7 +14,6 @@ import {
   servedSizes,
 } from "../../models/replicated-log/assembly.ts";
 import type { Bug } from "../../models/replicated-log/bugs.ts";
-import type { Server } from "../../models/replicated-log/server.ts";
 import { CLOSE, OPEN } from "../../models/replicated-log/sessions.ts";
 import { marked, markedForAll, programByMark, replyIn, uncheckedProgramOf } from "./program.ts";
 
@@ -141,14 +140,14 @@ const marking = (node: ServerNode): ServerNode => ({
   },
 });
 
-/** Chooses the rules for a request before it is journaled, so that replaying the journal makes the same choice. */
-export const withRules: NonNullable<HostOptions["prepared"]> = (message, isUpgrading, { leadership }: Server) => {
-  // Only a leader has been running for long enough to know the other servers' releases.
-  const isCautious = isUpgrading || leadership?.phase !== "leading";
-  const { command, request } = message as { readonly command?: unknown; readonly request?: { command: unknown } };
-  const ruled = (text: unknown) => ({ command: markedForAll(String(text), isCautious) });
-  if (message.type === "request") return { ...message, ...ruled(command) };
-  return message.type === "forward" ? { ...message, request: { ...request, ...ruled(request?.command) } } : message;
+/**
+ * Chooses the rules for a client's request before it is journaled, so that replaying the journal makes the same choice.
+ * A forwarded request keeps them, because journal validation requires that it arrives as it was sent.
+ */
+export const withRules: NonNullable<HostOptions["prepared"]> = (message, isUpgrading) => {
+  if (message.type !== "request") return message;
+  const { command } = message as { readonly command?: unknown };
+  return { ...message, command: markedForAll(String(command), isUpgrading) };
 };
 
 /** The name of the command that changes the membership. */

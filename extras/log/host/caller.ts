@@ -13,6 +13,8 @@ import { Network, type NetworkOptions } from "./network.ts";
 const MAX_BUFFERED = 100;
 /** The delay in milliseconds before reconnecting to a node that is down. */
 const PAUSE = 50;
+/** How many milliseconds to wait for the first greeting of a node before assuming that it is down. */
+const GREETING_TIMEOUT = 1000;
 
 /** A message with its sender and recipient, as sent over the network. */
 export interface Letter {
@@ -54,6 +56,8 @@ export class Caller {
   protected readonly watched = new Set<Address>();
   /** The nodes that had an earlier protocol version when they were last reached. */
   private readonly outdated = new Set<Address>();
+  /** For each node, the time until which its first greeting is awaited. */
+  private readonly greetingDue = new Map<Address, number>();
   private readonly called = new Map<Address, Call>();
   private readonly events: CallerEvents;
   private isClosed = false;
@@ -92,9 +96,10 @@ export class Caller {
     return this.party.isUpgraded === true;
   }
 
-  /** Whether a node that this process still sends to had an earlier protocol version when it was last reached. */
+  /** Whether a node that this process still sends to has an earlier protocol version, or is about to reveal its own. */
   get isUpgrading(): boolean {
-    return !this.isUpgraded && this.outdated.size > 0;
+    if (this.isUpgraded) return false;
+    return this.outdated.size > 0 || [...this.greetingDue.values()].some((due) => performance.now() < due);
   }
 
   close(): void {
@@ -122,10 +127,12 @@ export class Caller {
     if (identity === undefined) socket.on("connect", onReached);
     const call: Call = { connection, since: undefined, isReached: false, kept };
     this.called.set(to, call);
+    if (!this.greetingDue.has(to)) this.greetingDue.set(to, performance.now() + GREETING_TIMEOUT);
     socket.on("data", () => {
       call.since = undefined;
-      if (!connection.isOpen) return;
-      this.heardAt.set(to, performance.now());
+      if (connection.isOpen) this.heardAt.set(to, performance.now());
+      if (connection.version === 0) return;
+      this.greetingDue.set(to, 0);
       if (connection.version < NEWEST) this.outdated.add(to);
       else this.outdated.delete(to);
     });
@@ -135,6 +142,7 @@ export class Caller {
     };
     socket.on("close", () => {
       call.isReached = false;
+      this.greetingDue.set(to, 0);
       identity?.lose(to);
       setTimeout(callAgain, PAUSE).unref();
       if (connection.isOpen && !this.isClosed) this.events.onLost?.(to);

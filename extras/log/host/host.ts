@@ -374,7 +374,7 @@ class Host {
   }
 
   private deliver({ from, message, sentIn }: Letter): boolean {
-    const prepared = this.options.prepared?.(message, this.wire.isUpgrading, this.state as never) ?? message;
+    const prepared = this.options.prepared?.(message, this.wire.isUpgrading) ?? message;
     const hasActed = this.happen({ kind: "deliver", node: this.options.self, from, message: prepared }, sentIn);
     if (this.batchLength > MAX_BATCH) this.write();
     return hasActed;

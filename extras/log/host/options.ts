@@ -28,10 +28,10 @@ export interface HostOptions extends NetworkOptions {
   /** Decides which messages the node handles, and when. By default it handles all of them as they arrive. */
   readonly gate?: Gate;
   /**
-   * Rewrites a received message before it is journaled and handled. `isUpgrading` is whether another node had an
-   * earlier protocol version when this one last reached it.
+   * Rewrites a received message before it is journaled and handled. It must leave those of other nodes as they are.
+   * `isUpgrading` is whether another node may have an earlier protocol version.
    */
-  readonly prepared?: (message: Message, isUpgrading: boolean, state: never) => Message;
+  readonly prepared?: (message: Message, isUpgrading: boolean) => Message;
   /**
    * Returns whether a journal line has something that a node with an earlier protocol version would misread. From the
    * first such line on, this node sends nothing to those nodes. It requires `hasIdentity`.

@@ -268,12 +268,11 @@ test("a command that an earlier release accepted keeps its result", () => {
   expect(replyIn(apply(initial, marked(markedForAll('["old"]', false))).reply).kind).toBe("mutation");
 });
 
-test("the leader decides on the rules, even for a forwarded request", () => {
+test("the server that a client reaches decides on the rules, and a forwarded request arrives as it was sent", () => {
   const request = { type: "request", command: markedForAll("[]", false) };
   const earlier = { type: "request", command: marked("[]") };
-  const forward = (inner: object) => ({ type: "forward", request: inner });
-  const leader = { leadership: { phase: "leading" } } as never;
-  expect(withRules(forward(request), true, leader)).toEqual(forward(earlier));
-  expect(withRules(earlier, false, leader)).toEqual(request);
-  expect(withRules(request, false, { leadership: null } as never)).toEqual(earlier);
+  expect(withRules(request, true)).toEqual(earlier);
+  expect(withRules(earlier, false)).toEqual(request);
+  const forward = { type: "forward", request: earlier };
+  expect(withRules(forward, false)).toBe(forward);
 });
