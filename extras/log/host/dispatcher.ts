@@ -94,7 +94,7 @@ export class Dispatcher {
 
   private deliver({ from, message, sentIn }: Letter): boolean {
     const { options, node, outbox, wire } = this.parts;
-    const prepared = options.prepared?.(message, wire.isUpgrading, node.state as never) ?? message;
+    const prepared = options.prepared?.(message, wire.isUpgrading) ?? message;
     const hasActed = this.happen({ kind: "deliver", node: options.self, from, message: prepared }, sentIn);
     outbox.writeIfFull();
     return hasActed;
