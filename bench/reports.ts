@@ -3,10 +3,11 @@
  * gcc and etcd.
  */
 import { execFileSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { machineText, thisMachine } from "./machine.ts";
 import { REPORTS, ROOT } from "./root.ts";
+import { GCC, howToInstall, isInstalled, RUMUR, SPIN, TIME } from "./tools.ts";
 
 const FROM_SOURCE = "node --conditions=synod-source --import tsx";
 
@@ -111,10 +112,20 @@ function regenerate(name: string, recipe: Recipe): void {
   writeFileSync(path, `${[title, `${origin}\n${machineText(thisMachine())}`, ...rest].join("\n\n")}\n`);
 }
 
-const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(RECIPES);
-const unknown = names.find((name) => !Object.hasOwn(RECIPES, name));
-if (unknown === undefined) for (const name of names) regenerate(name, RECIPES[name] as Recipe);
-else {
-  console.error(`there is no report ${unknown}; use ${Object.keys(RECIPES).join(", ")}`);
-  process.exitCode = 2;
+function problemWith(names: readonly string[]): string | undefined {
+  const unknown = names.find((name) => !Object.hasOwn(RECIPES, name));
+  if (unknown !== undefined) return `there is no report ${unknown}; use ${Object.keys(RECIPES).join(", ")}`;
+  // The benchmark would skip a missing checker.
+  const missing = [SPIN, RUMUR, GCC, TIME].find((tool) => !isInstalled(tool));
+  return missing && howToInstall(missing);
 }
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(RECIPES);
+const problem = problemWith(names);
+if (problem !== undefined) {
+  console.error(problem);
+  process.exit(2);
+}
+// The benchmark would keep rows of an earlier run from this file.
+if (names.includes("bench")) rmSync(join(REPORTS, "bench.json"), { force: true });
+for (const name of names) regenerate(name, RECIPES[name] as Recipe);

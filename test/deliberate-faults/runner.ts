@@ -1,7 +1,7 @@
 /**
  * Applies each entry of a table to a copy of the sources, and expects it to be caught. Only a failed assertion, the
- * named violation or the named missed witness counts. A timeout, a crash or a file that does not load shows nothing
- * about what a test or a property checks.
+ * named violation or the named missed witness counts. A timeout, an uncaught error or a file that does not load shows
+ * nothing about what a test or a property checks.
  */
 import { spawn } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -18,6 +18,8 @@ import type { RunResult } from "./first-failure.config.ts";
 export function testFaults(faults: readonly Fault[]): void {
   const forTests = temporaryFolder("faults");
   const forModels = temporaryFolder("faults", IN_REPOSITORY);
+  /** The tests that are known to pass in the unchanged copy. */
+  const passing = new Set<string>();
 
   test("every quoted text occurs exactly once", () => {
     const stale = faults.filter(({ file, right }) => textOf(root, file).split(right).length !== 2);
@@ -38,6 +40,12 @@ export function testFaults(faults: readonly Fault[]): void {
       if (!("test" in fault)) return expectCaughtByProperty(fault, forModels);
       if (!existsSync(join(forTests, "test"))) copyRepository(forTests, { withTests: true });
       await expectCaughtByTest(fault, forTests, signal);
+      // A test that always failed in the copy would seem to catch every fault.
+      const title = `${fault.test} ${fault.name}`;
+      if (!process.env.SYNOD_FULL || passing.has(title)) return;
+      const { kind, detail } = await runTest(fault, forTests, "test", signal);
+      expect(kind, `without the fault: ${detail}`).toBe("no failure");
+      passing.add(title);
     });
 }
 

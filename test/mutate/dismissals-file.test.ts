@@ -34,8 +34,8 @@ test.each([
   ["a whole function", { code: "function second" }, 4, 10],
   ["only the header of an if", { code: "if (isLate)" }, 6, 6],
   ["an else clause", { code: "else count++" }, 9, 9],
-  ["the first match after another line", { code: "reply()", after: "function first" }, 2, 2],
-  ["code, and not a comment that quotes it", { code: "reply()", after: "function second" }, 7, 7],
+  ["the match within other code", { code: "reply()", within: "function first" }, 2, 2],
+  ["code, and not a comment that quotes it", { code: "reply()", within: "function second" }, 7, 7],
 ])("an entry covers %s, wherever it moves", (_, entry, from, to) => {
   expect(dismissalsWith(listOf(entry))).toMatchObject([{ reason: "why", from, to }]);
   const moved = `\n\n${MODEL}`.replaceAll("\n", "\r\n    ");
@@ -45,8 +45,9 @@ test.each([
 test.each([
   [{ code: "gone()" }, "no line of model.ts begins with `gone()`"],
   [{ code: "reply()" }, "several lines of model.ts begin with `reply()`"],
-  [{ code: "reply()", after: "function" }, "several lines of model.ts begin with `function`"],
-  [{ code: "reply()", after: "else" }, "no line of model.ts after `else` begins with `reply()`"],
+  [{ code: "reply()", within: "function" }, "several lines of model.ts begin with `function`"],
+  [{ code: "reply()", within: "else" }, "no line of model.ts within `else` begins with `reply()`"],
+  [{ code: "if (isLate)", within: "function first" }, "no line of model.ts within `function first` begins"],
   [{ code: "reply()", file: "gone.ts" }, "there is no gone.ts"],
 ])("the stale entry %j covers nothing", (entry, problem) => {
   expect(dismissalsWith(listOf(entry))).toMatchObject([{ from: 0, to: 0, problem: expect.stringContaining(problem) }]);
@@ -68,7 +69,7 @@ test.each([
   ["[\n\nnull]", "the entry on line 3 is not an object"],
   [listOf({}), 'needs a non-empty string as "code"'],
   [listOf({ code: "else", reason: " " }), 'needs a non-empty string as "reason"'],
-  [listOf({ code: "else", after: 3 }), 'needs a non-empty string as "after"'],
+  [listOf({ code: "else", within: 3 }), 'needs a non-empty string as "within"'],
   [listOf({ code: "else", line: 9 }), 'has the unknown field "line"'],
   [listOf({ code: "else", file: "../model.ts" }), "must name a file in the same directory"],
 ])("the malformed file %j is refused", (listed, problem) => {

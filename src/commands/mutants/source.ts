@@ -209,7 +209,7 @@ async function jobFor(folder: string, options: Options, selected: readonly Entry
   const [nearest] = filesAbove(dirname(first), "tsconfig.json");
   const tsconfig = process.env.TSX_TSCONFIG_PATH ?? (nearest && (await tsconfigOf(first, nearest)));
   const { mutate, mutant, budget, full: isThorough } = options;
-  const places = mutant === undefined ? mutate.map((text) => parsePlace(folder, text)) : [parseName(folder, mutant)];
+  const places = mutant === undefined ? mutate.map((text) => parseRange(folder, text)) : [parseName(folder, mutant)];
   const size = sizeFor(options, request);
   const limits = { until: request.until, maxMemory: limitsFrom(options.limits).maxMemory };
   const files = { folder: realpathSync(folder), entries, with: options.with, tsconfig };
@@ -237,7 +237,7 @@ function parseName(folder: string, text: string): LineRange {
 }
 
 /** Parses `server.ts`, `server.ts:40` or `server.ts:40-60`. Throws SYN004 if there is no such file. */
-function parsePlace(folder: string, text: string): LineRange {
+function parseRange(folder: string, text: string): LineRange {
   const [, name = text, from, to = from] = /^(.+):(\d+)(?:-(\d+))?$/.exec(text) ?? [];
   const path = resolve(folder, name);
   if (!existsSync(path))

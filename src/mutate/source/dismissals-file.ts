@@ -16,13 +16,13 @@ interface Entry {
   readonly file: string;
   /** How the line begins, without its indentation. The entry covers what a comment above that line would. */
   readonly code: string;
-  /** How an earlier line begins. It selects the next match if `code` has several. */
-  readonly after?: string;
+  /** How the enclosing function or statement begins, if several lines begin with `code`. */
+  readonly within?: string;
   readonly reason: string;
 }
 
 const REQUIRED = ["file", "code", "reason"];
-const FIELDS = [...REQUIRED, "after"];
+const FIELDS = [...REQUIRED, "within"];
 
 /** A dismissal from a comment or from an entry. */
 export interface WrittenDismissal extends Dismissal {
@@ -62,23 +62,29 @@ function listedIn(path: string, sources: readonly Source[]): WrittenDismissal[] 
 }
 
 /** Returns the code that an entry quotes, or the reason why it cannot be identified. */
-function codeOf({ file, code, after }: Entry, source: Source): SyntaxNode | string {
-  const quoted = after ?? code;
-  const [first, ...others] = linesBeginningWith(quoted, source);
-  if (first === undefined) return `no line of ${file} begins with \`${quoted}\``;
-  if (others.length > 0)
-    return `several lines of ${file} begin with \`${quoted}\` (set "after" to an earlier line that is unique)`;
-  if (after === undefined) return first;
-  const next = linesBeginningWith(code, source).find(({ line }) => line > first.line);
-  return next ?? `no line of ${file} after \`${after}\` begins with \`${code}\``;
+function codeOf({ file, code, within: outer }: Entry, source: Source): SyntaxNode | string {
+  const enclosing = outer === undefined ? source.root : onlyOf(linesBeginningWith(outer, source), file, outer);
+  if (typeof enclosing === "string") return enclosing;
+  const inside = linesBeginningWith(code, source).filter(
+    ({ start }) => start >= enclosing.start && start < enclosing.end,
+  );
+  return onlyOf(inside, outer === undefined ? file : `${file} within \`${outer}\``, code);
+}
+
+/** Returns the single match of a quote, or the reason why there is none. */
+function onlyOf([first, ...others]: readonly SyntaxNode[], where: string, quoted: string): SyntaxNode | string {
+  if (first === undefined) return `no line of ${where} begins with \`${quoted}\``;
+  if (others.length === 0) return first;
+  return `several lines of ${where} begin with \`${quoted}\` (set "within" to enclosing code that is unique)`;
 }
 
 /** Returns the first node of each such line. A line on which no node starts, such as a comment, never matches. */
 function linesBeginningWith(start: string, { text, root }: Source): SyntaxNode[] {
   const nodes = [...within(root)].filter(({ parent }) => parent !== undefined);
-  return text
-    .split("\n")
-    .flatMap((each, at) => (each.trim().startsWith(start.trim()) && nodes.find(({ line }) => line === at + 1)) || []);
+  return text.split("\n").flatMap((each, at) => {
+    if (!each.trim().startsWith(start.trim())) return [];
+    return nodes.find(({ line }) => line === at + 1) ?? [];
+  });
 }
 
 function entriesIn(path: string): { entry: Entry; line: number }[] {

@@ -51,7 +51,7 @@ function treeOf(node: Node, parent: SyntaxNode | undefined): SyntaxNode {
   if (node.type === "TSInterfaceDeclaration" || node.type === "TSTypeAliasDeclaration") return syntax;
   // In `{ name }`, the key and the value are the same text.
   const isShorthand = node.type === "ObjectProperty" && node.shorthand;
-  const children = childrenOf(node, isShorthand ? ["key"] : TYPES);
+  const children = childrenOf(node, isShorthand ? [...TYPES, "key"] : TYPES);
   for (const child of children) syntax.children.push(treeOf(child, syntax));
   syntax.children.sort((a, b) => a.start - b.start);
   return syntax;
