@@ -106,12 +106,11 @@ function tooManyLevels(levels: number): SynodError {
 }
 
 /**
- * Diagrams start when the explicit search has many states and its levels still grow by this factor, or else when it has
- * very many. Any earlier, they would delay the discovery of bugs that lie only a few seconds away.
+ * Diagrams start when the explicit search has many states and its levels still grow steeply, or else when it has
+ * very many. Any earlier, they would delay the discovery of bugs that lie only a few seconds away. This is an object so
+ * that tests can lower the numbers.
  */
-const MANY_STATES = 3_000_000;
-const STEEP = 2;
-const VERY_MANY_STATES = 2 ** 25;
+export const START = { manyStates: 3_000_000, steep: 2, veryManyStates: 2 ** 25 };
 /** The time for the diagrams as a multiple of that for the explicit search, while they have more states, and fewer. */
 const SHARE_IF_AHEAD = 12;
 const SHARE_IF_BEHIND = 1 / 2;
@@ -199,7 +198,7 @@ export class DiagramRace<State> {
 
   private looksTooLarge(): boolean {
     const { visited, widths } = this.explicit;
-    return visited.size >= (widths.last >= STEEP * widths.previous ? MANY_STATES : VERY_MANY_STATES);
+    return visited.size >= (widths.last >= START.steep * widths.previous ? START.manyStates : START.veryManyStates);
   }
 
   private isAhead(run: DiagramRun<State>): boolean {

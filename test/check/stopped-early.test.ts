@@ -17,6 +17,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { grown, largestGrowth } from "../../src/engine/arena.ts";
 import { counters } from "../engine/counters.ts";
 import type { Components } from "../engine/random-systems.ts";
+import { isFull } from "../full.ts";
 import { limitsFrom, Search } from "../search.ts";
 
 /** 10,000 states, 37 deep. */
@@ -58,9 +59,11 @@ describe("a limit", () => {
   });
 
   test("on time is enforced promptly even if steps are slow", async () => {
+    let now = 0;
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
+    onTestFinished(() => clock.mockRestore());
     const next = ({ at }: { readonly at: number }) => {
-      const end = performance.now() + 2;
-      while (performance.now() < end);
+      now += 2;
       return at < 1500 ? { at: at + 1 } : undefined;
     };
     const slow = transitionSystem({ initial: { at: 0 }, actions: [{ name: "on", reads: ["at"], next }] });
@@ -148,7 +151,7 @@ function runningOut(system: System<Components>, properties: readonly Property<Co
     }
     if (result.verdict === "inconclusive") expect(result.inconclusive).toEqual({ kind: "limit", limit: "memory" });
   });
-  return fc.assert(cut, { numRuns: process.env.SYNOD_FULL ? 20 : 2, seed: 11 });
+  return fc.assert(cut, { numRuns: isFull ? 20 : 2, seed: 11 });
 }
 
 test("handles running out of memory at any point", async () => {

@@ -13,7 +13,6 @@ import {
   possible,
   type System,
   scenario,
-  shrink,
   simulate,
   violation,
 } from "synod";
@@ -23,6 +22,7 @@ import { flightsOf } from "../../src/trace/sent.ts";
 import { traceIn } from "../../src/trace/trace-file.ts";
 import { summaryOf } from "../differential/diagrams.ts";
 import { sameInAllModes } from "../differential/random-runs.ts";
+import { shrink } from "../shrink/unhurried.ts";
 import { describeEvent, enabledIn, evidenceAtEnd, replay, stateOf } from "../steps.ts";
 import { type BankNode, bankWith, clientWith, type Paying, paying } from "./paying.ts";
 

@@ -18,12 +18,14 @@ import {
   violation,
 } from "synod";
 import "synod/vitest";
-import { describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { leaderElection } from "../../models/leader-election/index.ts";
 import { raft } from "../../models/raft/index.ts";
+import { START } from "../../src/check/diagrams.ts";
 import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import { summaryOf } from "../differential/diagrams.ts";
+import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
 
@@ -168,9 +170,10 @@ test("an action that reads nothing is enabled although a budget is spent", async
 });
 
 test("inboxes stay whole on a network that a model defines", async () => {
-  const result = await check(leaderElection(), diagrams);
-  expect(result.distinct).toBe(8_798);
-  expect(summaryOf(result)).toEqual(summaryOf(await check(leaderElection())));
+  const [name, distinct] = isFull ? ["", 8_798] : ["next-is-gone", 303];
+  const result = await check(leaderElection.configured(name), diagrams);
+  expect(result.distinct).toBe(distinct);
+  expect(summaryOf(result)).toEqual(summaryOf(await check(leaderElection.configured(name))));
 });
 
 test("a set that lacks states is not reported as complete", () => {
@@ -188,7 +191,7 @@ test("a set that lacks states is not reported as complete", () => {
 });
 
 test("the last stage of a staged search uses diagrams", async () => {
-  const model = () => raft.configured("commits-by-counting");
+  const model = () => raft.configured(isFull ? "commits-by-counting" : "changes-members-too-soon");
   const result = await check(model(), diagrams);
   expect(result).toMatchObject({ asExpected: true, stages: (await check(model())).stages });
   expect(result.stages).not.toEqual([]);
@@ -207,6 +210,14 @@ test("an unknown engine is rejected", async () => {
 describe("by default", () => {
   /** With 60 counters, the sixth level has 5 million states and is far wider than the fifth. */
   const wide = (count: number, end: number) => counters(Array.from({ length: count }, () => end));
+  /** The default suite starts the diagrams two levels earlier, so that it needs far fewer states. */
+  const [steps, beyondStart] = isFull ? [5, 4_000_000] : [3, 10_000];
+
+  beforeEach(() => {
+    if (isFull) return undefined;
+    const lowered = vi.spyOn(START, "manyStates", "get").mockReturnValue(5_000);
+    return () => lowered.mockRestore();
+  });
 
   test("diagrams take over if the states are too many to store", async () => {
     const result = await check(modelOf(wide(60, 1), below("counter 0", 2)));
@@ -214,21 +225,20 @@ describe("by default", () => {
   });
 
   test("the explicit search reports a violation that it can reach, with all figures", async () => {
+    const names = Array.from({ length: steps }, (_, at) => `counter ${11 + at}`);
     const late = always<Components>("late", (state) =>
-      ["counter 11", "counter 12", "counter 13", "counter 14", "counter 15"].every((name) => state[name] === 1)
-        ? violation("all five")
-        : undefined,
+      names.every((name) => state[name] === 1) ? violation("all are set") : undefined,
     );
     const figuresOf = async (engine?: "explicit") => {
       const { distinct, generated, depth, properties } = await check(modelOf(wide(60, 1), late), { engine });
-      expect(distinct).toBeGreaterThan(4_000_000);
+      expect(distinct).toBeGreaterThan(beyondStart);
       return { distinct, generated, depth, steps: properties[0]?.counterexample?.steps };
     };
     expect(await figuresOf()).toEqual(await figuresOf("explicit"));
   });
 
   test("a limit on states keeps the search explicit", async () => {
-    const result = await check(modelOf(wide(60, 1), below("counter 0", 2)), { maxStates: 4_000_000 });
-    expect(result).toMatchObject({ inconclusive: { kind: "limit", limit: "states" }, distinct: 4_000_000 });
+    const result = await check(modelOf(wide(60, 1), below("counter 0", 2)), { maxStates: beyondStart });
+    expect(result).toMatchObject({ inconclusive: { kind: "limit", limit: "states" }, distinct: beyondStart });
   });
 });

@@ -23,6 +23,7 @@ import { DiagramRace, DiagramRun } from "../../src/check/diagrams.ts";
 import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import type { Search } from "../../src/engine/search.ts";
+import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
 
@@ -164,10 +165,13 @@ test("a derived part of the state keeps its identity in long random runs", async
   const isFirst = always<Log>("newest is first", (state) =>
     state.log.indexOf(newestIn(state, "log")) === 0 ? undefined : violation("it is not"),
   );
-  expect(await simulate(modelOf(system, isFirst), { runs: 100, seed: 1 })).toMatchObject({ failures: [] });
+  expect(await simulate(modelOf(system, isFirst), { runs: isFull ? 100 : 10, seed: 1 })).toMatchObject({
+    failures: [],
+  });
 });
 
-test("a value that doubles in every step is refused with a trace of bounded size", async () => {
+// The value reaches four million parts before it is refused.
+test.runIf(isFull)("a value that doubles in every step is refused with a trace of bounded size", async () => {
   const system = transitionSystem<{ x: unknown }>({
     initial: { x: null },
     actions: [{ name: "double", reads: ["x"], next: ({ x }) => ({ x: { left: x, right: x } }) }],
@@ -200,13 +204,17 @@ describe("decision diagrams", () => {
     });
   }
 
-  test.each([9_500, 12_000])("refuse a model with %d levels, which the stack cannot hold", async (levels) => {
-    const message = expect.stringContaining(`${levels.toLocaleString("en")} levels`);
-    await expect(check(modelOf(wide(levels)), { engine: "diagrams" })).rejects.toMatchObject({
-      code: "SYN015",
-      message,
-    });
-  });
+  // The smaller model overflows the stack, and the larger one is refused beforehand.
+  test.each(isFull ? [9_500, 12_000] : [12_000])(
+    "refuse a model with %d levels, which the stack cannot hold",
+    async (levels) => {
+      const message = expect.stringContaining(`${levels.toLocaleString("en")} levels`);
+      await expect(check(modelOf(wide(levels)), { engine: "diagrams" })).rejects.toMatchObject({
+        code: "SYN015",
+        message,
+      });
+    },
+  );
 
   test("report a shallow violation in a model with too many levels", async () => {
     const zero = always<Record<string, number>>("zero", ({ c0 }) => (c0 === 0 ? undefined : violation("it is set")));

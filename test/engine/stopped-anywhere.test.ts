@@ -11,13 +11,15 @@ import {
   violation,
 } from "synod";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import { tickingClock } from "../clock.ts";
+import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
 
 vi.setConfig({ testTimeout: 600_000 });
 afterEach(() => void vi.restoreAllMocks());
 
-const POINTS = process.env.SYNOD_FULL ? 200 : 12;
+const POINTS = isFull ? 200 : 3;
 const ENDS = [9, 9, 9, 9];
 const STATES = 10_000;
 const DEPTH = 36;
@@ -50,36 +52,22 @@ const CASES: readonly (readonly [string, readonly Property<Components>[], CheckO
   ["a violation that does not end the search", [...sound, shallow], { until: ["in range"] }],
 ];
 
-/** Replaces the clock with one that advances whenever it is read, and calls `onTick` with its time. */
-function tickingClock(onTick: (ticks: number) => void = () => {}) {
-  let ticks = 0;
-  const start = performance.now();
-  // A spy would record millions of calls.
-  const read = () => {
-    onTick(++ticks);
-    return start + ticks * TICK;
-  };
-  vi.spyOn(performance, "now");
-  performance.now = read;
-  return () => ticks;
-}
-
 /** For each limit, arranges that it strikes after a share of a search that takes `ticks` in all. */
 const LIMITS: Readonly<Record<string, (share: number, ticks: number) => CheckOptions>> = {
   states: (share) => ({ maxStates: Math.ceil(share * STATES) }),
   depth: (share) => ({ maxDepth: Math.floor(share * DEPTH) }),
   time(share, ticks) {
-    tickingClock();
+    tickingClock(TICK);
     return { time: (share * ticks * TICK) / 1000 };
   },
   memory(share, ticks) {
-    const now = tickingClock();
+    const now = tickingClock(TICK);
     vi.spyOn(process.memoryUsage, "rss").mockImplementation(() => (now() > share * ticks ? 2 * MAX_MEMORY : 0));
     return { maxMemory: MAX_MEMORY };
   },
   interrupted(share, ticks) {
     const stop = new AbortController();
-    tickingClock((now) => now > share * ticks && stop.abort());
+    tickingClock(TICK, (now) => now > share * ticks && stop.abort());
     return { signal: stop.signal };
   },
 };
@@ -93,7 +81,7 @@ const answerIn = ({ verdict, properties }: CheckResult) => [verdict, ...properti
 
 describe.each(["explicit", "diagrams"] as const)("the %s engine", (engine) => {
   test.each(CASES)("on %s", async (_, properties, goal) => {
-    const now = tickingClock();
+    const now = tickingClock(TICK);
     const whole = await check(modelOf(properties), { ...goal, engine });
     const ticks = now();
     for (const [limit, arrange] of Object.entries(LIMITS)) {

@@ -10,11 +10,11 @@ import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
 import { memoryOfGroups, reserveArena } from "../../src/engine/arena.ts";
 import { Layout } from "../../src/engine/layout.ts";
 import { Batch, hashRow, Visited } from "../../src/engine/visited.ts";
+import { isFull } from "../full.ts";
 import { explored, resultOf } from "./fast.ts";
 import { pack, unpack } from "./packing.ts";
 
 const MEMORY = 2 ** 24;
-const isFull = process.env.SYNOD_FULL !== undefined;
 
 /**
  * Inserts rows in batches and returns the indexes of the new ones. The very first row must be 0, like that of the first
@@ -69,7 +69,7 @@ test("stores random rows once each, in order", () => {
     const stranger = new Int32Array(words).fill(99);
     expect(visited.find(stranger, 0)).toBe(-1);
   });
-  fc.assert(exact, { numRuns: isFull ? 200 : 25, seed: 8 });
+  fc.assert(exact, { numRuns: isFull ? 200 : 10, seed: 8 });
 });
 
 /** Returns a two-word row with the same hash as (0, 0). The second word cancels the contribution of the first. */
@@ -92,7 +92,7 @@ test("distinguishes rows with the same hash", () => {
 
 // With this many rows, some share a bucket and a tag and differ only in the last word.
 test.each([1, 2, 3])("keeps all rows of %i words when the table grows", (words) => {
-  const count = isFull ? 2_000_000 : 100_000;
+  const count = isFull ? 2_000_000 : 30_000;
   const row = (value: number) =>
     Int32Array.from({ length: words }, (_, word) => (word === words - 1 ? Math.imul(value, 0x01000193) : 0));
   const rows = Array.from({ length: count }, (_, value) => row(value));

@@ -6,6 +6,7 @@ import { etcdReorderedAppends, natsTruncatedLog, raftPartialPartition } from "sy
 import { describe, expect, test } from "vitest";
 import { lease } from "../../bench/time/lease.ts";
 import { leaseInTicks } from "../../bench/time/lease-in-ticks.ts";
+import { isFull } from "../full.ts";
 import { fischer } from "./fischer.ts";
 import { twins } from "./twins.ts";
 import { unsyncedAcceptor } from "./unsynced-acceptor.ts";
@@ -46,11 +47,11 @@ describe("a lease of 9.5 s against promises of 10 s", () => {
     await expectViolated(lease({ reads: "by-flag", pauses: 1, longest: 110 }), "fresh-reads");
   });
 
-  test.runIf(process.env.SYNOD_FULL)("tolerates any pause if the leader reads its clock", async () => {
+  test.runIf(isFull)("tolerates any pause if the leader reads its clock", async () => {
     await expectHeld(lease({ reads: "by-clock", pauses: 1 }));
   });
 
-  test.runIf(process.env.SYNOD_FULL)("also holds with hand-written ticks, in 33,587 states", async () => {
+  test.runIf(isFull)("also holds with hand-written ticks, in 33,587 states", async () => {
     expect(await expectHeld(leaseInTicks())).toMatchObject({ distinct: 33_587 });
   });
 });
@@ -68,7 +69,7 @@ test("doubling timeouts end an election, and constant ones do not", async () => 
   );
 });
 
-test("Paxos loses agreement if acceptors reply before they sync", async () => {
+test.runIf(isFull)("Paxos loses agreement if acceptors reply before they sync", async () => {
   await expectHeld(unsyncedAcceptor({ syncs: "before-replying" }));
   const { events } = await expectViolated(unsyncedAcceptor({ syncs: "after-replying" }), "agreement");
   expect(events).toContainEqual(expect.objectContaining({ kind: "restart", within: expect.anything() }));
@@ -87,7 +88,7 @@ test("truncating a log at a corrupt record loses a committed entry", async () =>
   expect(events).toContainEqual(expect.objectContaining({ kind: "restart", chose: [0] }));
 });
 
-test("one cut link causes a livelock in Raft, but only without pre-vote", async () => {
+test.runIf(isFull)("one cut link causes a livelock in Raft, but only without pre-vote", async () => {
   await expectHeld(raftPartialPartition({ bug: false }));
   await expectHeld(raftPartialPartition({ links: 0 }));
   const { events, loop } = await expectViolated(raftPartialPartition(), "a-leader-becomes-stable");

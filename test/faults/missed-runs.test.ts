@@ -20,6 +20,7 @@ import {
 } from "synod";
 import { describe, expect, test } from "vitest";
 import { replay } from "../../src/trace/replay.ts";
+import { isFull } from "../full.ts";
 
 const modelOf = <State>(system: System<State>, property: Property<NoInfer<State>>) => ({
   name: "model",
@@ -115,7 +116,7 @@ describe("a crash strikes in the sync of a handler that has replied too early", 
   });
 });
 
-test("a crash within a restart has a limit on its outcomes", async () => {
+test.runIf(isFull)("a crash within a restart has a limit on its outcomes", async () => {
   const node = defineNode<{ epoch: number }, Message>({
     name: "node",
     initial: () => ({ epoch: 0 }),

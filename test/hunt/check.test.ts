@@ -1,11 +1,27 @@
 // `check` runs guided runs beside a search that is no longer small. They can add a violation, and nothing else.
 import { always, type Checkable, type CheckOptions, check, ModelError, type Property, violation } from "synod";
-import { expect, test } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
+import { Search } from "../../src/engine/search.ts";
 import { PAGE } from "../../src/report/parts/layout.ts";
 import { resultText } from "../../src/report/text.ts";
+import { isFull } from "../full.ts";
 import { fitsIn, type Log, logOf, overflow } from "./overflow.ts";
 
 const timeout = 120_000;
+
+/** In the default suite, the search overstates its work, so that everything happens this many levels earlier. */
+const EARLIER = isFull ? 0 : 2;
+const SCALE = 3 ** EARLIER;
+/** By this number of states, the guided runs have found what they will find. */
+const ENOUGH = 50_000 / SCALE;
+
+beforeEach(() => {
+  const workOf = Object.getOwnPropertyDescriptor(Search.prototype, "work")?.get;
+  const scaled = vi.spyOn(Search.prototype, "work", "get").mockImplementation(function (this: Search<Log>) {
+    return SCALE * workOf?.call(this);
+  });
+  return () => scaled.mockRestore();
+});
 
 const modelOf = (system = logOf(), ...properties: Property<Log>[]): Checkable<Log> => ({
   name: "log",
@@ -37,7 +53,7 @@ test("reports a violation that is too deep to search for, and says how to get a 
 
 test("a violation that the search reaches soon afterwards is reported as if it were alone", { timeout }, async () => {
   let wasAhead = false;
-  const model = () => overflow({ room: 10 });
+  const model = () => overflow({ room: 10 - EARLIER });
   const beside = await checkedUntil(model(), ({ guided }) => {
     wasAhead ||= guided?.hasFound === true;
   });
@@ -66,8 +82,7 @@ test.each([{ engine: "explicit" }, { maxDepth: 30 }, { maxStates: 5_000_000 }] a
   "%j turns the guided runs off",
   { timeout },
   async (options) => {
-    // By this number of states, they have found the violation in the other tests.
-    const result = await checkedUntil(overflow(), ({ distinct }) => distinct > 50_000, options);
+    const result = await checkedUntil(overflow(), ({ distinct }) => distinct > ENOUGH, options);
     expect([result.verdict, result.guided]).toEqual(["inconclusive", undefined]);
   },
 );
@@ -79,7 +94,7 @@ test("an exception that only guided runs reach is thrown, even after a lemma has
   });
   const lemma = always<Log>("lemma", ({ log }) => (log === "a" ? violation("a") : undefined));
   const model = modelOf(system, lemma, fitsIn(40));
-  const thrown = await checkedUntil(model, ({ distinct }) => distinct > 50_000, { until: ["log-fits"] }).catch(
+  const thrown = await checkedUntil(model, ({ distinct }) => distinct > ENOUGH, { until: ["log-fits"] }).catch(
     (error) => error,
   );
   expect(thrown).toBeInstanceOf(ModelError);

@@ -6,10 +6,10 @@ import { describe, expect, test } from "vitest";
 import { models } from "../../models/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { replicatedLog } from "../../models/replicated-log/index.ts";
+import { isFull } from "../full.ts";
 
-const isFull = process.env.SYNOD_FULL !== undefined;
 const seed = 1;
-const numRuns = isFull ? 3000 : 40;
+const numRuns = isFull ? 3000 : 5;
 
 interface Subject {
   readonly name: string;
@@ -17,6 +17,8 @@ interface Subject {
   readonly faults: readonly Event["kind"][];
   /** The properties that express each guarantee, and a seeded bug that they must catch. */
   readonly guarantees: readonly (readonly [guarantee: string, bug: string, properties: readonly string[]])[];
+  /** Whether the bugs take so many runs that only the full suite looks for them. */
+  readonly isSlowToFail?: boolean;
 }
 
 const faults = ["timeout", "restart", "lose", "duplicate"] as const;
@@ -54,6 +56,7 @@ const subjects: readonly Subject[] = [
     build: (bug) => replicatedLog.configured("large", { extension: "all", bug }),
     faults: [...faults, "destroy"],
     guarantees: ofTheLog,
+    isSlowToFail: true,
   },
 ];
 
@@ -62,7 +65,9 @@ function labelOf(event: Event): string {
   return event.kind === "act" && event.action.endsWith("snapshot") ? "snapshot" : event.kind;
 }
 
-describe.each(subjects)("$name, with five servers and three clients", ({ build, faults, guarantees }) => {
+describe.each(subjects)("$name, with five servers and three clients", (subject) => {
+  const { build, faults, guarantees, isSlowToFail } = subject;
+
   test("keeps its guarantees on random schedules", () => {
     const model = build("none");
     expect(model.parameters).toMatchObject({ servers: 5, clients: 3 });
@@ -78,12 +83,12 @@ describe.each(subjects)("$name, with five servers and three clients", ({ build, 
     const wanted = ["reply", "snapshot", ...faults];
     const isTrivial = (labels: readonly string[]) => !wanted.every((label) => labels.includes(label));
     const allAreTrivial = fc.property(schedules(build("none")), ({ events }) => isTrivial(events.map(labelOf)));
-    const { failed, errorInstance } = fc.check(allAreTrivial, { seed, numRuns, endOnFailure: true });
+    const { failed, errorInstance } = fc.check(allAreTrivial, { seed, numRuns: 1000, endOnFailure: true });
     expect(failed).toBe(true);
     expect(String(errorInstance)).toContain("returning false");
   });
 
-  test.each(guarantees)("the properties for %s catch %s", (_, bug, names) => {
+  test.runIf(isFull || !isSlowToFail).each(guarantees)("the properties for %s catch %s", (_, bug, names) => {
     const model = build(bug);
     const properties = model.properties.filter(({ name }) => names.includes(name));
     const allHold = fc.property(schedules({ ...model, properties }), ({ holds }) => holds);

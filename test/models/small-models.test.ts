@@ -9,13 +9,14 @@ import { isEnding, isLiveness } from "../../src/define/property.ts";
 import { zoneComponentOf } from "../../src/define/system.ts";
 import { standsForAll } from "../differential/reduced.ts";
 import { fast } from "../engine/fast.ts";
+import { isFull } from "../full.ts";
 import { naive } from "../oracle/naive.ts";
 
 /**
  * The state limit for the comparison, the state limit for the naive explorer, and the number of configurations per
- * model. The default run only takes the first configuration.
+ * model. The default run only takes the first configuration, and reduces it only if it has at most 1,000 states.
  */
-const [MOST, FEW, EACH] = process.env.SYNOD_FULL ? [300_000, 5_000, Number.POSITIVE_INFINITY] : [4_000, 1_000, 1];
+const [MOST, FEW, EACH] = isFull ? [300_000, 5_000, Number.POSITIVE_INFINITY] : [4_000, 300, 1];
 
 /** Returns the small configurations with their state counts. */
 async function smallOnes({ configurations, configured }: Model): Promise<[string, number][]> {
@@ -56,16 +57,19 @@ for (const model of models) {
     },
   );
 
-  test.each(small)(`${model.modelName}/%s: the reduced search matches the full search`, async (name) => {
-    const { system, properties } = model.configured(name);
-    if (system.components.some(({ internal }) => internal !== undefined)) {
-      const { notReduced, reduction } = await check(model.configured(name), { reduce: true, maxStates: 1 });
-      return expect([typeof notReduced, reduction]).toEqual(["string", undefined]);
-    }
-    // Liveness and terminal-state properties need the full search.
-    const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
-    const subject = { system: () => system.fresh(), properties: () => claims };
-    const { full, reduced } = await standsForAll(subject, { maxStates: MOST });
-    expect(reduced).toBeLessThanOrEqual(full);
-  });
+  test.each(small.filter(([, distinct]) => isFull || distinct <= 1_000))(
+    `${model.modelName}/%s: the reduced search matches the full search`,
+    async (name) => {
+      const { system, properties } = model.configured(name);
+      if (system.components.some(({ internal }) => internal !== undefined)) {
+        const { notReduced, reduction } = await check(model.configured(name), { reduce: true, maxStates: 1 });
+        return expect([typeof notReduced, reduction]).toEqual(["string", undefined]);
+      }
+      // Liveness and terminal-state properties need the full search.
+      const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
+      const subject = { system: () => system.fresh(), properties: () => claims };
+      const { full, reduced } = await standsForAll(subject, { maxStates: MOST });
+      expect(reduced).toBeLessThanOrEqual(full);
+    },
+  );
 }

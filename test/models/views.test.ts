@@ -9,6 +9,7 @@ import type { ChordSmallRingView, KafkaEpochTruncationView } from "synod/models/
 import { type RaftView, raft } from "synod/models/raft";
 import { type ReplicatedLogView, replicatedLog } from "synod/models/replicated-log";
 import { describe, expect, expectTypeOf, test } from "vitest";
+import { isFull } from "../full.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -34,8 +35,10 @@ interface Sample {
 }
 
 /** Returns the views at the start, in the middle and at the end of some random runs of each configuration. */
-function samplesOf({ configurations, configured }: Model): Sample[] {
-  const numRuns = Math.ceil(40 / configurations.length);
+function samplesOf({ configurations: all, configured }: Model): Sample[] {
+  // The default suite takes at most 12 configurations, evenly spaced.
+  const configurations = all.filter((_, at) => isFull || at % Math.ceil(all.length / 12) === 0);
+  const numRuns = Math.ceil((isFull ? 40 : 6) / configurations.length);
   return configurations.flatMap(({ name }) => {
     const { system, view, parameters } = configured(name);
     return fc

@@ -17,6 +17,7 @@ import {
   type SequentialObject,
   type TimedOperation,
 } from "../../properties/index.ts";
+import { isFull } from "../full.ts";
 import { endOf, isExplained, logCall, moments, recorded, registerCall, storeCall, withLie } from "./recorded.ts";
 
 function agreesWithBruteForce<State, Call, Result>(
@@ -38,7 +39,7 @@ function agreesWithBruteForce<State, Call, Result>(
       else expectRightOrder(object, history, order);
       verdicts[expected ? "explained" : "unexplained"]++;
     }),
-    { numRuns: process.env.SYNOD_FULL ? 1000 : 600, seed: 1 },
+    { numRuns: isFull ? 1000 : 300, seed: 1 },
   );
   return verdicts;
 }
@@ -156,26 +157,23 @@ describe("long histories", () => {
     );
   }
 
-  const seconds = (run: () => unknown): number => {
-    const start = performance.now();
-    run();
-    return (performance.now() - start) / 1000;
-  };
+  /** About a second of work. A search that needs more throws. */
+  const limits = { steps: 1_000_000 };
 
-  test("checks 500 store operations, 24 at a time, within a second", () => {
+  test("checks 500 store operations, 24 at a time, within a million steps", () => {
     const history = long(keyValueStore, storeCall, 500);
-    expect(seconds(() => expect(findOrder(history, keyValueStore)).toHaveLength(500))).toBeLessThan(1);
+    expect(findOrder(history, keyValueStore, limits)).toHaveLength(500);
   });
 
-  test("checks 500 log operations within a second", () => {
+  test("checks 500 log operations within a million steps", () => {
     const history = long(appendLog, logCall, 500);
-    expect(seconds(() => expect(findOrder(history, appendLog)).toHaveLength(500))).toBeLessThan(1);
+    expect(findOrder(history, appendLog, limits)).toHaveLength(500);
   });
 
-  test("finds one wrong result among 500 within a second", () => {
+  test("finds one wrong result among 500 within a million steps", () => {
     const history = long(appendLog, logCall, 500);
     const wrong = history.map((each, at) => (at === 400 ? { ...each, result: history[399]?.result ?? [] } : each));
-    expect(seconds(() => expect(explain(wrong, appendLog)?.operation).toBe(wrong[400]))).toBeLessThan(1);
+    expect(explain(wrong, appendLog, limits)?.operation).toBe(wrong[400]);
   });
 
   test("5,000 operations do not overflow the stack", () => {

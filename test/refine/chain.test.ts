@@ -8,28 +8,34 @@ import { transactionCommit } from "synod/models/transaction-commit";
 import { type TwoPhaseCommitView, twoPhaseCommit } from "synod/models/two-phase-commit";
 import { type VotingView, voting } from "synod/models/voting";
 import { describe, expect, test } from "vitest";
+import { isFull } from "../full.ts";
 
 const engines = ["explicit", "diagrams"] as const;
 
-const sound: readonly (readonly [name: string, states: number, model: () => Checkable])[] = [
-  ["consensus", 4, () => consensus()],
+type Sound = readonly [name: string, states: number, model: () => Checkable];
+
+const large: readonly Sound[] = [
   ["voting", 6752, () => voting()],
+  ["commit-refinement/six", 50_816, () => commitRefinement.configured("six")],
+  ["lamport-paxos with the refinement", 3921, () => lamportPaxos.withProperties(refinesVoting)()],
+];
+
+const sound: readonly Sound[] = [
+  ["consensus", 4, () => consensus()],
   ["paxos-refinement", 3921, () => paxosRefinement()],
   ["transaction-commit", 34, () => transactionCommit()],
   ["commit-refinement", 288, () => commitRefinement()],
-  ["commit-refinement/six", 50_816, () => commitRefinement.configured("six")],
-  ["lamport-paxos with the refinement", 3921, () => lamportPaxos.withProperties(refinesVoting)()],
   ["two-phase-commit with the refinement", 288, () => twoPhaseCommit.withProperties(refinesTransactionCommit)()],
 ];
 
-describe.each(sound)("%s", (_, distinct, model) => {
+describe.each(isFull ? [...sound, ...large] : sound)("%s", (_, distinct, model) => {
   test.each(engines)(`holds in ${distinct} states with the engine %s`, async (engine) => {
     expect(await check(model(), { engine })).toMatchObject({ verdict: "held", distinct, warnings: [] });
   });
 
   // Few random runs let six managers all prepare, and without a commit the simulation is vacuous.
   test.skipIf(distinct === 50_816)("passes random runs", async () => {
-    expect(await simulate(model(), { seed: 1, runs: 200 })).toMatchObject({ verdict: "no-failure" });
+    expect(await simulate(model(), { seed: 1, runs: isFull ? 200 : 40 })).toMatchObject({ verdict: "no-failure" });
   });
 });
 
@@ -46,11 +52,13 @@ const allCommitAtOnce = refines("wrong", transactionCommit(), ({ participants, t
   rmState: participants.map(({ state }) => (tm.state === "committed" ? "committed" : state)),
 }));
 
+const ballots = isFull ? 3 : 2;
+
 const broken: readonly (readonly [name: string, property: string, steps: number, model: () => Checkable])[] = [
-  ["voting with its bug", "refines-consensus", 4, () => voting({ bug: "votes-for-any-value" })],
+  ["voting with its bug", "refines-consensus", 4, () => voting({ ballots, bug: "votes-for-any-value" })],
   ["Paxos with its bug", "refines-voting", 4, () => paxosRefinement({ bug: "one-promise-is-enough" })],
   ["TwoPhase with its bug", "refines-transaction-commit", 6, () => commitRefinement({ bug: "one-vote-is-missing" })],
-  ["voting, if any vote chooses", "wrong", 4, () => voting.withProperties(anyVoteChooses)()],
+  ["voting, if any vote chooses", "wrong", 4, () => voting.withProperties(anyVoteChooses)({ ballots })],
   ["Paxos, if earlier votes are forgotten", "wrong", 10, () => lamportPaxos.withProperties(onlyLatestVotes)()],
   ["TwoPhase, if all commit at once", "wrong", 7, () => twoPhaseCommit.withProperties(allCommitAtOnce)()],
 ];

@@ -7,8 +7,8 @@ import { expect, test } from "vitest";
 import { bugs } from "../../models/replicated-log/bugs.ts";
 import { run } from "../commands/run.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 
-const isFull = process.env.SYNOD_FULL !== undefined;
 const root = join(import.meta.dirname, "../..");
 const out = temporaryFolder("state-machine");
 const guide = readFileSync(join(root, "docs/guides/refinement.md"), "utf8");
@@ -23,8 +23,17 @@ test.each(["explicit", "diagrams"] as const)("the refinement holds with the engi
   expect(result).toMatchObject({ verdict: "held", distinct: 10_152, warnings: [] });
 });
 
-const small = ["reordering", "snapshots-restart", "sessions-retry", "members-loss", "served-pipelining"];
-const large = ["restart", "gap", "snapshots", "too-many-sessions", "members", "served"];
+const small = ["reordering", "snapshots-restart", "sessions-retry"];
+const large = [
+  "members-loss",
+  "served-pipelining",
+  "restart",
+  "gap",
+  "snapshots",
+  "too-many-sessions",
+  "members",
+  "served",
+];
 
 test.each(isFull ? [...small, ...large] : small)("the refinement holds in replicated-log/%s", async (name) => {
   expect(await check(alone(replicatedLog.configured(name, { refinement: true })))).toMatchObject({ verdict: "held" });
@@ -35,7 +44,7 @@ test.each([
   ["served-large", { diskLosses: 0, outstanding: isFull ? 2 : 1 }],
 ])("the refinement holds in random runs of replicated-log/%s", async (name, set) => {
   const model = alone(replicatedLog.configured(name, { ...set, refinement: true }));
-  const { failures, witnesses } = await simulate(model, { seed: 1, runs: isFull ? 100 : 10 });
+  const { failures, witnesses } = await simulate(model, { seed: 1, runs: isFull ? 100 : 2 });
   expect(failures).toEqual([]);
   expect(witnesses).toMatchObject([{ name: "refines-state-machine-advances", run: expect.any(Number) }]);
 });

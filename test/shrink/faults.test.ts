@@ -1,12 +1,14 @@
 // Failures with choices, crashes within a sync, pauses, partitions and resets shrink to short runs that replay.
 import * as fc from "fast-check";
-import { always, type Checkable, check, type Event, shrink, simulate, violation } from "synod";
+import { always, type Checkable, check, type Event, simulate, violation } from "synod";
 import { schedules } from "synod/fast-check";
 import { describe, expect, test } from "vitest";
 import { withLowerNumbers } from "../../src/shrink/lower-numbers.ts";
 import { Runs, type Shrinkable } from "../../src/shrink/runs.ts";
 import { replay } from "../../src/trace/replay.ts";
+import { isFull } from "../full.ts";
 import { dice, earlyAck, lease, numbered, takeover } from "../simulate/faulty-models.ts";
+import { shrink } from "./unhurried.ts";
 
 async function failureOf(model: Checkable, seed: number) {
   const [failure] = (await simulate(model, { seed, strategy: "uniform", runs: 20_000, depth: 60 })).failures;
@@ -14,18 +16,18 @@ async function failureOf(model: Checkable, seed: number) {
   return failure.counterexample;
 }
 
-test.each([dice(), earlyAck(), lease(), takeover(), numbered()])(
+test.each([earlyAck(), numbered(), ...(isFull ? [dice(), lease(), takeover()] : [])])(
   "a random failure of $name shrinks to within a step of the shortest, even without a search",
   async (model) => {
     const shortest = (await check(model, { engine: "explicit" })).properties[0]?.counterexample?.steps.length;
-    const shrunk = await shrink(model, await failureOf(model, 2), { maxStates: 1, time: 100 });
+    const shrunk = await shrink(model, await failureOf(model, 2), { maxStates: 1 });
     expect(shrunk?.steps.length).toBeLessThanOrEqual((shortest ?? 0) + 1);
     expect(replay(model.system.fresh(), shrunk?.initial ?? 0, shrunk?.steps ?? []).retimed).toBeUndefined();
   },
 );
 
 test.each([1, 2, 3])("choices shrink to low numbers (seed %i)", async (seed) => {
-  const shrunk = await shrink(dice(), await failureOf(dice(), seed), { time: 100 });
+  const shrunk = await shrink(dice(), await failureOf(dice(), seed));
   expect(shrunk?.steps.map(({ event }) => event.chose)).toEqual([[3], [20]]);
 });
 
@@ -53,7 +55,7 @@ test("a needless crash is replaced with the step that it interrupts", async () =
     { kind: "deliver", node: "client 0", from: "store 0", message: { type: "ack", value: 1 } },
   ] as Event[];
   const failure = { property: "silent", initial: 0, steps: events.map((event) => ({ event, choice: 0 })) };
-  const shrunk = await shrink({ ...earlyAck(), properties: [silent] } as Checkable, failure, { time: 100 });
+  const shrunk = await shrink({ ...earlyAck(), properties: [silent] } as Checkable, failure);
   expect(shrunk?.steps.map(({ event }) => event.kind)).toEqual(["act", "deliver", "deliver"]);
 });
 

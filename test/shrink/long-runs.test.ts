@@ -1,9 +1,10 @@
 // Long runs in a large state space end far from the shortest counterexample.
 
-import { type Address, type Event, shrink } from "synod";
+import type { Address, Event } from "synod";
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { type Evaluable, RandomWalks, Runs } from "./random-walk.ts";
+import { shrink } from "./unhurried.ts";
 
 const model = multiPaxos.configured("vote-below-base", {
   slots: 3,

@@ -1,13 +1,14 @@
 // Failing random runs of every seeded bug must shrink to the minimal length or close to it. Full mode uses 20 seeds,
 // and the default run only covers a few bugs.
 
-import { type Checkable, check, type Failure, type Model, shrink } from "synod";
+import { type Checkable, check, type Model } from "synod";
 import { afterAll, describe, expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
+import { isFull } from "../full.ts";
 import { type Evaluable, RandomWalks } from "./random-walk.ts";
+import { shrink } from "./unhurried.ts";
 
-const isFull = process.env.SYNOD_FULL !== undefined;
 const SEEDS = isFull ? 20 : 1;
 const WALKS = { walks: 20_000, depth: 400 };
 
@@ -84,11 +85,17 @@ describe("a failing random run", () => {
   });
 });
 
-test("a run that needs a timeout shrinks to a run of other nodes that needs none", async () => {
+test.runIf(isFull)("a run that needs a timeout shrinks to a run of other nodes that needs none", async () => {
   const model = multiPaxos.configured("stale-memory") as Checkable;
-  const { failure } = new RandomWalks(model, expectedOf(model) as Evaluable<unknown>).untilFailure(2, WALKS);
-  expect(failure?.steps.map(({ event }) => event.kind)).toContain("timeout");
-  expect((await shrink(model, failure as Failure))?.steps).toHaveLength(13);
+  const walks = new RandomWalks(model, expectedOf(model) as Evaluable<unknown>);
+  const lengths: number[] = [];
+  for (let seed = 1; seed <= SEEDS && lengths.length < 3; seed++) {
+    const { failure } = walks.untilFailure(seed, WALKS);
+    if (failure?.steps.some(({ event }) => event.kind === "timeout"))
+      lengths.push((await shrink(model, failure))?.steps.length ?? Number.NaN);
+  }
+  expect(lengths).toHaveLength(3);
+  expect(median(lengths)).toBe(13);
 });
 
 function median(values: readonly number[]): number {

@@ -10,6 +10,7 @@ import { PAGE } from "../../src/report/parts/layout.ts";
 import { coverageLines, coverageSvg } from "../../src/report/runs-covered.ts";
 import { CoverageTally } from "../../src/simulate/coverage.ts";
 import { lock } from "../commands/fixtures/lock.ts";
+import { isFull } from "../full.ts";
 import type { Value } from "../steps.ts";
 
 test("counts distinct states and the runs that visited them exactly", () => {
@@ -33,7 +34,7 @@ test("counts distinct states and the runs that visited them exactly", () => {
 
 test("enough runs cover exactly the reachable states", async () => {
   const { distinct } = await check(lock());
-  const { coverage } = await simulate(lock(), { seed: 1, runs: 3000 });
+  const { coverage } = await simulate(lock(), { seed: 1, runs: isFull ? 3000 : 1000 });
   expect(coverage.states).toBe(distinct);
   expect(coverage).toMatchObject({ newShare: 0, newPerThousandRuns: 0, estimatedStates: distinct });
 });

@@ -12,6 +12,7 @@ import { scheduleOf } from "../../src/simulate/walk/walk.ts";
 import { digestOf } from "../../src/trace/encoding.ts";
 import { replay } from "../../src/trace/replay.ts";
 import { sameInAllModes } from "../differential/random-runs.ts";
+import { isFull } from "../full.ts";
 import { dice, earlyAck, heartbeats, lease, modelOf, numbered, takeover } from "./faulty-models.ts";
 
 const MODELS = [dice({ duplication: 1 }), earlyAck(), lease(), takeover(), numbered()];
@@ -23,7 +24,7 @@ describe.each(MODELS)("$name", (model) => {
   });
 
   test("has a bug that guided runs find with every seed", async () => {
-    for (const seed of [1, 2, 3, 4, 5])
+    for (const seed of isFull ? [1, 2, 3, 4, 5] : [1])
       expect((await simulate(model, { seed, strategy: GUIDED, runs: 256 })).verdict).toBe("violated");
   });
 });
@@ -76,7 +77,7 @@ describe("liveness in random runs", () => {
   ] as const)("%s", async (_, faults, property, violations) => {
     const { failures } = await simulate(modelOf("beats", heartbeats(faults), property), {
       seed: 1,
-      runs: 100,
+      runs: isFull ? 100 : 20,
       depth: 60,
     });
     expect(failures).toHaveLength(violations);

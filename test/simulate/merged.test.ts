@@ -15,6 +15,7 @@ import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { merged } from "../../src/simulate/conclusion.ts";
 import { key } from "../commands/fixtures/key.ts";
+import { isFull } from "../full.ts";
 
 /** Returns the part of a result that does not depend on the machine, on its memory or on the shards. */
 function figuresOf(result: SimulationResult) {
@@ -57,10 +58,10 @@ interface State {
   readonly ones: number;
 }
 
-const isFull = process.env.SYNOD_FULL !== undefined;
 const alone = { strategy: "uniform" };
+const brief = isFull ? {} : { depth: 4, ...alone };
 const cases: readonly (readonly [what: string, model: Checkable, options: SimulateOptions])[] = [
-  ["a simulation with no failure", basicPaxos.configured("alone"), { runs: 1500 }],
+  ["a simulation with no failure", basicPaxos.configured("alone"), { runs: 1500, ...brief }],
   ["a simulation in which one shard stops at a failure", rarely() as Checkable, { runs: 3000, ...alone }],
   [
     "a simulation with an expected failure and earlier ones",
@@ -73,11 +74,11 @@ const cases: readonly (readonly [what: string, model: Checkable, options: Simula
     { runs: 1000, ...alone },
   ],
   ["a simulation of a seeded bug", basicPaxos.configured("lose-vote"), { runs: 1000 }],
-  ["a simulation that misses its expected violation", basicPaxos.configured("reuse-epoch"), { runs: 600 }],
+  ["a simulation that misses its expected violation", basicPaxos.configured("reuse-epoch"), { runs: 600, ...brief }],
   ["a simulation with very short runs", basicPaxos(), { runs: 700, depth: 3 }],
-  ["a simulation with no liveness violation", key({}), { runs: 700, depth: 60 }],
+  ["a simulation with no liveness violation", key({}), { runs: isFull ? 700 : 270, depth: 60 }],
   ["a simulation with a liveness violation", key({ serves: "last" }), { runs: 700, depth: 20 }],
-  ["a simulation with fewer rounds than shards", basicPaxos.configured("alone"), { runs: 300 }],
+  ["a simulation with fewer rounds than shards", basicPaxos.configured("alone"), { runs: 300, ...brief }],
 ];
 
 test.each(cases)("merging the shards of %s gives the unsharded result", async (_, model, options) => {
@@ -100,7 +101,7 @@ test("the cases include a failure in a later round that shards run past", async 
 
 test("the merged result is inconclusive if one shard stopped at a limit", async () => {
   const model = basicPaxos.configured("alone");
-  const first = await simulate(model, { seed: 1, runs: 600, shard: { part: 1, of: 2 } });
+  const first = await simulate(model, { seed: 1, runs: 600, ...brief, shard: { part: 1, of: 2 } });
   const second = await simulate(model, { seed: 1, runs: 1e6, shard: { part: 2, of: 2 }, maxMemory: 1 });
   expect(merged([first, second])).toMatchObject({
     verdict: "inconclusive",

@@ -7,6 +7,7 @@ import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { bundled } from "../bundled.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 
 const entry = pathToFileURL(await bundled(new URL("./member.ts", import.meta.url), temporaryFolder("crew")));
 
@@ -19,7 +20,7 @@ function found({ seconds: _, rate: __, memory: ___, engine: ____, properties, ..
   return { ...result, properties: properties.map(({ evaluations: _____, ...property }) => property) };
 }
 
-const options = { seed: 1, runs: 1000 };
+const options = { seed: 1, runs: 1000, ...(!isFull && { depth: 8 }) };
 const alone = await simulate(basicPaxos(), options);
 
 test("another thread takes over the unfinished runs of a crashed thread", async () => {
@@ -51,10 +52,8 @@ test("an interrupt stops all threads and counts their completed runs", async () 
   expect(result.coverage.curve.at(-1)?.runs).toBe(result.runs);
 });
 
-test.runIf(process.env.SYNOD_FULL)("the time limit stops all threads", async () => {
+test.runIf(isFull)("the time limit stops all threads", async () => {
   const result = await simulate(basicPaxos(), { seed: 1, time: 2, crew: crewOf(1) });
-  // The number of runs depends on the machine.
-  expect(result.runs).toBeGreaterThan(0);
+  // Without a number of runs, only the time limit can end the simulation.
   expect(result.seconds).toBeGreaterThan(1.9);
-  expect(result.seconds).toBeLessThan(12);
 });

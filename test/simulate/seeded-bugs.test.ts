@@ -4,8 +4,7 @@ import { type Checkable, type Model, simulate } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
-
-const isFull = process.env.SYNOD_FULL === "1";
+import { isFull } from "../full.ts";
 
 /** Bugs whose median over 20 seeds is more than a thousand runs or a large fraction of a second. */
 const rare = [
@@ -48,7 +47,7 @@ test("the list of seeded bugs is not empty", () => {
 });
 
 /** The default run covers the small model's bugs and a few that exhaustive search is slow to find. */
-const deep = ["cache-evict-early", "epochs-without-owners", "retired-leader-forgets", "stale-epoch-ack"];
+const deep = ["cache-evict-early", "stale-epoch-ack"];
 const isToday = ({ name }: (typeof bugs)[number]) =>
   isFull || name.startsWith("basic-paxos/") || deep.some((bug) => name === `multi-paxos/${bug}`);
 
@@ -74,7 +73,7 @@ const everyDay = [
   "multi-paxos/roles-apart",
 ];
 const sound = configurations.filter(({ name, isBug }) => !isBug && (isFull || everyDay.includes(name)));
-const runs = isFull ? 2000 : 100;
+const runs = isFull ? 2000 : 20;
 
 test.each(sound)("finds no failure in $name", async ({ build }) => {
   const { failures, notIdle } = await simulate(build(), { seed: 1, runs });

@@ -11,8 +11,9 @@ import {
   transitionSystem,
   violation,
 } from "synod";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
+import { tickingClock } from "../clock.ts";
 import { evidenceAtEnd, replay } from "../steps.ts";
 
 interface State {
@@ -140,6 +141,7 @@ test("ends a run when only stuttering steps remain", async () => {
 
 test("the time limit makes the result inconclusive only if a number of runs was requested", async () => {
   const model = { name: "counter", parameters: {}, system, properties: [reaches(5)] };
+  tickingClock(0.1);
   expect(await simulate(model, { seed: 1, runs: 10_000_000, time: 0.2 })).toMatchObject({
     verdict: "inconclusive",
     inconclusive: { kind: "limit", limit: "time" },
@@ -174,6 +176,9 @@ test("rejects an invalid seed, strategy or depth", async () => {
 });
 
 test("abandons a run at the time limit and reports no verdict", async () => {
+  let now = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
+  onTestFinished(() => clock.mockRestore());
   const slow = transitionSystem<{ readonly n: number }>({
     initial: { n: 0 },
     actions: [
@@ -181,9 +186,8 @@ test("abandons a run at the time limit and reports no verdict", async () => {
         name: "wait",
         reads: ["n"],
         next: ({ n }) => {
-          let waited = 0;
-          while (waited < 3e7) waited++;
-          return { n: n + waited / 3e7 };
+          now += 20;
+          return { n: n + 1 };
         },
       },
     ],

@@ -4,6 +4,7 @@ import { check, leadsTo, transitionSystem } from "synod";
 import { describe, expect, test } from "vitest";
 import type { PropertyResult } from "../../../src/check/result.ts";
 import { Random } from "../../../src/simulate/random.ts";
+import { isFull } from "../../full.ts";
 import { isKept, shortestBreak } from "../../oracle/liveness.ts";
 import { type Arrow, FAIRNESS, type Fairness, type Graph, modelOf } from "./graphs.ts";
 import { knownGraphs, neverAsked } from "./known-graphs.ts";
@@ -74,7 +75,7 @@ function randomGraph(seed: number): Graph {
   };
 }
 
-const RUNS = process.env.SYNOD_FULL ? 10_000 : 50;
+const RUNS = isFull ? 10_000 : 20;
 
 test(`verdicts and loop lengths match the naive algorithm on ${RUNS} random graphs`, async () => {
   const found = { kept: 0, ending: 0, looping: 0 };

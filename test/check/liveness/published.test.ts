@@ -3,6 +3,7 @@
 
 import { type Checkable, type CheckOptions, check } from "synod";
 import { expect, test } from "vitest";
+import { isFull } from "../../full.ts";
 import { chandyMisra } from "./specifications/chandy-misra.ts";
 import { diningPhilosophers } from "./specifications/dining-philosophers.ts";
 import { ewd840, type RingOptions } from "./specifications/ewd840.ts";
@@ -18,20 +19,21 @@ async function found<State>(model: Checkable<State>, options: CheckOptions = {})
 const ring = (nodes: number, more: Partial<RingOptions> = {}) =>
   ewd840({ nodes, hasMessages: true, fair: "the token", ...more });
 
-test.each([
-  [3, 302],
-  [4, 1566],
-])("EWD840 with %i nodes detects termination but does not guarantee it", async (nodes, distinct) => {
-  expect(await found(ring(nodes))).toEqual({ distinct, broken: ["all-sleep-at-last"], unknown: [] });
-});
+test.each([[3, 302], ...(isFull ? [[4, 1566]] : [])])(
+  "EWD840 with %i nodes detects termination but does not guarantee it",
+  async (nodes, distinct) => {
+    expect(await found(ring(nodes))).toEqual({ distinct, broken: ["all-sleep-at-last"], unknown: [] });
+  },
+);
 
 test("EWD840 without messages terminates under WF(Next)", async () => {
+  const nodes = isFull ? 4 : 3;
   const quiet = { hasMessages: false };
-  expect(await found(ring(4, quiet))).toMatchObject({ broken: ["all-sleep-at-last"] });
-  expect(await found(ring(4, { ...quiet, fair: "anything" }))).toMatchObject({ broken: [], unknown: [] });
+  expect(await found(ring(nodes, quiet))).toMatchObject({ broken: ["all-sleep-at-last"] });
+  expect(await found(ring(nodes, { ...quiet, fair: "anything" }))).toMatchObject({ broken: [], unknown: [] });
 });
 
-test.runIf(process.env.SYNOD_FULL)("a queue serves readers and writers infinitely often", async () => {
+test.runIf(isFull)("a queue serves readers and writers infinitely often", async () => {
   expect(await found(readersWriters(3))).toEqual({ distinct: 21_527, broken: [], unknown: [] });
 });
 

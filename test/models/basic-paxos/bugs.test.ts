@@ -7,6 +7,7 @@ import { expect, test } from "vitest";
 import { type BugName, bugs } from "../../../models/basic-paxos/bugs.ts";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { soundRules } from "../../../models/basic-paxos/rules.ts";
+import { isFull } from "../../full.ts";
 import { evidenceAtEnd, replay } from "../../steps.ts";
 
 /** The length of the shortest counterexample for each bug. */
@@ -39,7 +40,7 @@ test.each(Object.entries(bugs))("%s breaks exactly one rule", (_, { breaks }) =>
 });
 
 /** The default run only checks the bugs with short counterexamples. */
-const today = Object.entries(lengths).filter(([, length]) => process.env.SYNOD_FULL || length < 15);
+const today = Object.entries(lengths).filter(([, length]) => isFull || length < 14);
 
 test.each(today)("%s is caught after %i steps, and replays only with the bug", async (name, length) => {
   const broken = basicPaxos.configured(name);
@@ -61,7 +62,7 @@ test.each(today)("%s is caught after %i steps, and replays only with the bug", a
 
 const needs = Object.entries(bugs).flatMap(([name, bug]) => Object.keys(bug.needs).map((need) => ({ name, need })));
 
-test.each(needs)("$name is not caught with the default $need", async ({ name, need }) => {
+test.each(isFull ? needs : needs.slice(0, 2))("$name is not caught with the default $need", async ({ name, need }) => {
   const usual = { epochs: 2, restarts: 0, learners: 0 }[need] ?? 0;
   const { properties } = await check(basicPaxos.configured(name, { [need]: usual }));
   expect(properties.filter(({ status }) => status === "violated").map((property) => property.name)).not.toContain(

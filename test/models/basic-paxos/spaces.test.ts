@@ -3,9 +3,12 @@
 import { check } from "synod";
 import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { isFull } from "../../full.ts";
 
 describe("distinct states", () => {
   const large: [string, number][] = [
+    ["", 75_240],
+    ["nacks-three-epochs", 14_198],
     ["retry", 72_361],
     ["broadcast", 49_383],
     ["two-leaders", 126_954],
@@ -13,7 +16,7 @@ describe("distinct states", () => {
     ["four-acceptors-duplication", 14_377],
   ];
 
-  test.each([["", 75_240], ["alone", 279], ["nacks-three-epochs", 14_198], ...(process.env.SYNOD_FULL ? large : [])])(
+  test.each([["alone", 279], ...(isFull ? large : [])])(
     "basic-paxos/%s has %i states and all properties hold",
     async (name, distinct) => {
       const result = await check(basicPaxos.configured(name));
@@ -33,11 +36,7 @@ describe("the state count is the product of the counts per epoch", () => {
     return (await check(model)).distinct;
   };
 
-  test.each([
-    [2, 3],
-    [3, 2],
-    [4, 2],
-  ])("%i acceptors, %i epochs", async (acceptors, epochs) => {
+  test.each([[2, 3], [3, 2], ...(isFull ? [[4, 2]] : [])])("%i acceptors, %i epochs", async (acceptors, epochs) => {
     const one = await distinctOf(acceptors, 1);
     expect(await distinctOf(acceptors, epochs)).toBe(one ** epochs);
   });

@@ -4,10 +4,10 @@ import { describe, expect, test } from "vitest";
 import { enoughEpochs, leaderElection } from "../../../models/leader-election/index.ts";
 import { type ElectionState, type ElectionView, viewOf } from "../../../models/leader-election/view.ts";
 import { electionsComeToAnEnd } from "../../../properties/elections-end.ts";
+import { isFull } from "../../full.ts";
 
 type Settings = NonNullable<Parameters<typeof leaderElection>[0]>;
 
-const isFull = process.env.SYNOD_FULL !== undefined;
 const usual = { delay: 1, timeout: 1, gone: "nobody", stops: "nobody" } as const;
 
 const spaces: readonly (readonly [name: string, distinct: number, generated: number])[] = [
@@ -21,7 +21,7 @@ const spaces: readonly (readonly [name: string, distinct: number, generated: num
 ];
 
 describe("distinct states", () => {
-  test.each(spaces.filter(([, distinct]) => isFull || distinct < 10_000))(
+  test.each(spaces.filter(([, distinct]) => isFull || distinct < 2_000))(
     "leader-election/%s has %i states and all properties hold",
     async (name, distinct, generated) => {
       expect(await check(leaderElection.configured(name))).toMatchObject({
@@ -52,14 +52,13 @@ describe("the computed number of epochs", () => {
     return judged?.status;
   };
 
-  test.each<Settings>([{}, { timeout: 2 }, { gone: "0", values: 2 }, { stops: "2" }])(
-    "is tight with %o",
-    async (settings) => {
-      const enough = enoughEpochs({ ...usual, ...settings });
-      expect(await endsWithin(settings, enough)).toBe("held");
-      expect(await endsWithin(settings, enough - 1)).toBe("violated");
-    },
-  );
+  const larger: readonly Settings[] = isFull ? [{}, { stops: "2" }] : [];
+
+  test.each<Settings>([{ timeout: 2 }, { gone: "0", values: 2 }, ...larger])("is tight with %o", async (settings) => {
+    const enough = enoughEpochs({ ...usual, ...settings });
+    expect(await endsWithin(settings, enough)).toBe("held");
+    expect(await endsWithin(settings, enough - 1)).toBe("violated");
+  });
 
   test("is tight with ordinary timers", async () => {
     const settings = { clock: "timers", gone: "0", values: 2 } as const;
@@ -68,7 +67,7 @@ describe("the computed number of epochs", () => {
     expect(await endsWithin(settings, enough - 1)).toBe("violated");
   });
 
-  const times = isFull ? [1, 2, 3] : [1, 3];
+  const times = isFull ? [1, 2, 3] : [1];
   const two = times.flatMap((delay) =>
     times.flatMap((timeout) => (["0", "1", "2"] as const).map((gone) => ({ delay, timeout, gone }))),
   );

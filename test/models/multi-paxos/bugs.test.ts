@@ -9,6 +9,7 @@ import type { AnyServer } from "../../../models/multi-paxos/every-layer.ts";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import type { Options } from "../../../models/multi-paxos/parameters.ts";
 import { clientsIn, serversIn } from "../../../models/multi-paxos/protocol.ts";
+import { isFull } from "../../full.ts";
 import { optionsWith } from "./words.ts";
 
 /** The length of the shortest counterexample for each bug. */
@@ -100,10 +101,7 @@ test.each(all)("%s replaces exactly one function", (name, { breaks, misleads, co
  * The default run only checks the bugs that are found quickly. `npm run check` verifies that all are caught, and full
  * mode also verifies the counterexample lengths.
  */
-const isFull = Boolean(process.env.SYNOD_FULL);
-const today = Object.entries(lengths).filter(
-  ([name, length]) => isFull || (length < 7 && name !== "leader-next-number"),
-);
+const today = Object.entries(lengths).filter(([, length]) => isFull || length < 6);
 
 test.each(today)("%s is caught after %i steps", async (name, length) => {
   const { asExpected, expected, properties } = await check(multiPaxos.configured(name));
@@ -148,7 +146,7 @@ test("an overtaken request starves if the leader only remembers each client's la
   expect(await leftWaiting(set)).toBeUndefined();
 });
 
-test.runIf(process.env.SYNOD_FULL)("requests after a gap starve if no leader fills the gap", async () => {
+test.runIf(isFull)("requests after a gap starve if no leader fills the gap", async () => {
   const { set } = baseConfigurations["client-order-election"];
   const result = await check({
     ...multiPaxos({ ...set, bug: "no-noop" }),

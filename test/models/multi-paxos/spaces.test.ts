@@ -4,6 +4,7 @@ import { check } from "synod";
 import { describe, expect, test } from "vitest";
 import { baseConfigurations } from "../../../models/multi-paxos/configurations/basic.ts";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
+import { isFull } from "../../full.ts";
 
 /** The distinct states, steps and depth of each configuration. */
 const spaces: Readonly<Record<string, readonly [distinct: number, steps: number, depth: number]>> = {
@@ -72,9 +73,8 @@ const spaces: Readonly<Record<string, readonly [distinct: number, steps: number,
   "loss-window": [2_056, 7_852, 16],
 };
 
-const isFull = Boolean(process.env.SYNOD_FULL);
 /** The default run only checks configurations with fewer states than this. */
-const SMALL = 2_000;
+const SMALL = 300;
 
 const configured = (name: string) => multiPaxos.configured(name === "happy-path" ? "" : name);
 
@@ -114,18 +114,23 @@ describe("state counts match a reference enumerator", () => {
 
   // Each request that has arrived gets its own slot, whatever the arrival order, and then behaves like a single
   // request.
-  test.each([["announce", 2], ["broadcast", 2], ...(isFull ? [["announce", 3] as const] : [])] as const)(
-    "the state count follows from the count for one slot (%s, %i requests)",
-    async (learning, requests) => {
-      const distinctWith = async (clients: number) => {
-        const model = multiPaxos({ ...asReference, learning, clients, slots: clients });
-        return (await check({ ...model, properties: [] })).distinct;
-      };
-      const placed = (await distinctWith(1)) - 1;
-      const arrived = Array.from({ length: requests + 1 }, (_, count) => orders(requests, count) * placed ** count);
-      expect(await distinctWith(requests)).toBe(arrived.reduce((sum, each) => sum + each));
-    },
-  );
+  test.each([
+    ["announce", 2],
+    ...(isFull
+      ? ([
+          ["broadcast", 2],
+          ["announce", 3],
+        ] as const)
+      : []),
+  ] as const)("the state count follows from the count for one slot (%s, %i requests)", async (learning, requests) => {
+    const distinctWith = async (clients: number) => {
+      const model = multiPaxos({ ...asReference, learning, clients, slots: clients });
+      return (await check({ ...model, properties: [] })).distinct;
+    };
+    const placed = (await distinctWith(1)) - 1;
+    const arrived = Array.from({ length: requests + 1 }, (_, count) => orders(requests, count) * placed ** count);
+    expect(await distinctWith(requests)).toBe(arrived.reduce((sum, each) => sum + each));
+  });
 });
 
 /** Returns the number of orders in which `count` of `all` messages can arrive. */

@@ -4,6 +4,7 @@ import { check } from "synod";
 import { expect, test } from "vitest";
 import { type BugName, bugs } from "../../../models/raft/bugs.ts";
 import { raft } from "../../../models/raft/index.ts";
+import { isFull } from "../../full.ts";
 
 /** Distinct states, steps and depth. */
 const spaces: Readonly<Record<string, readonly [distinct: number, steps: number, depth: number]>> = {
@@ -33,7 +34,7 @@ const lengths: Readonly<Record<BugName, number>> = {
 
 const sound = raft.configurations.filter(({ expect: fails, simulateOnly }) => fails === undefined && !simulateOnly);
 /** The default run only checks the small configurations. */
-const today = sound.filter(({ name }) => process.env.SYNOD_FULL || (spaces[name]?.[0] ?? 0) < 30_000);
+const today = sound.filter(({ name }) => isFull || (spaces[name]?.[0] ?? 0) < 2_000);
 
 test.each(today)("raft/$name has the expected size and all properties hold", async ({ name }) => {
   const { verdict, distinct, generated, depth } = await check(raft.configured(name));
@@ -45,7 +46,7 @@ test("every configuration has an expected size", () => {
   expect(Object.keys(spaces)).toEqual(sound.map(({ name }) => name));
 });
 
-test.each(Object.entries(lengths).filter(([, length]) => process.env.SYNOD_FULL || length < 20))(
+test.each(Object.entries(lengths).filter(([, length]) => isFull || length < 10))(
   "%s is caught after %i steps",
   async (name, length) => {
     const { asExpected, expected, properties } = await check(raft.configured(name));

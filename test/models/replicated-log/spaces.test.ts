@@ -9,6 +9,7 @@ import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import type { Message } from "../../../models/replicated-log/messages.ts";
 import { type Server, server, soundRules, type Voted } from "../../../models/replicated-log/server.ts";
 import { commandOf, list } from "../../../models/replicated-log/values.ts";
+import { isFull } from "../../full.ts";
 
 /** The distinct states and depth of each configuration. */
 const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]>> = {
@@ -93,9 +94,8 @@ const lengths: Readonly<Record<BugName, number>> = {
 };
 
 /** The default run only checks small configurations and shallow bugs. `npm run check` covers all of them. */
-const isFull = process.env.SYNOD_FULL !== undefined;
 
-test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct < 6_000))(
+test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct < 400))(
   "replicated-log/%s has the expected size and all properties hold",
   async (name, [distinct, depth]) => {
     const result = await check(replicatedLog.configured(name));
@@ -143,23 +143,26 @@ const promisingAgain: NodeExtension<Server, object, Message, Voted> = {
   },
 };
 
-test.each([1, 2])("has the same states as multi-paxos with %i clients and one leader", async (clients) => {
-  const one = extendNode(
-    server({ servers: 3, window: 9, outstanding: 1, program: list, rules: soundRules }),
-    promisingAgain,
-  );
-  const asking = client({
-    outstanding: 1,
-    commandOf: (index, number) => (number > 1 ? undefined : commandOf(index, 1)),
-  });
-  const system = actorSystem({
-    nodes: { server: [one, one, one], client: Array.from({ length: clients }, () => asking) },
-    network: bag({ noop: "leave" }),
-    faults: { timeout: 0 },
-    observers: { none: { initial: 0, observe: (seen: number) => seen } },
-  });
-  const plain = await check({ name: "plain", parameters: {}, system, properties: [] });
-  const variant = await check(multiPaxos({ clients, slots: clients, bootstrap: "prepare" }));
-  const counts = ({ distinct, generated, depth }: typeof plain) => ({ distinct, generated, depth });
-  expect(counts(plain)).toEqual(counts(variant));
-});
+test.each(isFull ? [1, 2] : [1])(
+  "has the same states as multi-paxos with %i clients and one leader",
+  async (clients) => {
+    const one = extendNode(
+      server({ servers: 3, window: 9, outstanding: 1, program: list, rules: soundRules }),
+      promisingAgain,
+    );
+    const asking = client({
+      outstanding: 1,
+      commandOf: (index, number) => (number > 1 ? undefined : commandOf(index, 1)),
+    });
+    const system = actorSystem({
+      nodes: { server: [one, one, one], client: Array.from({ length: clients }, () => asking) },
+      network: bag({ noop: "leave" }),
+      faults: { timeout: 0 },
+      observers: { none: { initial: 0, observe: (seen: number) => seen } },
+    });
+    const plain = await check({ name: "plain", parameters: {}, system, properties: [] });
+    const variant = await check(multiPaxos({ clients, slots: clients, bootstrap: "prepare" }));
+    const counts = ({ distinct, generated, depth }: typeof plain) => ({ distinct, generated, depth });
+    expect(counts(plain)).toEqual(counts(variant));
+  },
+);
