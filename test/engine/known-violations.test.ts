@@ -21,6 +21,7 @@ import { withEarlier } from "../../src/check/findings.ts";
 import { type DiagramOptions, DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import type { Search } from "../../src/engine/search.ts";
+import { tickingClock } from "../clock.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
 
@@ -51,17 +52,22 @@ function finish(model: Checkable<Components>, search: DiagramSearch<Components>)
   return resultOf(model, diagramFindings(search, model.properties, false), 0);
 }
 
+/** The grace period in which a first run is built must not end on a slow machine. */
+const freezeClock = () => tickingClock(0);
+
 const withoutLayers = (model: Checkable<Components>, options: Partial<DiagramOptions> = {}) =>
   finish(model, searchOf(model, { workForShortest: () => 0, ...options }));
 
 describe("when a limit stops the search for a shortest run", () => {
   test.each([neverFull, neverFills, neverEnds])("the known run is reported: $name", async (property) => {
+    freezeClock();
     const result = await check(modelOf(digits(), property), { engine: "diagrams", ...HALF });
     expect(result).toMatchObject({ verdict: "violated", properties: [KNOWN], warnings: [] });
     expect(result.properties[0]?.counterexample?.steps).toHaveLength(54);
   });
 
   test("the witnesses and the states that saturation found are kept", async () => {
+    freezeClock();
     const model = modelOf(digits(), neverFull, sometimes("full", isFull));
     const result = await check(model, { engine: "diagrams", ...HALF });
     expect(result).toMatchObject({ distinct: 1_000_000, depth: Number.NaN, witnesses: [{ reached: true }] });
@@ -77,6 +83,7 @@ describe("when a limit stops the search for a shortest run", () => {
 });
 
 test("an interruption waits for the first run", () => {
+  freezeClock();
   const model = modelOf(digits(), neverFull);
   const search = searchOf(model);
   while (!search.isDone && search.decided.size === 0) search.run(0);
@@ -86,6 +93,7 @@ test("an interruption waits for the first run", () => {
 });
 
 test("a violation that does not stop the search has a run when a limit does", async () => {
+  freezeClock();
   const model = modelOf(digits(), neverFull, holds);
   const { properties } = await check(model, { engine: "diagrams", until: ["holds"], ...HALF });
   expect(properties).toMatchObject([KNOWN, { status: "unknown" }]);

@@ -229,10 +229,11 @@ describe("decision diagrams", () => {
       next: ({ "counter 0": first, "counter 5": last }) =>
         first === 0 || last === 0 ? undefined : { "counter 0": Number(first) - 1, "counter 5": Number(last) - 1 },
     };
-    const now = performance.now.bind(performance);
+    // The clock then stands still, so that the grace period does not end on a slow machine.
+    const late = performance.now() + 1e6;
     const deep = always<Components>("deep", (state) => {
       if (Object.keys(state).some((name) => state[name] !== 15)) return undefined;
-      performance.now = () => now() + 1e6;
+      performance.now = () => late;
       return violation("all are 15");
     });
     onTestFinished(() => void Reflect.deleteProperty(performance, "now"));

@@ -19,7 +19,9 @@ import type { Components } from "./random-systems.ts";
 vi.setConfig({ testTimeout: 600_000 });
 afterEach(() => void vi.restoreAllMocks());
 
-const POINTS = isFull ? 200 : 3;
+const POINTS = isFull ? 200 : 12;
+/** The default suite stops a search only at an early and at a late point. */
+const STOPS = isFull ? Array.from({ length: POINTS - 1 }, (_, at) => at + 1) : [1, 8];
 const ENDS = [9, 9, 9, 9];
 const STATES = 10_000;
 const DEPTH = 36;
@@ -86,7 +88,7 @@ describe.each(["explicit", "diagrams"] as const)("the %s engine", (engine) => {
     const ticks = now();
     for (const [limit, arrange] of Object.entries(LIMITS)) {
       let stops = 0;
-      for (let point = 1; point < POINTS; point++) {
+      for (const point of STOPS) {
         vi.restoreAllMocks();
         const result = await check(modelOf(properties), { ...goal, engine, ...arrange(point / POINTS, ticks) });
         const where = `${limit} at ${point} of ${POINTS}`;
