@@ -39,7 +39,7 @@ function agreesWithBruteForce<State, Call, Result>(
       else expectRightOrder(object, history, order);
       verdicts[expected ? "explained" : "unexplained"]++;
     }),
-    { numRuns: isFull ? 1000 : 300, seed: 1 },
+    { numRuns: isFull ? 1000 : 600, seed: 1 },
   );
   return verdicts;
 }
