@@ -8,13 +8,14 @@ import lamportPaxos from "../../models/lamport-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { counters } from "./counters.ts";
 import { run } from "./runs.ts";
+import { isFull } from "../full.ts";
 
 function expectAlike<State>(system: () => System<State>, properties: readonly Property<State>[], long: number) {
   const never = run(system(), properties, { long: Number.POSITIVE_INFINITY });
   expect(run(system(), properties, { long })).toEqual(never);
 }
 
-test("generated lookup gives the same results for Lamport's Paxos and Multi-Paxos", () => {
+test.runIf(isFull)("generated lookup gives the same results for Lamport's Paxos and Multi-Paxos", () => {
   expectAlike(() => lamportPaxos({ ballots: 2 }).system, lamportPaxos({ ballots: 2 }).properties, 50);
   const duel = multiPaxos.configured("one-request");
   expectAlike(() => duel.system.fresh(), duel.properties, 50);

@@ -82,7 +82,10 @@ const modelOf = (properties: readonly Property<Components>[]): Checkable<Compone
 const answerIn = ({ verdict, properties }: CheckResult) => [verdict, ...properties.map(({ status }) => status)];
 
 describe.each(["explicit", "diagrams"] as const)("the %s engine", (engine) => {
-  test.each(CASES)("on %s", async (_, properties, goal) => {
+  // Diagrams are slow to find the deep violation. In the default suite, known-violations.test.ts covers that case.
+  const cases = CASES.filter(([, properties]) => isFull || engine === "explicit" || !properties.includes(deep));
+
+  test.each(cases)("on %s", async (_, properties, goal) => {
     const now = tickingClock(TICK);
     const whole = await check(modelOf(properties), { ...goal, engine });
     const ticks = now();

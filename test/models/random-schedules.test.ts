@@ -9,7 +9,7 @@ import { replicatedLog } from "../../models/replicated-log/index.ts";
 import { isFull } from "../full.ts";
 
 const seed = 1;
-const numRuns = isFull ? 3000 : 5;
+const numRuns = isFull ? 3000 : 3;
 
 interface Subject {
   readonly name: string;

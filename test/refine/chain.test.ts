@@ -16,13 +16,13 @@ type Sound = readonly [name: string, states: number, model: () => Checkable];
 
 const large: readonly Sound[] = [
   ["voting", 6752, () => voting()],
+  ["paxos-refinement", 3921, () => paxosRefinement()],
   ["commit-refinement/six", 50_816, () => commitRefinement.configured("six")],
   ["lamport-paxos with the refinement", 3921, () => lamportPaxos.withProperties(refinesVoting)()],
 ];
 
 const sound: readonly Sound[] = [
   ["consensus", 4, () => consensus()],
-  ["paxos-refinement", 3921, () => paxosRefinement()],
   ["transaction-commit", 34, () => transactionCommit()],
   ["commit-refinement", 288, () => commitRefinement()],
   ["two-phase-commit with the refinement", 288, () => twoPhaseCommit.withProperties(refinesTransactionCommit)()],

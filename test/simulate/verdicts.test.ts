@@ -11,10 +11,10 @@ import {
   transitionSystem,
   violation,
 } from "synod";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { tickingClock } from "../clock.ts";
 import { evidenceAtEnd, replay } from "../steps.ts";
+import { tickingClock } from "../clock.ts";
 
 interface State {
   readonly at: number;
@@ -176,9 +176,6 @@ test("rejects an invalid seed, strategy or depth", async () => {
 });
 
 test("abandons a run at the time limit and reports no verdict", async () => {
-  let now = 0;
-  const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
-  onTestFinished(() => clock.mockRestore());
   const slow = transitionSystem<{ readonly n: number }>({
     initial: { n: 0 },
     actions: [
@@ -186,8 +183,9 @@ test("abandons a run at the time limit and reports no verdict", async () => {
         name: "wait",
         reads: ["n"],
         next: ({ n }) => {
-          now += 20;
-          return { n: n + 1 };
+          let waited = 0;
+          while (waited < 3e7) waited++;
+          return { n: n + waited / 3e7 };
         },
       },
     ],

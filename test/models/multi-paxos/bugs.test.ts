@@ -101,7 +101,7 @@ test.each(all)("%s replaces exactly one function", (name, { breaks, misleads, co
  * The default run only checks the bugs that are found quickly. `npm run check` verifies that all are caught, and full
  * mode also verifies the counterexample lengths.
  */
-const today = Object.entries(lengths).filter(([, length]) => isFull || length < 6);
+const today = Object.entries(lengths).filter(([, length]) => isFull || length < 4);
 
 test.each(today)("%s is caught after %i steps", async (name, length) => {
   const { asExpected, expected, properties } = await check(multiPaxos.configured(name));

@@ -95,7 +95,7 @@ const lengths: Readonly<Record<BugName, number>> = {
 
 /** The default run only checks small configurations and shallow bugs. `npm run check` covers all of them. */
 
-test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct < 400))(
+test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct < 300))(
   "replicated-log/%s has the expected size and all properties hold",
   async (name, [distinct, depth]) => {
     const result = await check(replicatedLog.configured(name));
