@@ -6,9 +6,9 @@ import type { Property, System } from "synod";
 import { expect, test } from "vitest";
 import lamportPaxos from "../../models/lamport-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
+import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
 import { run } from "./runs.ts";
-import { isFull } from "../full.ts";
 
 function expectAlike<State>(system: () => System<State>, properties: readonly Property<State>[], long: number) {
   const never = run(system(), properties, { long: Number.POSITIVE_INFINITY });

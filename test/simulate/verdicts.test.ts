@@ -13,8 +13,8 @@ import {
 } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { evidenceAtEnd, replay } from "../steps.ts";
 import { tickingClock } from "../clock.ts";
+import { evidenceAtEnd, replay } from "../steps.ts";
 
 interface State {
   readonly at: number;
