@@ -11,13 +11,17 @@ import {
   violation,
 } from "synod";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import { tickingClock } from "../clock.ts";
+import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
 
 vi.setConfig({ testTimeout: 600_000 });
 afterEach(() => void vi.restoreAllMocks());
 
-const POINTS = process.env.SYNOD_FULL ? 200 : 12;
+const POINTS = isFull ? 200 : 12;
+/** The default suite stops a search only at an early and at a late point. */
+const STOPS = isFull ? Array.from({ length: POINTS - 1 }, (_, at) => at + 1) : [1, 8];
 const ENDS = [9, 9, 9, 9];
 const STATES = 10_000;
 const DEPTH = 36;
@@ -50,36 +54,22 @@ const CASES: readonly (readonly [string, readonly Property<Components>[], CheckO
   ["a violation that does not end the search", [...sound, shallow], { until: ["in range"] }],
 ];
 
-/** Replaces the clock with one that advances whenever it is read, and calls `onTick` with its time. */
-function tickingClock(onTick: (ticks: number) => void = () => {}) {
-  let ticks = 0;
-  const start = performance.now();
-  // A spy would record millions of calls.
-  const read = () => {
-    onTick(++ticks);
-    return start + ticks * TICK;
-  };
-  vi.spyOn(performance, "now");
-  performance.now = read;
-  return () => ticks;
-}
-
 /** For each limit, arranges that it strikes after a share of a search that takes `ticks` in all. */
 const LIMITS: Readonly<Record<string, (share: number, ticks: number) => CheckOptions>> = {
   states: (share) => ({ maxStates: Math.ceil(share * STATES) }),
   depth: (share) => ({ maxDepth: Math.floor(share * DEPTH) }),
   time(share, ticks) {
-    tickingClock();
+    tickingClock(TICK);
     return { time: (share * ticks * TICK) / 1000 };
   },
   memory(share, ticks) {
-    const now = tickingClock();
+    const now = tickingClock(TICK);
     vi.spyOn(process.memoryUsage, "rss").mockImplementation(() => (now() > share * ticks ? 2 * MAX_MEMORY : 0));
     return { maxMemory: MAX_MEMORY };
   },
   interrupted(share, ticks) {
     const stop = new AbortController();
-    tickingClock((now) => now > share * ticks && stop.abort());
+    tickingClock(TICK, (now) => now > share * ticks && stop.abort());
     return { signal: stop.signal };
   },
 };
@@ -92,13 +82,16 @@ const modelOf = (properties: readonly Property<Components>[]): Checkable<Compone
 const answerIn = ({ verdict, properties }: CheckResult) => [verdict, ...properties.map(({ status }) => status)];
 
 describe.each(["explicit", "diagrams"] as const)("the %s engine", (engine) => {
-  test.each(CASES)("on %s", async (_, properties, goal) => {
-    const now = tickingClock();
+  // Diagrams are slow to find the deep violation. In the default suite, known-violations.test.ts covers that case.
+  const cases = CASES.filter(([, properties]) => isFull || engine === "explicit" || !properties.includes(deep));
+
+  test.each(cases)("on %s", async (_, properties, goal) => {
+    const now = tickingClock(TICK);
     const whole = await check(modelOf(properties), { ...goal, engine });
     const ticks = now();
     for (const [limit, arrange] of Object.entries(LIMITS)) {
       let stops = 0;
-      for (let point = 1; point < POINTS; point++) {
+      for (const point of STOPS) {
         vi.restoreAllMocks();
         const result = await check(modelOf(properties), { ...goal, engine, ...arrange(point / POINTS, ticks) });
         const where = `${limit} at ${point} of ${POINTS}`;

@@ -13,6 +13,7 @@ import {
 } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
+import { tickingClock } from "../clock.ts";
 import { evidenceAtEnd, replay } from "../steps.ts";
 
 interface State {
@@ -140,6 +141,7 @@ test("ends a run when only stuttering steps remain", async () => {
 
 test("the time limit makes the result inconclusive only if a number of runs was requested", async () => {
   const model = { name: "counter", parameters: {}, system, properties: [reaches(5)] };
+  tickingClock(0.1);
   expect(await simulate(model, { seed: 1, runs: 10_000_000, time: 0.2 })).toMatchObject({
     verdict: "inconclusive",
     inconclusive: { kind: "limit", limit: "time" },
