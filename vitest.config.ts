@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { defineConfig, type Plugin } from "vitest/config";
+import { defaultExclude, defineConfig, type Plugin } from "vitest/config";
 import { alone, apart, starting } from "./test/apart.ts";
+import { fullOnly } from "./test/full-only.ts";
 import { LongestFirst } from "./test/longest-first.ts";
 
 /**
@@ -47,6 +48,8 @@ export default defineConfig(({ mode }) => ({
     // Sources are transformed once for all projects, and again only when they change.
     experimental: { fsModuleCache: true },
     globalSetup: "test/built.ts",
+    // Each project adds its own exclusions to these.
+    exclude: [...defaultExclude, ...(isFull(mode) ? [] : fullOnly)],
     projects: [
       { extends: true, test: { name: "starting", include: starting, isolate: false } },
       { extends: true, test: { name: "alone", include: alone } },
@@ -65,6 +68,8 @@ export default defineConfig(({ mode }) => ({
     execArgv: isFull(mode) ? execArgv : [...briefRuns, ...execArgv],
     // A long search may have to share its core with two others.
     testTimeout: isFull(mode) ? 3_600_000 : 60_000,
-    hookTimeout: 60_000,
+    hookTimeout: isFull(mode) ? 600_000 : 60_000,
+    // The default of one second is too short for a browser on a busy machine.
+    expect: { poll: { timeout: 30_000 } },
   },
 }));

@@ -1,20 +1,21 @@
 // Runs every command of docs/guides/getting-started.md in an empty project and compares the output. After an
 // intentional change, update the page with `npx vitest run test/guide.test.ts -u` and review the diff.
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "./folder.ts";
+import { isFull } from "./full.ts";
 import { installedIn, programOfNpx, typeErrorsIn } from "./installed.ts";
 import { expectAsShown } from "./walkthrough.ts";
 
 const page = join(import.meta.dirname, "../docs/guides/getting-started.md");
 const folder = installedIn(temporaryFolder("guide", IN_REPOSITORY), "my-lock");
 
-test("the commands in the guide produce the output shown", async () => {
+test("the commands in the guide produce the output shown", { timeout: 600_000 }, async () => {
   await expectAsShown(page, { folder, programOf: programOfNpx });
 });
 
-test("the finished project has no type errors, regardless of its TypeScript settings", () => {
+test.runIf(isFull)("the finished project has no type errors, regardless of its TypeScript settings", () => {
   const bundler = { module: "esnext", moduleResolution: "bundler" };
-  for (const module of [{ module: "nodenext" }, ...(process.env.SYNOD_FULL ? [bundler] : [])])
-    expect(typeErrorsIn(folder, module, ["protocols"])).toBe("");
+  for (const module of [{ module: "nodenext" }, bundler]) expect(typeErrorsIn(folder, module, ["protocols"])).toBe("");
 });

@@ -1,9 +1,11 @@
 // Checks the README's table of guarantees against the model. Only the full suite repeats the exhaustive searches.
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Checkable, check } from "synod";
 import { describe, expect, test } from "vitest";
 import { replicatedLog } from "../models/replicated-log/index.ts";
+import { isFull } from "./full.ts";
 
 const readme = readFileSync(join(import.meta.dirname, "../README.md"), "utf8");
 const section = readme.split("## What it checks in Multi-Paxos")[1]?.split("\n## ")[0] ?? "";
@@ -76,7 +78,7 @@ describe.each(rows)("$guarantee", ({ guarantee, properties, configuration, bound
 const searches = [...new Set(rows.map(({ configuration }) => configuration))];
 
 // "held" implies that every witness was reached.
-test.runIf(process.env.SYNOD_FULL !== undefined).each(searches)("%s holds in the stated states", async (name) => {
+test.runIf(isFull).each(searches)("%s holds in the stated states", async (name) => {
   const result = await check(replicatedLog.configured(name), { engine: "diagrams" });
   expect(result).toMatchObject({ verdict: "held", notIdle: [], warnings: [] });
   for (const { states } of rows.filter(({ configuration }) => configuration === name))

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { apart } from "./apart.ts";
+import { fullOnly } from "./full-only.ts";
 
 const root = join(import.meta.dirname, "..");
 
@@ -53,6 +54,10 @@ test("tests that spawn processes run separately, since spawning can fail after a
   );
   expect(starting.length).toBeGreaterThan(0);
   expect(starting.filter((path) => !apart.includes(path))).toEqual([]);
+});
+
+test("every test file that is reserved for the full suite exists", () => {
+  expect(fullOnly.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });
 
 const pages = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SKILL.md"]

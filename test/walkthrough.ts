@@ -9,7 +9,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "vitest";
-import { settled } from "./commands/settled.ts";
+import { settled, withoutProgress } from "./commands/settled.ts";
 
 export interface Project {
   readonly folder: string;
@@ -85,9 +85,6 @@ function requireSuccess(command: string, project: Project): void {
   if (status !== 0) throw new Error(`${command} failed\n${text}`);
 }
 
-/** The progress lines of a command that takes more than ten seconds. They appear only on a slow or busy machine. */
-const HEARTBEAT = /^(?:\S+ {2}.* (?:queued|steps\/s|mutants) {2}|checking \d+ source |(?:survives|proven) {2}).*\n/gm;
-
 /** Runs a command and returns its output as a 100-column terminal would show it. */
 function ranOf(
   command: string,
@@ -98,5 +95,5 @@ function ranOf(
   const { PATH, HOME } = process.env;
   const env = { PATH, HOME, COLUMNS: "100", ...(command.startsWith("npx ") && { npm_command: "exec" }) };
   const { status, stdout, stderr } = spawnSync(program, args, { cwd: folder, encoding: "utf8", env });
-  return { status, text: stdout + stderr.replaceAll(HEARTBEAT, "") };
+  return { status, text: stdout + withoutProgress(stderr) };
 }

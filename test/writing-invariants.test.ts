@@ -14,8 +14,6 @@ const pageOf = (name: string) => join(root, `docs/guides/${name}.md`);
 const temp = temporaryFolder("writing-invariants", IN_REPOSITORY);
 const copies = temporaryFolder("liveness-guide");
 
-const isFull = process.env.SYNOD_FULL !== undefined;
-
 /** In milliseconds. The timeout is long because each command on a page spawns a process. */
 const A_PROCESS_EACH = 600_000;
 
@@ -23,10 +21,7 @@ test("the guide to invariants shows what its commands print, and has no type err
   timeout: A_PROCESS_EACH,
 }, async () => {
   const folder = installedIn(temp, "invariants");
-  // Only the full suite runs the commands that search all configurations of a model.
-  const isSlow = (command: string) => command.startsWith("npx synod mutants replicated-log ");
-  const programOf = (command: string) => (isSlow(command) && !isFull ? undefined : programOfNpx(command));
-  await expectAsShown(pageOf("writing-invariants"), { folder, programOf });
+  await expectAsShown(pageOf("writing-invariants"), { folder, programOf: programOfNpx });
   expect(typeErrorsIn(folder, { module: "nodenext" }, ["*.ts"])).toBe("");
 });
 
@@ -38,7 +33,7 @@ function programOfScript(command: string): readonly string[] {
   return ["sh", "-c", `PATH="${root}/node_modules/.bin:$PATH"; ${scripts[script]} "$@"`, "sh", ...args.slice(1)];
 }
 
-test.runIf(isFull)("the guide to liveness shows what its commands print", { timeout: A_PROCESS_EACH }, async () => {
+test("the guide to liveness shows what its commands print", { timeout: A_PROCESS_EACH }, async () => {
   // The type check covers bench/, which imports from test/.
   const folder = copyRepository(join(copies, "liveness"), { withTests: true });
   await expectAsShown(pageOf("liveness"), { folder, programOf: programOfScript });

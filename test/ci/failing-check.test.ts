@@ -1,5 +1,6 @@
 // Runs the example CI workflows against a broken protocol and again after the fix. The job must fail, keep its reports
 // and traces, and make them available to the next run.
+
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -7,6 +8,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { bundled } from "../bundled.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { type Job, runJob } from "./github.ts";
 import { type GitlabJob, runGitlabJob } from "./gitlab.ts";
 import { recipe, starterWorkflow } from "./recipes.ts";
@@ -45,8 +47,7 @@ function expectFailureIn(reports: string): void {
   expect(readdirSync(join(reports, "traces"))).toContain("lock.mutual-exclusion.html");
 }
 
-/** The default suite covers only the sharded GitHub and Slurm workflows, since the others are very similar. */
-const isFull = process.env.SYNOD_FULL !== undefined;
+/** The default suite covers only the sharded GitHub workflow, since the others are very similar. */
 const slow = test.runIf(isFull);
 
 const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
@@ -97,26 +98,22 @@ function inSubdirectory(workflow: string, directory: string): Record<string, Job
   return Object.fromEntries(Object.entries<Job>(parse(moved).jobs).map(([name, job]) => [name, { ...job, defaults }]));
 }
 
-test.for([["github.yml", "check"], ...(isFull ? [["github-nightly.yml", "simulate"]] : [])])(
-  "GitHub: %s works for a project in a subdirectory",
-  ([file = "", command = ""]) => {
-    const repository = mkdtempSync(join(temp, "repository-"));
-    cpSync(brokenProject().folder, join(repository, "packages/locks"), { recursive: true });
-    const server = new Server(temp, repository);
-    const jobs = inSubdirectory(recipe(file).replace("--runs 100k", "--runs 512"), "packages/locks");
-    const run = { "github.run_id": "1", "github.run_number": "1", "github.run_attempt": "1" };
-    for (const name of [command, "report"])
-      runJob(server, jobs[name] as Job, { ...run, "strategy.job-total": "1", "matrix.shard": "1" });
-    expect(readFileSync(join(server.artifacts.get("reports") ?? "", `${command}.junit.xml`), "utf8")).toContain(
-      FAILURE,
-    );
-    expect(readdirSync(join([...server.caches.values()][0] ?? "", "packages/locks/traces"))).not.toEqual([]);
-  },
-);
+slow.for([
+  ["github.yml", "check"],
+  ["github-nightly.yml", "simulate"],
+])("GitHub: %s works for a project in a subdirectory", ([file = "", command = ""]) => {
+  const repository = mkdtempSync(join(temp, "repository-"));
+  cpSync(brokenProject().folder, join(repository, "packages/locks"), { recursive: true });
+  const server = new Server(temp, repository);
+  const jobs = inSubdirectory(recipe(file).replace("--runs 100k", "--runs 512"), "packages/locks");
+  const run = { "github.run_id": "1", "github.run_number": "1", "github.run_attempt": "1" };
+  for (const name of [command, "report"])
+    runJob(server, jobs[name] as Job, { ...run, "strategy.job-total": "1", "matrix.shard": "1" });
+  expect(readFileSync(join(server.artifacts.get("reports") ?? "", `${command}.junit.xml`), "utf8")).toContain(FAILURE);
+  expect(readdirSync(join([...server.caches.values()][0] ?? "", "packages/locks/traces"))).not.toEqual([]);
+});
 
-test("GitHub: the nightly job shards random runs, merges them and keeps the failing traces", {
-  timeout: 180_000,
-}, () => {
+slow("GitHub: the nightly job shards random runs, merges them and keeps the failing traces", () => {
   const { folder, fix } = brokenProject();
   const server = new Server(temp, folder);
   const { simulate, report } = parse(recipe("github-nightly.yml").replace("--runs 100k", "--runs 512")).jobs;
@@ -226,7 +223,7 @@ else
   sh -c "$2"
 fi`;
 
-test("Slurm: runs the shards as a job array and merges them in a dependent job", () => {
+slow("Slurm: runs the shards as a job array and merges them in a dependent job", () => {
   const server = new Server(temp, brokenProject().folder);
   server.program("sbatch", SBATCH);
   const folder = server.checkout();

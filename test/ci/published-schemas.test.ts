@@ -24,7 +24,7 @@ async function printedBy(command: string, args: readonly string[]): Promise<stri
   return `${stdout}${stderr}`;
 }
 
-describe.runIf(process.env.SYNOD_FULL)("validation with third-party schemas and tools", () => {
+describe("validation with third-party schemas and tools", () => {
   beforeAll(async () => {
     writeFileSync(join(temp, "package.json"), '{ "type": "module" }');
     await printedBy("npm", ["install", ...TOOLS, "--no-audit", "--no-fund"]);

@@ -8,7 +8,7 @@ import { expectReplay, FAILURE, huntedProject } from "./hunted-project.ts";
 import type { Variables } from "./server.ts";
 import { Cluster, hasSlurm } from "./slurm.ts";
 
-describe.runIf(process.env.SYNOD_FULL && hasSlurm)("a hunt on a real Slurm", () => {
+describe.runIf(hasSlurm)("a hunt on a real Slurm", () => {
   const temp = temporaryFolder("slurm");
   const cluster = new Cluster(temp);
   // Three of the four tasks run at once, so a failure finds both running and pending tasks to cancel.

@@ -43,7 +43,7 @@ async function afterAdvice({ folder, git, synod }: Clone, revision: string, prob
   return (await synod(against(revision))).stdout;
 }
 
-test("a branch that only the remote has is used, and A...B is the merge base", async () => {
+fullTest("a branch that only the remote has is used, and A...B is the merge base", async () => {
   const { base, tip, clone } = branched();
   const { synod } = clone();
   expect((await synod(against("main"))).stdout).toContain(causeIn(`origin/main (${tip})`));
@@ -110,7 +110,7 @@ fullTest("a sparse clone says how to add a directory that only the revision impo
   expect((await synod(against("HEAD"))).stdout).toContain(causeIn(`HEAD (${hash})`));
 });
 
-test("a sparse clone without blobs is compared with HEAD, and nothing is fetched", async () => {
+fullTest("a sparse clone without blobs is compared with HEAD, and nothing is fetched", async () => {
   const { git, tip, clone } = branched();
   git("checkout", "--quiet", "main");
   const { folder, write, synod } = clone("--filter=blob:none", "--sparse");
@@ -120,11 +120,8 @@ test("a sparse clone without blobs is compared with HEAD, and nothing is fetched
   expect(stampsIn(folder)).toEqual(before);
 });
 
-for (const [filter, each] of [
-  ["blob:none", test],
-  ["tree:0", fullTest],
-] as const)
-  each(`a clone with the filter ${filter} says how to fetch the files of a revision`, async () => {
+for (const filter of ["blob:none", "tree:0"])
+  fullTest(`a clone with the filter ${filter} says how to fetch the files of a revision`, async () => {
     const { tip, clone } = branched();
     const partial = clone(`--filter=${filter}`, "--sparse");
     const stdout = await afterAdvice(partial, "main", "this partial clone has not fetched all of its files");
@@ -151,14 +148,14 @@ const brokenReading = (path: string, committed: Files, changed: Files = {}, endi
 const CRLF = { ".gitattributes": "*.txt text eol=crlf\n", "step.txt": "1\r\n" };
 const LARGE = `1\n${"-".repeat(2 ** 18)}`;
 
-for (const [what, each, path, committed, changed, ending] of [
-  ["has CRLF", test, "step.txt", CRLF, {}, "\\r\\n"],
-  ["has CRLF and has changed", test, "step.txt", CRLF, { "step.txt": "1\r\nmore\r\n" }, "\\r\\n"],
-  ["is in a directory without code", test, "data/step.txt", { "data/step.txt": "1\n" }, {}, "\\n"],
-  ["is large and has changed", fullTest, "step.txt", { "step.txt": LARGE }, { "step.txt": `${LARGE}-` }, "\\n"],
-  ["is large", fullTest, "step.txt", { "step.txt": LARGE }, {}, "\\n"],
+for (const [what, path, committed, changed, ending] of [
+  ["has CRLF", "step.txt", CRLF, {}, "\\r\\n"],
+  ["has CRLF and has changed", "step.txt", CRLF, { "step.txt": "1\r\nmore\r\n" }, "\\r\\n"],
+  ["is in a directory without code", "data/step.txt", { "data/step.txt": "1\n" }, {}, "\\n"],
+  ["is large and has changed", "step.txt", { "step.txt": LARGE }, { "step.txt": `${LARGE}-` }, "\\n"],
+  ["is large", "step.txt", { "step.txt": LARGE }, {}, "\\n"],
 ] as const)
-  each(`the revision sees a data file that ${what}`, async () => {
+  fullTest(`the revision sees a data file that ${what}`, async () => {
     const { folder, temporary, cause, synod } = brokenReading(path, committed, changed, ending);
     const before = stampsIn(folder);
     expect((await synod(CHECK)).stdout).toContain(cause);
@@ -181,7 +178,7 @@ fullTest("the revision's own attributes apply to it", async () => {
   expect((await synod(CHECK)).stdout).toContain(cause);
 });
 
-test("a smudge filter is applied, and there is no comparison if it fails", async () => {
+fullTest("a smudge filter is applied, and there is no comparison if it fails", async () => {
   const files = { "counter.js": MODEL, "next.js": reading("step.txt", RIGHT), "step.txt": "1\n" };
   const { git, write, commit, synod } = gitProject({ ...files, ".gitattributes": "*.txt filter=code\n" });
   write({ "tools/decode.sh": "tr x 1\n" });
@@ -206,7 +203,7 @@ fullTest("the revision does not see a data file that is new", async () => {
   expect((await synod(CHECK)).stdout).toContain(`Compared with HEAD (${hash}):\n    step 1: up`);
 });
 
-test("the revision can read its files after it has loaded", async () => {
+fullTest("the revision can read its files after it has loaded", async () => {
   const lazily = (next: string) =>
     reading("step.txt", next).replace("step =", "step = () =>").replace("+ step", "+ step()");
   const { temporary, cause, synod } = broken(
@@ -252,7 +249,7 @@ function withSubmodule() {
   return { ...project, library, hash: project.commit() };
 }
 
-test("a change inside a submodule is compared with the commit that the revision records", async () => {
+fullTest("a change inside a submodule is compared with the commit that the revision records", async () => {
   const { hash, write, synod } = withSubmodule();
   write({ "library/next.js": WRONG });
   expect((await synod(CHECK)).stdout).toContain(causeIn(`HEAD (${hash})`));

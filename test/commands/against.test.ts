@@ -54,12 +54,12 @@ test("--against finds a bug that is already committed", async () => {
   expectPlainTrace(await synod(["replay", ...TRACE, "--against", "main"]), "main: the same trace fails there too");
 });
 
-test("HEAD is not blamed for a failure that it has too", async () => {
+fullTest("HEAD is not blamed for a failure that it has too", async () => {
   const { synod } = broken({ "next.js": WRONG.replace("7", "9") });
   expectPlainTrace(await synod(CHECK));
 });
 
-test("the revision is not run if the check passes, or if the model has not changed", async () => {
+fullTest("the revision is not run if the check passes, or if the model has not changed", async () => {
   const logging = 'import { appendFileSync } from "node:fs";\nappendFileSync(process.env.LOADS, import.meta.url);\n';
   const { folder, write, commit, synod } = gitProject({ "counter.js": MODEL, "next.js": logging + WRONG, "a.js": "" });
   const env = { LOADS: join(folder, "../loads") };
@@ -90,8 +90,6 @@ test("a revision that begins with a dash is not an option of git", async () => {
 
 const UNUSABLE: readonly (readonly [problem: string, committed: Files, changed?: Files])[] = [
   ["its code exits the process", { "next.js": `process.exit(0);\n${RIGHT}` }],
-];
-const MORE_UNUSABLE: typeof UNUSABLE = [
   ["cannot load counter.js: no luck", { "next.js": `throw new Error("no luck");\n${RIGHT}` }],
   ["it has no model counter", { "counter.js": MODEL.replace('name: "counter"', 'name: "other"') }],
   ["it has no file counter.js", { ".gitignore": "node_modules\nreports\ncounter.js\n" }],
@@ -108,8 +106,8 @@ const MORE_UNUSABLE: typeof UNUSABLE = [
   ["it did not run the trace within 15 s", { "next.js": "export const next = () => { for (;;); };" }],
 ];
 
-for (const [problem, committed, changed] of process.env.SYNOD_FULL ? [...UNUSABLE, ...MORE_UNUSABLE] : UNUSABLE)
-  test(`the trace is shown as it is, with the warning: ${problem}`, async () => {
+for (const [problem, committed, changed] of UNUSABLE)
+  fullTest(`the trace is shown as it is, with the warning: ${problem}`, async () => {
     const { temporary, synod } = broken(committed, changed);
     expectPlainTrace(await synod([...CHECK, "--against", "HEAD", "--time", "1s"]), `HEAD: ${problem}`);
     expect(readdirSync(temporary)).toEqual([]);
@@ -126,7 +124,7 @@ fullTest("the revision may import files that the model no longer does", async ()
   expect((await synod(CHECK)).stdout).toContain(cause);
 });
 
-test("in a monorepo, workspace packages come from the revision, and what git ignores is shared", async () => {
+fullTest("in a monorepo, workspace packages come from the revision, and what git ignores is shared", async () => {
   const imports = 'import { next } from "@my/next"; import "installed"; import "./generated/table.js";';
   const { write, link, commit, synod } = gitProject({
     ".gitignore": "node_modules\nreports\ngenerated\n",

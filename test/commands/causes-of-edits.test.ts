@@ -54,11 +54,11 @@ async function outcomeOf(edit: Edit) {
   return { quote: edit.quote.slice(0, 40), steps, ran: ran.join(), cause, isRight: ran.includes(Number(cause)) };
 }
 
-test.runIf(process.env.SYNOD_FULL)("each edit still applies", () => {
+test("each edit still applies", () => {
   for (const edit of EDITS) expect(edited(edit)).not.toBe(readFileSync(join(root, edit.file), "utf8"));
 });
 
-test.runIf(process.env.SYNOD_FULL)("the cause ran the edited line for at least 18 of 20 edits", async () => {
+test("the cause ran the edited line for at least 18 of 20 edits", async () => {
   onTestFinished(() => void vi.unstubAllGlobals());
   const outcomes = [];
   for (const edit of EDITS) outcomes.push(await outcomeOf(edit));

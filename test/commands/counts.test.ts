@@ -4,6 +4,7 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { isFull } from "../full.ts";
 import { run } from "./run.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -36,7 +37,7 @@ test("register Paxos needs at least 8 deliveries to choose a value", async () =>
   expect(await counted("register-paxos", { clients: 1 })).toMatchObject({ witnesses: [witness] });
 });
 
-test.runIf(process.env.SYNOD_FULL).each([
+test.runIf(isFull).each([
   ["two-phase-commit", { rms: 7 }, { distinct: 296_448, generated: 2_744_706, depth: 23 }],
   ["lamport-paxos", { acceptors: 3, values: 1, ballots: 3 }, { distinct: 68_921, depth: 25 }],
   ["lamport-paxos", { acceptors: 3, values: 2, ballots: 3 }, { distinct: 185_369, generated: 1_361_380, depth: 25 }],

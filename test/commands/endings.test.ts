@@ -1,9 +1,11 @@
 // The exit code and the reports must reflect how a run ended, including late exceptions, pending timers and signals.
+
 import { spawn } from "node:child_process";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { ended, root, start, synod } from "./started.ts";
 
 const careless = "test/commands/fixtures/careless.mjs";
@@ -26,20 +28,23 @@ test.each(["check", "simulate"])(
   },
 );
 
-test.each([
-  ["never returns", "spins", /^error SYN019 in b-spins: action count has not returned after \d s\n/],
-  ["exits the process", "exits", /^error SYN035 in b-exits: a function or module called process.exit\n/],
-])("reports a function that %s and keeps the results of the other models", async (_, way, message) => {
-  const child = start(["check", careless, "--time", "1", ...reports()], { CARELESS: way });
+async function expectOneError(way: string, options: readonly string[], message: RegExp): Promise<void> {
+  const child = start(["check", careless, ...options, ...reports()], { CARELESS: way });
   const { code, stdout, stderr } = await ended(child);
   expect(code).toBe(2);
   expect(stderr).toMatch(message);
   expect(stdout).toMatch(/a-fine .*c-fine .*2 held .*1 ended by an error: b-/s);
   expect(read("check.junit.xml")).toContain('errors="1"');
+}
+
+test("reports a function that exits the process and keeps the results of the other models", async () => {
+  await expectOneError("exits", [], /^error SYN035 in b-exits: a function or module called process.exit\n/);
 });
 
-/** These tests each wait several seconds for a function to time out. */
-const isFull = process.env.SYNOD_FULL !== undefined;
+test.runIf(isFull)("reports a function that never returns and keeps the results of the other models", async () => {
+  const message = /^error SYN019 in b-spins: action count has not returned after \d s\n/;
+  await expectOneError("spins", ["--time", "1"], message);
+});
 
 test.runIf(isFull).each(["check", "simulate"])(
   "%s: an interrupt stops a function that never returns",
@@ -54,13 +59,16 @@ test.runIf(isFull).each(["check", "simulate"])(
   },
 );
 
-test.each(["check", "simulate"])("%s: stops a function that allocates more than --max-memory", async (command) => {
-  const child = start([command, careless, "--max-memory", "200M", "--out", folder], { CARELESS: "hoards" });
-  const { code, stdout, stderr } = await ended(child);
-  expect(code).toBe(2);
-  expect(stderr).toMatch(/^error SYN034 in b-hoards: action count has exceeded the memory limit/);
-  expect(stdout).toMatch(/a-fine .*1 ended by an error: b-hoards/s);
-});
+test.runIf(isFull).each(["check", "simulate"])(
+  "%s: stops a function that allocates more than --max-memory",
+  async (command) => {
+    const child = start([command, careless, "--max-memory", "200M", "--out", folder], { CARELESS: "hoards" });
+    const { code, stdout, stderr } = await ended(child);
+    expect(code).toBe(2);
+    expect(stderr).toMatch(/^error SYN034 in b-hoards: action count has exceeded the memory limit/);
+    expect(stdout).toMatch(/a-fine .*1 ended by an error: b-hoards/s);
+  },
+);
 
 test.runIf(isFull)(
   "terminates a thread that is stuck outside a step once --time has elapsed",
@@ -95,7 +103,7 @@ test("a killed run does not leave the previous run's verdict behind", async () =
   expect(read("check.junit.xml")).toContain('errors="1"');
 });
 
-test("replaces earlier reports with the error when a model fails to load", async () => {
+test.runIf(isFull)("replaces earlier reports with the error when a model fails to load", async () => {
   const all = reports("text,json,junit,github,html");
   const pages = ["check.junit.xml", "check.html"];
   await synod("check", careless, ...all);
@@ -107,28 +115,30 @@ test("replaces earlier reports with the error when a model fails to load", async
 });
 
 test("SIGTERM stops a check with partial results and exit code 143, even if sent twice", async () => {
-  const child = start(["check", careless, "two-phase-commit/nine", ...reports()]);
+  const child = start(["check", careless, "test/commands/fixtures/endless.mjs", "--workers", "1", ...reports()]);
   // `timeout` sends the signal twice: to its child and to the child's process group.
   const end = () => void (child.kill("SIGTERM") && setTimeout(() => child.kill("SIGTERM"), 20));
-  child.stdout?.once("data", () => setTimeout(end, 500));
+  child.stderr?.on("data", (text) => String(text).includes("under way") && end());
   const { code, stdout } = await ended(child);
   expect(code).toBe(143);
-  expect(stdout).toContain("1 inconclusive: two-phase-commit/nine\n");
+  expect(stdout).toContain("1 inconclusive: endless\n");
   expect(JSON.parse(read("check.json"))).toMatchObject({ verdict: "inconclusive", exitCode: 143 });
 });
 
-test.each([
-  ["at the time limit", ["--time", "1"], 2] as const,
-  ...(isFull ? [["when it is interrupted", [], 130] as const] : []),
-])("reports a module that never finishes loading %s", async (_, options, exitCode) => {
-  const file = join(folder, "never.mjs");
-  writeFileSync(file, "await new Promise((resolve) => setInterval(() => resolve, 1e6));\n");
-  const child = start(["check", file, ...options]);
-  if (exitCode === 130) setTimeout(() => child.kill("SIGINT"), 3000);
-  const { code, stderr } = await ended(child);
-  expect(code).toBe(exitCode);
-  expect(stderr).toMatch(/^error SYN019: loading .*never\.mjs has not returned after \d s\n/);
-});
+test
+  .runIf(isFull)
+  .each([["at the time limit", ["--time", "1"], 2] as const, ["when it is interrupted", [], 130] as const])(
+  "reports a module that never finishes loading %s",
+  async (_, options, exitCode) => {
+    const file = join(folder, "never.mjs");
+    writeFileSync(file, "await new Promise((resolve) => setInterval(() => resolve, 1e6));\n");
+    const child = start(["check", file, ...options]);
+    if (exitCode === 130) setTimeout(() => child.kill("SIGINT"), 3000);
+    const { code, stderr } = await ended(child);
+    expect(code).toBe(exitCode);
+    expect(stderr).toMatch(/^error SYN019: loading .*never\.mjs has not returned after \d s\n/);
+  },
+);
 
 test("prints only the name of a missing dependency", async () => {
   const copy = join(folder, "copy");
@@ -150,7 +160,7 @@ test("treats a full disk on stdout as an error, not a violation", async () => {
   expect(stderr).toMatch(/^error SYN036: synod cannot continue: ENOSPC: .+\n$/);
 });
 
-test("does not blame the model for a failure caused by an address space limit", async () => {
+test.runIf(isFull)("does not blame the model for a failure caused by an address space limit", async () => {
   const { stderr } = await inShell('ulimit -v 20000000; "$0" "$@"', "test/commands/fixtures/lock.ts");
   // Which threads fail to start depends on the Node version.
   expect(stderr).not.toContain("process.exit");

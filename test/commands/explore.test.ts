@@ -1,4 +1,5 @@
 // `synod explore`: server responses, access control and shutdown.
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import { Explorer } from "../../src/commands/explore/explorer.ts";
 import type { Here } from "../../src/report/page/exploring.ts";
 import type { Picture } from "../../src/report/page/picture.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { type Ran, run } from "./run.ts";
 
 const folder = temporaryFolder("explore");
@@ -148,7 +150,7 @@ test("never reports a saved run without a violation as fixed", async () => {
   expect(checked).not.toContain("calm.json");
 });
 
-test("searches from the current state when the state space is too large", async () => {
+test.runIf(isFull)("searches from the current state when the state space is too large", async () => {
   const address = await explored("basic-paxos", "--max-states", "100");
   const { outlook, choices } = await knownIn(address, "0");
   expect([outlook, ...choices.map((choice) => choice.outlook)].map(({ extent }) => extent)).toEqual([

@@ -1,4 +1,5 @@
 // Sharded checks: for any number of shards, the merged result equals that of the unsharded check.
+
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,6 +7,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { shareOf } from "../../src/commands/shards.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { type Ran, run } from "./run.ts";
 import { settled } from "./settled.ts";
 
@@ -48,7 +50,7 @@ async function shards(of: number, args: readonly string[], out = `of-${of}`): Pr
 /** The unsharded check. */
 let whole: Ran | undefined;
 
-const NUMBERS = process.env.SYNOD_FULL ? [1, 2, 4, 30] : [4];
+const NUMBERS = isFull ? [1, 2, 4, 30] : [4];
 
 test.each(NUMBERS)(
   "merging %s shards gives the same verdict, counts, output, reports and traces as an unsharded check",
@@ -103,7 +105,7 @@ function* damaged(data: unknown): Generator<unknown> {
   }
 }
 
-test("rejects results with any field modified", async () => {
+test.runIf(isFull)("rejects results with any field modified", async () => {
   await shards(1, [fixture("lock.ts"), "--set", "bug=double-grant"], "damaged");
   const path = join(temp, "damaged/shard-1-of-1.json");
   const codes = new Set<string>();

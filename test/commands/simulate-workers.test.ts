@@ -1,23 +1,20 @@
 // `synod simulate --workers` produces the same runs, output and saved files with any number of threads.
+
 import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { bundled } from "../bundled.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
-import { run } from "./run.ts";
-import { root, synod } from "./started.ts";
+import { isFull } from "../full.ts";
+import { synod } from "./started.ts";
 
 const folder = temporaryFolder("simulate-workers", IN_REPOSITORY);
-
-/** Runs in-process for a single worker. Worker threads need a separate process to find the models. */
-const simulatedBy = (workers: number, ...args: string[]) =>
-  workers === 1 ? run(root, ["simulate", ...args]) : synod("simulate", ...args);
 
 /** Returns the normalized JSON report, the saved traces, and the threads that performed the runs. */
 async function simulated(workers: number, ...words: string[]) {
   const out = mkdtempSync(join(folder, "run-"));
   const common = ["--workers", String(workers), "--seed", "3", "--reporter", "json", "--out", out, "--quiet"];
-  const { code, stdout } = await simulatedBy(workers, ...words, ...common);
+  const { code, stdout } = await synod("simulate", ...words, ...common);
   const document = JSON.parse(stdout, (key, value) =>
     ["timings", "seconds", "memory", "evaluations", "trace"].includes(key) ? undefined : value,
   );
@@ -30,11 +27,9 @@ async function simulated(workers: number, ...words: string[]) {
 }
 
 /** Use enough runs of the correct model for every thread to get some. */
-const [RUNS, CREWS] = process.env.SYNOD_FULL ? [1500, [2, 4]] : [1100, [2]];
+const RUNS = 1500;
 
-test("produces the same runs and stops at the same failure with one or several threads", {
-  timeout: 120_000,
-}, async () => {
+test.runIf(isFull)("produces the same runs and stops at the same failure with one or several threads", async () => {
   const words = [
     "basic-paxos/adopt-lowest",
     "two-phase-commit/",
@@ -50,7 +45,7 @@ test("produces the same runs and stops at the same failure with one or several t
   expect(found.document.models[0].runs).toBeGreaterThan(512);
   expect(found.document.models[1].runs).toBe(RUNS);
   expect(found.traces.length).toBe(2 + 2);
-  for (const workers of CREWS) {
+  for (const workers of [2, 4]) {
     const again = await simulated(workers, ...words);
     expect(again.found).toEqual(found);
     expect(again.threads[1]).toBe(workers);
@@ -61,7 +56,7 @@ test("produces the same runs and stops at the same failure with one or several t
 test("reports a reducer's exception the same way as a single thread", async () => {
   const faulty = await bundled(new URL("./fixtures/faulty.ts", import.meta.url), folder, [/^synod/]);
   const words = [faulty, "--set", "fault=throws", "--runs", "600", "--seed", "1"];
-  const { code, stderr } = await simulatedBy(1, ...words, "--workers", "1", "--out", folder);
+  const { code, stderr } = await synod("simulate", ...words, "--workers", "1", "--out", folder);
   expect(stderr).toContain("SYN010");
-  expect(await simulatedBy(2, ...words, "--workers", "2", "--out", folder)).toMatchObject({ code, stderr });
+  expect(await synod("simulate", ...words, "--workers", "2", "--out", folder)).toMatchObject({ code, stderr });
 });

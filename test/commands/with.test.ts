@@ -1,8 +1,10 @@
 // `--with FILE` adds properties to a model, and `synod.models` may list several files.
+
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { run } from "./run.ts";
 
 const parent = temporaryFolder("with", IN_REPOSITORY);
@@ -241,7 +243,7 @@ describe("mutants", () => {
     expect(merged.text).toBe(whole.text);
   });
 
-  test("checks source mutants with the added properties", async () => {
+  test.runIf(isFull)("checks source mutants with the added properties", async () => {
     const counter = `import { defineModel, transitionSystem } from "synod";
       const next = ({ count }) => (count < 2 ? { count: count + 1 } : undefined);
       export const counter = defineModel({ name: "counter", about: "counts", build: () => ({

@@ -1,7 +1,9 @@
 // What `synod mutants` says about a mutant is true, and comes with a way to see it.
+
 import { describe, expect, test } from "vitest";
 import type { MutantResult } from "../../src/mutate/result.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { fixture, lineOf, projectIn, TALLY } from "./project.ts";
 
 const parent = temporaryFolder("mutant-claims");
@@ -27,7 +29,7 @@ describe("only the chosen model's code is mutated", { timeout }, () => {
     expect(originals({ "models.ts": both }, "models.ts/lamp")).toEqual(["self.isOn = true;"]);
   });
 
-  test("if it imports a file with the nodes of both models as a namespace", () => {
+  test.runIf(isFull)("if it imports a file with the nodes of both models as a namespace", () => {
     const start = both.indexOf("export const lamp");
     const nodes = both.slice(0, start).replaceAll("\nconst", "\nexport const");
     const imports =
@@ -36,7 +38,7 @@ describe("only the chosen model's code is mutated", { timeout }, () => {
     expect(originals({ "nodes.ts": nodes, "models.ts": models }, "models.ts/lamp")).toEqual(["self.isOn = true;"]);
   });
 
-  test("if an index exports two models whose files use the same names", () => {
+  test.runIf(isFull)("if an index exports two models whose files use the same names", () => {
     const node = (name: string) => `
 import { defineNode } from "synod";
 import { rare } from "./rare.ts";
@@ -72,7 +74,7 @@ describe("unexercised", { timeout }, () => {
     ]);
   });
 
-  test("is not said of code that a configuration outside the check exercises", () => {
+  test.runIf(isFull)("is not said of code that a configuration outside the check exercises", () => {
     const mutants = mutantsOn(fixture("laps"), ["laps + 1"], "--budget 2");
     const onlyInLarge = { status: "unnoticed", exercisedIn: ["laps/large"] };
     expect(mutants.find(({ replacement }) => replacement === "laps")).toMatchObject(onlyInLarge);
@@ -80,12 +82,12 @@ describe("unexercised", { timeout }, () => {
     expect(mutants.find(({ original }) => original.startsWith("laps:"))).toMatchObject(onlyInLarge);
   });
 
-  test("names the configurations that it is true of", () => {
+  test.runIf(isFull)("names the configurations that it is true of", () => {
     expect(mutantsOn(TALLY, ["self.isFull = true"])).toMatchObject([{ configurations: ["tally"] }]);
   });
 });
 
-test("an unnoticed mutant comes with the values that differ", { timeout }, () => {
+test.runIf(isFull)("an unnoticed mutant comes with the values that differ", { timeout }, () => {
   const model = TALLY.replace("record(value);", "record(value);\nrecord(0);");
   expect(mutantsOn(model, ["self.received++", "record(0)"])).toMatchObject([
     { difference: "on submit, server 0 sets received to 0 instead of 1" },
@@ -93,7 +95,7 @@ test("an unnoticed mutant comes with the values that differ", { timeout }, () =>
   ]);
 });
 
-test("a step that disappears is described by its effect", { timeout }, () => {
+test.runIf(isFull)("a step that disappears is described by its effect", { timeout }, () => {
   const model = `
 import { action, always, defineModel, transitionSystem } from "synod";
 const add = action({ name: "add", reads: ["n"], next: ({ n }) => n <= 1 && { n: n + 1 } });
@@ -106,14 +108,14 @@ export default defineModel({ name: "counter", about: "counts", build: () => ({
   });
 });
 
-test("long values are shown from where they differ", { timeout }, () => {
+test.runIf(isFull)("long values are shown from where they differ", { timeout }, () => {
   const model = TALLY.replace("self.received++;", 'self.note = "-".repeat(99).concat(value + 1);');
   expect(mutantsOn(model, ["self.note"]).at(-1)).toMatchObject({
     difference: expect.stringMatching(/sets note to …-+10 instead of …-+11$/),
   });
 });
 
-describe("the command of a proven hole", { timeout }, () => {
+describe.runIf(isFull)("the command of a proven hole", { timeout }, () => {
   /** Counts to 3, or to `end` with size 2. The guards keep it from going wrong at 5 and just before the end. */
   const counter = (end: number, witness = "n > 0") => `
 import { action, always, defineModel, integer, sometimes, transitionSystem, violation } from "synod";
@@ -184,11 +186,11 @@ describe("--mutant", { timeout }, () => {
     `);
   });
 
-  test("shows the counterexample of a caught mutant", () => {
+  test.runIf(isFull)("shows the counterexample of a caught mutant", () => {
     expect(named("self.highest = ", 1).stdout).toContain("✗ keeps-the-highest  tally  violated after 2 steps");
   });
 
-  test("shows the run that leads to the step that differs", () => {
+  test.runIf(isFull)("shows the run that leads to the step that differs", () => {
     expect(named("durable", 2).stdout).toMatchInlineSnapshot(`
       "  tally.ts:34#2  "received" → (not durable)
           unnoticed: on restart, server 0 now takes a step that sets received to 0
@@ -204,7 +206,7 @@ describe("--mutant", { timeout }, () => {
     `);
   });
 
-  test.each([
+  test.runIf(isFull).each([
     ["tally.ts:38#9", "It has tally.ts:38#1."],
     ["tally.ts:38", "takes a name from the report"],
     ["tally.ts:38#1 --shard 1/2", "cannot be combined"],
@@ -216,19 +218,23 @@ describe("--mutant", { timeout }, () => {
   });
 });
 
-test("the report names a configuration that begins in a prepared state", { timeout }, () => {
+test.runIf(isFull)("the report names a configuration that begins in a prepared state", { timeout }, () => {
   const model = TALLY.replace("properties: [", 'startsFrom: "a warm start", properties: [');
   const { synod } = projectIn(parent, { "tally.ts": model });
   const { stdout } = synod(`mutants ./tally.ts --mutate tally.ts:${lineOf(model, "self.received++")}`);
   expect(stdout).toContain("Checked only from a later state: tally.");
 });
 
-test("syncs, timer resets and durations are mutated, and the differences are described", { timeout }, () => {
-  const mutants = mutantsOn(fixture("watched-store"), ["context.sync", "  sync();", "after:", 'resetTimer("']);
-  expect(mutants).toMatchObject([
-    { original: "context.sync();", difference: "on tidy, store 0 does not sync its writes" },
-    { original: "sync();", status: "caught", failure: { by: "durable" } },
-    { original: "20 + 5 * acks", difference: "on ack, client 0 starts the timer watchdog with another duration" },
-    { original: 'resetTimer("watchdog");', difference: "on ack, client 0 does not start the timer watchdog" },
-  ]);
-});
+test.runIf(isFull)(
+  "syncs, timer resets and durations are mutated, and the differences are described",
+  { timeout },
+  () => {
+    const mutants = mutantsOn(fixture("watched-store"), ["context.sync", "  sync();", "after:", 'resetTimer("']);
+    expect(mutants).toMatchObject([
+      { original: "context.sync();", difference: "on tidy, store 0 does not sync its writes" },
+      { original: "sync();", status: "caught", failure: { by: "durable" } },
+      { original: "20 + 5 * acks", difference: "on ack, client 0 starts the timer watchdog with another duration" },
+      { original: 'resetTimer("watchdog");', difference: "on ack, client 0 does not start the timer watchdog" },
+    ]);
+  },
+);

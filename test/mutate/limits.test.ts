@@ -1,9 +1,11 @@
 // `synod mutants` ends within its limits, and says what they left out.
+
 import { describe, expect, test } from "vitest";
 import { MutationReporter } from "../../src/commands/mutants/progress.ts";
 import type { MutantResult } from "../../src/mutate/result.ts";
 import { Probes } from "../../src/mutate/source/outcomes.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { fixture, lineOf, projectIn, TALLY } from "./project.ts";
 
 const parent = temporaryFolder("mutant-limits");
@@ -13,7 +15,7 @@ const timeout = 120_000;
 describe("an unbounded model", { timeout }, () => {
   const { synod } = projectIn(parent, { "counter.ts": fixture("unbounded") });
 
-  test("ends with the verdict on its seeded bugs", () => {
+  test.runIf(isFull)("ends with the verdict on its seeded bugs", () => {
     const { code, stdout, stderr } = synod("mutants counter.ts");
     expect(stdout).toContain("1 caught, 0 harmless");
     expect(stderr).toContain("no source mutants were checked: counter is too large");
@@ -22,14 +24,14 @@ describe("an unbounded model", { timeout }, () => {
 
   test.each([
     ["--max-states 2k", "counter is too large"],
-    ["--max-states 1G --time 1s", "reached the time limit"],
-    ["--max-states 1G --max-memory 200M", "reached the memory limit"],
+    ...(isFull ? [["--max-states 1G --time 1s", "reached the time limit"]] : []),
+    ...(isFull ? [["--max-states 1G --max-memory 200M", "reached the memory limit"]] : []),
   ])("is inconclusive with %s", (limit, message) => {
     const ran = synod(`mutants counter.ts --only source ${limit}`);
     expect(ran).toMatchObject({ code: 3, stderr: expect.stringContaining(message) });
   });
 
-  test.each([
+  test.runIf(isFull).each([
     ["--time 1s", "time"],
     ["--max-memory 200M", "memory"],
   ])("a seeded bug that is not found within %s does not count as surviving", (limit, name) => {
@@ -40,13 +42,13 @@ describe("an unbounded model", { timeout }, () => {
   });
 });
 
-test("a configuration that is too large is left out, and named", { timeout }, () => {
+test.runIf(isFull)("a configuration that is too large is left out, and named", { timeout }, () => {
   const model = fixture("laps").replace(", simulateOnly: true", "");
   const { mutate } = projectIn(parent, { "laps.ts": model });
   expect(mutate("laps.ts --max-states 5")).toMatchObject({ configurations: ["laps"], tooLarge: ["laps/large"] });
 });
 
-test("--fail-on-survivors does not pass if a configuration was left out", { timeout }, () => {
+test.runIf(isFull)("--fail-on-survivors does not pass if a configuration was left out", { timeout }, () => {
   const configurations = `configurations: [{ name: "", about: "one" }, { name: "two", about: "two", set: { clients: 2 } }]`;
   const model = TALLY.replace("parameters:", `${configurations}, parameters:`);
   const name = `tally.ts:${lineOf(model, "self.highest = ")}#4`;
@@ -54,7 +56,7 @@ test("--fail-on-survivors does not pass if a configuration was left out", { time
   expect(synod(`mutants tally.ts --mutant ${name} --max-states 8 --fail-on-survivors`).code).toBe(3);
 });
 
-test("a mutant that a left-out configuration catches is not a hole", { timeout }, () => {
+test.runIf(isFull)("a mutant that a left-out configuration catches is not a hole", { timeout }, () => {
   const configurations = `configurations: [{ name: "", about: "one" }, { name: "two", about: "two", set: { clients: 2 } }]`;
   const model = TALLY.replace("parameters:", `${configurations}, parameters:`);
   const name = `tally.ts:${lineOf(model, "self.highest = ")}#4`;
@@ -64,15 +66,19 @@ test("a mutant that a left-out configuration catches is not a hole", { timeout }
   });
 });
 
-test("mutants that --time leaves unfinished make the run inconclusive, even after a merge", { timeout }, () => {
-  // The only mutant of the line has infinitely many states, so only --time can end its check.
-  const line = lineOf(TALLY, "self.hasSent = true");
-  const { synod, read } = projectIn(parent, { "tally.ts": TALLY });
-  const ran = synod(`mutants tally.ts --mutate tally.ts:${line} --budget 1h --time 5s --shard 1/1`);
-  expect(ran).toMatchObject({ code: 3, stdout: expect.stringContaining("The time limit left 1 mutant unfinished.") });
-  expect(synod("merge reports/mutants-shard-1-of-1.json").code).toBe(3);
-  expect(JSON.parse(read("reports/mutation.json")).files["tally.ts"].mutants).toMatchObject([{ status: "Pending" }]);
-});
+test.runIf(isFull)(
+  "mutants that --time leaves unfinished make the run inconclusive, even after a merge",
+  { timeout },
+  () => {
+    // The only mutant of the line has infinitely many states, so only --time can end its check.
+    const line = lineOf(TALLY, "self.hasSent = true");
+    const { synod, read } = projectIn(parent, { "tally.ts": TALLY });
+    const ran = synod(`mutants tally.ts --mutate tally.ts:${line} --budget 1h --time 5s --shard 1/1`);
+    expect(ran).toMatchObject({ code: 3, stdout: expect.stringContaining("The time limit left 1 mutant unfinished.") });
+    expect(synod("merge reports/mutants-shard-1-of-1.json").code).toBe(3);
+    expect(JSON.parse(read("reports/mutation.json")).files["tally.ts"].mutants).toMatchObject([{ status: "Pending" }]);
+  },
+);
 
 describe("a mutant that doubles an array", { timeout }, () => {
   test("is cut off at its first call after the budget is spent", () => {
@@ -85,7 +91,7 @@ describe("a mutant that doubles an array", { timeout }, () => {
   return list.slice(0, 3);
 }`;
 
-  test.each([
+  test.runIf(isFull).each([
     ["in every step stays within --max-memory", inSteps, "--mutant double.ts:3#2 --max-memory 400M"],
     ["in a loop stays within --max-memory", inLoop, "--mutant double.ts:4#3 --max-memory 400M"],
     ["in a loop does not exhaust the heap", inLoop, "--mutant double.ts:4#3"],

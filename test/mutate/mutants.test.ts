@@ -1,4 +1,5 @@
 // `synod mutants` on source mutants, through the command line.
+
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,10 +11,10 @@ import { textWith } from "../../bench/mutation/edit.ts";
 import type { MutantResult } from "../../src/mutate/result.ts";
 import { root } from "../commands/started.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { lineOf, projectIn, TALLY } from "./project.ts";
 
 const parent = temporaryFolder("source-mutants");
-const isFull = process.env.SYNOD_FULL !== undefined;
 /** In milliseconds. Each command starts a process. */
 const timeout = 120_000;
 
@@ -28,7 +29,8 @@ describe("a model with holes", { timeout }, () => {
     report.source.mutants.find((each) => each.original === original && each.replacement === replacement);
 
   beforeAll(() => {
-    const ran = project.synod("mutants tally.ts --reporter text,json,github --workers 1 --budget 2");
+    // The two undecided mutants use up any budget.
+    const ran = project.synod(`mutants tally.ts --reporter text,json,github --workers 1 --budget ${isFull ? 2 : 0.5}`);
     expect(ran.code).toBe(0);
     text = ran.stdout;
     report = JSON.parse(project.read("reports/mutants.json"));
@@ -105,7 +107,7 @@ describe("a model with holes", { timeout }, () => {
     expect(project.synod(command).code).toBe(0);
   });
 
-  test("a proposed invariant compiles, holds, and catches its mutant", () => {
+  test.runIf(isFull)("a proposed invariant compiles, holds, and catches its mutant", () => {
     const mutant = find('"received"');
     if (mutant?.status !== "unnoticed" || mutant.proposal === undefined) throw new Error("there is no proposal");
     const proposed = project.read(`reports/proposed/${mutant.proposal.name}.ts`);
@@ -122,10 +124,10 @@ describe("a model with holes", { timeout }, () => {
     expect(sound.synod("check tally.ts")).toMatchObject({ code: 1, stdout: expect.stringContaining("from 1 to 0") });
   });
 
-  test("a mutant is caught exactly if the check fails after editing the file", () => {
+  test.runIf(isFull)("a mutant is caught exactly if the check fails after editing the file", () => {
     const decided = report.source.mutants.filter(({ status }) => status !== "undecided");
     const changed = projectIn(parent, {});
-    for (const mutant of decided.filter((_, index) => isFull || index % 4 === 0)) {
+    for (const mutant of decided) {
       changed.write("tally.ts", textWith(TALLY, mutant));
       expect(changed.synod("check tally.ts").code !== 0, summary(mutant)).toBe(mutant.status === "caught");
     }
@@ -149,7 +151,7 @@ describe("a model with holes", { timeout }, () => {
     expect(text).toContain(`::warning file=tally.ts,line=${line},col=22,title=Caught only in a larger configuration::`);
   });
 
-  test("merged shards and two threads give the same results", () => {
+  test.runIf(isFull)("merged shards and two threads give the same results", () => {
     const lines = `--budget 60 --mutate tally.ts:${lineOf(TALLY, "durable")}-${lineOf(TALLY, "record(value)")}`;
     const expected = report.source.mutants.filter(({ start }) => start.line >= lineOf(TALLY, "durable"));
     expect(project.mutate(`tally.ts ${lines} --workers 2 --out threads`).mutants).toEqual(expected);
@@ -175,7 +177,7 @@ describe("--fail-on-survivors", { timeout }, () => {
     expect(dismissed).toMatchObject({ code: 0, stdout: expect.stringContaining("1 mutant: 0 caught, 1 dismissed") });
   });
 
-  test.each([
+  test.runIf(isFull).each([
     ["has no reason", "self.received++", "synod-dismiss", 1, "gives no reason"],
     ["covers a proven hole", "self.highest = ", "synod-dismiss: harmless", 1, "cannot dismiss a proven hole"],
     ["covers no survivor", "record(value)", "synod-dismiss: harmless", 0, "applies to no surviving"],
@@ -185,13 +187,13 @@ describe("--fail-on-survivors", { timeout }, () => {
     expect(ran.stdout.replaceAll("\n", " ")).toContain(warning);
   });
 
-  test("is inconclusive if a mutant is undecided", () => {
+  test.runIf(isFull)("is inconclusive if a mutant is undecided", () => {
     const ran = commented("self.hasSent = true", "without it, the client submits forever", 0.3);
     expect(ran).toMatchObject({ code: 3, stdout: expect.stringContaining("1 undecided") });
   });
 });
 
-describe("other kinds of model", { timeout }, () => {
+describe.runIf(isFull)("other kinds of model", { timeout }, () => {
   const COUNTER = `
 import { action, always, defineModel, sometimes, transitionSystem, violation } from "synod";
 import { sumTo } from "@lib/sum";
@@ -294,7 +296,7 @@ export default defineModel({
   });
 });
 
-describe("draws no false conclusion", { timeout }, () => {
+describe.runIf(isFull)("draws no false conclusion", { timeout }, () => {
   /** A counter that takes steps up to `size`. `head` is put before the model, and `next` is its action. */
   const counter = (head: string, next: string, invariant: string) => `
 import { action, always, defineModel, integer, transitionSystem, update, violation } from "synod";
@@ -359,7 +361,7 @@ export const counter = defineModel({
   });
 });
 
-describe("refuses to report on nothing", { timeout }, () => {
+describe.runIf(isFull)("refuses to report on nothing", { timeout }, () => {
   test.each([
     ["a failing model", TALLY.replace("record(value)", "record(0)"), "", 3, "SYN025: tally fails without any change"],
     ["lines without handlers", TALLY, " --mutate tally.ts:1", 2, "tally.ts has no handler code to mutate on those"],

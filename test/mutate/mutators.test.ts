@@ -1,4 +1,5 @@
 // The edits that the mutation operators propose, and the comments that dismiss them.
+
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ParserOptions, parse } from "@babel/parser";
@@ -7,6 +8,7 @@ import { dismissalsIn } from "../../src/mutate/source/dismissals.ts";
 import { instrumented } from "../../src/mutate/source/instrument.ts";
 import { edited, editsOf } from "../../src/mutate/source/mutators.ts";
 import { isFunction, parsed, type SyntaxNode, within } from "../../src/mutate/source/syntax.ts";
+import { isFull } from "../full.ts";
 
 function mutantsOf(code: string): string[] {
   const source = parsed("/model.ts", code);
@@ -55,7 +57,7 @@ test.each<[code: string, mutants: string[]]>([
 });
 
 test("the project's own files stay valid with probes, and with any one edit", { timeout: 600_000 }, () => {
-  const folders = process.env.SYNOD_FULL === undefined ? ["starter"] : ["models", "properties", "extras", "src"];
+  const folders = isFull ? ["models", "properties", "extras", "src"] : ["starter"];
   const paths = folders
     .map((folder) => join(import.meta.dirname, "../..", folder))
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)));

@@ -1,9 +1,11 @@
 // Drives the `synod explore` page in a browser with the keyboard and mouse.
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../commands/run.ts";
+import { isFull } from "../full.ts";
 import { executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn, workOf } from "./browser.ts";
 
 /** Serves a model until stopped. */
@@ -40,10 +42,9 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
   const opened = async (look?: Look) => {
     const { page, complaints } = await screen.visit(server.address, look);
     const has = async (steps: string) =>
-      await expect.poll(() => page.locator(".how p").first().innerText(), { timeout: 10_000 }).toBe(steps);
+      await expect.poll(() => page.locator(".how p").first().innerText()).toBe(steps);
     const box = page.getByRole("combobox", { name: "A property, a witness" });
-    const says = async (text: string) =>
-      await expect.poll(() => page.locator(".ask output").innerText(), { timeout: 10_000 }).toBe(text);
+    const says = async (text: string) => await expect.poll(() => page.locator(".ask output").innerText()).toBe(text);
     /** Expands the collapsed section so that its contents are available. */
     const unfold = async () => await page.getByText("Save the run up to this step").click();
     return { page, complaints, has, box, says, unfold };
@@ -67,7 +68,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test("navigates to a requested state, or explains why it cannot", async () => {
+  test.runIf(isFull)("navigates to a requested state, or explains why it cannot", async () => {
     const { page, complaints, has, box, says } = await opened();
     await box.fill("backup 0.value = z");
     await page.keyboard.press("Enter");
@@ -91,7 +92,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test("autocompletes a condition and exports it as a property", async () => {
+  test.runIf(isFull)("autocompletes a condition and exports it as a property", async () => {
     const { page, complaints, box } = await opened();
     expect(await page.locator("header").innerText()).toContain("backups=1");
     await box.fill("any primary.ph");
@@ -103,7 +104,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test("opens a saved run and branches off at any step", async () => {
+  test.runIf(isFull)("opens a saved run and branches off at any step", async () => {
     const first = await opened({ at: "#run=0.0.1.0.0.0" });
     await first.has("5 steps");
     await first.unfold();
@@ -125,7 +126,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test("exports the run as a scenario", async () => {
+  test.runIf(isFull)("exports the run as a scenario", async () => {
     const { page, complaints, has, unfold } = await opened({ at: "#run=0.0.1" });
     await has("2 steps");
     await unfold();
@@ -135,7 +136,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test.each([
+  test.runIf(isFull).each([
     ["light", 1440],
     // Half the width simulates 200% zoom.
     ["dark", 720],
@@ -147,24 +148,27 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
   });
 
-  test.each(["markup", "right-to-left"] as const)("renders a name with %s as plain text", async (name) => {
-    const { address, end } = await served("../commands/fixtures/hostile.ts", "--set", `name=${name}`);
-    const { page, requests, complaints } = await screen.visit(address);
-    await page.getByText("Searched the full state space").waitFor();
-    await page.locator(".ways button").first().click();
-    await expect.poll(() => page.locator(".how p").first().innerText()).toBe("1 step");
-    await page.getByText("Save the run up to this step").click();
-    await page.getByRole("button", { name: "export as a scenario" }).click();
-    // The page shows either the source or the reason why it cannot be generated.
-    await page.locator(".source pre, .keep .throws").first().waitFor();
-    expect(await page.locator("script, img").count()).toBe(2);
-    expect(await textOn(page)).not.toMatch(HIDDEN);
-    expect(requests.every((url) => url.startsWith(address))).toBe(true);
-    expect(complaints).toEqual([]);
-    await end();
-  });
+  test.runIf(isFull).each(["markup", "right-to-left"] as const)(
+    "renders a name with %s as plain text",
+    async (name) => {
+      const { address, end } = await served("../commands/fixtures/hostile.ts", "--set", `name=${name}`);
+      const { page, requests, complaints } = await screen.visit(address);
+      await page.getByText("Searched the full state space").waitFor();
+      await page.locator(".ways button").first().click();
+      await expect.poll(() => page.locator(".how p").first().innerText()).toBe("1 step");
+      await page.getByText("Save the run up to this step").click();
+      await page.getByRole("button", { name: "export as a scenario" }).click();
+      // The page shows either the source or the reason why it cannot be generated.
+      await page.locator(".source pre, .keep .throws").first().waitFor();
+      expect(await page.locator("script, img").count()).toBe(2);
+      expect(await textOn(page)).not.toMatch(HIDDEN);
+      expect(requests.every((url) => url.startsWith(address))).toBe(true);
+      expect(complaints).toEqual([]);
+      await end();
+    },
+  );
 
-  test.runIf(process.env.SYNOD_FULL)("responds to a click within 50 ms", async () => {
+  test.runIf(isFull)("responds to a click within 50 ms", async () => {
     const { page } = await opened({ at: "#run=0.0" });
     await page.getByText("Searched the full state space").waitFor();
     const worked = await workOf(page);
@@ -181,7 +185,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(Math.min(...took)).toBeLessThan(50);
   });
 
-  test("offers the initial states, and the crashes within a step", async () => {
+  test.runIf(isFull)("offers the initial states, and the crashes within a step", async () => {
     const other = await served("../trace/fixtures/faults.ts/early-ack");
     try {
       const { page, complaints } = await screen.visit(other.address);

@@ -1,11 +1,13 @@
 // Backward compatibility tests. Each directory holds programs written for a released commit, and the file next to it
 // holds that commit's output (see record.ts). Commands and programs may add to their output, but must not change it
 // otherwise. `npm run types` checks that the programs still compile.
+
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";
 import { run } from "../commands/run.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { writeCommandFiles } from "./files.ts";
 import { modelsAsTheyAre, type ReleasedModel } from "./models.ts";
 
@@ -19,11 +21,12 @@ interface Recorded {
   readonly files: readonly string[];
 }
 
-const isFull = process.env.SYNOD_FULL !== undefined;
-
 let today: Readonly<Record<string, ReleasedModel>> | undefined;
 
-describe.each(["55d9db7", "511fa53"])("%s", (commit) => {
+/** Oldest first. The default suite compares only the last one. */
+const RELEASES = ["55d9db7", "511fa53"];
+
+describe.each(isFull ? RELEASES : RELEASES.slice(-1))("%s", (commit) => {
   const folder = temporaryFolder("released");
   const lines = readFileSync(join(import.meta.dirname, `${commit}.jsonl`), "utf8")
     .trim()

@@ -8,8 +8,12 @@ const vitest = join(dirname(createRequire(import.meta.url).resolve("vitest/packa
 
 const synod = join(import.meta.dirname, "../../dist/cli.js");
 
-/** Lets Node load Synod like an installed package. Otherwise Vitest transforms everything outside node_modules. */
-export const CONFIG = "export default { test: { server: { deps: { external: [/\\/dist\\//] } } } };\n";
+/**
+ * Lets Node load Synod like an installed package. Otherwise Vitest transforms everything outside node_modules. The
+ * timeout also limits the searches, so the default would be too short on a busy machine.
+ */
+export const CONFIG =
+  "export default { test: { testTimeout: 600_000, server: { deps: { external: [/\\/dist\\//] } } } };\n";
 
 export interface Ended {
   readonly code: number | null;

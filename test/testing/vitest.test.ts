@@ -1,9 +1,11 @@
 // End-to-end tests of the matchers in a user project, including the output that Vitest prints around them.
+
 import type { ChildProcess } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { settled } from "../commands/settled.ts";
+import { isFull } from "../full.ts";
 import { Scratch } from "./scratch.ts";
 
 const MODEL = `import { always, choice, defineModel, integer, sometimes, transitionSystem, violation } from "synod";
@@ -115,7 +117,7 @@ test("large", { timeout: 2000 }, () => expect(twoPhaseCommit({ rms: 9 })).toHold
 `;
 
 /** Each of these tests starts another Vitest process. */
-const slow = test.runIf(process.env.SYNOD_FULL);
+const slow = test.runIf(isFull);
 
 let scratch: Scratch;
 
@@ -166,9 +168,7 @@ async function expectTrace(text: string): Promise<void> {
   expect(attached).toContain(readFileSync(join(scratch.folder, trace), "utf8"));
 }
 
-test("valid assertions pass, an unawaited matcher fails its test, and a search stops before the test times out", {
-  timeout: 120_000,
-}, async () => {
+slow("valid assertions pass, an unawaited matcher fails its test, and a search stops before its timeout", async () => {
   scratch.write("forgotten.test.ts", FORGOTTEN);
   scratch.write("large.test.ts", LARGE);
   // Use a single process, since loading Synod takes longer than these tests.

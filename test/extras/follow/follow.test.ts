@@ -1,4 +1,5 @@
 // Trace validation must accept a log if and only if a naive search over sets of states finds a matching run.
+
 import fc from "fast-check";
 import {
   actorSystem,
@@ -15,6 +16,7 @@ import {
 } from "synod";
 import { expect, test } from "vitest";
 import { twoPhaseCommit } from "../../../models/two-phase-commit/index.ts";
+import { isFull } from "../../full.ts";
 import { enabledIn } from "../../steps.ts";
 
 /** A counter that is incremented by messages, which may be lost. */
@@ -98,7 +100,7 @@ const steps = fc.array(
 );
 const damage = fc.option(fc.record({ line: fc.nat(8), what: fc.constantFrom("dropped", "twice", "swapped") }));
 
-test("accepts exactly the same prefix of a log as a naive search", () => {
+test.runIf(isFull)("accepts exactly the same prefix of a log as a naive search", () => {
   const model = twoPhaseCommit({ rms: 3 });
   const { components, initial } = model.system;
   const isUnlogged = (event: Event) => "action" in event && event.action === "TMRcvPrepared";
@@ -141,7 +143,7 @@ test("accepts exactly the same prefix of a log as a naive search", () => {
     if (!hasGaps) expect(run.steps).toHaveLength(expected);
     seen[verdict]++;
   });
-  fc.assert(property, { seed: 11, numRuns: process.env.SYNOD_FULL ? 5000 : 150 });
+  fc.assert(property, { seed: 11, numRuns: 5000 });
   expect(seen.explained).toBeGreaterThan(20);
   expect(seen["not explained"]).toBeGreaterThan(20);
 });

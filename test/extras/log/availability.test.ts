@@ -79,7 +79,7 @@ test("a server without a disk recovers from servers that have discarded the slot
   expect(count(log.journalOf(2), '"type":"remaining"')).toBeGreaterThan(0);
 });
 
-test.runIf(process.env.SYNOD_FULL)("serves more clients than it keeps connections for", async () => {
+test("serves more clients than it keeps connections for", async () => {
   const log = await cluster("crowd", 1);
   const [server] = log.create();
   for (let batch = 0; batch < 110; batch++) await Promise.all(Array.from({ length: 10 }, () => log.client().all()));

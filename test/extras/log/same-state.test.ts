@@ -1,4 +1,5 @@
 // A command has the same effect on a log as on plain objects, whenever the log restarts, or else it is refused.
+
 import { join } from "node:path";
 import { inspect, isDeepStrictEqual } from "node:util";
 import { deserialize, serialize } from "node:v8";
@@ -11,10 +12,10 @@ import { commandText, programOf, replyIn, withRules } from "../../../extras/log/
 import { marked, markedForAll, programByMark } from "../../../extras/log/program.ts";
 import { unpacked } from "../../../extras/log/sharing.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { isFull } from "../../full.ts";
 import { freeEndpoints } from "./host/ports.ts";
 import { CONSTANTS, FAULTY, INITIAL, PURE } from "./idioms.ts";
 
-const isFull = Boolean(process.env.SYNOD_FULL);
 const folder = temporaryFolder("same-state");
 const reloaded = (state: unknown) => fromJson(toJson(state));
 
@@ -82,7 +83,7 @@ test("random commands have the same effect on a program that is reloaded", { tim
   expect(accepted / all).toBeGreaterThan(0.75);
 });
 
-test("random commands have the same effect on a server that restarts", { timeout: 900_000 }, async () => {
+test.runIf(isFull)("random commands have the same effect on a server that restarts", { timeout: 900_000 }, async () => {
   let [accepted, all, runs] = [0, 0, 0];
   const property = fc.asyncProperty(stepsOf(10), async (steps) => {
     const servers = await freeEndpoints(1);

@@ -5,7 +5,7 @@ import { comparedWithPlain } from "./compared-calls.ts";
 import type { Plan } from "./plain-calls.ts";
 import { plans } from "./random-services.ts";
 
-const [CASES, TIMEOUT] = process.env.SYNOD_FULL ? [2_000, 3_600_000] : [20, 60_000];
+const CASES = 2_000;
 
 const here = (does: string) => ({ kind: "here", does }) as const;
 const swap = (isWithin: boolean) => ({ kind: "call", to: 0, does: "swap", isWithin }) as const;
@@ -60,7 +60,7 @@ const overtaking = (isDurable: boolean, crashes: number): Plan => ({
   timeouts: 0,
 });
 
-test("a service behaves observably the same as one whose replies are delayed", { timeout: TIMEOUT }, async () => {
+test("a service behaves observably the same as one whose replies are delayed", async () => {
   await fc.assert(fc.asyncProperty(plans, comparedWithPlain), {
     numRuns: CASES,
     seed: 1,

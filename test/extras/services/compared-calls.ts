@@ -9,7 +9,7 @@ import { evaluateLiveness } from "../../oracle/runs.ts";
 import { type Memory, PlainCalls, type Plan } from "./plain-calls.ts";
 import { systemOf } from "./random-services.ts";
 
-const MOST_STATES = process.env.SYNOD_FULL ? 3_000 : 400;
+const MOST_STATES = 3_000;
 
 /** Returns the observable behaviour: the memory of every process and its transitions. */
 function seenIn(system: System<Memory>): Set<string> {

@@ -7,8 +7,6 @@ import { NotRefundable, refund, refundOnce } from "../../../extras/services/exam
 import { refunds } from "../../../extras/services/examples/refunds.ts";
 import { isInstalled, type Postgres, startPostgres } from "./postgres.ts";
 
-if (!isInstalled) console.warn("PostgreSQL is not installed, so the refunds example does not run against it.");
-
 describe.runIf(isInstalled)("the refunds example", () => {
   let server: Postgres;
   /** For each statement of the counterexample, the connection that sends it. */

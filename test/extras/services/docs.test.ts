@@ -36,7 +36,6 @@ const repaired = `${shop.slice(0, start)}${blockWith("ts", "lock: true")}${shop.
 
 test("the guide's fix works, even with a crash", async () => {
   expect(await checked("repaired", repaired)).toContain("✓ tickets  held");
-  if (!process.env.SYNOD_FULL) return;
   const [, settings = "", states = "nothing"] =
     /synod check tickets (.*)\n.*\n +([\d,]+ states .*)/.exec(blockWith("", "crashes=1")) ?? [];
   expect(await checked("crashing", repaired, ...settings.split(" "))).toContain(states);

@@ -11,8 +11,6 @@ import { expectSameAnswer } from "../../models/same-answer.ts";
 import type { Memory } from "./plain-calls.ts";
 import { plans, systemOf } from "./random-services.ts";
 
-const isFull = process.env.SYNOD_FULL !== undefined;
-
 test("both engines agree on random services", async () => {
   const sights: Sights<Memory> = {
     looks: [({ servers }) => servers, ({ callers }) => callers],
@@ -23,10 +21,10 @@ test("both engines agree on random services", async () => {
   const agree = fc.asyncProperty(fc.noBias(plans), fc.noBias(propertyPlans), stresses, (plan, properties, stress) =>
     compareEngines({ system: () => systemOf(plan), properties: () => propertiesOf(properties, sights) }, stress),
   );
-  await fc.assert(agree, { seed: 1, numRuns: isFull ? 1000 : 10 });
+  await fc.assert(agree, { seed: 1, numRuns: 1000 });
 });
 
-const examples = (isFull ? [leases, outbox, payments] : [leases]).flatMap((model) =>
+const examples = [leases, outbox, payments].flatMap((model) =>
   model.configurations.map(({ name }) => [`${model.modelName}/${name}`, () => model.configured(name)] as const),
 );
 

@@ -1,9 +1,11 @@
 // The examples in docs/extras/services.md must find the violations that they describe.
+
 import { check, type Model } from "synod";
 import { expect, test } from "vitest";
 import { leases } from "../../../extras/services/examples/lock.ts";
 import { outbox } from "../../../extras/services/examples/outbox.ts";
 import { payments } from "../../../extras/services/examples/payments.ts";
+import { isFull } from "../../full.ts";
 import { changedModels } from "../../models/sensitivity/source-changes.ts";
 
 type Run = readonly [model: Model, configuration: string, steps?: number];
@@ -26,7 +28,7 @@ const longerRuns: readonly Run[] = [
   [payments, "out-of-order", 12],
 ];
 
-const all = process.env.SYNOD_FULL ? [...runs, ...longerRuns] : runs;
+const all = isFull ? [...runs, ...longerRuns] : runs;
 test.each(all.map((run) => [`${run[0].modelName}/${run[1]}`, ...run] as const))(
   "%s",
   { timeout: 600_000 },

@@ -5,10 +5,10 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
 
-const [CASES, TIMEOUT] = process.env.SYNOD_FULL ? [10_000, 3_600_000] : [200, 60_000];
+const CASES = 10_000;
 const folder = temporaryFolder("native");
 
-test("random programs have the same open calls as on native promises", { timeout: TIMEOUT }, async () => {
+test("random programs have the same open calls as on native promises", async () => {
   const script = join(import.meta.dirname, "beside-native.ts");
   const options = ["--conditions=synod-source", "--import", "tsx"];
   const { stdout } = await promisify(execFile)(process.execPath, [...options, script, `${CASES}`, folder]);

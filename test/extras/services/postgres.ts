@@ -1,17 +1,19 @@
 /** Starts a private PostgreSQL server in a temporary directory, listening on a Unix socket. */
+
 import { execFileSync, spawn } from "node:child_process";
 import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
-import { delimiter, join } from "node:path";
+import { dirname, join } from "node:path";
 import pg from "pg";
+import { findProgram } from "../../programs.ts";
 
-/** The directory of the PostgreSQL binaries, which Debian does not put on the PATH. */
-const programs = [
-  ...(process.env.PATH ?? "").split(delimiter),
-  ...folders("/usr/lib/postgresql").map((version) => `/usr/lib/postgresql/${version}/bin`),
-].find((folder) => ["initdb", "postgres"].every((program) => existsSync(join(folder, program))));
+/** Debian does not put the PostgreSQL binaries on the PATH. */
+const initdb = findProgram(
+  ["initdb"],
+  folders("/usr/lib/postgresql").map((version) => `/usr/lib/postgresql/${version}/bin`),
+);
 
-export const isInstalled = programs !== undefined;
+export const isInstalled = initdb !== undefined;
 
 function folders(path: string): string[] {
   return existsSync(path) ? readdirSync(path) : [];
@@ -41,6 +43,7 @@ export interface Postgres {
 }
 
 export async function startPostgres(more = ""): Promise<Postgres> {
+  if (initdb === undefined) throw new Error("PostgreSQL is not installed");
   const folder = mkdtempSync(join(tmpdir(), "synod-pg-"));
   // PostgreSQL refuses to run as root, but tests often run as root in containers.
   const isRoot = userInfo().uid === 0;
@@ -48,14 +51,13 @@ export async function startPostgres(more = ""): Promise<Postgres> {
   if (isRoot) chownSync(folder, 65534, 65534);
   const data = join(folder, "data");
   const options = { ...nobody, cwd: folder, env: { LC_ALL: "C", PATH: process.env.PATH } };
-  const [initdb, postgres] = ["initdb", "postgres"].map((name) => join(programs ?? "", name)) as [string, string];
   execFileSync(
     initdb,
     ["-D", data, "-U", "synod", "-A", "trust", "-E", "UTF8", "--no-sync", "--no-instructions"],
     options,
   );
   writeFileSync(join(data, "postgresql.auto.conf"), `${settings}unix_socket_directories = '${folder}'\n${more}`);
-  const server = spawn(postgres, ["-D", data], { ...options, stdio: "ignore" });
+  const server = spawn(join(dirname(initdb), "postgres"), ["-D", data], { ...options, stdio: "ignore" });
   const ended = new Promise((resolve) => server.on("exit", resolve));
   const kill = () => server.kill("SIGQUIT");
   process.once("exit", kill);

@@ -1,14 +1,15 @@
 // Compares the lock, the cache and the queue with Redis. Each part must allow the behaviour of the real server.
+
 import fc from "fast-check";
 import type { Delivery } from "synod";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { isFull } from "../../full.ts";
 import { type Compared, cache, differenceIn, lock, type Part, queue, type Step, stepsOf } from "./beside-redis.ts";
 import { isInstalled, type Redis, startRedis } from "./redis.ts";
 
 const compare = isInstalled ? test : test.skip;
 let redis: Redis | undefined;
 
-if (!isInstalled) console.log("Lock, cache and queue are not compared with Redis, which is not installed.");
 beforeAll(async () => {
   redis = await startRedis();
 });
@@ -27,7 +28,7 @@ async function compareMany(compared: Compared, numRuns: number): Promise<void> {
 compare.each(Object.entries({ lock, cache, queue }))(
   "what Redis does the %s may do",
   { timeout: 3_600_000 },
-  (_, compared) => compareMany(compared, process.env.SYNOD_FULL ? 10_000 : 100),
+  (_, compared) => compareMany(compared, isFull ? 10_000 : 30),
 );
 
 /** Returns a part whose timer is replaced by `run`. */

@@ -1,16 +1,16 @@
 /** Starts a private Redis server in a temporary directory, listening on a Unix socket. */
+
 import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { createClient } from "@redis/client";
+import { findProgram } from "../../programs.ts";
 
 const PROGRAM = "redis-server";
 
-export const isInstalled = (process.env.PATH ?? "")
-  .split(delimiter)
-  .some((folder) => existsSync(join(folder, PROGRAM)));
+export const isInstalled = findProgram([PROGRAM]) !== undefined;
 
 export interface Redis {
   send(...command: readonly (string | number)[]): Promise<unknown>;

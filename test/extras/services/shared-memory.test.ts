@@ -133,6 +133,6 @@ test.each([
   ["const ids = (function* () { yield 1; })();", "a generator in ids"],
   ["const ids = [1, 2].values();", "an iterator in ids"],
   ["const ids = Array.from({ length: 100_001 }, () => ({}));", "beyond its first 100000 objects"],
-])("names memory that is not checked: %s", { timeout: 60_000 }, async (top, what) => {
+])("names memory that is not checked: %s", async (top, what) => {
   expect((await checked(top, "void ids.length")).warnings).toEqual([expect.stringContaining(what)]);
 });

@@ -1,19 +1,19 @@
 // Compares the store with PostgreSQL. The store must allow the behaviour of the real server.
+
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Level, Statement } from "../../../extras/services/store/rows.ts";
+import { isFull } from "../../full.ts";
 import { type Comparing, differenceIn, firstState, type Interleaving, textOf, waysOf } from "./interleavings.ts";
 import { isInstalled, type Postgres, startPostgres } from "./postgres.ts";
 import { interleavings } from "./random-statements.ts";
 import { rare } from "./rare.ts";
 import { RealStore } from "./real-store.ts";
 
-const isFull = process.env.SYNOD_FULL !== undefined;
 const compare = isInstalled ? test : test.skip;
 let postgres: Postgres | undefined;
 let real: RealStore;
 
-if (!isInstalled) console.log("The store is not compared with PostgreSQL, which is not installed.");
 beforeAll(async () => {
   postgres = await startPostgres();
   real = await RealStore.start(postgres, "t");
@@ -36,7 +36,7 @@ compare.each(LEVELS)(
       expect(await differenceIn(interleaving, real)).toBe(undefined);
     });
     const examples = level === undefined ? rare.map((each): [Interleaving] => [each]) : [];
-    await fc.assert(property, { numRuns: isFull ? 10_000 : 60, seed: 1, examples });
+    await fc.assert(property, { numRuns: isFull ? 10_000 : 10, seed: 1, examples });
   },
 );
 

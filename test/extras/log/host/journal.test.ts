@@ -85,20 +85,16 @@ test("a reader picks up lines written over zeros that it has already read", asyn
   journal.close();
 });
 
-test.runIf(process.env.SYNOD_FULL)(
-  "a compaction keeps more lines than fit in one string",
-  { timeout: 120_000 },
-  async () => {
-    const journal = new Journal(join(folder, "long-tail.ndjson"));
-    expect([...journal.read()]).toEqual([]);
-    journal.open();
-    const compaction = journal.compact({ n: 1 });
-    const line = textOf({ n: 2, state: "x".repeat(10_000_000) });
-    for (let count = 0; count < 55; count++) journal.append([line]);
-    await compaction;
-    journal.close();
-    const later = new Journal(join(folder, "long-tail.ndjson"));
-    expect(Array.from(later.read(), ({ n }) => n)).toEqual([1, ...Array(55).fill(2)]);
-    later.close();
-  },
-);
+test("a compaction keeps more lines than fit in one string", { timeout: 120_000 }, async () => {
+  const journal = new Journal(join(folder, "long-tail.ndjson"));
+  expect([...journal.read()]).toEqual([]);
+  journal.open();
+  const compaction = journal.compact({ n: 1 });
+  const line = textOf({ n: 2, state: "x".repeat(10_000_000) });
+  for (let count = 0; count < 55; count++) journal.append([line]);
+  await compaction;
+  journal.close();
+  const later = new Journal(join(folder, "long-tail.ndjson"));
+  expect(Array.from(later.read(), ({ n }) => n)).toEqual([1, ...Array(55).fill(2)]);
+  later.close();
+});

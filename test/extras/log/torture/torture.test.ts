@@ -1,4 +1,5 @@
 // The faults that `synod torture` injects, and that it detects servers that cannot tolerate them.
+
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, connect as dial } from "node:net";
 import { join } from "node:path";
@@ -13,6 +14,7 @@ import { torture } from "../../../../extras/log/torture/torture.ts";
 import { Random } from "../../../../src/simulate/random.ts";
 import { bundled } from "../../../bundled.ts";
 import { temporaryFolder } from "../../../folder.ts";
+import { isFull } from "../../../full.ts";
 import ballasted from "./ballasted.ts";
 import raft from "./raft.ts";
 import tickets from "./tickets.ts";
@@ -39,7 +41,7 @@ test("a seed determines the plan, which includes every kind of fault", () => {
   expect(planOf(1).every(({ servers }) => servers.length > 0)).toBe(true);
 });
 
-test("a power failure keeps synced data and parts of the unsynced data", async () => {
+test.runIf(isFull)("a power failure keeps synced data and parts of the unsynced data", async () => {
   const left = new Set<number>();
   const path = join(folder, "journal.ndjson");
   for (let seed = 0; seed < 20; seed++) {
@@ -112,7 +114,7 @@ function sync(path: string): void {
   closeSync(file);
 }
 
-test("a server behind a one-way partition receives messages, but its own are delayed", async () => {
+test.runIf(isFull)("a server behind a one-way partition receives messages, but its own are delayed", async () => {
   const ports = await freePorts(2);
   const links = await linksAmong(ports);
   const heard: string[] = [];
@@ -145,7 +147,7 @@ test("a server behind a one-way partition receives messages, but its own are del
   for (const server of servers) server.close();
 });
 
-test("a cut link separates two servers only from each other", async () => {
+test.runIf(isFull)("a cut link separates two servers only from each other", async () => {
   const ports = await freePorts(3);
   const links = await linksAmong(ports);
   const heard: string[] = [];
@@ -202,7 +204,7 @@ async function tortured(name: string, bug: string, servers: number, rest: number
 const LONG = 300_000;
 
 // The loss is detectable only if a later line survives it, and the length of the journal depends on real processes.
-test("a power failure exposes a server that sends before syncing", { timeout: LONG }, async () => {
+test.runIf(isFull)("a power failure exposes a server that sends before syncing", { timeout: LONG }, async () => {
   const fault: Fault = { kind: "power failure", servers: [0], after: 2000, lasts: 1 };
   let failure: string | undefined;
   for (let attempt = 0; attempt < 12 && failure === undefined; attempt++)
@@ -212,7 +214,7 @@ test("a power failure exposes a server that sends before syncing", { timeout: LO
 
 const loss = (kind: Fault["kind"], server: number, after = 0): Fault => ({ kind, servers: [server], after, lasts: 1 });
 
-test("lost journals are validated", { timeout: LONG }, async () => {
+test.runIf(isFull)("lost journals are validated", { timeout: LONG }, async () => {
   const losers = [1, 2, 1];
   const faults = losers.map((server) => loss("lost folder", server, 300));
   const { failure, used, place, followed } = await tortured("tickets", "none", 3, 0, ...faults);
@@ -231,7 +233,7 @@ test("lost journals are validated", { timeout: LONG }, async () => {
   expect(followed(lossFolder(place, 2)).verdict).toBe("not explained");
 });
 
-test.runIf(process.env.SYNOD_FULL)("with ballast, a large snapshot is sent", { timeout: LONG }, async () => {
+test.runIf(isFull)("with ballast, a large snapshot is sent", { timeout: LONG }, async () => {
   // The second loss waits until server 1 has recovered.
   const after = (milliseconds: number) =>
     tortured("ballasted", "none", 3, 0, loss("lost folder", 1, milliseconds), loss("lost folder", 2));
@@ -247,12 +249,12 @@ test.runIf(process.env.SYNOD_FULL)("with ballast, a large snapshot is sent", { t
   expect(lines.some((line) => line.includes('"kind":"deliver"') && line.length > 1_000_000)).toBe(true);
 });
 
-test("a server that starts with a damaged folder is a violation", { timeout: LONG }, async () => {
+test.runIf(isFull)("a server that starts with a damaged folder is a violation", { timeout: LONG }, async () => {
   const { failure } = await tortured("tickets", "starts-over", 3, 0, loss("zeroed tail", 1, 300));
   expect(failure).toBe("server 1 started despite a zeroed tail");
 });
 
-test("a server refuses a damaged folder, and rejoins with an empty one", { timeout: LONG }, async () => {
+test.runIf(isFull)("a server refuses a damaged folder, and rejoins with an empty one", { timeout: LONG }, async () => {
   const faults = [loss("truncated journal", 1, 1000), loss("zeroed tail", 0)];
   const { failure, used, followed } = await tortured("tickets", "none", 3, 0, ...faults);
   expect(failure).toBeUndefined();
@@ -266,7 +268,7 @@ const kill: Fault = { kind: "kill", servers: [0], after: 2000, lasts: 1 };
 const outage: Fault = { ...kill, servers: [0, 1, 2] };
 const silence: Fault = { kind: "one-way partition", servers: [0], after: 2000, lasts: 1400 };
 
-test.runIf(process.env.SYNOD_FULL).each([
+test.runIf(isFull).each([
   ["none", "explained", [outage, silence]],
   ["votes-not-on-disk", "not explained", [outage, outage]],
   ["reports-nothing", "not explained", [outage, outage]],
@@ -278,18 +280,14 @@ test.runIf(process.env.SYNOD_FULL).each([
 });
 
 // Another server must take over before the silence ends, which happens in more than half of the runs.
-test.runIf(process.env.SYNOD_FULL)(
-  "detects a server that votes in violation of its promise",
-  { timeout: LONG },
-  async () => {
-    const verdicts: string[] = [];
-    while (verdicts.length < 12 && !verdicts.includes("not explained"))
-      verdicts.push((await tortured("tickets", "votes-not-guarded", 3, 3, silence)).followed().verdict);
-    expect(verdicts).toContain("not explained");
-  },
-);
+test.runIf(isFull)("detects a server that votes in violation of its promise", { timeout: LONG }, async () => {
+  const verdicts: string[] = [];
+  while (verdicts.length < 12 && !verdicts.includes("not explained"))
+    verdicts.push((await tortured("tickets", "votes-not-guarded", 3, 3, silence)).followed().verdict);
+  expect(verdicts).toContain("not explained");
+});
 
-test.runIf(process.env.SYNOD_FULL)("Raft running on hosts conforms to its model", { timeout: LONG }, async () => {
+test.runIf(isFull)("Raft running on hosts conforms to its model", { timeout: LONG }, async () => {
   const { followed } = await tortured("raft", "none", 3, 3, kill, silence, outage);
   const { verdict, explained } = followed();
   expect(verdict).toBe("explained");
