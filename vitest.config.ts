@@ -53,7 +53,16 @@ export default defineConfig(({ mode }) => ({
     projects: [
       { extends: true, test: { name: "starting", include: starting, isolate: false } },
       { extends: true, test: { name: "alone", include: alone } },
-      { extends: true, test: { name: "together", include: ["test/**/*.test.ts"], exclude: apart, isolate: false } },
+      {
+        extends: true,
+        test: {
+          name: "together",
+          include: ["test/**/*.test.ts"],
+          exclude: apart,
+          isolate: false,
+          setupFiles: "test/esbuild-started.ts",
+        },
+      },
     ],
     sequence: { sequencer: LongestFirst },
     reporters: ["default"],

@@ -1,6 +1,5 @@
 // Runs every command of docs/guides/getting-started.md in an empty project and compares the output. After an
 // intentional change, update the page with `npx vitest run test/guide.test.ts -u` and review the diff.
-
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "./folder.ts";

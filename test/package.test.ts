@@ -1,5 +1,4 @@
 // Tests the package as users get it: packed, installed into an empty project, and run on plain Node.
-
 import { execFile } from "node:child_process";
 import {
   cpSync,

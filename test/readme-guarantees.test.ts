@@ -1,5 +1,4 @@
 // Checks the README's table of guarantees against the model. Only the full suite repeats the exhaustive searches.
-
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Checkable, check } from "synod";

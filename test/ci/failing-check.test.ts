@@ -1,6 +1,5 @@
 // Runs the example CI workflows against a broken protocol and again after the fix. The job must fail, keep its reports
 // and traces, and make them available to the next run.
-
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

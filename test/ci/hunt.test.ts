@@ -1,6 +1,5 @@
 // Runs the commands of the hunt recipes with stubs for Slurm and Kubernetes. The stubs run one shard at a time, so the
 // shards after a failure never start. slurm.test.ts uses a real Slurm.
-
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";

@@ -47,7 +47,7 @@ fullTest("simulate, replay, explain and shrink compare too", async () => {
   expect((await synod(["explain", ...trace, "--format", "html"])).stdout).toContain(`HEAD (${hash})`);
 });
 
-test("--against finds a bug that is already committed", async () => {
+fullTest("--against finds a bug that is already committed", async () => {
   const { hash, commit, synod } = broken();
   commit();
   expect((await synod([...CHECK, "--against", "HEAD~1"])).stdout).toContain(causeIn(`HEAD~1 (${hash})`));

@@ -1,5 +1,4 @@
 // If a project has no models, the CLI says so first, because the results that follow are not about the project.
-
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,5 +1,4 @@
 // A counter whose third step has a bug, for the tests of comparisons with a git revision.
-
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,5 +1,4 @@
 // The exit code and the reports must reflect how a run ended, including late exceptions, pending timers and signals.
-
 import { spawn } from "node:child_process";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,5 +1,4 @@
 // `synod explore`: server responses, access control and shutdown.
-
 import { mkdirSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";

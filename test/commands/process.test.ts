@@ -1,5 +1,4 @@
 // Behaviour that needs a real process: exit codes, signals, closed pipes, load failures and the replay command.
-
 import { spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -16,7 +16,7 @@ const PROGRESS = [
 
 export const withoutProgress = (text: string): string => PROGRESS.reduce((rest, line) => rest.replace(line, ""), text);
 
-/** Masks everything that varies between runs: times, rates, memory, the directory and the version. */
+/** Masks everything that varies between runs: times, rates, memory, threads, the directory and the version. */
 export function settled(text: string, folder: string): string {
   return withoutProgress(text)
     .replaceAll(folder, "/project")
@@ -24,6 +24,7 @@ export function settled(text: string, folder: string): string {
     .replaceAll(/(?<=pass its file: )\S+(?=\/dist\/)/g, "node_modules/synod")
     .replaceAll(/\b\d+\.\d+ s\b/g, "0.00 s")
     .replaceAll(/[\d.]+[kMG]? (states|steps)\/s/g, "N $1/s")
+    .replaceAll("0.00 s on several threads", "0.00 s")
     .replaceAll(/[\d,]+ MB/g, "N MB")
     .replaceAll(/(Expected|Unexpected|Unterminated|Bad) [^\n]*?JSON at position \d+(?: \(line \d+ column \d+\))?/g, "…")
     .replaceAll(/"(seconds|statesPerSecond|stepsPerSecond|memory)": [\d.e-]+/g, '"$1": 0')

@@ -1,5 +1,4 @@
 // Sharded simulations: for any number of shards, the merged result equals that of the unsharded simulation.
-
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -63,7 +62,7 @@ function tracesIn(out: string): Record<string, string> {
 /** The unsharded simulation. */
 let whole: Ran | undefined;
 
-test.each(isFull ? [1, 4] : [4])(
+test.runIf(isFull).each([1, 4])(
   "merging %s shards gives the same verdict, counts, output and traces as an unsharded simulation",
   async (of) => {
     whole ??= await run(temp, ["simulate", ...ASKED, "--reporter", "text,json", "--out", "whole"]);

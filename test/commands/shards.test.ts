@@ -1,5 +1,4 @@
 // Sharded checks: for any number of shards, the merged result equals that of the unsharded check.
-
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { run } from "./run.ts";
 
 const temp = temporaryFolder("simulate-shrinks");
@@ -65,7 +66,7 @@ test("reports the violation if interrupted after the original is saved", async (
   expect(stdout).toMatch(/✗ low .*shrinking was interrupted/s);
 });
 
-test("an exception in a shorter run is mentioned, but does not replace the violation", async () => {
+test.runIf(isFull)("an exception in a shorter run is mentioned, but does not replace the violation", async () => {
   const { code, stdout, failure } = await simulated("--set", "fragile=true");
   expect(code).toBe(1);
   expect(stdout).toMatch(/error while shrinking: .*b is missing/);

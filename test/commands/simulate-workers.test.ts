@@ -1,5 +1,4 @@
 // `synod simulate --workers` produces the same runs, output and saved files with any number of threads.
-
 import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

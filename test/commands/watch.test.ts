@@ -1,5 +1,4 @@
 // `synod check --watch` rechecks only the models that a change affects.
-
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

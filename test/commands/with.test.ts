@@ -1,5 +1,4 @@
 // `--with FILE` adds properties to a model, and `synod.models` may list several files.
-
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -1,14 +1,11 @@
 // What `synod mutants` says about a mutant is true, and comes with a way to see it.
-
 import { describe, expect, test } from "vitest";
 import type { MutantResult } from "../../src/mutate/result.ts";
 import { temporaryFolder } from "../folder.ts";
 import { isFull } from "../full.ts";
-import { fixture, lineOf, projectIn, TALLY } from "./project.ts";
+import { fixture, lineOf, projectIn, TALLY, timeout } from "./project.ts";
 
 const parent = temporaryFolder("mutant-claims");
-/** In milliseconds. Each command starts a process. */
-const timeout = 120_000;
 
 type Reported = MutantResult & { command?: string };
 

@@ -1,16 +1,13 @@
 // `synod mutants` ends within its limits, and says what they left out.
-
 import { describe, expect, test } from "vitest";
 import { MutationReporter } from "../../src/commands/mutants/progress.ts";
 import type { MutantResult } from "../../src/mutate/result.ts";
 import { Probes } from "../../src/mutate/source/outcomes.ts";
 import { temporaryFolder } from "../folder.ts";
 import { isFull } from "../full.ts";
-import { fixture, lineOf, projectIn, TALLY } from "./project.ts";
+import { fixture, lineOf, projectIn, TALLY, timeout } from "./project.ts";
 
 const parent = temporaryFolder("mutant-limits");
-/** In milliseconds. Each command starts a process. */
-const timeout = 120_000;
 
 describe("an unbounded model", { timeout }, () => {
   const { synod } = projectIn(parent, { "counter.ts": fixture("unbounded") });

@@ -1,5 +1,4 @@
 // `synod mutants` on source mutants, through the command line.
-
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,11 +11,9 @@ import type { MutantResult } from "../../src/mutate/result.ts";
 import { root } from "../commands/started.ts";
 import { temporaryFolder } from "../folder.ts";
 import { isFull } from "../full.ts";
-import { lineOf, projectIn, TALLY } from "./project.ts";
+import { lineOf, projectIn, TALLY, timeout } from "./project.ts";
 
 const parent = temporaryFolder("source-mutants");
-/** In milliseconds. Each command starts a process. */
-const timeout = 120_000;
 
 const at = (part: string, text = TALLY) => `--mutate tally.ts:${lineOf(text, part)}`;
 const summary = ({ original, replacement, status }: MutantResult) => `${status}: ${original} → ${replacement}`;

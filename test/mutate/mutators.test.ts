@@ -1,5 +1,4 @@
 // The edits that the mutation operators propose, and the comments that dismiss them.
-
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ParserOptions, parse } from "@babel/parser";

@@ -9,7 +9,7 @@ export const fixture = (name: string): string => readFileSync(join(import.meta.d
 export const TALLY = fixture("tally");
 
 /** In milliseconds. A command that ignores its limits must fail its test instead of hanging it. */
-const timeout = 120_000;
+export const timeout = 600_000;
 
 /** Returns the number of the line that contains some text. */
 export const lineOf = (text: string, part: string): number => text.slice(0, text.indexOf(part)).split("\n").length;

@@ -1,5 +1,4 @@
 // Opens Synod's HTML pages in Chromium, if it is installed.
-
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";

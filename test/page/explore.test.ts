@@ -1,5 +1,4 @@
 // Drives the `synod explore` page in a browser with the keyboard and mouse.
-
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

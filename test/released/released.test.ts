@@ -1,7 +1,6 @@
 // Backward compatibility tests. Each directory holds programs written for a released commit, and the file next to it
 // holds that commit's output (see record.ts). Commands and programs may add to their output, but must not change it
 // otherwise. `npm run types` checks that the programs still compile.
-
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";

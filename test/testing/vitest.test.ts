@@ -1,5 +1,4 @@
 // End-to-end tests of the matchers in a user project, including the output that Vitest prints around them.
-
 import type { ChildProcess } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";

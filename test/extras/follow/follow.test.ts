@@ -1,5 +1,4 @@
 // Trace validation must accept a log if and only if a naive search over sets of states finds a matching run.
-
 import fc from "fast-check";
 import {
   actorSystem,

@@ -1,6 +1,5 @@
 // Each fixture has the files of three servers of a release, which were closed or killed after four calls. The zeros
 // after the last line of a journal are left out.
-
 import { cpSync, existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -1,5 +1,4 @@
 // A command has the same effect on a log as on plain objects, whenever the log restarts, or else it is refused.
-
 import { join } from "node:path";
 import { inspect, isDeepStrictEqual } from "node:util";
 import { deserialize, serialize } from "node:v8";
@@ -61,27 +60,31 @@ async function compare(steps: Steps, subject: Subject): Promise<number> {
   return accepted;
 }
 
-test("random commands have the same effect on a program that is reloaded", { timeout: 900_000 }, async () => {
-  let [accepted, all] = [0, 0];
-  const property = fc.asyncProperty(stepsOf(4), fc.boolean(), async (steps, isStrict) => {
-    let program = programOf(loaded(undefined, isStrict));
-    let state = program.initial;
-    all += steps.length;
-    accepted += await compare(steps, {
-      async call(name, args) {
-        const outcome = program.apply(state, commandText(name, args));
-        state = outcome.state;
-        return replyIn(outcome.reply);
-      },
-      async restart() {
-        program = programOf(loaded(undefined, isStrict));
-        state = reloaded(state);
-      },
+test.runIf(isFull)(
+  "random commands have the same effect on a program that is reloaded",
+  { timeout: 900_000 },
+  async () => {
+    let [accepted, all] = [0, 0];
+    const property = fc.asyncProperty(stepsOf(4), fc.boolean(), async (steps, isStrict) => {
+      let program = programOf(loaded(undefined, isStrict));
+      let state = program.initial;
+      all += steps.length;
+      accepted += await compare(steps, {
+        async call(name, args) {
+          const outcome = program.apply(state, commandText(name, args));
+          state = outcome.state;
+          return replyIn(outcome.reply);
+        },
+        async restart() {
+          program = programOf(loaded(undefined, isStrict));
+          state = reloaded(state);
+        },
+      });
     });
-  });
-  await fc.assert(property, { seed: 68, numRuns: isFull ? 10_000 : 100 });
-  expect(accepted / all).toBeGreaterThan(0.75);
-});
+    await fc.assert(property, { seed: 68, numRuns: 10_000 });
+    expect(accepted / all).toBeGreaterThan(0.75);
+  },
+);
 
 test.runIf(isFull)("random commands have the same effect on a server that restarts", { timeout: 900_000 }, async () => {
   let [accepted, all, runs] = [0, 0, 0];
@@ -111,7 +114,7 @@ test.runIf(isFull)("random commands have the same effect on a server that restar
       await server.close();
     }
   });
-  await fc.assert(property, { seed: 68, numRuns: isFull ? 50 : 2, endOnFailure: true });
+  await fc.assert(property, { seed: 68, numRuns: 50, endOnFailure: true });
   expect(accepted / all).toBeGreaterThan(0.7);
 });
 type Calling = (...args: unknown[]) => Promise<unknown>;

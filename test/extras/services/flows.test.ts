@@ -15,6 +15,7 @@ import {
   within,
 } from "synod/services";
 import { expect, test } from "vitest";
+import { isFull } from "../../full.ts";
 
 const server = defineProcess({
   name: "server",
@@ -315,7 +316,7 @@ test.each<[mistake: string, code: Code, sentence: RegExp]>([
   await expect(checked()).rejects.toThrow(sentence);
 });
 
-test("an endless loop around a call reaches a reported bound", async () => {
+test.runIf(isFull)("an endless loop around a call reaches a reported bound", async () => {
   function* code() {
     for (;;) yield* remote.open();
   }

@@ -10,7 +10,7 @@ const parent = temporaryFolder("service-mutants");
 
 const summary = ({ original, replacement, status }: MutantResult) => `${status}: ${original} → ${replacement}`;
 
-describe("mutates", { timeout: 120_000 }, () => {
+describe("mutates", () => {
   test("a service", () => {
     const text = readFileSync(join(import.meta.dirname, "tickets.fixture.ts"), "utf8").replace(
       "[worker, worker]",

@@ -1,5 +1,4 @@
 /** Starts a private PostgreSQL server in a temporary directory, listening on a Unix socket. */
-
 import { execFileSync, spawn } from "node:child_process";
 import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";

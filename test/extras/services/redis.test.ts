@@ -1,5 +1,4 @@
 // Compares the lock, the cache and the queue with Redis. Each part must allow the behaviour of the real server.
-
 import fc from "fast-check";
 import type { Delivery } from "synod";
 import { afterAll, beforeAll, expect, test } from "vitest";

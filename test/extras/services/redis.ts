@@ -1,5 +1,4 @@
 /** Starts a private Redis server in a temporary directory, listening on a Unix socket. */
-
 import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,5 +1,4 @@
 // Compares the store with PostgreSQL. The store must allow the behaviour of the real server.
-
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Level, Statement } from "../../../extras/services/store/rows.ts";

@@ -1,5 +1,4 @@
 // The faults that `synod torture` injects, and that it detects servers that cannot tolerate them.
-
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, connect as dial } from "node:net";
 import { join } from "node:path";
