@@ -1,5 +1,5 @@
 // Runs the examples of the pages below in a user project and compares the output. After an intended change, update the
-// pages with `npx vitest run test/defining.test.ts -u` and review the diff.
+// pages with `npm run test:full -- test/defining.test.ts -u` and review the diff.
 import { basename, join } from "node:path";
 import { test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "./folder.ts";

@@ -9,6 +9,7 @@ export const fullOnly = [
   "commands/causes-of-edits",
   "commands/mutants-workers",
   "commands/shard-builds",
+  "defining",
   "recovery-page",
   "testing/added",
   "testing/concurrent",

@@ -405,7 +405,7 @@ describe("in a CommonJS project created by npm init", () => {
     expect(await check(...files)).toMatch(/8 held {3}8 states in/);
   });
 
-  test("finds a model or reporter that is the default export", async () => {
+  test.runIf(isFull)("finds a model or reporter that is the default export", async () => {
     write("default.ts", `${imports}\nexport default ${model("by-default")};`);
     write("reporter.ts", "export default ({ outcomes }) => ({ print: outcomes[0].name });");
     expect(await check("default.ts", "--reporter", "./reporter.ts")).toBe("by-default");

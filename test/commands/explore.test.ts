@@ -279,7 +279,7 @@ test("in a terminal, a number takes a step and commands go back, go forward and 
   expect((await run(folder, ["replay", "typed.json"])).code).toBe(1);
 });
 
-test("reports that liveness properties are not evaluated", async () => {
+test.runIf(isFull)("reports that liveness properties are not evaluated", async () => {
   const lines = async function* () {
     yield "q";
   };

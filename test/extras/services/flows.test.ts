@@ -103,7 +103,7 @@ test("a call returns what the handler returns", async () => {
   expect(await resultsOf(() => twice("a", "b"))).toEqual({ found: ["ab"], isSure: true });
 });
 
-test("`all` runs parts concurrently and returns their results in order", async () => {
+test.runIf(isFull)("`all` runs parts concurrently and returns their results in order", async () => {
   function* code() {
     return yield* all([twice("a", "b"), remote.say({ word: "c" }), remote.wait(), remote.open()]);
   }
