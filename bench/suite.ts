@@ -68,7 +68,7 @@ export const ROWS: readonly Row[] = [
   withFourInvariants(
     row("multi-paxos/pipelining", { losses: 4, duplications: 2 }, 6_817_375, "large", ["two threads", "yardstick"]),
   ),
-  // No other checker can finish these. The prototype of the engine found the same counts.
+  // No other checker can finish these.
   { ...byDefault("replicated-log/members", { servers: 3 }, 39_606_611_290), properties: ["one-order"] },
   byDefault("multi-paxos/snapshots-announced", { epochs: 3 }, 22_012_109_203),
   byDefault("replicated-log", { clients: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" }, 1_222_339_064),

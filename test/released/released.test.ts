@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";
 import { run } from "../commands/run.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { writeCommandFiles } from "./files.ts";
 import { modelsAsTheyAre, type ReleasedModel } from "./models.ts";
 
@@ -19,11 +20,12 @@ interface Recorded {
   readonly files: readonly string[];
 }
 
-const isFull = process.env.SYNOD_FULL !== undefined;
-
 let today: Readonly<Record<string, ReleasedModel>> | undefined;
 
-describe.each(["55d9db7", "511fa53", "1075dcb0"])("%s", (commit) => {
+/** Oldest first. The default suite compares only the last one. */
+const RELEASES = ["55d9db7", "511fa53", "1075dcb0"];
+
+describe.each(isFull ? RELEASES : RELEASES.slice(-1))("%s", (commit) => {
   const folder = temporaryFolder("released");
   const lines = readFileSync(join(import.meta.dirname, `${commit}.jsonl`), "utf8")
     .trim()

@@ -11,10 +11,10 @@ import { commandText, programOf, replyIn, withRules } from "../../../extras/log/
 import { marked, markedForAll, programByMark } from "../../../extras/log/program.ts";
 import { unpacked } from "../../../extras/log/sharing.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { isFull } from "../../full.ts";
 import { freeEndpoints } from "./host/ports.ts";
 import { CONSTANTS, FAULTY, INITIAL, PURE } from "./idioms.ts";
 
-const isFull = Boolean(process.env.SYNOD_FULL);
 const folder = temporaryFolder("same-state");
 const reloaded = (state: unknown) => fromJson(toJson(state));
 
@@ -60,29 +60,33 @@ async function compare(steps: Steps, subject: Subject): Promise<number> {
   return accepted;
 }
 
-test("random commands have the same effect on a program that is reloaded", { timeout: 900_000 }, async () => {
-  let [accepted, all] = [0, 0];
-  const property = fc.asyncProperty(stepsOf(4), fc.boolean(), async (steps, isStrict) => {
-    let program = programOf(loaded(undefined, isStrict));
-    let state = program.initial;
-    all += steps.length;
-    accepted += await compare(steps, {
-      async call(name, args) {
-        const outcome = program.apply(state, commandText(name, args));
-        state = outcome.state;
-        return replyIn(outcome.reply);
-      },
-      async restart() {
-        program = programOf(loaded(undefined, isStrict));
-        state = reloaded(state);
-      },
+test.runIf(isFull)(
+  "random commands have the same effect on a program that is reloaded",
+  { timeout: 900_000 },
+  async () => {
+    let [accepted, all] = [0, 0];
+    const property = fc.asyncProperty(stepsOf(4), fc.boolean(), async (steps, isStrict) => {
+      let program = programOf(loaded(undefined, isStrict));
+      let state = program.initial;
+      all += steps.length;
+      accepted += await compare(steps, {
+        async call(name, args) {
+          const outcome = program.apply(state, commandText(name, args));
+          state = outcome.state;
+          return replyIn(outcome.reply);
+        },
+        async restart() {
+          program = programOf(loaded(undefined, isStrict));
+          state = reloaded(state);
+        },
+      });
     });
-  });
-  await fc.assert(property, { seed: 68, numRuns: isFull ? 10_000 : 100 });
-  expect(accepted / all).toBeGreaterThan(0.75);
-});
+    await fc.assert(property, { seed: 68, numRuns: 10_000 });
+    expect(accepted / all).toBeGreaterThan(0.75);
+  },
+);
 
-test("random commands have the same effect on a server that restarts", { timeout: 900_000 }, async () => {
+test.runIf(isFull)("random commands have the same effect on a server that restarts", { timeout: 900_000 }, async () => {
   let [accepted, all, runs] = [0, 0, 0];
   const property = fc.asyncProperty(stepsOf(10), async (steps) => {
     const servers = await freeEndpoints(1);
@@ -110,7 +114,7 @@ test("random commands have the same effect on a server that restarts", { timeout
       await server.close();
     }
   });
-  await fc.assert(property, { seed: 68, numRuns: isFull ? 50 : 2, endOnFailure: true });
+  await fc.assert(property, { seed: 68, numRuns: 50, endOnFailure: true });
   expect(accepted / all).toBeGreaterThan(0.7);
 });
 type Calling = (...args: unknown[]) => Promise<unknown>;

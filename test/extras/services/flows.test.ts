@@ -15,6 +15,7 @@ import {
   within,
 } from "synod/services";
 import { expect, test } from "vitest";
+import { isFull } from "../../full.ts";
 
 const server = defineProcess({
   name: "server",
@@ -102,7 +103,7 @@ test("a call returns what the handler returns", async () => {
   expect(await resultsOf(() => twice("a", "b"))).toEqual({ found: ["ab"], isSure: true });
 });
 
-test("`all` runs parts concurrently and returns their results in order", async () => {
+test.runIf(isFull)("`all` runs parts concurrently and returns their results in order", async () => {
   function* code() {
     return yield* all([twice("a", "b"), remote.say({ word: "c" }), remote.wait(), remote.open()]);
   }
@@ -315,7 +316,7 @@ test.each<[mistake: string, code: Code, sentence: RegExp]>([
   await expect(checked()).rejects.toThrow(sentence);
 });
 
-test("an endless loop around a call reaches a reported bound", async () => {
+test.runIf(isFull)("an endless loop around a call reaches a reported bound", async () => {
   function* code() {
     for (;;) yield* remote.open();
   }
