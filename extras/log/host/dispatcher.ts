@@ -93,7 +93,7 @@ export class Dispatcher {
   }
 
   private deliver({ from, message, sentIn }: Letter): boolean {
-    const { options, node, outbox, wire } = this.parts;
+    const { options, outbox, wire } = this.parts;
     const prepared = options.prepared?.(message, wire.isUpgrading) ?? message;
     const hasActed = this.happen({ kind: "deliver", node: options.self, from, message: prepared }, sentIn);
     outbox.writeIfFull();
