@@ -80,7 +80,7 @@ const LOG: readonly Section[] = [
 const RECIPES: Readonly<Record<string, Recipe>> = {
   bench: { command: `${FROM_SOURCE} bench/bench.ts --runs 3` },
   "random-runs": { title: "Finding bugs with random runs", sections: RANDOM_RUNS },
-  mutants: { command: "node dist/cli.cjs mutants --only seeded --full" },
+  mutants: { command: "node dist/cli.cjs mutants --only seeded" },
   shrinking: { command: `${FROM_SOURCE} bench/shrinking.ts` },
   log: { title: "The replicated log", sections: LOG },
 };
