@@ -29,6 +29,9 @@ const WALKED = 4;
 /** The maximum number of runs per seed when looking for a failure in the small space. */
 const RUNS = 30_000;
 
+/** A seeded bug can make an observer throw. Such a run is of no use here, and is skipped. */
+export const ignore = (): void => undefined;
+
 interface LongRuns {
   readonly walked: readonly Failure[];
   readonly hidden: readonly Failure[];
@@ -38,7 +41,7 @@ export function longRuns(small: Checkable, large: Checkable, property: Evaluable
   const walked = walkedRuns(large, property);
   const hidden: Failure[] = [];
   const sources = shortRuns(small, property.name, count);
-  const runner = new Runs<unknown>(large.system, [property], 0);
+  const runner = new Runs<unknown>(large.system, [property], 0, { onException: ignore });
   for (let seed = 1; seed <= 2 * count && walked.length + hidden.length < count; seed++) {
     const source = sources[seed % sources.length];
     const steps = source && hiddenIn(runner, source, seed);
@@ -100,7 +103,7 @@ function otherStep(runs: Runs<unknown>, taken: readonly Step[], rest: readonly S
   const enabled = [...runs.enabledAfter(taken).now];
   while (enabled.length > 0) {
     const [step] = enabled.splice(Math.floor(random() * enabled.length), 1) as [Step];
-    const after = runs.run([...taken, step, ...rest])?.steps.slice(taken.length + 1);
+    const after = runs.candidate([...taken, step, ...rest])?.steps.slice(taken.length + 1);
     if (after !== undefined && after.length > 0) return { step, rest: after };
   }
   return undefined;

@@ -12,8 +12,8 @@ import { multiPaxos } from "../models/multi-paxos/index.ts";
 import type { Evaluable } from "../src/define/property.ts";
 import { check } from "../src/hunt/check.ts";
 import type { Checkable, Model } from "../src/index.ts";
-import { shrink } from "../src/shrink/shrink.ts";
-import { longRuns, SHORTEST } from "./long-runs.ts";
+import { shrinkWith } from "../src/shrink/shrink.ts";
+import { ignore, longRuns, SHORTEST } from "./long-runs.ts";
 import { table } from "./markdown.ts";
 import { REPORTS } from "./root.ts";
 
@@ -84,7 +84,7 @@ async function rowOf(model: Model, name: keyof typeof larger, bug: string): Prom
     // Use a fresh system so that no memoised transitions carry over from other runs.
     const model = { ...large, system: large.system.fresh() };
     const startedAt = cpu();
-    const shrunk = await shrink(model, failure);
+    const shrunk = await shrinkWith(model, failure, {}, ignore);
     row.seconds.push(cpu() - startedAt);
     row.before.push(failure.steps.length);
     row.after.push(shrunk?.steps.length ?? Number.NaN);
