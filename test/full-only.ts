@@ -4,6 +4,7 @@
  */
 export const fullOnly = [
   "bench/spin",
+  "ci/failing-check",
   "ci/published-schemas",
   "ci/slurm",
   "commands/causes-of-edits",

@@ -58,7 +58,7 @@ function onKubernetes(variables: Variables) {
 
 const shardsIn = (out: string) => readdirSync(out).filter((name) => name.startsWith("simulate-shard-"));
 
-// As in failing-check.test.ts, the stub of kubectl is too slow for the default suite.
+// The stub of kubectl is too slow for the default suite.
 describe.each([["Slurm", onSlurm] as const, ...(isFull ? [["Kubernetes", onKubernetes] as const] : [])])(
   "%s",
   (_platform, hunt) => {

@@ -130,6 +130,7 @@ export const regressions: readonly CaughtByTest[] = [
     wrong: 'if (typeof message !== "number") return',
     test: "test/define/evaluate.test.ts",
     name: "rejects an invariant that returns",
+    cheap: true,
   },
   {
     what: "the effects of a handler after its first `await` were lost",
@@ -194,7 +195,6 @@ export const regressions: readonly CaughtByTest[] = [
     wrong: "undefined",
     test: "test/trace/trace-file.test.ts",
     name: "round-trips values that JSON cannot represent",
-    cheap: true,
   },
   {
     what: "the search and the replay treated a hole in an array differently",

@@ -13,7 +13,7 @@ test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
   ["diagrams of extended nodes", 5, 2_000],
   ["diagrams of unions", 3, 1_000],
   ["diagrams and terminal states", 3, 1_000],
-  ["derived values and exceptions", 5, 2_000],
+  ["derived values and exceptions", 2, 2_000],
 ])("%s", async (kind, cases, full) => {
   const numRuns = isFull ? full : cases;
   // Shrinking takes minutes, so it is left to run.ts.

@@ -47,7 +47,7 @@ test("counts are exact above 2^53", async () => {
   expect(result).toMatchObject({ verdict: "held", exactDistinct: String(3n ** 40n), distinct: 3 ** 40, frontier: 0 });
 });
 
-test("a count beyond the range of numbers stays finite", async () => {
+test.runIf(isFull)("a count beyond the range of numbers stays finite", async () => {
   const result = await check(modelOf(digits(310), below("counter 7", 10)), diagrams);
   expect(result).toMatchObject({ exactDistinct: String(10n ** 310n), distinct: Number.MAX_VALUE });
   expect(result.rate).toSatisfy(Number.isFinite);
@@ -222,8 +222,8 @@ test("a set that lacks states is not reported as complete", () => {
   expect(search.isComplete).toBe(false);
 });
 
-test("the last stage of a staged search uses diagrams", async () => {
-  const model = () => raft.configured(isFull ? "commits-by-counting" : "changes-members-too-soon");
+test.runIf(isFull)("the last stage of a staged search uses diagrams", async () => {
+  const model = () => raft.configured("commits-by-counting");
   const result = await check(model(), diagrams);
   expect(result).toMatchObject({ asExpected: true, stages: (await check(model())).stages });
   expect(result.stages).not.toEqual([]);

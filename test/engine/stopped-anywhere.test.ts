@@ -108,7 +108,7 @@ describe.each(["explicit", "diagrams"] as const)("the %s engine", (engine) => {
   });
 });
 
-test("a violation found with a second thread counts if the repeated search is stopped", async () => {
+test.runIf(isFull)("a violation found with a second thread counts if the repeated search is stopped", async () => {
   const stop = new AbortController();
   const full = always<Components>("full", (state) => {
     if (state["counter 0"] !== 40 || state["counter 1"] !== 40 || state["counter 2"] !== 40) return undefined;

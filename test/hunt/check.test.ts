@@ -41,15 +41,19 @@ type Progress = Parameters<NonNullable<CheckOptions["onProgress"]>>;
 const textOf = (result: Awaited<ReturnType<typeof check>>) =>
   resultText({ result, replays: new Map() }, { ...PAGE, width: 80, verbose: false }).replace(/\s+/g, " ");
 
-test("reports a violation that is too deep to search for, and says how to get a shortest trace", {
-  timeout,
-}, async () => {
-  const result = await check(overflow());
-  expect(result).toMatchObject({ verdict: "violated", guided: { seed: 1 } });
-  expect(result.properties).toMatchObject([{ status: "violated", isShortest: false }]);
-  expect(result.properties[0]?.counterexample?.steps).toHaveLength(25);
-  expect(textOf(result)).toContain("a shorter trace may exist; to wait for one, use --engine explicit");
-});
+test.runIf(isFull)(
+  "reports a violation that is too deep to search for, and says how to get a shortest trace",
+  {
+    timeout,
+  },
+  async () => {
+    const result = await check(overflow());
+    expect(result).toMatchObject({ verdict: "violated", guided: { seed: 1 } });
+    expect(result.properties).toMatchObject([{ status: "violated", isShortest: false }]);
+    expect(result.properties[0]?.counterexample?.steps).toHaveLength(25);
+    expect(textOf(result)).toContain("a shorter trace may exist; to wait for one, use --engine explicit");
+  },
+);
 
 test("a violation that the search reaches soon afterwards is reported as if it were alone", { timeout }, async () => {
   let wasAhead = false;

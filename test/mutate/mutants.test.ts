@@ -168,7 +168,7 @@ describe("--fail-on-survivors", { timeout }, () => {
     return synod(`mutants tally.ts ${at(part, text)} --budget ${budget} --fail-on-survivors`);
   };
 
-  test("passes once the survivor is dismissed", () => {
+  test.runIf(isFull)("passes once the survivor is dismissed", () => {
     expect(commented("self.received++", "an ordinary comment").code).toBe(1);
     const dismissed = commented("self.received++", "synod-dismiss: only a statistic");
     expect(dismissed).toMatchObject({ code: 0, stdout: expect.stringContaining("1 mutant: 0 caught, 1 dismissed") });

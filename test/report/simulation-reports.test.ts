@@ -7,6 +7,7 @@ import { hostile } from "../commands/fixtures/hostile.ts";
 import { run } from "../commands/run.ts";
 import { settled } from "../commands/settled.ts";
 import { temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { faultsOfJunit } from "./junit.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -53,7 +54,7 @@ async function mergedOn(name: string): Promise<Reported> {
 const labelsIn = (xml: string) => [...xml.matchAll(/<test(?:suite|case) name="[^"]*"/g)].map(([label]) => label);
 const lock = (...more: readonly string[]) => ["simulate", fixture("lock.ts"), "--runs", "300", ...more];
 
-test("the JUnit report is valid for every outcome", async () => {
+test.runIf(isFull)("the JUnit report is valid for every outcome", async () => {
   const contents = [
     ...(await Promise.all(names.map(async (name) => (await reportOn(name)).xml))),
     (await reported(lock("--seed", "1"))).xml,

@@ -13,6 +13,7 @@ import {
 import { describe, expect, test } from "vitest";
 import type { AnyServerState as ServerState } from "../../models/multi-paxos/every-layer.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
+import { isFull } from "../full.ts";
 import { enabledIn, stateOf } from "../steps.ts";
 
 type Word = { readonly type: "ping"; readonly left: number };
@@ -193,7 +194,7 @@ describe("a fault-free run", () => {
     expect(run(initial(systemOf(2, 1)))).toBe(1);
   });
 
-  test("throws if nodes exchange messages forever", () => {
+  test.runIf(isFull)("throws if nodes exchange messages forever", () => {
     const run = calmRuns(systemOf(FOR_EVER), { timeouts: 1, until: () => undefined });
     expect(() => run(initial(systemOf()))).toThrow(
       expect.objectContaining({

@@ -19,7 +19,7 @@ const MODELS = [dice({ duplication: 1 }), earlyAck(), lease(), takeover(), numbe
 
 describe.each(MODELS)("$name", (model) => {
   test("has the same runs with and without caches, and they replay", () => {
-    for (const { initial, steps } of sameInAllModes(model, 3))
+    for (const { initial, steps } of sameInAllModes(model, isFull ? 3 : 1))
       expect(replay(model.system.fresh(), initial, steps).steps).toHaveLength(steps.length);
   });
 
