@@ -30,8 +30,10 @@ test.each([
     network: bag({ noop: "consume" }),
     faults: { timeout, restart: 1 },
   });
-  for (const engine of ["explicit", "diagrams"] as const)
-    expect(await check({ name: "writer", parameters: {}, system, properties: [] }, { engine })).toMatchObject({
-      distinct,
-    });
+  const model = { name: "writer", parameters: {}, system, properties: [] };
+  // Skipped steps either lower the count, or make the audit of the diagrams stop the search.
+  const countOrError = (engine: "explicit" | "diagrams") =>
+    check(model, { engine }).then((result) => result.distinct, String);
+  expect(await countOrError("explicit")).toBe(distinct);
+  expect(await countOrError("diagrams")).toBe(distinct);
 });
