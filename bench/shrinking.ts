@@ -1,6 +1,6 @@
 /**
  * Measures the shrinker. For every seeded bug that a single run can expose, it generates 20 failing runs of 100 to 300
- * steps and shrinks each one. It takes about 15 minutes and rewrites reports/shrinking.md after every bug.
+ * steps and shrinks each one. It takes about 30 minutes and rewrites reports/shrinking.md after every bug.
  *
  * Usage: `node --conditions=synod-source --import tsx bench/shrinking.ts [--traces 20] [bug name filter]`
  */
