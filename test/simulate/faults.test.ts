@@ -1,5 +1,5 @@
 // Random runs of models with choices, disks, time, pauses, partitions and connection resets.
-import { type Checkable, canonicalText, check, eventually, simulate } from "synod";
+import { actorSystem, bag, type Checkable, canonicalText, check, defineNode, eventually, simulate } from "synod";
 import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
@@ -54,6 +54,26 @@ test("a guided run duplicates a message whose handler has made a choice", () => 
   for (let tries = 0; tries < 20; tries++) pending ??= revived(checked, random);
   expect(scheduleOf(walk).steps.map(({ event }) => event.kind)).toEqual(["act", "duplicate", "deliver"]);
   expect(walk.movesOf(pending?.group ?? 0)).toContain(pending?.move);
+});
+
+test("whether a message is duplicated does not depend on how its handler runs, if it only records", () => {
+  const node = defineNode<{ hasSent: boolean }, { type: "note" }, string>({
+    name: "node",
+    initial: () => ({ hasSent: false }),
+    on: { note: (_self, _message, { record }) => record("noted") },
+    actions: {
+      write: {
+        enabled: ({ hasSent }) => !hasSent,
+        run(self, { broadcast }) {
+          self.hasSent = true;
+          broadcast("node", { type: "note" });
+        },
+      },
+    },
+  });
+  const network = bag({ noop: "consume" });
+  const system = actorSystem({ nodes: { node: [node, node, node] }, network, faults: { duplication: 1 } });
+  expect(sameInAllModes({ system, properties: [] }, 1).map(({ strategy }) => strategy)).toContain(GUIDED);
 });
 
 test("states are counted without their zones, as in a search", async () => {

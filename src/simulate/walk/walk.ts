@@ -13,7 +13,18 @@ import { startOf } from "../../trace/interpret.ts";
 import type { TraceStep } from "../../trace/replay.ts";
 import { groupsOf } from "./groups.ts";
 import { countBefore, type Move } from "./moves.ts";
-import { applied, type Cell, type Cells, fingerprintOf, NOTHING, outcomesOf, type Step, valuesOf } from "./step.ts";
+import {
+  applied,
+  type Cell,
+  type Cells,
+  type Change,
+  fingerprintOf,
+  NOTHING,
+  outcomesOf,
+  type Step,
+  valuesOf,
+  Write,
+} from "./step.ts";
 import { type Audit, type GroupSteps, Tables } from "./tables.ts";
 
 /** A run, as a list from its last step backwards. */
@@ -195,10 +206,12 @@ export class Walk<State> implements Position {
 
   /** Returns whether a node would react to a message that is not in its mailbox. Throwing counts as a reaction. */
   wouldReact(deliveries: number, move: Move): boolean {
+    // A step that was not computed in place writes the local state even if it is unchanged.
+    const isIdle = (change: Change) => change instanceof Write && change.applyTo() === this.cells[change.component];
     try {
       // The first change only removes the message.
       const step = this.groups[deliveries]!.stepOf(this.cells, [move], 0);
-      return step !== null && outcomesOf(step).some(({ changes }) => changes.length > 1);
+      return step !== null && outcomesOf(step).some(({ changes }) => !changes.slice(1).every(isIdle));
     } catch {
       return true;
     }
