@@ -179,10 +179,9 @@ export function claimsOf<State>(plans: readonly PropertyPlan[], sights: Sights<S
       excuses: (state) => exemption([state]) !== undefined,
     };
     if (!plan.seesOrder) return [claim];
-    const findLast = finding(searchBy(plan, sights, "last"));
-    const differs: Claim<State>["finds"] = (...about) =>
-      (claim.finds(...about) === undefined) === (findLast(...about) === undefined) ? undefined : "it does";
-    return [claim, { ...claim, name: `${ORDER}${claim.name}`, kind: isOfSteps ? "step" : "always", finds: differs }];
+    // The order also matters if it decides whether a step property reads anything that has changed.
+    const comparedWith = finding(searchBy(plan, sights, "last"));
+    return [claim, { ...claim, name: `${ORDER}${claim.name}`, kind: isOfSteps ? "step" : "always", comparedWith }];
   });
 }
 

@@ -29,6 +29,8 @@ export interface Claim<View> {
   members?(view: View): number;
   /** Describes a state or step that is a violation (always, step) or a target (sometimes, possible). */
   finds(member: number, before: View, after: View): string | undefined;
+  /** If given, the claim fires where this and `finds` decide differently. */
+  readonly comparedWith?: Claim<View>["finds"];
   excuses?(view: View): boolean;
 }
 
@@ -74,7 +76,7 @@ export function known<State, View>(machine: Machine<State, View>, state: State):
 
 /** Evaluates a claim on a state. */
 export function findingIn<State, View>(claim: Claim<View>, { view, looks }: Known<State, View>): string | undefined {
-  const found = firstOf(membersOf(claim, view), (member) => claim.finds(member, view, view));
+  const found = firstFinding(claim, view, (finds, member) => finds(member, view, view));
   looks.length = 0;
   return found;
 }
@@ -88,12 +90,24 @@ export function findingAcross<State, View>(
   before: Known<State, View>,
   after: Known<State, View>,
 ): string | undefined {
-  return firstOf(membersOf(claim, before.view), (member) => {
+  return firstFinding(claim, before.view, (finds, member) => {
     before.looks.length = after.looks.length = 0;
-    const found = claim.finds(member, before.view, after.view);
+    const found = finds(member, before.view, after.view);
     if (found === undefined) return undefined;
     const hasChanged = [...before.looks, ...after.looks].some((look) => look(before.state) !== look(after.state));
     return hasChanged ? found : undefined;
+  });
+}
+
+function firstFinding<View>(
+  claim: Claim<View>,
+  view: View,
+  evaluate: (finds: Claim<View>["finds"], member: number) => string | undefined,
+): string | undefined {
+  return firstOf(membersOf(claim, view), (member) => {
+    const found = evaluate(claim.finds, member);
+    if (claim.comparedWith === undefined) return found;
+    return (found === undefined) === (evaluate(claim.comparedWith, member) === undefined) ? undefined : "they differ";
   });
 }
 
