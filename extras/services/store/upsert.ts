@@ -38,12 +38,18 @@ function probe(work: Work, at: LockingScan, statement: Insert): Step {
   const { store, connection, server } = work;
   const { table, row } = statement;
   const arbiters = arbitersOf(work, statement);
+  const hasTriedToLock = at.stage === "locks";
   Object.assign(at, { stage: "probes", rest: [keyOf(table, row)], row });
   for (const place of arbiters) {
     at.indexed = place;
     if (isBlocked(work)) return later;
     const { owner } = lookUp(store, connection, server);
-    if (owner) return resolve(work, at, statement, owner);
+    if (!owner) continue;
+    Object.assign(at, { stage: "locks", rest: [keyOf(table, owner)] });
+    delete at.indexed;
+    delete at.row;
+    if (!hasTriedToLock && pausesBeforeLocking(work, statement)) return later;
+    return resolve(work, at, statement, owner);
   }
   Object.assign(at, { stage: "inserts", indexed: 0 });
   // If two statements insert the same row after both have probed, one of them can violate an index that is no arbiter.
@@ -77,15 +83,26 @@ function insert(work: Work, at: LockingScan, statement: Insert): Step {
   return true;
 }
 
+const actionOf = ({ onConflict }: Insert): OnConflict => (typeof onConflict === "object" ? onConflict : {});
+
+const isUpdate = ({ set, add }: OnConflict): boolean => set !== undefined || add !== undefined;
+
+/**
+ * Another transaction can delete the conflicting row after the probe has found it and before it is locked. With a
+ * snapshot, the statement then fails. Without one, it starts over as if it had come later.
+ */
+function pausesBeforeLocking({ me, server }: Work, statement: Insert): boolean {
+  if (me.level === "read committed" || !isUpdate(actionOf(statement))) return false;
+  return server.choose(["goes on", "pauses"]) === "pauses";
+}
+
 /** Handles a conflict with an existing row. */
-function resolve(work: Work, at: LockingScan, { table, onConflict }: Insert, existing: Row): Step {
+function resolve(work: Work, at: LockingScan, statement: Insert, existing: Row): Step {
   const { me } = work;
+  const { table } = statement;
   const key = keyOf(table, existing);
-  const action: OnConflict = typeof onConflict === "object" ? onConflict : {};
-  const updates = action.set !== undefined || action.add !== undefined;
-  Object.assign(at, { stage: "locks", rest: [key] });
-  delete at.indexed;
-  delete at.row;
+  const action = actionOf(statement);
+  const updates = isUpdate(action);
   if (updates && isBlocked(work)) return later;
   // Going on would reveal a row that is not in the snapshot.
   if (key in me.old && !(key in me.writes)) throw new Failure("serialization failure");

@@ -105,6 +105,16 @@ test("concurrent upserts of one row can violate a unique index that is not their
   );
 });
 
+// PostgreSQL 15 showed this once in 12,000 random interleavings, which is too rare to compare in a test.
+test("an upsert with a snapshot can fail if the row that it has found is deleted before it is locked", () => {
+  const statements: [number, Statement][] = [
+    [0, { does: "insert", table: "t", row: { id: 1, v: 2, u: 1 }, onConflict: { set: { v: 0 } } }],
+    [1, { does: "delete", table: "t", where: { id: 1 } }],
+  ];
+  const ways = waysOf(firstState(), new Map(statements), ["repeatable read", "standalone"]);
+  expect(new Set(ways.map(({ answers }) => answers[0]))).toEqual(new Set(["1", "!serialization failure"]));
+});
+
 // PostgreSQL 15 shows both deadlocks in about 1 of 150 attempts under load, which is too rare to compare in a test.
 test("two statements that stop waiting at the same time can deadlock", () => {
   const levels: Level[] = ["read committed", "read committed", "read committed"];
