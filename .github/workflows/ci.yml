@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       matrix:
         # The oldest supported version, and the current long-term support version.
-        node: [20, "lts/*"]
+        node: [20, 24, "lts/*"]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7

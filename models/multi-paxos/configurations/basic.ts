@@ -112,8 +112,7 @@ const oneSlot = {
     full: true,
   },
   "leads-twice-announced": {
-    about:
-      "Like leads-twice, but decisions are announced. This is the largest state space here and serves as a benchmark.",
+    about: "Like leads-twice, but decisions are announced. It serves as a benchmark.",
     set: { ...duel, epochs: 5, patient: "first" },
     full: true,
   },
