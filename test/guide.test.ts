@@ -1,9 +1,8 @@
 // Runs every command of docs/guides/getting-started.md in an empty project and compares the output. After an
-// intentional change, update the page with `npx vitest run test/guide.test.ts -u` and review the diff.
+// intentional change, update the page with `npm run test:full -- test/guide.test.ts -u` and review the diff.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "./folder.ts";
-import { isFull } from "./full.ts";
 import { installedIn, programOfNpx, typeErrorsIn } from "./installed.ts";
 import { expectAsShown } from "./walkthrough.ts";
 
@@ -14,7 +13,7 @@ test("the commands in the guide produce the output shown", { timeout: 600_000 },
   await expectAsShown(page, { folder, programOf: programOfNpx });
 });
 
-test.runIf(isFull)("the finished project has no type errors, regardless of its TypeScript settings", () => {
+test("the finished project has no type errors, regardless of its TypeScript settings", () => {
   const bundler = { module: "esnext", moduleResolution: "bundler" };
   for (const module of [{ module: "nodenext" }, bundler]) expect(typeErrorsIn(folder, module, ["protocols"])).toBe("");
 });

@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { temporaryFolder } from "../folder.ts";
-import { isFull } from "../full.ts";
 import { expectReplay, FAILURE, huntedProject } from "./hunted-project.ts";
 import { recipe } from "./recipes.ts";
 import type { Variables } from "./server.ts";
@@ -58,29 +57,28 @@ function onKubernetes(variables: Variables) {
 
 const shardsIn = (out: string) => readdirSync(out).filter((name) => name.startsWith("simulate-shard-"));
 
-// The stub of kubectl is too slow for the default suite.
-describe.each([["Slurm", onSlurm] as const, ...(isFull ? [["Kubernetes", onKubernetes] as const] : [])])(
-  "%s",
-  (_platform, hunt) => {
-    test("a failure stops the other shards and is reported, whereas a vacuous shard stops nothing", () => {
-      const { project, code, stdout, out } = hunt({ VACUOUS_SHARD: "1", FAULTY_SHARD: "2" });
-      expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringContaining(FAILURE) });
-      expect(shardsIn(out)).toEqual(["simulate-shard-1-of-3.json", "simulate-shard-2-of-3.json"]);
-      expectReplay(project, stdout);
-    });
+describe.each([
+  ["Slurm", onSlurm],
+  ["Kubernetes", onKubernetes],
+] as const)("%s", (_platform, hunt) => {
+  test("a failure stops the other shards and is reported, whereas a vacuous shard stops nothing", () => {
+    const { project, code, stdout, out } = hunt({ VACUOUS_SHARD: "1", FAULTY_SHARD: "2" });
+    expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringContaining(FAILURE) });
+    expect(shardsIn(out)).toEqual(["simulate-shard-1-of-3.json", "simulate-shard-2-of-3.json"]);
+    expectReplay(project, stdout);
+  });
 
-    test.runIf(isFull)("a sound model passes", () => {
-      const { code, out } = hunt({});
-      expect(code).toBe(0);
-      expect(shardsIn(out)).toHaveLength(3);
-    });
-  },
-);
+  test("a sound model passes", () => {
+    const { code, out } = hunt({});
+    expect(code).toBe(0);
+    expect(shardsIn(out)).toHaveLength(3);
+  });
+});
 
 const { command, args } = parse(recipe("kubernetes/synod-hunt.yaml")).spec.template.spec.containers[0];
 const podScript = args[0].replace("your-model/configuration", "hunted").replace("/results", "reports");
 
-test.runIf(isFull).each([
+test.each([
   // Slurm signals every process of a task, and Kubernetes only the first process of a container.
   ["Slurm", ["hunt.sbatch", "hunted"], (pid: number) => -pid],
   ["Kubernetes", [...command.slice(1), podScript], (pid: number) => pid],

@@ -257,7 +257,7 @@ describe("decision diagrams", () => {
     await expect(checking).rejects.toMatchObject({ code: "SYN016" });
   });
 
-  test("name a violated property if the grace period ends before they have a trace", async () => {
+  test.runIf(isFull)("name a violated property if the grace period ends before they have a trace", async () => {
     let time = performance.now();
     const deep = always<Components>("deep", (state) => {
       if (Object.values(state).reduce((sum: number, value) => sum + Number(value), 0) < 60) return undefined;

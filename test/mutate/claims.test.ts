@@ -164,7 +164,7 @@ describe("--mutant", { timeout }, () => {
   const named = (part: string, number: number) =>
     synod(`mutants tally.ts --mutant tally.ts:${lineOf(TALLY, part)}#${number}`);
 
-  test("shows the counterexample of a proven hole", () => {
+  test.runIf(isFull)("shows the counterexample of a proven hole", () => {
     expect(named("self.highest = ", 4).stdout).toMatchInlineSnapshot(`
       "  tally.ts:37#4  Math.max(self.highest, value) → value
           proven: violates keeps-the-highest in tally
