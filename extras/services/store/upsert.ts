@@ -48,7 +48,7 @@ function probe(work: Work, at: LockingScan, statement: Insert): Step {
     Object.assign(at, { stage: "locks", rest: [keyOf(table, owner)] });
     delete at.indexed;
     delete at.row;
-    if (!hasTriedToLock && pausesBeforeLocking(work, statement)) return later;
+    if (!hasTriedToLock && pausesBeforeLocking(work, statement, keyOf(table, owner))) return later;
     return resolve(work, at, statement, owner);
   }
   Object.assign(at, { stage: "inserts", indexed: 0 });
@@ -91,8 +91,10 @@ const isUpdate = ({ set, add }: OnConflict): boolean => set !== undefined || add
  * Another transaction can delete the conflicting row after the probe has found it and before it is locked. With a
  * snapshot, the statement then fails. Without one, it starts over as if it had come later.
  */
-function pausesBeforeLocking({ me, server }: Work, statement: Insert): boolean {
+function pausesBeforeLocking({ me, server }: Work, statement: Insert, key: Key): boolean {
   if (me.level === "read committed" || !isUpdate(actionOf(statement))) return false;
+  // Nobody else can delete a row that this transaction holds, and pausing would look like waiting for it.
+  if (key in me.writes || me.locks.includes(key)) return false;
   return server.choose(["goes on", "pauses"]) === "pauses";
 }
 

@@ -115,6 +115,21 @@ test("an upsert with a snapshot can fail if the row that it has found is deleted
   expect(new Set(ways.map(({ answers }) => answers[0]))).toEqual(new Set(["1", "!serialization failure"]));
 });
 
+test.each<[how: string, holding: Statement]>([
+  ["written", { does: "update", table: "t", where: { id: 1 }, set: { v: 1 } }],
+  ["locked", { does: "select", table: "t", where: { id: 1 }, lock: "for update" }],
+])("an upsert of a row that its transaction has %s causes no deadlock", (_, holding) => {
+  const levels: Level[] = ["repeatable read", "read committed"];
+  const statements: [number, Statement][] = [
+    [0, { does: "insert", table: "t", row: { id: 1, v: 2, u: 1 }, onConflict: { set: { v: 0 } } }],
+    [1, { does: "update", table: "t", where: { id: 1 }, set: { v: 2 } }],
+  ];
+  const ways = waysOf(firstState(), new Map([[0, holding]]), levels).flatMap(({ state }) =>
+    waysOf(state, new Map(statements), levels),
+  );
+  expect(new Set(ways.map(({ answers }) => textOf(answers)))).toEqual(new Set(["{0:1}"]));
+});
+
 // PostgreSQL 15 shows both deadlocks in about 1 of 150 attempts under load, which is too rare to compare in a test.
 test("two statements that stop waiting at the same time can deadlock", () => {
   const levels: Level[] = ["read committed", "read committed", "read committed"];
