@@ -117,7 +117,7 @@ test("SIGTERM stops a check with partial results and exit code 143, even if sent
   const child = start(["check", careless, "test/commands/fixtures/endless.mjs", "--workers", "1", ...reports()]);
   // `timeout` sends the signal twice: to its child and to the child's process group.
   const end = () => void (child.kill("SIGTERM") && setTimeout(() => child.kill("SIGTERM"), 20));
-  child.stderr?.on("data", (text) => String(text).includes("under way") && end());
+  child.stderr?.on("data", (text) => String(text).includes("search has started") && end());
   const { code, stdout } = await ended(child);
   expect(code).toBe(143);
   expect(stdout).toContain("1 inconclusive: endless\n");
