@@ -20,8 +20,10 @@ export function blockerOf(store: Store, connection: string, server: Server): str
   if (statement?.indexed !== undefined) return lookUp(store, connection, server).holder;
   // The row has changed since the snapshot, so a scan fails immediately. An upsert first locks the latest version.
   if (old?.[key] && statement?.stage === undefined) return undefined;
-  return othersIn(store, connection).find(([, { locks, writes }]) => locks.includes(key) || key in writes)?.[0];
+  return othersIn(store, connection).find(([, other]) => holds(other, key))?.[0];
 }
+
+export const holds = ({ locks, writes }: Transaction, key: Key): boolean => locks.includes(key) || key in writes;
 
 const othersIn = ({ open }: Store, connection: string): [string, Transaction][] =>
   Object.entries(open).filter(([other]) => other !== connection);
@@ -29,8 +31,11 @@ const othersIn = ({ open }: Store, connection: string): [string, Transaction][] 
 /** Returns whether the chain of blockers leads back to this transaction, or to one queued for the same row. */
 function isDeadlocked(store: Store, connection: string, server: Server): boolean {
   const wantedBy = (each: string): Key | undefined => {
-    const { rest, indexed } = store.open[each]?.statement ?? {};
-    return indexed === undefined ? rest?.[0] : undefined;
+    const transaction = store.open[each] as Transaction;
+    const { rest, indexed } = transaction.statement ?? {};
+    const key = indexed === undefined ? rest?.[0] : undefined;
+    // A statement can pause before a row that its transaction holds, but it does not queue for that row.
+    return key !== undefined && holds(transaction, key) ? undefined : key;
   };
   const wanted = wantedBy(connection);
   const seen = new Set<string>();

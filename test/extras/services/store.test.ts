@@ -130,6 +130,24 @@ test.each<[how: string, holding: Statement]>([
   expect(new Set(ways.map(({ answers }) => textOf(answers)))).toEqual(new Set(["{0:1}"]));
 });
 
+test.each<[how: string, holding: Statement]>([
+  ["written", { does: "update", table: "t", where: { id: 2 }, set: { v: 1 } }],
+  ["locked", { does: "select", table: "t", where: { id: 2 }, lock: "for update" }],
+])("a scan that pauses before a row that its transaction has %s causes no deadlock", (_, holding) => {
+  const levels: Level[] = ["read committed", "read committed", "read committed"];
+  const statements: [number, Statement][] = [
+    [0, holding],
+    [1, { does: "update", table: "t", where: { id: [0, 1] }, set: { v: 1 } }],
+    [0, { does: "update", table: "t", where: { id: [0, 2] }, set: { v: 2 } }],
+    [2, { does: "update", table: "t", where: { id: [1, 2] }, set: { v: 0 } }],
+    [1, { does: "rollback" }],
+  ];
+  let ways = waysOf(firstState(), new Map(), levels);
+  for (const next of statements)
+    ways = ways.flatMap(({ state, pending }) => waysOf(state, new Map([...pending, next]), levels));
+  expect(new Set(ways.map(({ answers }) => textOf(answers)))).toEqual(new Set(["{0:2,1:ended}"]));
+});
+
 // PostgreSQL 15 shows both deadlocks in about 1 of 150 attempts under load, which is too rare to compare in a test.
 test("two statements that stop waiting at the same time can deadlock", () => {
   const levels: Level[] = ["read committed", "read committed", "read committed"];
