@@ -14,18 +14,22 @@ export class LongestFirst extends BaseSequencer {
 
 /** Files that take many minutes in the full suite. */
 const longest = [
-  "differential/differential",
-  "shrink/seeded-bugs",
+  "differential/diagrams",
   "simulate/seeded-bugs",
-  "models/small-models",
-  "extras/services/calls",
+  "models/engines",
   "models/random-schedules",
+  "models/small-models",
+  "differential/differential",
+  "differential/faulty",
+  "shrink/seeded-bugs",
+  "engine/stopped-anywhere",
+  "extras/services/calls",
   "engine/wide",
 ].map((name) => `test/${name}.test.ts`);
 
 /** Files that are not listed keep their order and run after those that are. */
 function rank({ moduleId }: TestSpecification): number {
-  const listed = process.env.SYNOD_FULL ? [...apart, ...longest] : apart;
+  const listed = process.env.SYNOD_FULL ? [...longest, ...apart] : apart;
   const place = listed.findIndex((path) => moduleId.endsWith(`/${path}`));
   return place < 0 ? listed.length : place;
 }
