@@ -20,10 +20,8 @@ export function blockerOf(store: Store, connection: string, server: Server): str
   if (statement?.indexed !== undefined) return lookUp(store, connection, server).holder;
   // The row has changed since the snapshot, so a scan fails immediately. An upsert first locks the latest version.
   if (old?.[key] && statement?.stage === undefined) return undefined;
-  return othersIn(store, connection).find(([, other]) => holds(other, key))?.[0];
+  return othersIn(store, connection).find(([, { locks, writes }]) => locks.includes(key) || key in writes)?.[0];
 }
-
-export const holds = ({ locks, writes }: Transaction, key: Key): boolean => locks.includes(key) || key in writes;
 
 const othersIn = ({ open }: Store, connection: string): [string, Transaction][] =>
   Object.entries(open).filter(([other]) => other !== connection);
@@ -31,11 +29,10 @@ const othersIn = ({ open }: Store, connection: string): [string, Transaction][] 
 /** Returns whether the chain of blockers leads back to this transaction, or to one queued for the same row. */
 function isDeadlocked(store: Store, connection: string, server: Server): boolean {
   const wantedBy = (each: string): Key | undefined => {
-    const transaction = store.open[each] as Transaction;
-    const { rest, indexed } = transaction.statement ?? {};
-    const key = indexed === undefined ? rest?.[0] : undefined;
-    // A statement can pause before a row that its transaction holds, but it does not queue for that row.
-    return key !== undefined && holds(transaction, key) ? undefined : key;
+    // A statement is not queued if it has only paused, or if it will fail as soon as it resumes.
+    if (blockerOf(store, each, server) === undefined) return undefined;
+    const { rest, indexed } = store.open[each]?.statement ?? {};
+    return indexed === undefined ? rest?.[0] : undefined;
   };
   const wanted = wantedBy(connection);
   const seen = new Set<string>();

@@ -197,7 +197,7 @@ function scan(work: Work, at: LockingScan, statement: Scan): typeof later | unde
  * so they can lock their rows in turns, and deadlock.
  */
 function isOvertaken({ store, connection, server }: Work, statement: Scan): boolean {
-  // A paused statement counts as waiting for its next row, which this one never does.
+  // A paused statement counts as waiting if another transaction holds its next row, but this one never waits.
   if (statement.does === "select" && statement.lock === "for update skip locked") return false;
   const canResume = (other: string) =>
     other !== connection && store.open[other]?.statement !== undefined && blockerOf(store, other, server) === undefined;

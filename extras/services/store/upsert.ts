@@ -4,7 +4,7 @@
  * whenever another transaction has invalidated the probe.
  */
 import { Failure, later } from "../outcome.ts";
-import { holds, isBlocked, lookUp } from "./locks.ts";
+import { isBlocked, lookUp } from "./locks.ts";
 import { changed, fits, type Insert, include, type Key, keyOf, type OnConflict, type Row } from "./rows.ts";
 import { check, read } from "./serializable.ts";
 import { indexesOf, type LockingScan, placeOfIndex, type Work } from "./state.ts";
@@ -94,7 +94,7 @@ const isUpdate = ({ set, add }: OnConflict): boolean => set !== undefined || add
 function pausesBeforeLocking({ me, server }: Work, statement: Insert, key: Key): boolean {
   if (me.level === "read committed" || !isUpdate(actionOf(statement))) return false;
   // Nobody else can delete a row that this transaction holds.
-  if (holds(me, key)) return false;
+  if (key in me.writes || me.locks.includes(key)) return false;
   return server.choose(["goes on", "pauses"]) === "pauses";
 }
 

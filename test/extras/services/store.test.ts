@@ -130,6 +130,14 @@ test.each<[how: string, holding: Statement]>([
   expect(new Set(ways.map(({ answers }) => textOf(answers)))).toEqual(new Set(["{0:1}"]));
 });
 
+/** Sends the statements one at a time, and returns every way in which the last one can turn out. */
+function waysAfter(statements: [number, Statement][], levels: Level[]) {
+  let ways = waysOf(firstState(), new Map(), levels);
+  for (const next of statements)
+    ways = ways.flatMap(({ state, pending }) => waysOf(state, new Map([...pending, next]), levels));
+  return ways;
+}
+
 test.each<[how: string, holding: Statement]>([
   ["written", { does: "update", table: "t", where: { id: 2 }, set: { v: 1 } }],
   ["locked", { does: "select", table: "t", where: { id: 2 }, lock: "for update" }],
@@ -142,10 +150,24 @@ test.each<[how: string, holding: Statement]>([
     [2, { does: "update", table: "t", where: { id: [1, 2] }, set: { v: 0 } }],
     [1, { does: "rollback" }],
   ];
-  let ways = waysOf(firstState(), new Map(), levels);
-  for (const next of statements)
-    ways = ways.flatMap(({ state, pending }) => waysOf(state, new Map([...pending, next]), levels));
+  const ways = waysAfter(statements, levels);
   expect(new Set(ways.map(({ answers }) => textOf(answers)))).toEqual(new Set(["{0:2,1:ended}"]));
+});
+
+test("an update that is about to fail because its row has changed causes no deadlock", () => {
+  const levels: Level[] = ["read committed", "repeatable read", "read committed", "read committed"];
+  const updateOf = (id: number | number[]): Statement => ({ does: "update", table: "t", where: { id }, set: { v: 1 } });
+  const statements: [number, Statement][] = [
+    [0, updateOf(1)],
+    [1, updateOf(2)],
+    [1, updateOf(1)],
+    [2, updateOf([1, 2])],
+    [3, updateOf(1)],
+    [0, { does: "commit" }],
+  ];
+  const ways = waysAfter(statements, levels);
+  expect(new Set(ways.map(({ answers }) => answers[1]))).toEqual(new Set(["!serialization failure"]));
+  expect(ways.flatMap(({ answers }) => Object.values(answers))).not.toContain("!deadlock");
 });
 
 // PostgreSQL 15 shows both deadlocks in about 1 of 150 attempts under load, which is too rare to compare in a test.
@@ -157,9 +179,7 @@ test("two statements that stop waiting at the same time can deadlock", () => {
     [2, { does: "update", table: "t", where: { id: [0, 1] }, set: { v: 0 } }],
     [1, { does: "rollback" }],
   ];
-  let ways = waysOf(firstState(), new Map(), levels);
-  for (const next of statements)
-    ways = ways.flatMap(({ state, pending }) => waysOf(state, new Map([...pending, next]), levels));
+  const ways = waysAfter(statements, levels);
   expect(ways.map(({ answers }) => answers)).toEqual(
     expect.arrayContaining([
       { 0: "!deadlock", 1: "ended", 2: "2" },
