@@ -24,7 +24,9 @@ async function smallOnes({ configurations, configured }: Model): Promise<[string
   for (const { name } of configurations.filter(({ simulateOnly }) => !simulateOnly)) {
     if (small.length === EACH) break;
     const limits = { maxStates: MOST };
-    const { inconclusive, distinct } = await check({ ...configured(name), properties: [] }, limits);
+    // The comparisons search the whole system, which can be far larger than its stages.
+    const { stages: _, ...whole } = configured(name);
+    const { inconclusive, distinct } = await check({ ...whole, properties: [] }, limits);
     if (inconclusive === undefined) small.push([name, distinct]);
   }
   return small;
