@@ -10,6 +10,7 @@ import { counterexampleOf, limitsFrom, ProgressCheck, Search, stepsTo } from "..
 export interface Size {
   readonly batch?: number;
   readonly maxStates?: number;
+  readonly keepsAllZones?: boolean;
 }
 
 /**
@@ -19,10 +20,10 @@ export interface Size {
 export function explored<State>(
   system: System<State>,
   properties: readonly Property<State>[] = [],
-  { batch = 512, ...given }: Size = {},
+  { batch = 512, keepsAllZones = false, ...given }: Size = {},
 ): Search<State> {
   const limits = limitsFrom(given);
-  const search = new Search(system, properties, { limits, until: ["what never happens"], batch });
+  const search = new Search(system, properties, { limits, until: ["what never happens"], batch, keepsAllZones });
   while (!search.isDone) search.run(1000);
   return search;
 }

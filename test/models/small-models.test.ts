@@ -6,7 +6,6 @@ import { expect, test } from "vitest";
 import { models } from "../../models/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { isEnding, isLiveness } from "../../src/define/property.ts";
-import { zoneComponentOf } from "../../src/define/system.ts";
 import { standsForAll } from "../differential/reduced.ts";
 import { fast } from "../engine/fast.ts";
 import { isFull } from "../full.ts";
@@ -50,12 +49,12 @@ for (const model of models) {
       const { system, properties } = model.configured(name);
       // Liveness properties have their own reference explorer (test/oracle/liveness.ts).
       const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
-      // Only the fast search counts the zones of a timed system.
-      const expected = {
-        ...(zoneComponentOf(system) >= 0 && { zones: expect.any(Number) }),
-        ...naive(system.fresh(), claims),
-      };
-      expect(fast(system.fresh(), claims)).toEqual(expected);
+      const expected = naive(system.fresh(), claims);
+      expect(fast(system.fresh(), claims, { keepsAllZones: true })).toEqual(expected);
+      if (expected.zones === undefined) return;
+      // Skipping the zones that a larger one covers saves steps, but loses no state and changes no verdict.
+      const { distinct, verdicts } = fast(system.fresh(), claims);
+      expect({ distinct, verdicts }).toEqual({ distinct: expected.distinct, verdicts: expected.verdicts });
     },
   );
 

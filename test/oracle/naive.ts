@@ -3,6 +3,7 @@
  * search. Components are combined into whole states, which are identified by their canonical strings.
  */
 import { canonicalText, type Effect, type Property, type System } from "synod";
+import { zoneComponentOf } from "../../src/define/system.ts";
 import type { Value } from "../steps.ts";
 import { type Claim, type Counts, explore, type Hit, type Machine } from "./explorer.ts";
 
@@ -19,6 +20,8 @@ export interface NaiveVerdict {
 }
 
 export interface NaiveResult extends Counts {
+  /** In a timed system, the pairs of a state and a zone. `distinct` then counts the states without their zones. */
+  readonly zones?: number;
   readonly verdicts: Readonly<Record<string, NaiveVerdict>>;
 }
 
@@ -27,15 +30,23 @@ export interface NaiveResult extends Counts {
  * cannot run forever.
  */
 export function naive<S>(system: System<S>, properties: readonly Property<S>[] = [], limit = 1_000_000): NaiveResult {
+  // This explorer computes every step of every state, so validating the reducers is left to the optimized search.
+  const machine = machineOf(system.fresh("trusting"));
+  const zone = zoneComponentOf(system);
+  const untimed = new Set<string>();
+  const steps = (values: Values) => {
+    if (zone >= 0) untimed.add(canonicalText(values.filter((_, component) => component !== zone)));
+    return machine.steps(values);
+  };
   const { isComplete, distinct, generated, depth, terminal, hits } = explore(
-    // This explorer computes every step of every state, so validating the reducers is left to the optimized search.
-    machineOf(system.fresh("trusting")),
+    { ...machine, steps },
     properties.map(claimOf),
     limit,
   );
   if (!isComplete) throw new Error(`more than ${limit} states`);
   const verdicts = properties.map(({ name, kind }): [string, NaiveVerdict] => [name, verdictOf(kind, hits[name])]);
-  return { distinct, generated, depth, terminal, verdicts: Object.fromEntries(verdicts) };
+  const states = zone < 0 ? { distinct } : { distinct: untimed.size, zones: distinct };
+  return { ...states, generated, depth, terminal, verdicts: Object.fromEntries(verdicts) };
 }
 
 function verdictOf(kind: Property<unknown>["kind"], hit: Hit | undefined): NaiveVerdict {
