@@ -199,10 +199,16 @@ fullTest("a signal ends a revision that hangs, and removes its copy", async () =
 });
 
 fullTest("the copy is removed even if the command is killed", async () => {
-  const killing = 'const next = () => process.kill(process.pid, "SIGKILL");';
-  const { temporary, cause, synod } = broken({ "killer.js": modelWith(killing).replace('"counter"', '"killer"') });
-  const { code, stdout } = await synod([...CHECK, "./killer.js", "--workers", "1"]);
-  expect({ code, stdout }).toEqual({ code: null, stdout: expect.stringContaining(cause) });
+  const hanging = modelWith("const next = () => { for (;;); };").replace('"counter"', '"hanging"');
+  const { temporary, cause, start } = broken({ "hanging.js": hanging });
+  const child = start([...CHECK, "./hanging.js", "--workers", "1"]);
+  const end = ended(child);
+  let printed = "";
+  child.stdout.on("data", (text) => (printed += text));
+  await expect.poll(() => printed).toContain(cause);
+  expect(readdirSync(temporary)).not.toEqual([]);
+  child.kill("SIGKILL");
+  expect(await end).toMatchObject({ code: null });
   while (readdirSync(temporary).length > 0) await setTimeout(20);
 });
 
