@@ -272,17 +272,21 @@ test.runIf(isFull).each([
   ["votes-not-on-disk", "not explained", [outage, outage]],
   ["reports-nothing", "not explained", [outage, outage]],
   ["noop-over-a-vote", "not explained", [outage, outage]],
-  ["epochs-without-owners", "not explained", [outage, outage, outage]],
 ] as const)("the journals of servers with the bug %s are %s", { timeout: LONG }, async (bug, verdict, faults) => {
   const { followed } = await tortured("tickets", bug, 3, 3, ...faults);
   expect(followed()).toMatchObject({ verdict });
 });
 
-// Another server must take over before the silence ends, which happens in more than half of the runs.
-test.runIf(isFull)("detects a server that votes in violation of its promise", { timeout: LONG }, async () => {
+// These bugs do not change every run of real processes, and a run that they leave unchanged is rightly explained.
+test.runIf(isFull).each([
+  // Another server must take over before the silence ends, which happens in more than half of the runs.
+  ["votes in violation of its promise", "votes-not-guarded", [silence]],
+  // An election must be started by a server that does not own the next epoch.
+  ["uses another server's epoch", "epochs-without-owners", [outage, outage, outage]],
+] as const)("detects a server that %s", { timeout: LONG }, async (_, bug, faults) => {
   const verdicts: string[] = [];
   while (verdicts.length < 12 && !verdicts.includes("not explained"))
-    verdicts.push((await tortured("tickets", "votes-not-guarded", 3, 3, silence)).followed().verdict);
+    verdicts.push((await tortured("tickets", bug, 3, 3, ...faults)).followed().verdict);
   expect(verdicts).toContain("not explained");
 });
 
