@@ -15,6 +15,7 @@ import {
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { catchesOf, madeRow, metAtRandom, mutantsOf } from "../../src/measure/mutants.ts";
+import { ROUND } from "../../src/simulate/runner.ts";
 
 interface State {
   readonly count: number;
@@ -142,13 +143,14 @@ test.runIf(process.env.SYNOD_FULL)(
     const model = mutant.build();
     const properties = model.properties.filter(({ name }) => name === mutant.expected);
     const alone: number[] = [];
-    for (let seed = 1; seed <= 3; seed++)
+    for (let seed = 1; seed <= 9; seed++)
       alone.push((await simulate({ ...model, properties }, { seed, runs: 20_000 })).failures[0]?.run ?? 0);
-    const sorted = alone.toSorted((a, b) => a - b);
-    expect(sorted[1]).toBeGreaterThan(256);
-    const met = await metAtRandom(mutant, { seeds: 3, runs: 20_000 }, signal);
-    expect(met?.runs).toBe(sorted[1]);
-    // The slowest seed does not have to finish.
-    expect(sorted[2]).toBeGreaterThan(met?.within ?? 0);
+    const median = alone.toSorted((a, b) => a - b)[4] as number;
+    expect(median).toBeGreaterThan(ROUND);
+    // The measurement ends with the round of the median, so the slowest seeds do not have to finish.
+    const within = Math.ceil(median / ROUND) * ROUND;
+    const met = alone.filter((runs) => runs <= within).length;
+    expect(met).toBeLessThan(9);
+    expect(await metAtRandom(mutant, { seeds: 9, runs: 20_000 }, signal)).toMatchObject({ runs: median, within, met });
   },
 );
