@@ -15,6 +15,7 @@ export class LongestFirst extends BaseSequencer {
 /** Files that take many minutes in the full suite. */
 const longest = [
   "differential/diagrams",
+  "extras/services/calls",
   "simulate/seeded-bugs",
   "models/engines",
   "models/random-schedules",
@@ -23,7 +24,6 @@ const longest = [
   "differential/faulty",
   "shrink/seeded-bugs",
   "engine/stopped-anywhere",
-  "extras/services/calls",
   "engine/wide",
 ].map((name) => `test/${name}.test.ts`);
 

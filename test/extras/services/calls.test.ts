@@ -5,7 +5,9 @@ import { comparedWithPlain } from "./compared-calls.ts";
 import type { Plan } from "./plain-calls.ts";
 import { plans } from "./random-services.ts";
 
-const CASES = 2_000;
+/** A case takes about a second, so the series is split by seed to keep each test within its time limit. */
+const SEEDS = [1, 2, 3, 4];
+const CASES = 500;
 
 const here = (does: string) => ({ kind: "here", does }) as const;
 const swap = (isWithin: boolean) => ({ kind: "call", to: 0, does: "swap", isWithin }) as const;
@@ -60,10 +62,12 @@ const overtaking = (isDurable: boolean, crashes: number): Plan => ({
   timeouts: 0,
 });
 
-test("a service behaves observably the same as one whose replies are delayed", async () => {
+test.each(SEEDS)("a service behaves observably the same as one whose replies are delayed (seed %i)", async (seed) => {
   await fc.assert(fc.asyncProperty(plans, comparedWithPlain), {
     numRuns: CASES,
-    seed: 1,
+    seed,
+    // Each shrinking step would cost another case.
+    endOnFailure: true,
     examples: [[lateCrash], [lateTimeout], [overtaking(false, 0)], [overtaking(false, 1)], [overtaking(true, 1)]],
   });
 });
