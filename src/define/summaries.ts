@@ -27,10 +27,10 @@ export class Summaries {
   of(source: Value): Summary | undefined {
     try {
       const summary = this.summaryFor(source);
-      const size = largestCollectionIn(source);
+      if (!isComposite(source)) return summary;
       // The audit cannot reorder the entries of a summary, so they must not depend on the order of the source.
       const isAlikeIn = (order: Order) => sameValue(summary, this.summaryFor(reordered(source, order)));
-      return size <= 1 || ordersFor(size).every(isAlikeIn) ? summary : undefined;
+      return ordersFor(largestCollectionIn(source)).every(isAlikeIn) ? summary : undefined;
     } catch {
       return undefined;
     }

@@ -46,6 +46,26 @@ const last: Observer<number, { type: "counted"; count: number }> = { initial: 0,
 const counting = () => actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }), observers: { last } });
 type Counting = ReturnType<ReturnType<typeof counting>["state"]>;
 
+type Votes = Readonly<Record<string, unknown>>;
+
+const firstKeyCases: [string, Votes][] = [
+  ["an object with two keys", { b: 1 }],
+  ["an object with values of several types", { b: "yes", c: true }],
+];
+
+/** The property holds only for the order in which the keys happen to be added. */
+function firstKeyModel(added: Votes) {
+  const firstIn = derived((votes: Votes) => Object.keys(votes)[0]);
+  const system = transitionSystem<{ votes: Votes }>({
+    initial: { votes: { a: 1 } },
+    actions: [{ name: "vote", reads: ["votes"], next: ({ votes }) => ({ votes: { ...votes, ...added } }) }],
+  });
+  return modelOf(
+    system,
+    always("first", (state) => (firstIn(state, "votes") === "a" ? undefined : violation("overtaken"))),
+  );
+}
+
 describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) => {
   test("a property runs once for each derived value of a variable", async () => {
     const result = await check(modelOf(counters([99]), tensBelow(10)), { engine });
@@ -157,6 +177,10 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
     await expect(check(modelOf(growing(), isOldest), { engine })).rejects.toMatchObject({ code: "SYN013" });
   });
 
+  test.each(firstKeyCases)("a function that depends on the key order of %s is audited", async (_, added) => {
+    await expect(check(firstKeyModel(added), { engine })).rejects.toMatchObject({ code: "SYN013" });
+  });
+
   test("the function may throw for values that no property reads", async () => {
     const guarded = always<Components>("guarded", (state) =>
       state["counter 0"] === 5 ? undefined : void inverseOf(state, "counter 0"),
@@ -168,6 +192,10 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
 test("random runs find a violation through a derived value", async () => {
   const { failures } = await simulate(modelOf(counters([99]), tensBelow(2)), { runs: 1, seed: 1 });
   expect(failures[0]?.counterexample.steps).toHaveLength(20);
+});
+
+test.each(firstKeyCases)("random runs audit a function that depends on the key order of %s", async (_, added) => {
+  await expect(simulate(firstKeyModel(added), { runs: 1, seed: 1 })).rejects.toMatchObject({ code: "SYN013" });
 });
 
 test("a value can be derived from a field of any other object", () => {

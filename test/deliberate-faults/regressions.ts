@@ -342,4 +342,12 @@ export const regressions: readonly CaughtByTest[] = [
     test: "test/engine/unlike.test.ts",
     name: "makes a call that reads the same state",
   },
+  {
+    what: "`derived` hid a dependence on the key order of an object that does not look like a dictionary",
+    file: "src/define/summaries.ts",
+    right: "if (!isComposite(source)) return summary;",
+    wrong: "if (largestCollectionIn(source) <= 1) return summary;",
+    test: "test/define/derived.test.ts",
+    name: "depends on the key order",
+  },
 ];
