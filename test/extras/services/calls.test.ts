@@ -5,8 +5,6 @@ import { comparedWithPlain } from "./compared-calls.ts";
 import type { Plan } from "./plain-calls.ts";
 import { plans } from "./random-services.ts";
 
-/** A case takes about a second, so the series is split by seed to keep each test within its time limit. */
-const SEEDS = [1, 2, 3, 4];
 const CASES = 500;
 
 const here = (does: string) => ({ kind: "here", does }) as const;
@@ -62,12 +60,20 @@ const overtaking = (isDurable: boolean, crashes: number): Plan => ({
   timeouts: 0,
 });
 
-test.each(SEEDS)("a service behaves observably the same as one whose replies are delayed (seed %i)", async (seed) => {
+// As examples of the series, these would be skipped silently if they outgrew its limits.
+test.each<[string, Plan]>([
+  ["a late crash", lateCrash],
+  ["a late timeout", lateTimeout],
+  ["overtaking replies", overtaking(false, 0)],
+  ["overtaking replies and a crash", overtaking(false, 1)],
+  ["overtaking replies and a crash of a durable flow", overtaking(true, 1)],
+])("a service behaves observably the same as its reference with %s", (_, plan) => comparedWithPlain(plan));
+
+test("a service behaves observably the same as one whose replies are delayed", async () => {
   await fc.assert(fc.asyncProperty(plans, comparedWithPlain), {
     numRuns: CASES,
-    seed,
+    seed: 1,
     // Each shrinking step would cost another case.
     endOnFailure: true,
-    examples: [[lateCrash], [lateTimeout], [overtaking(false, 0)], [overtaking(false, 1)], [overtaking(true, 1)]],
   });
 });

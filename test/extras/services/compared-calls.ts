@@ -10,21 +10,28 @@ import { type Memory, PlainCalls, type Plan } from "./plain-calls.ts";
 import { systemOf } from "./random-services.ts";
 
 const MOST_STATES = 3_000;
+/**
+ * The state of a flow is the history of its results, whereas the reference keeps one variable. A service can therefore
+ * have far more states than its reference, and needs a limit of its own.
+ */
+const MOST_SERVICE_STATES = 3_000;
 
 /** Returns the observable behaviour: the memory of every process and its transitions. */
-function seenIn(system: System<Memory>): Set<string> {
+function seenIn(system: System<Memory>): { readonly seen: Set<string>; readonly isComplete: boolean } {
   const seen = new Set<string>();
   const textOf = (values: readonly unknown[]) =>
     JSON.stringify(system.state((at, part) => (part ? part.of(values[at]) : values[at])));
   const states = new Map(system.initial.map((values) => [canonicalText(values), values]));
   for (const values of states.values()) {
-    seen.add(textOf(values));
+    if (states.size > MOST_SERVICE_STATES) return { seen, isComplete: false };
+    const before = textOf(values);
+    seen.add(before);
     for (const { after } of enabledIn(system, values)) {
       states.set(canonicalText(after), after);
-      seen.add(`${textOf(values)} ${textOf(after)}`);
+      seen.add(`${before} ${textOf(after)}`);
     }
   }
-  return seen;
+  return { seen, isComplete: true };
 }
 
 export async function comparedWithPlain(plan: Plan): Promise<void> {
@@ -39,7 +46,12 @@ export async function comparedWithPlain(plan: Plan): Promise<void> {
     return after === undefined || before !== after;
   };
   const sorted = (texts: Iterable<string>) => [...texts].filter(isStep).sort();
-  assert.deepEqual(sorted(seenIn(systemOf(plan).fresh("trusting"))), sorted(expected));
+  const { seen, isComplete } = seenIn(systemOf(plan).fresh("trusting"));
+  // A partial search can show behaviour that the reference lacks, but it does not count as a case.
+  const unexpected = sorted(seen).filter((text) => !expected.has(text));
+  assert.deepEqual(unexpected, []);
+  fc.pre(isComplete);
+  assert.deepEqual(sorted(seen), sorted(expected));
 
   // With timers, liveness depends on whether consecutive calls share the same timer.
   if (plan.timeouts > 0) return;

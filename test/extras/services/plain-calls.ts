@@ -138,7 +138,7 @@ export class PlainCalls {
   steps(world: World): Step[] {
     const steps: Step[] = [];
     const take = (deed: string, fair: boolean, run: (next: World) => unknown) => {
-      const next = structuredClone(world);
+      const next = copyOf(world);
       if (run(next) !== false) steps.push({ to: next, deed, fair });
     };
     world.flows.forEach((flow, place) => {
@@ -244,6 +244,15 @@ export class PlainCalls {
     return graph as unknown as Graph;
   }
 }
+
+/** `structuredClone` would take most of the time of a search. */
+const copyOf = (world: World): World => ({
+  ...world,
+  servers: [...world.servers],
+  callers: [...world.callers],
+  flows: world.flows.map((flow) => ({ ...flow, open: flow.open.map((call) => ({ ...call })) })),
+  late: [...world.late],
+});
 
 const memoryOf = ({ servers, callers }: World): Memory => ({ servers, callers });
 
