@@ -321,6 +321,16 @@ describe("iteration order", () => {
     await expect(checked).rejects.toMatchObject({ code: "SYN013" });
   });
 
+  test("causes a warning in an object that equals a constant", async () => {
+    const BOTH = { a: 1, b: 1 };
+    const { warnings } = await runInTurn(
+      () => ({ all: BOTH }),
+      (self) => (self.all = { b: 1, a: 1 }),
+      (self) => (self.out = Object.keys(self.all)[0]),
+    );
+    expect(warnings).toEqual([expect.stringContaining("depends on the order of entries in its state")]);
+  });
+
   test.each(Object.entries(kinds))("causes a warning when two equal %ss are compared by order", async (_, make) => {
     const initial = () => ({ a: make(["a", "b", "c"]), b: make(["c", "b", "a"]) });
     const compare: Handler = (self) => (self.out = keysOf(self.a).join() === keysOf(self.b).join());

@@ -26,6 +26,13 @@ export function ordersFor(size: number): readonly Order[] {
   return ORDERS[Math.min(size, MOST_ROTATED)] as Order[];
 }
 
+/** Returns whether a value contains an object, Map or Set with several entries. */
+export function hasOrder(value: Value): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  const parts: Value[] = value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value);
+  return (parts.length > 1 && !Array.isArray(value)) || parts.some(hasOrder);
+}
+
 /** Caches sizes by frozen object, since states share most of their structure. */
 const largest = new WeakMap<object, number>();
 

@@ -8,7 +8,16 @@ import { reasonOf, SynodError } from "../../errors.ts";
 import type { Value } from "../value.ts";
 import { elsewhere, requireDeterministic } from "./audit.ts";
 import { freeze } from "./freeze.ts";
-import { largestCollectionIn, largestIteratedBy, MIXED, type Order, ordersFor, REVERSED, UNCHANGED } from "./orders.ts";
+import {
+  hasOrder,
+  largestCollectionIn,
+  largestIteratedBy,
+  MIXED,
+  type Order,
+  ordersFor,
+  REVERSED,
+  UNCHANGED,
+} from "./orders.ts";
 import { PlainCopy } from "./plain-copy.ts";
 import { mayHaveLost, nameOf, type Trait, Traits } from "./traits.ts";
 import { unstoredIn, unstoredProperty } from "./unstored.ts";
@@ -106,6 +115,16 @@ export class PlainAudit {
     for (const order of this.rotationsFor(call.what, size)) difference ??= compareIn(order).difference;
     if (copy.hasEqualCollections) difference ??= compareIn(MIXED).difference;
     if (difference !== undefined) this.explain(call, difference);
+    else if (copy.restored.some(hidesOrder)) this.compareWithoutConstants(call);
+  }
+
+  /**
+   * A restored constant keeps its order, but an equal object from another step may have a different one. A difference
+   * is only a warning, because there may be no such step.
+   */
+  private compareWithoutConstants<T>(call: AuditedCall<T>): void {
+    const { difference } = this.compare(call, this.copyOf(call.state, REVERSED, []), REVERSED);
+    if (difference !== undefined) this.blameOrder(call, difference);
   }
 
   /** One rotation already changes every position. All of them are too slow for every call on a large collection. */
@@ -186,7 +205,7 @@ export class PlainAudit {
     });
   }
 
-  /** Reports a difference that appears under reordering, but not when only the stored state is reordered. */
+  /** Reports a difference that appears under reordering, but may be harmless. */
   private blameOrder<T>({ what, message }: AuditedCall<T>, difference: string): void {
     const cause =
       message === undefined
@@ -227,5 +246,7 @@ export class PlainAudit {
     if (unstored !== undefined) this.warn("unstored", `${what} leaves ${unstored}`);
   }
 }
+
+const hidesOrder = (trait: Trait) => trait.kind === "constant" && hasOrder(trait.constant);
 
 const isMutation = (thrown: unknown) => thrown instanceof SynodError && thrown.kind === "mutation";

@@ -69,7 +69,7 @@ export class Traits {
       const property = namedPropertyOf(value);
       const named = property === undefined ? undefined : this.placeOf({ up: route, key: property });
       if (named !== undefined) this.onUnstored(by, nameOf(named));
-      // Constants are never reordered, so track only those that contain nothing to reorder.
+      // Constants are never reordered, so track only those that contain no collection to reorder.
       if (route !== undefined && this.constants.has(value) && largestCollectionIn(value) < 2)
         add(route, { kind: "constant", constant: value });
       if (seen.has(value)) {
