@@ -19,7 +19,12 @@ export function chosenBy(votes: readonly CastVote[], quorum: number): Decision[]
   if (votes.length < quorum) return [];
   return talliesOf(votes)
     .filter(({ voters }) => voters.length >= quorum)
-    .map(({ first: { acceptor, ...what }, voters }) => ({ ...what, by: voters.join(" and ") }));
+    .map(decisionOf);
+}
+
+/** The fields have a fixed order, because `derived` saves nothing if its result inherits the order of its source. */
+function decisionOf({ first: { acceptor, slot, epoch, value, ...others }, voters }: Tally): Decision {
+  return { ...(slot !== undefined && { slot }), epoch, value, ...others, by: voters.join(" and ") };
 }
 
 /** The acceptors that have voted for the same slot, epoch and value. */
