@@ -16,6 +16,7 @@ import {
   transitionSystem,
   violation,
 } from "synod";
+import { type CastVote, chosenBy } from "synod/properties";
 import { describe, expect, test } from "vitest";
 import { counters } from "../engine/counters.ts";
 import type { Components } from "../engine/random-systems.ts";
@@ -179,6 +180,24 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
 
   test.each(firstKeyCases)("a function that depends on the key order of %s is audited", async (_, added) => {
     await expect(check(firstKeyModel(added), { engine })).rejects.toMatchObject({ code: "SYN013" });
+  });
+
+  test("a dependence on order is reported even if the depth limit ends the search", async () => {
+    await expect(check(firstKeyModel({ b: 1 }), { engine, maxDepth: 1 })).rejects.toMatchObject({ code: "SYN013" });
+  });
+
+  test("a property runs once for each result of chosenBy", async () => {
+    type Cast = { readonly votes: readonly CastVote[] };
+    const vote = (epoch: number) => ({ acceptor: "A", slot: 0, epoch, value: "a" });
+    const next = ({ votes }: Cast) => (votes.length < 9 ? { votes: [...votes, vote(votes.length)] } : undefined);
+    const system = transitionSystem<Cast>({
+      initial: { votes: [vote(0), { ...vote(0), acceptor: "B" }] },
+      actions: [{ name: "vote", reads: ["votes"], next }],
+    });
+    const chosenIn = derived((votes: Cast["votes"]) => chosenBy(votes, 2));
+    const one = always<Cast>("one", (state) => (chosenIn(state, "votes").length === 1 ? undefined : violation("no")));
+    const result = await check(modelOf(system, one), { engine });
+    expect(result).toMatchObject({ distinct: 8, properties: [{ status: "held", evaluations: 1 }] });
   });
 
   test("the function may throw for values that no property reads", async () => {

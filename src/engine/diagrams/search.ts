@@ -377,7 +377,11 @@ export class DiagramSearch<State> {
         last.node = layers.last;
         yield* holding(this.findHits(last, "states", layers));
         if (isEnough()) return false;
-        if (layers.all.length > this.options.limits.maxDepth) throw new Stopped("depth");
+        if (layers.all.length > this.options.limits.maxDepth) {
+          // The result claims that there is no violation up to this depth, which needs pure functions.
+          this.auditResults();
+          throw new Stopped("depth");
+        }
         next.node = this.nextLayer(layers);
         yield* holding(this.examineSteps(last, layers));
         if (this.isViolated && isEnough()) return false;
