@@ -202,6 +202,7 @@ fullTest("the copy is removed even if the command is killed", async () => {
   const hanging = modelWith("const next = () => { for (;;); };").replace('"counter"', '"hanging"');
   const { temporary, cause, start } = broken({ "hanging.js": hanging });
   const child = start([...CHECK, "./hanging.js", "--workers", "1"]);
+  onTestFinished(() => void child.kill("SIGKILL"));
   const end = ended(child);
   let printed = "";
   child.stdout.on("data", (text) => (printed += text));
