@@ -126,7 +126,11 @@ export function derivedAlike(
       if (!mayThrow)
         assert.deepEqual(await outcomeOf(withDiagrams(model(isDerived), stress, undefined, maxDepth)), expected);
     }
-    assert.deepEqual(await runsOf(model(true), seed), await runsOf(model(false), seed));
+    const [withDerived, without] = [await runsOf(model(true), seed), await runsOf(model(false), seed)];
+    // A property that throws in only one order may do so in the audit, whose sample depends on the evaluations saved.
+    const seesOrder = probes.some((probe) => probe.apply === "first key");
+    if (seesOrder && "code" in withDerived && "code" in without) assert.equal(withDerived.code, without.code);
+    else assert.deepEqual(withDerived, without);
   });
 }
 
