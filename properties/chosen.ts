@@ -22,7 +22,7 @@ export function chosenBy(votes: readonly CastVote[], quorum: number): Decision[]
     .map(decisionOf);
 }
 
-/** The fields have a fixed order, because `derived` saves nothing if its result inherits the order of its source. */
+/** Known fields have a fixed order, because `derived` saves nothing if its result inherits the order of its source. */
 function decisionOf({ first: { acceptor, slot, epoch, value, ...others }, voters }: Tally): Decision {
   return { ...(slot !== undefined && { slot }), epoch, value, ...others, by: voters.join(" and ") };
 }

@@ -331,6 +331,27 @@ describe("iteration order", () => {
     expect(warnings).toEqual([expect.stringContaining("depends on the order of entries in its state")]);
   });
 
+  test("is not blamed for a comparison of constants by identity", async () => {
+    const server = { id: 1, name: "ada" };
+    const next = ({ all, leader }: State) => (all.includes(leader) ? { done: true } : undefined);
+    const system = transitionSystem<State>({
+      initial: { all: [server], leader: server, done: false },
+      actions: [{ name: "finish", reads: ["all", "leader"], next }],
+    });
+    const result = await check({ name: "identity", parameters: {}, system, properties: [] });
+    expect(result).toMatchObject({ distinct: 2, warnings: [] });
+  });
+
+  test("in a constant does not hide the warning about two equal Sets", async () => {
+    const BOTH = { a: 1, b: 1 };
+    const { warnings } = await runInTurn(
+      () => ({ all: BOTH, one: new Set(["a", "b", "c"]), other: new Set(["c", "b", "a"]) }),
+      (self) => (self.out = JSON.stringify(self.all)),
+      (self) => (self.out = [...self.one].join() === [...self.other].join()),
+    );
+    expect(warnings).toEqual([expect.stringContaining("step 0 depends"), expect.stringContaining("step 1 depends")]);
+  });
+
   test.each(Object.entries(kinds))("causes a warning when two equal %ss are compared by order", async (_, make) => {
     const initial = () => ({ a: make(["a", "b", "c"]), b: make(["c", "b", "a"]) });
     const compare: Handler = (self) => (self.out = keysOf(self.a).join() === keysOf(self.b).join());

@@ -123,8 +123,11 @@ export class PlainAudit {
    * is only a warning, because there may be no such step.
    */
   private compareWithoutConstants<T>(call: AuditedCall<T>): void {
-    const { difference } = this.compare(call, this.copyOf(call.state, REVERSED, []), REVERSED);
-    if (difference !== undefined) this.blameOrder(call, difference);
+    const differenceIn = (order: Order) => this.compare(call, this.copyOf(call.state, order, []), order).difference;
+    const difference = differenceIn(REVERSED);
+    // The copy also lacks the identity of objects, which makes a difference in any order.
+    if (difference === undefined || differenceIn(UNCHANGED) !== undefined) return;
+    this.blameOrder(call, difference, "order of a constant");
   }
 
   /** One rotation already changes every position. All of them are too slow for every call on a large collection. */
@@ -206,12 +209,12 @@ export class PlainAudit {
   }
 
   /** Reports a difference that appears under reordering, but may be harmless. */
-  private blameOrder<T>({ what, message }: AuditedCall<T>, difference: string): void {
+  private blameOrder<T>({ what, message }: AuditedCall<T>, difference: string, subject = "order"): void {
     const cause =
       message === undefined
         ? "the order of entries in its state"
         : "the order of entries, or the identity of objects, in its message or its state";
-    this.warn("order", `${what} depends on ${cause} (${difference}); sort the entries, or use sameValue`);
+    this.warn(subject, `${what} depends on ${cause} (${difference}); sort the entries, or use sameValue`);
   }
 
   private blameTrait<T>(call: AuditedCall<T>, trait: Trait, { difference, thrown }: Comparison): void {
