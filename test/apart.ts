@@ -1,7 +1,7 @@
 /**
- * Test files that spawn child processes. Spawning can fail once a process has reserved a lot of memory for searches, so
- * these files run separately. All other files share processes, because loading the sources takes longer than most
- * tests.
+ * Test files that spawn child processes, or import a helper that can. Spawning can fail once a process has reserved a
+ * lot of memory for searches, so these files run separately. All other files share processes, because loading the
+ * sources takes longer than most tests.
  */
 const pathOf = (name: string) => `test/${name}.test.ts`;
 
@@ -56,6 +56,7 @@ export const alone = [
   "page/explore",
   "commands/causes-of-edits",
   "extras/log/torture/torture",
+  "extras/log/operating",
   "extras/log/docs",
   "extras/services/async",
   "extras/services/load",
@@ -69,6 +70,8 @@ export const alone = [
   "extras/services/semantics",
   "extras/services/deployed",
   "commands/mutants-workers",
+  "deliberate-faults/models",
+  "extras/services/deliberate-faults",
   "deliberate-faults/runner",
   "bench/spin",
   "extras/log/host/journal",

@@ -1,6 +1,6 @@
 // Enforces the conventions in CONTRIBUTING.md that no linter covers.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, sep } from "node:path";
 import { expect, test } from "vitest";
 import { apart } from "./apart.ts";
 import { fullOnly } from "./full-only.ts";
@@ -44,14 +44,23 @@ test("no type is imported with an inline import()", () => {
   expect(pathsWhere(({ text }) => /(?<!await )\bimport\(["']/.test(text))).toEqual([]);
 });
 
+/** Whether a file in `test/`, or one that it imports from there, can spawn a process. Sources are not read. */
+function canSpawn(path: string, visited = new Set<string>()): boolean {
+  // A file may not exist, because some tests quote the source of a project that they generate.
+  if (visited.has(path) || !path.startsWith(import.meta.dirname + sep) || !existsSync(path)) return false;
+  visited.add(path);
+  const text = readFileSync(path, "utf8");
+  // Threads that load TypeScript spawn a compiler process.
+  if (/^import .* from "node:child_process"|new URL\("\.\/.*\.mjs"/m.test(text)) return true;
+  const imports = [...text.matchAll(/ from "(\.[^"]+\.ts)"/g)].map(([, name = ""]) => join(dirname(path), name));
+  return imports.some((imported) => canSpawn(imported, visited));
+}
+
 test("tests that spawn processes run separately, since spawning can fail after a search has reserved memory", () => {
   const tests = readdirSync(import.meta.dirname, { recursive: true, encoding: "utf8" })
     .map((path) => `test/${path.replaceAll("\\", "/")}`)
     .filter((path) => path.endsWith(".test.ts"));
-  const starting = tests.filter((path) =>
-    // Threads that load TypeScript spawn a compiler process.
-    readFileSync(join(root, path), "utf8").match(/^import .* from "node:child_process"|new URL\("\.\/.*\.mjs"/m),
-  );
+  const starting = tests.filter((path) => canSpawn(join(root, path)));
   expect(starting.length).toBeGreaterThan(0);
   expect(starting.filter((path) => !apart.includes(path))).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { followJournals } from "../../../extras/log/host/index.ts";
 import { journalsOf, replicatedLog } from "../../../extras/log/index.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { clustersIn, store, until } from "./cluster.ts";
-import { authority, missing } from "./host/certificates.ts";
+import { authority, canIssueCertificates } from "./host/certificates.ts";
 
 const parent = temporaryFolder("operating");
 const { cluster } = clustersIn(parent);
@@ -215,7 +215,7 @@ test("slow commands lead to a snapshot long before the journal is large", async 
 });
 
 test("TLS works with a host name, and a server refuses an expired certificate", async ({ skip }) => {
-  skip(Boolean(missing()), String(missing()));
+  skip(!canIssueCertificates());
   const tls = authority(parent, "authority")("DNS:localhost");
   const log = await cluster("tls", 2);
   const servers = log.servers.map((endpoint) => endpoint.replace("127.0.0.1", "localhost"));

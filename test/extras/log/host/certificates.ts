@@ -3,15 +3,15 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Certificates } from "../../../../extras/log/host/index.ts";
+import { findProgram, reportMissing } from "../../../programs.ts";
 
-/** Returns the reason why certificates cannot be generated here, or false if they can. */
-export function missing(): string | false {
-  try {
-    const version = execFileSync("openssl", ["version"], { encoding: "utf8" });
-    return !/^OpenSSL [3-9]/.test(version) && `certificates need OpenSSL 3, and this is ${version}`;
-  } catch {
-    return "certificates need openssl, which is not installed";
-  }
+/** Whether OpenSSL 3 or later is installed. In CI it must be. */
+export function canIssueCertificates(): boolean {
+  if (findProgram(["openssl", "openssl.exe"]) === undefined) return false;
+  const version = execFileSync("openssl", ["version"], { encoding: "utf8" });
+  if (/^OpenSSL [3-9]/.test(version)) return true;
+  reportMissing("OpenSSL 3");
+  return false;
 }
 
 /** Returns a function that issues certificates for hosts such as `IP:127.0.0.1`. */

@@ -6,7 +6,7 @@ import type { Address } from "synod";
 import { afterEach, expect, test, vi } from "vitest";
 import { Caller, type Certificates, host, type Letter } from "../../../../extras/log/host/index.ts";
 import { temporaryFolder } from "../../../folder.ts";
-import { authority, missing } from "./certificates.ts";
+import { authority, canIssueCertificates } from "./certificates.ts";
 import { counter } from "./counter.ts";
 import { freeEndpoints } from "./ports.ts";
 
@@ -53,7 +53,7 @@ async function started(name: string, tls?: Certificates) {
 test("only hosts with a certificate can connect, and only a node's own host can send on its behalf", async ({
   skip,
 }) => {
-  skip(Boolean(missing()), String(missing()));
+  skip(!canIssueCertificates());
   const sign = authority(folder, "authority");
   const forge = authority(folder, "forger");
   const here = sign("IP:127.0.0.1");
@@ -82,7 +82,7 @@ test("only hosts with a certificate can connect, and only a node's own host can 
 });
 
 test("sends nothing to a node whose certificate is for another host", async ({ skip }) => {
-  skip(Boolean(missing()), String(missing()));
+  skip(!canIssueCertificates());
   const sign = authority(folder, "third");
   const { running, call } = await started("impostor", sign("DNS:elsewhere.example"));
   const client = call("user 0", sign("IP:127.0.0.1"));
