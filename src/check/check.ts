@@ -1,6 +1,13 @@
 /** Checks a model exhaustively within its bounds. The search and the liveness analysis both run in time slices. */
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
+import { resultOf } from "../analysis/conclusion.ts";
+import { thrownIn } from "../analysis/counterexample.ts";
+import { coverageOf } from "../analysis/diagram-findings.ts";
+import { type Findings, findingsOf, withEarlier } from "../analysis/findings.ts";
+import { LongSearch } from "../analysis/growth.ts";
+import { ProgressCheck } from "../analysis/liveness/liveness.ts";
+import type { CheckResult } from "../analysis/result.ts";
 import { validateFields } from "../define/fields.ts";
 import { type Checkable, preparedModel, propertyNamed, requireCheckable } from "../define/model.ts";
 import { requireKnown } from "../define/names.ts";
@@ -16,17 +23,10 @@ import { SharedStore } from "../engine/second-thread/shared-store.ts";
 import { SynodError } from "../errors.ts";
 import { withTrace } from "../trace/exception.ts";
 import type { Companion } from "./companion.ts";
-import { resultOf } from "./conclusion.ts";
 import { type CheckContext, SLICE } from "./context.ts";
-import { thrownIn } from "./counterexample.ts";
-import { coverageOf } from "./diagram-findings.ts";
 import { DiagramRace, DiagramRun, searchWithDiagrams } from "./diagrams.ts";
-import { type Findings, findingsOf, withEarlier } from "./findings.ts";
 import { afterFirstStates, FIRST_STATES } from "./first-states.ts";
-import { LongSearch } from "./growth.ts";
-import { ProgressCheck } from "./liveness/liveness.ts";
 import { type CheckOptions, ENGINES, type Engine, OPTIONS } from "./options.ts";
-import type { CheckResult } from "./result.ts";
 import { type Find, searchInStages } from "./stages.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** What an exhaustive search needs to know about the guided runs beside it (hunt/). */
-import type { Findings } from "./findings.ts";
-import type { Progressing } from "./result.ts";
+import type { Findings } from "../analysis/findings.ts";
+import type { Progressing } from "../analysis/result.ts";
 
 /** Divides the work between one search and the guided runs. */
 export interface Pace {

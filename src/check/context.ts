@@ -1,9 +1,10 @@
 /** What all searches within one check share. */
+
+import type { Findings } from "../analysis/findings.ts";
 import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { Limits } from "../engine/limits.ts";
 import type { Search } from "../engine/search.ts";
 import type { Companion } from "./companion.ts";
-import type { Findings } from "./findings.ts";
 
 /** How long to work before yielding to the event loop, in milliseconds. */
 export const SLICE = 50;

@@ -4,6 +4,10 @@
  * The turns depend on time, but the result does not, short of a limit. It is that of the explicit search whenever that
  * can store the states it needs, because only that search knows all figures. The diagrams show whether it can.
  */
+
+import { eventsAlong } from "../analysis/counterexample.ts";
+import { diagramFindings } from "../analysis/diagram-findings.ts";
+import type { Findings } from "../analysis/findings.ts";
 import { isLiveness } from "../define/property.ts";
 import { MAX_STATES } from "../engine/arena.ts";
 import { boundedWork, type DiagramOptions, DiagramSearch, ThrownOnRun } from "../engine/diagrams/search.ts";
@@ -14,9 +18,6 @@ import { SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
 import type { Pace } from "./companion.ts";
 import { type CheckContext, SLICE } from "./context.ts";
-import { eventsAlong } from "./counterexample.ts";
-import { diagramFindings } from "./diagram-findings.ts";
-import type { Findings } from "./findings.ts";
 import { ignoringExceptionsIn } from "./first-states.ts";
 
 type Goal = Omit<DiagramOptions, "limits">;

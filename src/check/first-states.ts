@@ -3,11 +3,12 @@
  * not evaluate a property that it has decided. Diagrams have no such order, so they follow an explicit search of the
  * first states, whose outcome counts.
  */
+
+import type { Findings } from "../analysis/findings.ts";
 import type { Property } from "../define/property.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
 import { SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
-import type { Findings } from "./findings.ts";
 
 /** The number of states that the explicit search visits. */
 export const FIRST_STATES = 5_000;

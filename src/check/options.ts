@@ -1,8 +1,9 @@
 /** The options of `check`. They are public, so this file must not import the engine, whose types need Node's. */
+
+import type { Progressing } from "../analysis/result.ts";
 import type { Fields } from "../define/fields.ts";
 import type { Limits } from "../engine/limits.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
-import type { Progressing } from "./result.ts";
 
 /** Whether to reduce the state space. `"nodes"` applies only symmetry reduction. */
 export type Reduce = boolean | "nodes";

@@ -3,6 +3,10 @@
  * model until it reaches a witness, and the next stage starts from that state. A counterexample is replayed from the
  * start on the full model, so a stage can omit behaviours but cannot add any.
  */
+
+import { never, reproduced } from "../analysis/counterexample.ts";
+import type { Findings } from "../analysis/findings.ts";
+import type { PropertyResult } from "../analysis/result.ts";
 import { isReached } from "../define/evaluate.ts";
 import { type BuiltStage, type Checkable, propertyNamed } from "../define/model.ts";
 import type { Property } from "../define/property.ts";
@@ -13,9 +17,6 @@ import { reasonOf, SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
 import { replay } from "../trace/replay.ts";
 import type { Events } from "../trace/retrace.ts";
-import { never, reproduced } from "./counterexample.ts";
-import type { Findings } from "./findings.ts";
-import type { PropertyResult } from "./result.ts";
 
 /** Runs a search that stops once the properties in `until` are violated, and returns its findings. */
 export type Find<State> = (

@@ -1,7 +1,7 @@
 /** `synod check`: model-checks the selected configurations, or one shard of them. */
 
+import { settledBy, withSaved } from "../analysis/conclusion.ts";
 import { lookingAt } from "../base/running.ts";
-import { settledBy, withSaved } from "../check/conclusion.ts";
 import type { CheckOptions } from "../check/options.ts";
 import { check } from "../hunt/check.ts";
 import { threadFile } from "../threads/thread.ts";

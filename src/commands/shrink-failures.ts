@@ -1,8 +1,8 @@
 /** Shrinks the failures of a simulation that its report shows in full. */
 import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
+import type { Counterexample } from "../analysis/result.ts";
 import { lookingAt } from "../base/running.ts";
-import type { Counterexample } from "../check/result.ts";
 import { reasonOf } from "../errors.ts";
 import { accountOf } from "../report/account.ts";
 import type { ShownFailure, ShrunkFailure } from "../report/run.ts";

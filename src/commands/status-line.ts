@@ -3,8 +3,8 @@
  * seconds.
  */
 
+import type { Progressing } from "../analysis/result.ts";
 import { count, megabytes, rough, seconds } from "../base/numbers.ts";
-import type { Progressing } from "../check/result.ts";
 import { growthTexts } from "../report/account.ts";
 import { fitted } from "../report/parts/layout.ts";
 import type { SimulationProgress } from "../simulate/simulate.ts";

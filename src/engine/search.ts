@@ -42,7 +42,7 @@ export class Search<State> {
   readonly space: Space<State>;
   readonly visited: Visited;
   readonly evaluator: Evaluator<State>;
-  /** Properties that are decided once the search is complete (check/liveness/liveness.ts). */
+  /** Properties that are decided once the search is complete (analysis/liveness/liveness.ts). */
   readonly goals: readonly Possible<State>[];
   readonly liveness: readonly Eventual<State>[];
   /** Terminal-state properties. They are not checked in a staged search, whose runs may continue in the full model. */

@@ -1,7 +1,8 @@
 /** `check`: an exhaustive search, with guided runs beside it once it is no longer small. */
+
+import type { CheckResult } from "../analysis/result.ts";
 import { checkExhaustively } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
-import type { CheckResult } from "../check/result.ts";
 import type { Checkable } from "../define/model.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
 import { Hunt } from "./hunt.ts";

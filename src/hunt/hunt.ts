@@ -3,12 +3,13 @@
  * reason. Everything else in a result comes from the search. If that finds a violation in time too, its trace is
  * reported, because it is a shortest one.
  */
+
+import { reproduced } from "../analysis/counterexample.ts";
+import type { Findings } from "../analysis/findings.ts";
+import type { PropertyResult } from "../analysis/result.ts";
 import { isAskedToEnd } from "../base/running.ts";
 import type { Companion, Pace, Paced } from "../check/companion.ts";
 import type { CheckContext } from "../check/context.ts";
-import { reproduced } from "../check/counterexample.ts";
-import type { Findings } from "../check/findings.ts";
-import type { PropertyResult } from "../check/result.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
 import { isEvaluable } from "../define/property.ts";
 import { resolved } from "../simulate/runner.ts";

@@ -1,8 +1,9 @@
 /** Shrinks the traces of a check that are not known to be shortest, whether guided runs or diagrams found them. */
+
+import type { Findings } from "../analysis/findings.ts";
+import type { PropertyResult } from "../analysis/result.ts";
 import { isAskedToEnd } from "../base/running.ts";
 import type { CheckContext } from "../check/context.ts";
-import type { Findings } from "../check/findings.ts";
-import type { PropertyResult } from "../check/result.ts";
 import type { Checkable } from "../define/model.ts";
 import { counterexampleIn, shrinkWith } from "../shrink/shrink.ts";
 import { revised } from "./revised.ts";

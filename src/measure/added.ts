@@ -3,9 +3,9 @@
  * bugs they catch, and how much earlier than the model's own properties.
  */
 
+import { isPartial } from "../analysis/conclusion.ts";
+import type { CheckResult, PropertyResult } from "../analysis/result.ts";
 import { quoted } from "../base/shell.ts";
-import { isPartial } from "../check/conclusion.ts";
-import type { CheckResult, PropertyResult } from "../check/result.ts";
 import { addedTo, type Checkable } from "../define/model.ts";
 import { reproduces } from "../trace/reproduces.ts";
 

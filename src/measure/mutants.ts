@@ -3,8 +3,9 @@
  * (harmless changes). Each is checked against every property, and the kill matrix shows which properties catch which
  * bugs. If a bug is caught only by a property that fails late, the model lacks a property about the earlier steps.
  */
+
+import type { CheckResult } from "../analysis/result.ts";
 import type { CheckOptions } from "../check/options.ts";
-import type { CheckResult } from "../check/result.ts";
 import { addedTo, type Checkable, type Model } from "../define/model.ts";
 import { check } from "../hunt/check.ts";
 import { Deadline, shrink } from "../shrink/shrink.ts";

@@ -4,9 +4,9 @@
  */
 
 import { relative, sep } from "node:path";
+import { isPartial } from "../analysis/conclusion.ts";
+import type { Counterexample } from "../analysis/result.ts";
 import { sum } from "../base/numbers.ts";
-import { isPartial } from "../check/conclusion.ts";
-import type { Counterexample } from "../check/result.ts";
 import { SynodError } from "../errors.ts";
 import { sha256 } from "../trace/encoding.ts";
 import type { ModelError } from "../trace/exception.ts";

@@ -1,5 +1,5 @@
 /** Finds a shortest run of the unchanged model to a state in which a mutant takes a different step. */
-import type { Counterexample } from "../check/result.ts";
+import type { Counterexample } from "../analysis/result.ts";
 import type { Checkable } from "../define/model.ts";
 import { always, violation } from "../define/property.ts";
 import type { System } from "../define/system.ts";

@@ -1,6 +1,7 @@
 /** Checks the unchanged model in the selected configurations, within limits, since its state space may be infinite. */
+
+import type { Progressing } from "../analysis/result.ts";
 import { plural } from "../base/numbers.ts";
-import type { Progressing } from "../check/result.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { check } from "../hunt/check.ts";

@@ -3,7 +3,7 @@
  * that run is shared by all mutants. It shows that the original does not fail there, and which mutants could.
  */
 
-import type { CheckResult } from "../check/result.ts";
+import type { CheckResult } from "../analysis/result.ts";
 import type { Checkable } from "../define/model.ts";
 import { sameValue } from "../define/value.ts";
 import { check } from "../hunt/check.ts";

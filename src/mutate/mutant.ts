@@ -1,6 +1,7 @@
 /** A program with one edit applied, and the ways to run it. */
+
+import type { CheckResult, Counterexample } from "../analysis/result.ts";
 import { sum } from "../base/numbers.ts";
-import type { CheckResult, Counterexample } from "../check/result.ts";
 import { memoised } from "../define/memo.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";

@@ -1,6 +1,6 @@
 /** Runs the unchanged model with probes, to learn which of its code runs, when, and with what outcomes. */
 
-import type { CheckResult } from "../check/result.ts";
+import type { CheckResult } from "../analysis/result.ts";
 import { memoised } from "../define/memo.ts";
 import type { Checkable, Model } from "../define/model.ts";
 import type { Settings } from "../define/parameters.ts";

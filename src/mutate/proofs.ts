@@ -2,7 +2,7 @@
  * The commands that prove holes. A command is a proof only if it has been seen to pass with the unchanged model and to
  * fail with the mutant, with the very options that the report prints.
  */
-import type { CheckResult } from "../check/result.ts";
+import type { CheckResult } from "../analysis/result.ts";
 import type { Checkable } from "../define/model.ts";
 import { canonicalText } from "../define/value.ts";
 import { check } from "../hunt/check.ts";

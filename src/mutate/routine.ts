@@ -1,7 +1,8 @@
 /** Determines whether `synod check` would fail for a mutant, without repeating the searches that it cannot affect. */
+
+import type { CheckResult } from "../analysis/result.ts";
 import { count } from "../base/numbers.ts";
 import type { CheckOptions } from "../check/options.ts";
-import type { CheckResult } from "../check/result.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
 import { check } from "../hunt/check.ts";
 import { simulate } from "../simulate/simulate.ts";

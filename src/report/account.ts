@@ -1,7 +1,7 @@
 /** The content shared by all reports on a search or simulation: the verdict, properties, failures and coverage gaps. */
 
+import type { CheckResult, Counterexample, CutOffRun, Growth, PropertyResult } from "../analysis/result.ts";
 import { count, plural, withSeparators } from "../base/numbers.ts";
-import type { CheckResult, Counterexample, CutOffRun, Growth, PropertyResult } from "../check/result.ts";
 import { type SimulatedProperty, typicalOf } from "../simulate/result.ts";
 import type { Chance } from "../trace/exception.ts";
 import { present, printable } from "./parts/layout.ts";

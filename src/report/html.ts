@@ -2,7 +2,7 @@
  * The HTML overview of a check, intended for more configurations than fit on a screen. Those that need attention come
  * first.
  */
-import type { CheckResult } from "../check/result.ts";
+import type { CheckResult } from "../analysis/result.ts";
 import { accountOf } from "./account.ts";
 import { surveyPage } from "./page/page.ts";
 import { type CoveredPhases, modelIn, type Surveyed, type SurveyedModel } from "./page/survey.ts";

@@ -1,5 +1,5 @@
 /** The JSON reporter. It writes all results as one document; traces are stored in separate files. */
-import type { CheckResult, Counterexample, PropertyResult } from "../check/result.ts";
+import type { CheckResult, Counterexample, PropertyResult } from "../analysis/result.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { placeless } from "../define/site.ts";
 import { reasonOf } from "../errors.ts";

@@ -4,7 +4,7 @@
  */
 import { relative } from "node:path";
 import manifest from "../../package.json" with { type: "json" };
-import type { CheckResult, Counterexample } from "../check/result.ts";
+import type { CheckResult, Counterexample } from "../analysis/result.ts";
 import type { Site } from "../define/site.ts";
 import { SynodError } from "../errors.ts";
 import type { Shrunk } from "../shrink/shrink.ts";

@@ -1,8 +1,8 @@
 /** An exhaustive search, within limits, for a run that violates a property in fewer steps than a known one. */
-import { never, thrownIn } from "../check/counterexample.ts";
-import { findingsOf } from "../check/findings.ts";
-import { ProgressCheck } from "../check/liveness/liveness.ts";
-import type { Counterexample } from "../check/result.ts";
+import { never, thrownIn } from "../analysis/counterexample.ts";
+import { findingsOf } from "../analysis/findings.ts";
+import { ProgressCheck } from "../analysis/liveness/liveness.ts";
+import type { Counterexample } from "../analysis/result.ts";
 import type { Checkable } from "../define/model.ts";
 import { isEnding, isLiveness, type Property } from "../define/property.ts";
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";

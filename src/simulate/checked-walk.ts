@@ -1,6 +1,6 @@
 /** A walk on which every state, step and run is checked. Strategies and guided runs only choose its steps. */
 
-import { emptyFieldsIn } from "../check/empty-fields.ts";
+import { emptyFieldsIn } from "../analysis/empty-fields.ts";
 import type { Checkable } from "../define/model.ts";
 import { type Evaluable, isEvaluable } from "../define/property.ts";
 import { stateOf } from "../trace/interpret.ts";

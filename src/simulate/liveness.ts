@@ -3,7 +3,7 @@
  * continue. A run violates a liveness property only if no fair step is enabled or if it completes a fair cycle. Random
  * runs can never prove that a liveness property holds.
  */
-import { EXEMPT, GOAL, TRIGGERED, witnessesOf } from "../check/liveness/open-states.ts";
+import { EXEMPT, GOAL, TRIGGERED, witnessesOf } from "../analysis/liveness/open-states.ts";
 import { type Ending, type Eventual, type Fairness, owedIn } from "../define/liveness.ts";
 import { memoised } from "../define/memo.ts";
 import { isEnding, isLiveness, type Property } from "../define/property.ts";

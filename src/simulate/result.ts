@@ -1,5 +1,5 @@
 /** The result of a simulation, from which all reports are generated. */
-import type { CommonResult, Counterexample, Inconclusive, PropertyResult, WitnessResult } from "../check/result.ts";
+import type { CommonResult, Counterexample, Inconclusive, PropertyResult, WitnessResult } from "../analysis/result.ts";
 import type { LimitKind } from "../engine/limits.ts";
 import type { CoverageResult } from "./coverage.ts";
 

@@ -6,9 +6,9 @@ import { createRequire } from "node:module";
 // biome-ignore lint/suspicious/noTsIgnore: the import is an error only if fast-check is not installed.
 /** @ts-ignore `synod` re-exports `schedules`, so these types must compile without fast-check. */
 import type * as fc from "fast-check";
+import { reproduced } from "../analysis/counterexample.ts";
+import type { Counterexample } from "../analysis/result.ts";
 import { count, plural } from "../base/numbers.ts";
-import { reproduced } from "../check/counterexample.ts";
-import type { Counterexample } from "../check/result.ts";
 import type { Event } from "../define/event.ts";
 import { emitWarnings, validateFields } from "../define/fields.ts";
 import { type Checkable, isSystem, requireCheckable } from "../define/model.ts";

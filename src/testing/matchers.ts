@@ -1,9 +1,9 @@
 /** The Vitest matcher implementations. Each runs a search and explains the result if it is not the expected one. */
 
+import { never } from "../analysis/counterexample.ts";
+import type { CheckResult } from "../analysis/result.ts";
 import { count, plural } from "../base/numbers.ts";
 import { printable } from "../base/printable.ts";
-import { never } from "../check/counterexample.ts";
-import type { CheckResult } from "../check/result.ts";
 import { type Checkable, isModel, isSystem, type Model, NO_PROPERTIES, propertyNamed } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import { isEvaluable, type Property, sometimes } from "../define/property.ts";

@@ -1,9 +1,9 @@
 /** Runs a search on behalf of a test, and formats the result as the command line would. */
 import { resolve } from "node:path";
+import { withSaved } from "../analysis/conclusion.ts";
+import type { CheckResult } from "../analysis/result.ts";
 import { seconds } from "../base/numbers.ts";
-import { withSaved } from "../check/conclusion.ts";
 import type { Engine, Reduce } from "../check/options.ts";
-import type { CheckResult } from "../check/result.ts";
 import { emitWarnings } from "../define/fields.ts";
 import type { Checkable } from "../define/model.ts";
 import type { Limits } from "../engine/limits.ts";

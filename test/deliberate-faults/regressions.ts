@@ -214,7 +214,7 @@ export const regressions: readonly CaughtByTest[] = [
   },
   {
     what: "a staged search passed goals that it had not evaluated",
-    file: "src/check/conclusion.ts",
+    file: "src/analysis/conclusion.ts",
     right: "if (open.length + unevaluated.length === 0) return undefined;",
     wrong: "if (open.length + unevaluated.length >= 0) return undefined;",
     test: "test/check/stages.test.ts",
@@ -270,7 +270,7 @@ export const regressions: readonly CaughtByTest[] = [
   },
   {
     what: "a terminal-state property held although a bound had cut runs off at arbitrary states",
-    file: "src/check/findings.ts",
+    file: "src/analysis/findings.ts",
     right: "outcomeOf(search, tracked, search.isComplete && open === undefined)",
     wrong: "outcomeOf(search, tracked, search.isComplete)",
     test: "test/check/ends.test.ts",
@@ -312,7 +312,7 @@ export const regressions: readonly CaughtByTest[] = [
   },
   {
     what: "a liveness property held although every run was exempt from it",
-    file: "src/check/liveness/liveness.ts",
+    file: "src/analysis/liveness/liveness.ts",
     right: "if ((open.isExempt || bounds.length > 0) &&",
     wrong: "if (!(open.isExempt || bounds.length > 0) &&",
     test: "test/check/beyond-bounds.test.ts",
@@ -328,7 +328,7 @@ export const regressions: readonly CaughtByTest[] = [
   },
   {
     what: "`possible` failed after a reduced search if a successor had an inbox that the search had never seen",
-    file: "src/check/state-graph.ts",
+    file: "src/analysis/state-graph.ts",
     right: "?? successorsByIds(state)",
     wrong: "?? [-1]",
     test: "test/engine/dead-messages.test.ts",

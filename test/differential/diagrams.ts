@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { always, type Checkable, type CheckResult, check, endsOnlyWhen, type Property, type System } from "synod";
-import { resultOf } from "../../src/check/conclusion.ts";
+import { resultOf } from "../../src/analysis/conclusion.ts";
 import { DiagramRun } from "../../src/check/diagrams.ts";
 import type { DiagramOptions } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";

@@ -19,7 +19,7 @@ import {
   simulate,
   violation,
 } from "synod";
-import type { Counterexample } from "../../src/check/result.ts";
+import type { Counterexample } from "../../src/analysis/result.ts";
 import { fingerprint } from "../engine/fingerprint.ts";
 import { Cluster } from "../oracle/faults/cluster.ts";
 import { canAvoid, distancesIn, endsOf, type Graph, graphOf, type Vertex } from "../oracle/faults/graph.ts";

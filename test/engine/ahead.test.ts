@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { leaderElection } from "../../models/leader-election/index.ts";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
-import { DistanceMap, NEVER } from "../../src/check/distances.ts";
+import { DistanceMap, NEVER } from "../../src/analysis/distances.ts";
 import { findingOf, isExempt, isGoal, isReached, WHOLE } from "../../src/define/evaluate.ts";
 import { isEvaluable } from "../../src/define/property.ts";
 import { isFull } from "../full.ts";

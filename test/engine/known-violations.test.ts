@@ -14,10 +14,10 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test, vi } from "vitest";
-import { resultOf } from "../../src/check/conclusion.ts";
-import { diagramFindings } from "../../src/check/diagram-findings.ts";
+import { resultOf } from "../../src/analysis/conclusion.ts";
+import { diagramFindings } from "../../src/analysis/diagram-findings.ts";
+import { withEarlier } from "../../src/analysis/findings.ts";
 import { DiagramRace, DiagramRun } from "../../src/check/diagrams.ts";
-import { withEarlier } from "../../src/check/findings.ts";
 import { type DiagramOptions, DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import type { Search } from "../../src/engine/search.ts";

@@ -6,7 +6,7 @@ import { expect, test, vi } from "vitest";
 import lamportPaxos from "../../models/lamport-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import twoPhaseCommit from "../../models/two-phase-commit/index.ts";
-import { findingsOf } from "../../src/check/findings.ts";
+import { findingsOf } from "../../src/analysis/findings.ts";
 import { limitsFrom, ProgressCheck, Search, SharedStore, stepsTo } from "../search.ts";
 import type { Value } from "../steps.ts";
 import { counters } from "./counters.ts";

@@ -6,7 +6,7 @@ import "synod/vitest";
 import { beforeAll, expect, test } from "vitest";
 import { leaderElection } from "../../models/leader-election/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import { settledBy } from "../../src/check/conclusion.ts";
+import { settledBy } from "../../src/analysis/conclusion.ts";
 import { fork } from "../commands/fixtures/fork.ts";
 import { type Ran, run } from "../commands/run.ts";
 import { temporaryFolder } from "../folder.ts";

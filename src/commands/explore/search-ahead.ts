@@ -4,9 +4,9 @@
  */
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
+import { never } from "../../analysis/counterexample.ts";
+import { DistanceMap, NEVER } from "../../analysis/distances.ts";
 import { plural } from "../../base/numbers.ts";
-import { never } from "../../check/counterexample.ts";
-import { DistanceMap, NEVER } from "../../check/distances.ts";
 import type { Checkable } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
 import { always, type Evaluable, isEvaluable, type Property, step, violation } from "../../define/property.ts";

@@ -1,6 +1,7 @@
 /** Renders a single source mutant for the terminal, with the run that shows its effect. */
+
+import type { Counterexample } from "../../analysis/result.ts";
 import { plural } from "../../base/numbers.ts";
-import type { Counterexample } from "../../check/result.ts";
 import { type MutantResult, proofOf } from "../../mutate/result.ts";
 import { ModelError } from "../../trace/exception.ts";
 import { exceptionText } from "../parts/failure.ts";

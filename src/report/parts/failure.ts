@@ -1,7 +1,7 @@
 /** Renders counterexamples, exceptions and replayed traces as text, with notes on how they were found. */
 
+import type { CheckResult } from "../../analysis/result.ts";
 import { count, plural, seconds } from "../../base/numbers.ts";
-import type { CheckResult } from "../../check/result.ts";
 import type { Evidence } from "../../define/evidence.ts";
 import type { SetTo } from "../../define/parameters.ts";
 import type { Chance, ExceptionRun } from "../../trace/exception.ts";

@@ -1,6 +1,7 @@
 /** Builds traces from counterexamples and exceptions, along with their file names and replay commands. */
+
+import type { Counterexample } from "../../analysis/result.ts";
 import { quoted, withText } from "../../base/shell.ts";
-import type { Counterexample } from "../../check/result.ts";
 import type { ExceptionRun } from "../../trace/exception.ts";
 import { nothingThrows } from "../../trace/throwing.ts";
 import { type Files, fileName, savedSteps, type Trace, versionOf } from "../../trace/trace-file.ts";

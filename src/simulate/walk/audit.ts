@@ -2,7 +2,7 @@
  * Audits a sample of what a walk computes. A walk runs each function once, and believes the result. The sample is
  * computed again by the machinery of the exhaustive search, which detects impure code and collects the warnings.
  */
-import { warningsOn } from "../../check/findings.ts";
+import { warningsOn } from "../../analysis/findings.ts";
 import type { Evaluable } from "../../define/property.ts";
 import type { Asked, Effect, System } from "../../define/system.ts";
 import type { Value } from "../../define/value.ts";

@@ -2,7 +2,7 @@
 
 import { check, leadsTo, transitionSystem } from "synod";
 import { describe, expect, test } from "vitest";
-import type { PropertyResult } from "../../../src/check/result.ts";
+import type { PropertyResult } from "../../../src/analysis/result.ts";
 import { Random } from "../../../src/simulate/random.ts";
 import { isFull } from "../../full.ts";
 import { isKept, shortestBreak } from "../../oracle/liveness.ts";
