@@ -60,7 +60,6 @@ export default defineConfig(({ mode }) => ({
           include: ["test/**/*.test.ts"],
           exclude: apart,
           isolate: false,
-          setupFiles: "test/esbuild-started.ts",
         },
       },
     ],

@@ -41,7 +41,7 @@ export function run({ program, args }: Command, folder: string, exitCodes: reado
   return { cost: costIn(readFileSync(costs, "utf8")), printed: stdout };
 }
 
-const FORMAT = "%U %S %e %M";
+export const FORMAT = "%U %S %e %M";
 
 /** Parses the last line, because GNU time prints an extra line first if the command failed. */
 export function costIn(text: string): Cost {

@@ -55,6 +55,24 @@ const RANDOM_RUNS: readonly Section[] = [
   },
 ];
 
+const ANSWERS: readonly Section[] = [
+  {
+    title: "Passes",
+    about:
+      "CPU time and peak memory of the whole command with `--workers 1`, as medians of interleaved runs. The ratios compare\n" +
+      "plain `synod check` with the faster engine alone. An engine is stopped after twice the time of the plain command.\n" +
+      "The scheduler was not tuned on the rows marked *.",
+    command: `${FROM_SOURCE} bench/answers.ts passes`,
+  },
+  {
+    title: "Failures",
+    about:
+      "CPU time of the whole command with `--workers 1` until it shows a trace, as medians of interleaved runs. `simulate`\n" +
+      "has seed 1, does not shrink, and gets 30 seconds. `check` gets 60.",
+    command: `${FROM_SOURCE} bench/answers.ts failures`,
+  },
+];
+
 const LOG: readonly Section[] = [
   {
     title: "Throughput and latency beside etcd",
@@ -79,6 +97,7 @@ const LOG: readonly Section[] = [
 
 const RECIPES: Readonly<Record<string, Recipe>> = {
   bench: { command: `${FROM_SOURCE} bench/bench.ts --runs 3` },
+  answers: { title: "How soon a check answers", sections: ANSWERS },
   "random-runs": { title: "Finding bugs with random runs", sections: RANDOM_RUNS },
   mutants: { command: "node dist/cli.cjs mutants --only seeded" },
   shrinking: { command: `${FROM_SOURCE} bench/shrinking.ts` },

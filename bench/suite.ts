@@ -58,16 +58,14 @@ export const ROWS: readonly Row[] = [
   row("register-paxos", { clients: 2 }, 16_668, "small", ["naive"]),
   row("register-paxos", { clients: 3 }, 1_194_428, "small", ["yardstick"]),
   row("two-phase-commit", { rms: 6 }, 50_816, "large", ["naive"]),
-  row("two-phase-commit", { rms: 9 }, 10_340_352, "large", ["two threads", "diagrams", "spin", "rumur"]),
-  row("lamport-paxos", { ballots: 4, values: 2 }, 8_220_065, "large", ["two threads", "diagrams", "spin", "rumur"]),
+  row("two-phase-commit", { rms: 9 }, 10_340_352, "large", ["diagrams", "spin", "rumur"]),
+  row("lamport-paxos", { ballots: 4, values: 2 }, 8_220_065, "large", ["diagrams", "spin", "rumur"]),
   // Three servers and two terms, with messages in flight that can be reordered.
   row("raft", { timeouts: 4, restarts: 0 }, 8_328_575, "large", ["spin", "yardstick"]),
-  row("multi-paxos/leads-twice-announced", {}, 5_680_545, "large", ["two threads", "yardstick"]),
-  withFourInvariants(row("multi-paxos/snapshots-announced", {}, 6_779_796, "large", ["two threads", "yardstick"])),
+  row("multi-paxos/leads-twice-announced", {}, 5_680_545, "large", ["yardstick"]),
+  withFourInvariants(row("multi-paxos/snapshots-announced", {}, 6_779_796, "large", ["yardstick"])),
   // Messages can be lost or duplicated at almost any point, so each state has many successors.
-  withFourInvariants(
-    row("multi-paxos/pipelining", { losses: 4, duplications: 2 }, 6_817_375, "large", ["two threads", "yardstick"]),
-  ),
+  withFourInvariants(row("multi-paxos/pipelining", { losses: 4, duplications: 2 }, 6_817_375, "large", ["yardstick"])),
   // No other checker can finish these.
   { ...byDefault("replicated-log/members", { servers: 3 }, 39_606_611_290), properties: ["one-order"] },
   byDefault("multi-paxos/snapshots-announced", { epochs: 3 }, 22_012_109_203),

@@ -1,7 +1,6 @@
 /**
- * Test files that spawn child processes, or import a helper that can. Spawning can fail once a process has reserved a
- * lot of memory for searches, so these files run separately. All other files share processes, because loading the
- * sources takes longer than most tests.
+ * Test files that do not share their process with the others. Those spawn child processes, which is slow in a process
+ * that has grown large, or change it for good. Sharing saves loading the sources, which takes longer than most tests.
  */
 const pathOf = (name: string) => `test/${name}.test.ts`;
 
@@ -28,7 +27,7 @@ export const starting = [
   "commands/watch",
   "commands/workers",
   "commands/simulate-workers",
-  "hunt/threads",
+  "check/threads",
   "extras/services/mutants",
   "extras/services/watch",
   "extras/follow/guide",

@@ -3,4 +3,3 @@ export { counterexampleOf, stepsTo } from "../src/analysis/counterexample.ts";
 export { ProgressCheck } from "../src/analysis/liveness/liveness.ts";
 export { type Limits, limitsFrom } from "../src/engine/limits.ts";
 export { Search, type SearchOptions } from "../src/engine/search.ts";
-export { SharedStore } from "../src/engine/second-thread/shared-store.ts";

@@ -56,7 +56,7 @@ function canSpawn(path: string, visited = new Set<string>()): boolean {
   return imports.some((imported) => canSpawn(imported, visited));
 }
 
-test("tests that spawn processes run separately, since spawning can fail after a search has reserved memory", () => {
+test("tests that spawn processes run separately, since spawning is slow in a large process", () => {
   const tests = readdirSync(import.meta.dirname, { recursive: true, encoding: "utf8" })
     .map((path) => `test/${path.replaceAll("\\", "/")}`)
     .filter((path) => path.endsWith(".test.ts"));

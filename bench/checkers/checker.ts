@@ -7,7 +7,6 @@ import type { Tool } from "../tools.ts";
 export type CheckerName =
   | "synod"
   | "from source"
-  | "two threads"
   | "diagrams"
   | "default"
   | "spin"

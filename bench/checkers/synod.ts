@@ -27,14 +27,6 @@ export const fromSource: Checker = {
   countsIn: synodCounts,
 };
 
-export const twoThreads: Checker = {
-  name: "two threads",
-  about: "the same command with `--workers 2`, which reduces wall-clock time",
-  needs: [],
-  prepare: (job) => check(job, ["--engine", "explicit", "--workers", "2"]),
-  countsIn: synodCounts,
-};
-
 export const diagrams: Checker = {
   name: "diagrams",
   about: "`synod check <model> --engine diagrams --reporter json`: exact, one thread, with all properties",

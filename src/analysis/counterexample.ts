@@ -183,8 +183,7 @@ export function thrownIn<State>(
   shown: Evaluator<State>["unanswered"],
   thrown: unknown,
 ): unknown {
-  // With two threads the order is nondeterministic, so a single-threaded search will follow (check.ts).
-  if (search.threads > 1 || thrown instanceof ThrownAfter) return thrown;
+  if (thrown instanceof ThrownAfter) return thrown;
   // If all states have been expanded, the error does not belong to any of them.
   if (shown === undefined && search.cursor >= search.visited.size) return thrown;
   if (shown === undefined) return new ThrownAfter(thrown, firstOf(runsTo(search, search.cursor)));

@@ -4,8 +4,8 @@
  */
 import { type Evaluable, isEvaluable, type Property, sometimes } from "../define/property.ts";
 import type { Value } from "../define/value.ts";
-import { grown } from "../engine/arena.ts";
 import { Evaluator } from "../engine/evaluation/evaluator.ts";
+import { grown } from "../engine/memory.ts";
 import type { Search } from "../engine/search.ts";
 import { graphOf, numberIn } from "./state-graph.ts";
 

@@ -70,7 +70,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
       ...space.learned,
       words: space.layout.words,
       relayouts: search.relayouts.count,
-      threads: search.threads,
+      threads: 1,
     },
     delays: { relayouts: search.relayouts.seconds, ...slownessOf(exploredBy(search), evaluator, search.guard.seconds) },
   };
@@ -87,6 +87,14 @@ export function withEarlier(findings: Findings, earlier: Findings): Findings {
   const obsolete = violated.map(({ name }) => withoutTrace(name));
   const warnings = [...new Set([...findings.warnings, ...earlier.warnings])];
   return { ...findings, properties, warnings: warnings.filter((warning) => !obsolete.includes(warning)) };
+}
+
+/** Adds the distances of the witnesses that an unfinished explicit search has reached, since diagrams lack them. */
+export function withDistances(findings: Findings, known: readonly WitnessResult[]): Findings {
+  const witnesses = findings.witnesses.map(
+    (each) => known.find(({ name, reached }) => reached && name === each.name) ?? each,
+  );
+  return { ...findings, witnesses };
 }
 
 /** The warning for a violation that a limit has left without a counterexample. */
@@ -161,7 +169,7 @@ function outcomeOf<State>(search: Search<State>, found: Found<State>, hasSeenAll
   return { status: hasSeenAll ? "held" : "unknown" };
 }
 
-function witnessResults<State>(search: Search<State>): WitnessResult[] {
+export function witnessResults<State>(search: Search<State>): WitnessResult[] {
   return search.evaluator.properties.flatMap(({ property, decidedAt }): WitnessResult[] => {
     const { name, kind, about, definedAt } = property;
     if (kind !== "sometimes") return [];

@@ -84,7 +84,7 @@ export interface EngineFigures extends Learned {
   readonly words: number;
   /** How many times all states were repacked because ids needed more bits. */
   readonly relayouts: number;
-  /** The number of threads in use when the search finished. */
+  /** The number of threads of the search itself, which is always 1. */
   readonly threads: number;
   /** The number of levels of the decision diagrams. It is absent after an explicit search. */
   readonly levels?: number;

@@ -1,23 +1,45 @@
-/** What all searches within one check share. */
-
-import type { Findings } from "../analysis/findings.ts";
+/** What all methods within one check share. */
+import type { Progressing } from "../analysis/result.ts";
 import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { Limits } from "../engine/limits.ts";
 import type { Search } from "../engine/search.ts";
-import type { Companion } from "./companion.ts";
 
 /** How long to work before yielding to the event loop, in milliseconds. */
 export const SLICE = 50;
 
+/** A limit that ends all methods at once. */
+export type Deadline = "time" | "interrupted";
+
 export interface CheckContext {
-  /** Returns the number of seconds since the check started. */
-  seconds(): number;
-  /** Returns the limits for the next search. The time limit applies to the check as a whole. */
+  readonly signal?: AbortSignal | undefined;
+  /** Returns the limits for a search that starts now. The time limit applies to the check as a whole. */
   limits(): Limits;
-  /** The guided runs beside the current search, if there are any. */
-  companion?: Companion | undefined;
-  /** Receives the findings of a search that another one replaces. They count if a limit stops that one. */
-  setAside?(findings: Findings): void;
-  /** Reports a search's progress and yields to the event loop. Returns whether the check has been aborted. */
-  onTurn<State>(search: Search<State> | DiagramSearch<State>): Promise<boolean>;
+  /** Returns the reason why the check must end now, if there is one. */
+  deadline(): Deadline | undefined;
+  /** Reports progress and yields to the event loop. */
+  pause<State>(search: Search<State> | DiagramSearch<State>, guided?: Progressing["guided"]): Promise<void>;
+}
+
+/** What a search looks for. */
+export interface Goal {
+  /** The properties that must all be violated before it stops. By default, any violation stops it. */
+  readonly until?: readonly string[] | undefined;
+  /** Whether it is one stage of a staged search, whose runs may continue in the full model. */
+  readonly isPart?: boolean;
+}
+
+/** Returns whether some violated properties are the ones that a search looks for. */
+export function meets({ until = [] }: Goal, violated: readonly string[]): boolean {
+  return violated.length > 0 && until.every((name) => violated.includes(name));
+}
+
+/** A way to check a model that can take turns with others. */
+export interface Method {
+  /** The work done so far (engine/costs.ts). */
+  readonly work: number;
+  /**
+   * Works for one time slice, and returns whether the turn is over. A turn ends at the first checkpoint at which `work`
+   * has reached the target, so the time slices have no effect on where it ends.
+   */
+  advance(target: number): boolean;
 }

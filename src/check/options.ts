@@ -1,6 +1,6 @@
 /** The options of `check`. They are public, so this file must not import the engine, whose types need Node's. */
 
-import type { Progressing } from "../analysis/result.ts";
+import type { Counterexample, Progressing } from "../analysis/result.ts";
 import type { Fields } from "../define/fields.ts";
 import type { Limits } from "../engine/limits.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
@@ -21,6 +21,17 @@ export interface CheckOptions extends Partial<Limits> {
   /** Called many times per second with the current search statistics. */
   readonly onProgress?: (coverage: Progressing, seconds: number) => void;
   /**
+   * Called at most once, with the first trace of a violation that will end the check, if the check goes on to look for
+   * a shorter one. The result may have another trace, or violate another property.
+   */
+  readonly onViolation?: ((counterexample: Counterexample) => void) | undefined;
+  /**
+   * Decision diagrams often have the verdict long before the explicit search, but do not know `generated`, `depth`,
+   * `terminal` or the distances of witnesses. By default, the check waits for these if the states fit in memory. With
+   * `false`, the first complete answer ends it, and the unknown statistics are NaN.
+   */
+  readonly statistics?: boolean | undefined;
+  /**
    * Explores fewer states by keeping one representative for states that no property can distinguish. The reported
    * counts then refer to the representatives. Liveness properties (such as `eventually`) and `endsOnlyWhen` need the
    * full state space, so this option is ignored if the model has any.
@@ -28,21 +39,29 @@ export interface CheckOptions extends Partial<Limits> {
   readonly reduce?: Reduce | undefined;
   /**
    * With `"diagrams"`, sets of states are stored as decision diagrams. They can hold billions of states, but cannot
-   * decide liveness properties, and some figures of the result are NaN. By default, the search is explicit, and
-   * diagrams take over if the states are too many to store. Naming an engine also turns off the guided runs.
+   * decide liveness properties, and some figures of the result are NaN. By default, both engines take turns with
+   * random runs. Naming an engine turns off the other two methods.
    */
   readonly engine?: Engine | undefined;
   /** Aborting this signal stops the search. The result then reports the coverage so far. */
   readonly signal?: AbortSignal;
-  /** When to start a second thread to maintain the visited set. By default, the search is single-threaded. */
+  /** @deprecated It has no effect. A search runs on one thread, and `crew` gives other threads to the random runs. */
   readonly keeper?: "at once" | "if it takes long";
-  /** Worker threads for the guided runs beside a long search. They cannot change "held" or "violated". */
+  /** Worker threads for the random runs beside a long search. They cannot change "held" or "violated". */
   readonly crew?: WorkerOptions;
 }
 
 /** For most options, a misspelled name is harmless: ignoring the option cannot reduce the coverage of the search. */
 export const OPTIONS: Fields = {
-  optional: { maxStates: "a number", maxDepth: "a number", maxMemory: "a number", time: "a number", until: "a list" },
+  optional: {
+    maxStates: "a number",
+    maxDepth: "a number",
+    maxMemory: "a number",
+    time: "a number",
+    until: "a list",
+    statistics: "a boolean",
+    onViolation: "a function",
+  },
   harmless: [
     "maxStates",
     "maxDepth",
@@ -51,6 +70,8 @@ export const OPTIONS: Fields = {
     "reduce",
     "engine",
     "onProgress",
+    "onViolation",
+    "statistics",
     "signal",
     "keeper",
     "crew",

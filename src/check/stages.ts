@@ -6,7 +6,7 @@
 
 import { never, reproduced } from "../analysis/counterexample.ts";
 import type { Findings } from "../analysis/findings.ts";
-import type { PropertyResult } from "../analysis/result.ts";
+import type { Counterexample, PropertyResult } from "../analysis/result.ts";
 import { isReached } from "../define/evaluate.ts";
 import { type BuiltStage, type Checkable, propertyNamed } from "../define/model.ts";
 import type { Property } from "../define/property.ts";
@@ -22,8 +22,14 @@ import type { Events } from "../trace/retrace.ts";
 export type Find<State> = (
   part: Part<State>,
   until: readonly string[] | undefined,
-  isLastStage: boolean,
+  lastStage: LastStage | undefined,
 ) => Promise<Findings>;
+
+/** The last stage, or the whole search if there are no stages. */
+interface LastStage {
+  /** Extends a counterexample so that it starts from the model's initial state. */
+  inWholeRun(counterexample: Counterexample): Counterexample;
+}
 
 /** Returns the name of the invariant that ends a stage. Unlike a witness, an invariant stops the search immediately. */
 function endOf<State>({ reach }: BuiltStage<State>): string | undefined {
@@ -83,12 +89,14 @@ interface Passed extends Events {
   readonly found: Findings;
 }
 
+/** Searches a model stage by stage, or all at once if it has no stages. */
 export async function searchInStages<State>(
   model: Checkable<State>,
   until: readonly string[] | undefined,
   find: Find<State>,
 ): Promise<Findings> {
-  const { name, stages = [], expect } = model;
+  const { name, stages, expect } = model;
+  if (stages === undefined) return await find(model, until, { inWholeRun: (counterexample) => counterexample });
   requireGoals(name, stages);
   let passed: Passed | undefined;
   for (const stage of stages) {
@@ -98,7 +106,10 @@ export async function searchInStages<State>(
       steps: [...(passed?.steps ?? []), ...steps],
     });
     const part = { system: systemOf(model, stage.system, passed), properties: propertiesOf(model, stage) };
-    const own = await find(part, end === undefined ? until : [end], end === undefined).catch((thrown: unknown) => {
+    const inWholeRun = (found: Counterexample) =>
+      inWhole(model, (whole) => reproduced(whole, propertyNamed(model, found.property), continued(found)));
+    const finding = end === undefined ? find(part, until, { inWholeRun }) : find(part, [end], undefined);
+    const own = await finding.catch((thrown: unknown) => {
       if (!(thrown instanceof ThrownAfter) || !passed?.steps.length) throw thrown;
       throw new ThrownAfter(thrown.thrown, continued(thrown.after));
     });
@@ -107,8 +118,11 @@ export async function searchInStages<State>(
     const others = own.properties.filter((each) => each.name !== end);
     // A violation may end the check even though the next stage could start.
     const isOver = others.some((each) => each.status === "violated" && each.name === (expect?.violates ?? each.name));
-    if (arrival === undefined || isOver)
-      return { ...found, properties: others.map((each) => inWholeRun(model, each, continued)), covered: [] };
+    if (arrival === undefined || isOver) {
+      const extended = (each: PropertyResult) =>
+        each.counterexample === undefined ? each : { ...each, counterexample: inWholeRun(each.counterexample) };
+      return { ...found, properties: others.map(extended), covered: [] };
+    }
     const run = continued(arrival);
     const { distinct, generated, terminal } = own.coverage;
     const result = { reach: stage.reach ?? "", steps: run.steps.length, distinct, generated, terminal };
@@ -157,14 +171,6 @@ function inWhole<State, T>({ name, system }: Checkable<State>, run: (system: Sys
     const problem = `a stage of ${name} allows a run that its configuration does not: ${reasonOf(thrown)}`;
     throw new SynodError("notReproduced", problem, { hint: "A stage may only restrict its configuration." });
   }
-}
-
-/** Extends a property's counterexample so that it starts from the model's initial state. */
-function inWholeRun<State>(model: Checkable<State>, result: PropertyResult, continued: (run: Events) => Events) {
-  if (result.counterexample === undefined) return result;
-  const property = propertyNamed(model, result.name);
-  const run = continued(result.counterexample);
-  return { ...result, counterexample: inWhole(model, (whole) => reproduced(whole, property, run)) };
 }
 
 /** Merges the findings of a stage with those of the earlier stages. */

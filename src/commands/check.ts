@@ -1,13 +1,17 @@
 /** `synod check`: model-checks the selected configurations, or one shard of them. */
 
 import { settledBy, withSaved } from "../analysis/conclusion.ts";
+import type { Counterexample } from "../analysis/result.ts";
 import { lookingAt } from "../base/running.ts";
+import { check } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
-import { check } from "../hunt/check.ts";
+import { accountOf } from "../report/account.ts";
 import { threadFile } from "../threads/thread.ts";
 import { retriedOn, type SavedFailure } from "../trace/saved.ts";
 import { recordImports } from "./imports.ts";
 import type { Options } from "./options.ts";
+import type { Previews } from "./previews.ts";
+import { needsStatistics } from "./reporters.ts";
 import { type Chosen, selectionOf } from "./selection.ts";
 import { runSession, type Source } from "./session.ts";
 import { shareOf, weightsIn } from "./shards.ts";
@@ -24,7 +28,8 @@ export async function checkCommand(terminal: Terminal, options: Options): Promis
   const { chosen: all, simulateOnly } = await selectionOf(folder, options);
   const names = all.map(({ name }) => name);
   const chosen = shard ? shareOf(names, weightsIn(folder, weightsFile), shard).flatMap((at) => all[at] ?? []) : all;
-  const sourceFor = (saved: readonly SavedFailure[]) => searchesOf(terminal, options, chosen, saved);
+  const sourceFor = (saved: readonly SavedFailure[], previews: Previews) =>
+    searchesOf(terminal, options, chosen, saved, previews);
   const exitCode = await runSession({ command: "check", terminal, options, all, chosen, simulateOnly, sourceFor });
   if (importsSoFar) terminal.watch?.(await watchedBy(folder, chosen, importsSoFar()));
   return exitCode;
@@ -38,7 +43,13 @@ export interface SearchInput {
   readonly saved: readonly SavedFailure[];
 }
 
-function searchesOf(terminal: Terminal, options: Options, all: readonly Chosen[], saved: SearchInput["saved"]): Source {
+function searchesOf(
+  terminal: Terminal,
+  options: Options,
+  all: readonly Chosen[],
+  saved: SearchInput["saved"],
+  previews: Previews,
+): Source {
   const { folder, signal, previous } = terminal;
   const { workers, limits } = options;
   const chosen = all.filter(({ name }) => !previous?.found.has(name) && !previous?.lost.has(name));
@@ -48,13 +59,16 @@ function searchesOf(terminal: Terminal, options: Options, all: readonly Chosen[]
     pieces: chosen.length,
     data,
     make(at, onProgress, isAlone) {
-      const keeper = workers === undefined ? "if it takes long" : "at once";
-      const { name, file } = chosen[at] as Chosen;
-      const hunted: RunsInput = { folder, options, name, file };
-      const crew = { members: workerCount(workers) - 1, entry: threadFile("worker"), data: hunted };
-      // A second thread stores the states. It is often idle, so it does not count against the guided runs.
-      const more = isAlone && crew.members > 0 && ({ keeper, crew } as const);
-      return searchOne(chosen[at] as Chosen, data, { ...more, signal, onProgress });
+      const each = chosen[at] as Chosen;
+      const checked: RunsInput = { folder, options, name: each.name, file: each.file };
+      const crew = { members: workerCount(workers) - 1, entry: threadFile("worker"), data: checked };
+      const onViolation = (found: Counterexample) => previews.show(each, found);
+      return searchOne(each, data, { ...(isAlone && crew.members > 0 && { crew }), signal, onProgress, onViolation });
+    },
+    onViolation: (at, found) => previews.show(chosen[at] as Chosen, found),
+    onEarlyEnd(at, { result }) {
+      const [failure] = result.verdict === "violated" && !result.asExpected ? accountOf(result).failures : [];
+      if (failure !== undefined) previews.queue(chosen[at] as Chosen, failure.counterexample);
     },
   });
   return {
@@ -73,11 +87,15 @@ function searchesOf(terminal: Terminal, options: Options, all: readonly Chosen[]
 /**
  * Searches one configuration. Saved failures that still fail are added to the result; the rest are returned as `gone`.
  */
-export async function searchOne(chosen: Chosen, { folder, options, saved }: SearchInput, more: CheckOptions) {
+export async function searchOne(chosen: Chosen, input: SearchInput, { onViolation, ...more }: CheckOptions) {
+  const { folder, options, saved, names } = input;
   lookingAt(chosen.name, options.limits.time);
   const model = chosen.build();
   const retried = retriedOn(model, savedOf(saved, folder, chosen));
-  const found = await check(model, { ...options.limits, ...more });
+  // A seeded bug among other configurations gets only a line in the report.
+  const isShown = options.isText && (model.expect === undefined || names.length === 1 || options.verbose);
+  const statistics = needsStatistics(options);
+  const found = await check(model, { statistics, ...options.limits, ...more, ...(isShown && { onViolation }) });
   const gone = settledBy(found, retried).filter(({ outcome }) => outcome !== "fails");
   return { result: withSaved(found, retried), gone };
 }

@@ -115,6 +115,12 @@ const LIMITS = {
     (given) => isGiven(given) || undefined,
   ),
   engine: option("--engine NAME", "explicit, or diagrams for billions of states", "check", engine, "automatic"),
+  statistics: option(
+    "--no-statistics",
+    "do not wait for statistics that only JSON, shards and custom reporters wait for",
+    "check",
+    (given) => (isGiven(given) ? false : undefined),
+  ),
   runs: option("--runs N", "number of runs per configuration", "simulate", COUNT, "1,000"),
   seed: option("--seed N", "random seed, for reproducing an earlier run", "simulate torture", seed),
   strategy: option("--strategy NAME", STRATEGIES, "simulate", last),

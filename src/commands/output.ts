@@ -9,6 +9,7 @@ import { coverageLines } from "../report/runs-covered.ts";
 import { briefText, resultText } from "../report/text.ts";
 import { isFile } from "./model-argument.ts";
 import type { Options } from "./options.ts";
+import { Previews } from "./previews.ts";
 import { type Chosen, groupsOf } from "./selection.ts";
 import { type Covered, StatusLine } from "./status-line.ts";
 import { layoutOf, printError, type Terminal } from "./terminal.ts";
@@ -31,6 +32,7 @@ export function printerFor(
   const { quiet, verbose, words, isText } = options;
   const layout = layoutOf(terminal, options);
   const status = new StatusLine(terminal, quiet);
+  const previews = new Previews(terminal, options, status);
   const startedAt = performance.now();
   const isBrief = chosen.length > 1 && !verbose && !options.coverage;
   const groups = groupsOf(chosen, terminal.folder);
@@ -54,7 +56,10 @@ export function printerFor(
   };
 
   return {
+    previews,
+
     cover({ name, build }: Chosen, covered: Covered, elapsed: number): void {
+      if (elapsed >= LONG) previews.showQueued();
       if (elapsed >= LONG && warned !== name) {
         warned = name;
         for (const warning of build().system.oversights ?? []) status.keep(`${name}  warning: ${printable(warning)}`);
@@ -76,6 +81,7 @@ export function printerFor(
     },
 
     outcome(outcome: AnyOutcome): void {
+      const onScreen = previews.settle(outcome.name);
       if (!isOverview) status.clear();
       if (!isFound(outcome)) {
         const { exception, error } = outcome;
@@ -84,7 +90,7 @@ export function printerFor(
       }
       if (!isFine(outcome) || !(quiet || isOverview)) {
         if (isBrief && outcome.result.asExpected) print(briefText(outcome.result, layout), "line");
-        else print(resultText(outcome, layout), "block");
+        else print(resultText({ ...outcome, onScreen }, layout), "block");
         const covered = options.coverage && "coverage" in outcome.result && outcome.result.coverage;
         if (covered) print(coverageLines(covered, layout).join("\n"), "block");
       }

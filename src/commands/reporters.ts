@@ -40,6 +40,14 @@ const KNOWN: ReadonlyMap<string, Known> = new Map([
   ],
 ]);
 
+/** The reporters whose readers are people. Programs may read any field of the others, and of a shard's file. */
+const FOR_PEOPLE = ["text", "html", "junit", "github"];
+
+/** Returns whether a check must wait for the statistics that only the explicit search knows. */
+export function needsStatistics({ reporters, shard }: Options): boolean {
+  return shard !== undefined || reporters.some((name) => !FOR_PEOPLE.includes(name));
+}
+
 export type NamedReporter = { readonly name: string; readonly report: Reporter<CommandRun> };
 
 /**

@@ -25,6 +25,7 @@ import { hasModels } from "./manifest.ts";
 import { partsOf, type Word } from "./model-argument.ts";
 import type { Options } from "./options.ts";
 import { printerFor } from "./output.ts";
+import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor } from "./reporters.ts";
 import type { Chosen } from "./selection.ts";
 import { shardReporter } from "./shards.ts";
@@ -51,7 +52,7 @@ export interface Job {
   readonly chosen?: readonly Chosen[];
   /** The names of the configurations that a check skips because they are marked `simulateOnly`. */
   readonly simulateOnly?: readonly string[];
-  readonly sourceFor: (saved: readonly SavedFailure[]) => Source;
+  readonly sourceFor: (saved: readonly SavedFailure[], previews: Previews) => Source;
   /** Set when merging shards, which already replayed the saved failures. Configurations in `left` have no result. */
   readonly merged?: {
     readonly seconds: number;
@@ -110,7 +111,7 @@ class Session {
     const startedAt = performance.now();
     const saved = merged === undefined ? savedFailures(job, chosen, (thrown) => this.fail(thrown)) : [];
     for (const { thrown, where } of merged?.errors ?? []) this.fail(thrown, where);
-    const source = job.sourceFor(saved);
+    const source = job.sourceFor(saved, printer.previews);
     for (const each of chosen) await this.collect(each, source);
     await source.end?.();
     await this.saver.end();

@@ -6,7 +6,7 @@ import { lookingAt } from "../base/running.ts";
 import { reasonOf } from "../errors.ts";
 import { accountOf } from "../report/account.ts";
 import type { ShownFailure, ShrunkFailure } from "../report/run.ts";
-import { counterexampleIn, shrinkWith, TIME } from "../shrink/shrink.ts";
+import { counterexampleIn, QUICKLY, shrinkWith, TIME } from "../shrink/shrink.ts";
 import type { SimulationResult } from "../simulate/result.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
@@ -54,6 +54,26 @@ export async function shrunkFailures(
     const shrunk = found.get(failure.counterexample);
     return shrunk === undefined ? failure : { ...failure, shrunk };
   });
+}
+
+/** The seconds in which a trace must be fit to be shown. */
+const TRIMMING = 1;
+
+/** Removes the needless events from a failure. `isFinal` is set if no costly shrinking will follow. */
+export async function trimmedFailure(
+  { build }: Chosen,
+  original: Counterexample,
+  { shrinkTime = TIME }: Options,
+  signal: AbortSignal,
+): Promise<{ readonly counterexample: Counterexample; readonly isFinal: boolean }> {
+  const asItIs = { counterexample: original, isFinal: true };
+  if (shrinkTime === 0 || signal.aborted) return asItIs;
+  const options = { ...QUICKLY, time: Math.min(shrinkTime, TRIMMING), signal };
+  // The shrinking that follows reports any error.
+  const ignore = () => undefined;
+  const trimmed = await shrinkWith(build(), original, options, ignore).catch(ignore);
+  if (trimmed === undefined) return asItIs;
+  return { counterexample: counterexampleIn(trimmed), isFinal: trimmed.isShortest };
 }
 
 /** The interval between progress reports, in milliseconds. */

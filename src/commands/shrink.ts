@@ -5,7 +5,7 @@
 import { basename, join, resolve } from "node:path";
 import { count, plural, seconds } from "../base/numbers.ts";
 import { lookingAt } from "../base/running.ts";
-import { check } from "../hunt/check.ts";
+import { check } from "../check/check.ts";
 import { replayJson } from "../report/json.ts";
 import { wordsOf } from "../report/parts/failure.ts";
 import { printable } from "../report/parts/layout.ts";

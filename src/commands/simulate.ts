@@ -1,7 +1,9 @@
 /** `synod simulate`: tests the selected configurations with random runs. */
 import { setFlagsFromString } from "node:v8";
+import type { Counterexample } from "../analysis/result.ts";
 import { lookingAt } from "../base/running.ts";
 import { SynodError } from "../errors.ts";
+import { accountOf } from "../report/account.ts";
 import { type Broken, resultsIn, type Simulated } from "../report/run.ts";
 import { withSavedRuns } from "../simulate/conclusion.ts";
 import { SEEDS } from "../simulate/random.ts";
@@ -13,7 +15,7 @@ import { retriedOn } from "../trace/saved.ts";
 import type { Options } from "./options.ts";
 import { type Chosen, choose } from "./selection.ts";
 import { runSession } from "./session.ts";
-import { shrunkFailures } from "./shrink-failures.ts";
+import { shrunkFailures, trimmedFailure } from "./shrink-failures.ts";
 import type { Terminal } from "./terminal.ts";
 import { workerCount } from "./threads/side-by-side.ts";
 import { savedOf } from "./traces.ts";
@@ -41,20 +43,35 @@ export async function simulateCommand(terminal: Terminal, options: Options): Pro
   const seed = limits.seed ?? before?.seed ?? Math.floor(Math.random() * SEEDS);
   const members = workerCount(options.workers);
   const atOnce = options.workers !== undefined;
+  const all = await choose(folder, options, "sound");
   return await runSession({
     command: "simulate",
     terminal,
     options,
-    all: await choose(folder, options, "sound"),
-    sourceFor: (saved) => ({
+    all,
+    sourceFor: (saved, previews) => ({
       async find(each, onProgress) {
         lookingAt(each.name, limits.time);
         const model = each.build();
         const retried = retriedOn(model, savedOf(saved, folder, each));
         const data: RunsInput = { folder, options, name: each.name, file: each.file };
         const crew = { members, entry: threadFile("worker"), data, atOnce };
-        const settings = { ...limits, crew, ...(shard && { shard }), seed, signal, onProgress };
-        return { result: withSavedRuns(await simulate(model, settings), retried), retried };
+        // A seeded bug among other configurations gets only a line in the report.
+        const isShown = options.isText && (model.expect === undefined || all.length === 1 || options.verbose);
+        let showing: Promise<void> | undefined;
+        const preview = (found: Counterexample, isReportDue: boolean) => {
+          if (!isShown) return;
+          showing ??= trimmedFailure(each, found, options, signal).then(({ counterexample, isFinal }) => {
+            if (!isFinal || !isReportDue) previews.show(each, counterexample);
+          });
+        };
+        const onViolation = (found: Counterexample) => preview(found, false);
+        const settings = { ...limits, crew, ...(shard && { shard }), seed, signal, onProgress, onViolation };
+        const result = await simulate(model, settings);
+        const [failure] = result.verdict === "violated" ? accountOf(result).failures : [];
+        if (failure !== undefined) preview(failure.counterexample, true);
+        await showing;
+        return { result: withSavedRuns(result, retried), retried };
       },
       shrink: (each, result, onProgress) => shrunkFailures(each, result, options, signal, onProgress),
     }),

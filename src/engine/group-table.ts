@@ -4,7 +4,7 @@
  * they are cleared when it changes and refilled on demand. The search looks up every group in every state, so a group
  * that reads one or two components also gets a directly indexed table, provided that it is small enough.
  */
-import { hashTable, outside } from "./arena.ts";
+import { hashTable, outside } from "./memory.ts";
 
 /** The offsets reserved for an unknown block and for any block with no steps. */
 export const UNKNOWN = 0;

@@ -6,7 +6,7 @@
 import { memoised } from "../define/memo.ts";
 import { freeze } from "../define/purity/freeze.ts";
 import { definedKeys, into, keyName, type Path, pathFrom, type Shape, shapeOf, type Value } from "../define/value.ts";
-import { grown, hashTable } from "./arena.ts";
+import { grown, hashTable } from "./memory.ts";
 
 /** Tags for the kinds of composite values, stored as the first element of each tuple. */
 const ARRAY = 0;

@@ -2,7 +2,10 @@
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
 import { heartbeat, isAskedToEnd } from "../base/running.ts";
-import { availableMemory, largestGrowth, MAX_STATES } from "./arena.ts";
+import { availableMemory, largestGrowth } from "./memory.ts";
+
+/** Row numbers are positive 32-bit integers. */
+export const MAX_STATES = 2 ** 31 - 2;
 
 export interface Limits {
   /** The maximum number of distinct states. */

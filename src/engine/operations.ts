@@ -4,9 +4,9 @@ import { memoised } from "../define/memo.ts";
 import type { Update } from "../define/system.ts";
 import { canonicalText, sameValue, shortText } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
-import { grown } from "./arena.ts";
 import { type InboxChange, Inboxes } from "./inboxes.ts";
 import { type Domain, Tuples } from "./interner.ts";
+import { grown } from "./memory.ts";
 import { Zones } from "./zones.ts";
 
 /** The first `FIRST` claims are tested, then one in every `ONE_OF`. A false claim usually fails early. */

@@ -4,10 +4,10 @@
  * table, so that states which look identical to a property get the same id.
  */
 import type { Projection } from "../define/system.ts";
-import { grown } from "./arena.ts";
 import { Inboxes } from "./inboxes.ts";
 import { type Domain, type Interner, ValueDomain } from "./interner.ts";
 import type { Layout } from "./layout.ts";
+import { grown } from "./memory.ts";
 
 export interface ProjectedComponent {
   readonly component: number;

@@ -6,14 +6,13 @@ import { performance } from "node:perf_hooks";
 import type { Ending, Eventual, Possible } from "../define/liveness.ts";
 import { isEnding, isEvaluable, isLiveness, type Property } from "../define/property.ts";
 import { type System, zoneComponentOf } from "../define/system.ts";
-import { takeArena } from "./arena.ts";
+import { workOfModel } from "./costs.ts";
 import { TrackedEnding } from "./ends.ts";
 import { Evaluator } from "./evaluation/evaluator.ts";
 import { UNSURE } from "./evaluation/read-sets.ts";
 import { type Layout, MAX_WIDTH } from "./layout.ts";
 import { type Coverage, Guard, type LimitKind, type Limits } from "./limits.ts";
 import type { Reduction } from "./reduce/reduction.ts";
-import type { SharedStore } from "./second-thread/shared-store.ts";
 import { Space, TOO_NARROW } from "./space.ts";
 import { UntimedStates } from "./untimed.ts";
 import { Batch, NO_PARENT, Visited } from "./visited.ts";
@@ -30,12 +29,10 @@ const MANY_IDS = 64;
 const HEADROOM = 4;
 
 /** The number of states that are expanded between two checkpoints. */
-const CHECKPOINTS = 512;
-/** Rough costs in microseconds of building a successor, of each result of model code, and of a part of a new value. */
-const SUCCESSOR = 0.5;
-const BLOCK = 25;
-const EFFECT = 20;
-const EVALUATION = 8;
+const CHECKPOINTS = 64;
+/** The work (costs.ts) of building a successor, of storing a new state, and of a part of a new value. */
+const SUCCESSOR = 0.3;
+const STATE = 0.6;
 const PART = 5;
 
 export class Search<State> {
@@ -72,14 +69,12 @@ export class Search<State> {
   private batch: Batch;
   /** Defined if the system has time. */
   private readonly untimed: UntimedStates | undefined;
-  /** The second thread, once it has joined the search. */
-  private store: SharedStore | undefined;
   /** The state being expanded, and the first state of the next level. */
   cursor = 0;
   private levelEnd = 0;
   private checkpoint = CHECKPOINTS;
-  /** The number of states in the level that is being expanded, and in the one before it. */
-  readonly widths = { last: 0, previous: 0 };
+  /** The number of states in each level, up to the one that is being expanded. */
+  readonly widths: number[] = [];
   /** The number of states whose successors have been inserted. */
   private expanded = 0;
   private levels = 1;
@@ -87,7 +82,7 @@ export class Search<State> {
   private terminal = 0;
   readonly guard: Guard;
   /** Returns how many bytes the visited set might grow by before the next memory measurement. */
-  private readonly growth = () => this.visited.bytesAfter(AHEAD) - this.visited.bytes;
+  private readonly growth = () => this.visited.growthBy(AHEAD);
 
   constructor(system: System<State>, properties: readonly Property<State>[], options: SearchOptions<State>) {
     const { reduction, isPart = false } = options;
@@ -96,7 +91,7 @@ export class Search<State> {
     this.reduction = reduction;
     this.guard = new Guard(options.limits);
     this.space = reduction?.space ?? new Space(system, options.long);
-    this.visited = new Visited(this.space.layout.words, takeArena(options.limits.maxMemory));
+    this.visited = new Visited(this.space.layout.words, options.limits.maxMemory);
     this.evaluator = new Evaluator(this.space, properties.filter(isEvaluable));
     this.endings = properties.filter(isEnding);
     this.ends = isPart ? [] : this.endings.map((property) => new TrackedEnding(this.space, property));
@@ -109,14 +104,8 @@ export class Search<State> {
     this.batch = new Batch(options.batch ?? BATCH, this.space.layout.words);
     for (const values of system.initial) this.addInitial(this.space.idsOf(values));
     reduction?.replace(this.batch, 0);
-    try {
-      if (this.visited.hasRoomFor(this.batch.size)) this.insert(this.batch);
-      else this.stoppedBy = "memory";
-    } catch (thrown) {
-      // A property threw on an initial state.
-      this.leave();
-      throw thrown;
-    }
+    if (this.visited.makeRoomFor(this.batch.size)) this.insert(this.batch);
+    else this.stoppedBy = "memory";
     this.beginLevel();
   }
 
@@ -171,25 +160,6 @@ export class Search<State> {
     return this.expanded === this.visited.size && this.batch.size === 0;
   }
 
-  /** Releases the search. Its memory is kept for the next search, unless it has been shared with another thread. */
-  leave(): void {
-    if (this.threads === 1) this.visited.leave(this.options.limits.maxMemory);
-  }
-
-  /** The number of threads participating in the search. */
-  get threads(): number {
-    return this.store === undefined ? 1 : 2;
-  }
-
-  /**
-   * Continues with a second thread. If a property is violated after this point, a single-threaded search must determine
-   * which violation comes first (check.ts).
-   */
-  useStore(store: SharedStore): void {
-    if (this.untimed !== undefined) throw new Error("the second thread cannot compare zones");
-    this.store = store;
-  }
-
   interrupt(): void {
     this.stoppedBy ??= "interrupted";
   }
@@ -206,11 +176,14 @@ export class Search<State> {
     this.stoppedBy ??= limit;
   }
 
-  /** An estimate of the microseconds spent so far. It is computed from counts, and so is the same on any machine. */
+  /** The work done so far (costs.ts). */
   get work(): number {
-    const { blocks, effects } = this.space.learned;
-    const ofModel = BLOCK * blocks + EFFECT * effects + EVALUATION * this.evaluator.evaluations;
-    return SUCCESSOR * this.built + ofModel + PART * this.space.parts;
+    return this.workOfModel + SUCCESSOR * this.built + STATE * this.visited.size + PART * this.space.parts;
+  }
+
+  /** The part of that work that went into the user's functions. */
+  get workOfModel(): number {
+    return workOfModel(this.space.learned, this.evaluator.evaluations);
   }
 
   /**
@@ -248,7 +221,7 @@ export class Search<State> {
    * Advances to the next level, made up of the states that this one discovered. Returns false if the search is over.
    */
   private nextLevel(): boolean {
-    if (!this.takeAll() || this.visited.size === this.levelEnd) return false;
+    if (!this.takeBatch() || this.visited.size === this.levelEnd) return false;
     this.levels++;
     return this.beginLevel();
   }
@@ -256,8 +229,7 @@ export class Search<State> {
   /** Starts a level. States at the depth limit are evaluated but not expanded. Returns false if the search is over. */
   private beginLevel(): boolean {
     this.visited.nextLevel(this.levelEnd);
-    this.widths.previous = this.widths.last;
-    this.widths.last = this.visited.size - this.levelEnd;
+    this.widths.push(this.visited.size - this.levelEnd);
     this.levelEnd = this.visited.size;
     this.batch.clear();
     if (this.levels > this.options.limits.maxDepth && !this.isDone) this.stoppedBy = "depth";
@@ -277,11 +249,11 @@ export class Search<State> {
     } catch (thrown) {
       this.batch.size = size;
       // A violation in a state found earlier takes precedence, and so does a limit that may have hidden one.
-      if (this.takeAll()) throw thrown;
+      if (this.takeBatch()) throw thrown;
       return;
     }
     if (count === TOO_NARROW) {
-      if (this.takeAll()) this.repack();
+      if (this.takeBatch()) this.repack();
       return;
     }
     this.batch.count(count);
@@ -311,7 +283,7 @@ export class Search<State> {
     const { space, visited, relayouts } = this;
     const from = space.layout;
     const to = this.nextLayout();
-    if (visited.hasRoomFor(0, to.words)) {
+    if (visited.makeRoomFor(0, to.words)) {
       const startedAt = performance.now();
       space.relayout(to);
       visited.repack(from, to);
@@ -332,48 +304,24 @@ export class Search<State> {
     const roomy = space.fittingLayout((size) =>
       size < MANY_IDS ? size + 1 : Math.min(HEADROOM * size, 2 ** MAX_WIDTH),
     );
-    return visited.hasRoomFor(0, roomy.words) ? roomy : tight;
+    return visited.size <= visited.capacityFor(roomy.words) ? roomy : tight;
   }
 
   /**
-   * Inserts the current batch, or sends it to the second thread. Returns false if the search is over. If there is no
-   * room for the successors, their parents count as unexpanded.
+   * Inserts the current batch. Returns false if the search is over. If there is no room for the successors, their
+   * parents count as unexpanded.
    */
   private takeBatch(): boolean {
-    const { visited, batch, store } = this;
-    // In-flight successors may turn out to be duplicates, which take no room.
-    if (store !== undefined && !visited.hasRoomFor(batch.size + store.pending)) this.receive(true);
-    if (!visited.hasRoomFor(batch.size)) this.stoppedBy ??= "memory";
+    const { visited, batch } = this;
+    if (!visited.makeRoomFor(batch.size)) this.stoppedBy ??= "memory";
     if (this.isDone || batch.expanded === 0) return !this.isDone;
     this.evaluateSteps(batch);
     if (this.stoppedBy !== undefined) return false;
-    // A level smaller than one batch is not worth sending to the other thread.
-    if (!this.isViolated && store !== undefined && (batch.isFull || store.isBusy)) {
-      this.batch = store.send(batch, visited);
-      this.receive(false);
-    } else {
-      this.count(batch);
-      if (this.isViolated) return false;
-      this.insert(batch);
-    }
-    this.batch.clear();
+    this.count(batch);
+    if (this.isViolated) return false;
+    this.insert(batch);
+    batch.clear();
     return !this.isDone;
-  }
-
-  /** Flushes all pending successors so that the visited set can be modified. Returns false if the search is over. */
-  private takeAll(): boolean {
-    if (this.takeBatch()) this.receive(true);
-    return !this.isDone;
-  }
-
-  /** Evaluates the new states in the batches that the second thread has inserted. */
-  private receive(mustWait: boolean): void {
-    while (!this.isDone) {
-      const batch = this.store?.receive(this.visited, mustWait);
-      if (batch === undefined) return;
-      this.count(batch);
-      this.evaluateNew(batch.affected);
-    }
   }
 
   private insert(batch: Batch): void {

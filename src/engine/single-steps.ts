@@ -9,8 +9,8 @@
  */
 import { memoised } from "../define/memo.ts";
 import type { CutOff, Effect } from "../define/system.ts";
-import { grown } from "./arena.ts";
 import { GroupTable } from "./group-table.ts";
+import { grown } from "./memory.ts";
 import { Operations } from "./operations.ts";
 import type { Space } from "./space.ts";
 import { type EventTable, eventTable, type KnownEvent } from "./traits.ts";

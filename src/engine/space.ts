@@ -10,7 +10,6 @@
 import { type Effect, type Group, type System, splittingOf } from "../define/system.ts";
 import type { Value } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
-import { outside } from "./arena.ts";
 import { Covered } from "./covered.ts";
 import { Deliveries, UNTRIED } from "./deliveries.ts";
 import type { ReadSets } from "./evaluation/read-sets.ts";
@@ -20,6 +19,7 @@ import { EMPTY_BLOCK, GroupTable, UNKNOWN } from "./group-table.ts";
 import { Inboxes, Messages } from "./inboxes.ts";
 import { type Domain, Interner, ValueDomain } from "./interner.ts";
 import { bitOf, Layout, MAX_WIDTH } from "./layout.ts";
+import { outside } from "./memory.ts";
 import { Operations } from "./operations.ts";
 import { Projections } from "./projections.ts";
 import { MAX_VIA, SleepSets } from "./sleep-sets.ts";

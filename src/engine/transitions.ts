@@ -5,11 +5,11 @@
 
 import type { Effect } from "../define/system.ts";
 import type { Value } from "../define/value.ts";
-import { grown } from "./arena.ts";
 import type { ReadSets } from "./evaluation/read-sets.ts";
 import { EMPTY_BLOCK, UNKNOWN } from "./group-table.ts";
 import { type Domain, Tuples } from "./interner.ts";
 import { bitOf, type Layout } from "./layout.ts";
+import { grown } from "./memory.ts";
 import type { Operations } from "./operations.ts";
 
 /** An integer-encoded effect. `own` holds the operations on components that the group reads, and `blind` the rest. */

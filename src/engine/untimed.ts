@@ -5,9 +5,10 @@
  * The covering state can take every step of the covered one, and is no deeper. Leaving the covered one out therefore
  * preserves invariants, step properties, witnesses and shortest runs, but not cycles.
  */
-import { grown } from "./arena.ts";
+
 import { Tuples } from "./interner.ts";
 import type { Layout } from "./layout.ts";
+import { grown } from "./memory.ts";
 import type { Batch, Visited } from "./visited.ts";
 import type { Zones } from "./zones.ts";
 

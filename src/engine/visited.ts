@@ -1,8 +1,10 @@
 /**
- * The visited set. It is exact: every row is stored and compared in full, with no fingerprinting. The row arena serves
- * as the set's storage, as the BFS queue (rows are in discovery order) and, with one parent pointer per row, as the
- * tree from which counterexamples are reconstructed. All memory is reserved up front and committed by the operating
- * system as it is touched, so the arena grows without copying.
+ * The visited set. It is exact: every row is stored and compared in full, with no fingerprinting. The rows serve as the
+ * set's storage, as the BFS queue (they are in discovery order) and, with one parent pointer per row, as the tree from
+ * which counterexamples are reconstructed.
+ *
+ * Memory is reserved as the set grows. Reserving the whole limit up front would avoid the copying, but Linux refuses to
+ * fork a process whose reservations exceed the machine's memory.
  *
  * Rows are indexed by an open-addressing hash table of row numbers. The spare bits of each entry hold a tag made of
  * extra hash bits, so most mismatches are detected without reading the row. A probe starts at the first slot of a
@@ -11,7 +13,6 @@
  * rows.
  */
 
-import { type Arena, leaveArena, shared } from "./arena.ts";
 import { bitOf, type Layout, Translation } from "./layout.ts";
 
 /** The number of slots per bucket. */
@@ -22,6 +23,12 @@ const FIRST_SLOTS = 1 << 12;
 /** The number of rows that are looked up or inserted at a time. */
 const TOGETHER = 512;
 
+/**
+ * The sizes of successive reservations for the rows, in bytes. Pages are committed only when they are written, so the
+ * steps can be large, which keeps the copies few. They become smaller where address space begins to matter.
+ */
+const RESERVATIONS = [13, 17, 21, 25, 29, 31, 33, 35].map((bits) => 2 ** bits);
+
 /** The load factor above which the table grows. */
 const MAX_LOAD = 0.7;
 /**
@@ -30,11 +37,12 @@ const MAX_LOAD = 0.7;
  */
 const SOARING = 0.3;
 
-/**
- * An arena with more than this many bytes in use is not kept for the next search, because touched pages stay committed
- * until the arena is freed.
- */
-const LITTLE = 1 << 26;
+/** The size of a cache line, and of the header at the start of a page-aligned allocation on Linux, in bytes. */
+const LINE = 64;
+const PREFIX = 16;
+/** Offsets into the rows are positive 32-bit integers, and a table entry needs at least one bit for its tag. */
+const MOST_WORDS = 2 ** 31 - 1;
+const MOST_SLOTS = 2 ** 30;
 
 /** The parent of an initial state. */
 export const NO_PARENT = -1;
@@ -45,7 +53,6 @@ export type Successors = Pick<Batch, "rows" | "parents" | "via" | "affected" | "
 /**
  * The packed successors of consecutive states, waiting to be inserted into the visited set. They are batched by the
  * hundreds so that their lookups can overlap, since dependent cache misses take ten times as long as independent ones.
- * The batch lives in shared memory so that a second thread can insert it.
  */
 export class Batch {
   /**
@@ -68,10 +75,10 @@ export class Batch {
   constructor(target: number, words: number) {
     this.target = target;
     this.words = words;
-    this.parents = shared(2 * target);
-    this.via = new Uint8Array(new SharedArrayBuffer(2 * target));
-    this.affected = shared(2 * target);
-    this.rows = shared(2 * target * words);
+    this.parents = new Int32Array(2 * target);
+    this.via = new Uint8Array(2 * target);
+    this.affected = new Int32Array(2 * target);
+    this.rows = new Int32Array(2 * target * words);
   }
 
   get isFull(): boolean {
@@ -112,27 +119,22 @@ export class Batch {
   }
 }
 
-/** The part of a visited set's state that is stored outside its arena. */
-export interface Extent {
-  readonly size: number;
-  readonly slots: number;
-  readonly words: number;
-  readonly isSoaring: boolean;
-  readonly productive: ProductiveGroups;
-}
-
 export class Visited {
-  readonly arena: Arena;
+  /** The states in discovery order. These three arrays are replaced when they grow. */
+  rows: Int32Array = new Int32Array(0);
+  parents: Int32Array = new Int32Array(0);
+  /** For each state, 1 plus the group of the step that first reached it, or 0 if that is unknown. */
+  via: Uint8Array = new Uint8Array(0);
+  /** The hash index. Each entry is a row number plus 1, with a tag in the high bits. Its length is a power of two. */
+  private table = newTable(FIRST_SLOTS);
   /** The groups of steps that led to new states. */
   readonly productive = new ProductiveGroups();
   size = 0;
-  /** Whether the arena has been released for reuse. */
-  private hasLeft = false;
   /** Whether the number of states is expected to multiply. */
   private isSoaring = false;
-  /** The number of 32-bit words per row, and the number of table slots, which is a power of two. */
+  /** The number of 32-bit words per row. */
   private words: number;
-  slots = FIRST_SLOTS;
+  private readonly maxBytes: number;
   /** The hashes of the rows being looked up, and the entries in their first slots. */
   private readonly hashes = new Int32Array(TOGETHER);
   private readonly entries = new Int32Array(TOGETHER);
@@ -140,54 +142,22 @@ export class Visited {
   private lastParent = NO_PARENT;
   private sizeBefore = 0;
 
-  constructor(words: number, arena: Arena) {
-    this.arena = arena;
+  constructor(words: number, maxBytes: number) {
     this.words = words;
-  }
-
-  get rows(): Int32Array {
-    return this.arena.rows;
-  }
-
-  get parents(): Int32Array {
-    return this.arena.parents;
-  }
-
-  get via(): Uint8Array {
-    return this.arena.via;
-  }
-
-  get extent(): Extent {
-    const { size, words, slots, isSoaring, productive } = this;
-    return { size, slots, words, isSoaring, productive };
-  }
-
-  /** Takes over from another set that uses the same arena. The other set must be idle. */
-  resume({ size, slots, words, isSoaring, productive }: Extent): void {
-    this.size = size;
-    this.slots = slots;
-    this.words = words;
-    this.isSoaring = isSoaring;
-    Object.assign(this.productive, productive);
-  }
-
-  /** Releases the set, so that the next search with the same memory limit can reuse its arena. */
-  leave(given: number): void {
-    if (this.hasLeft || this.bytes > LITTLE) return;
-    this.hasLeft = true;
-    this.arena.table.fill(0, 0, this.slots);
-    leaveArena(this.arena, given);
+    this.maxBytes = maxBytes;
   }
 
   /** The number of bytes in use, excluding memory that is only reserved. */
   get bytes(): number {
-    return this.size * (4 * this.words + 5) + 4 * this.slots;
+    return this.size * bytesPerRow(this.words) + this.table.byteLength;
   }
 
-  /** Returns the number of bytes that would be in use after adding `more` states. */
-  bytesAfter(more: number): number {
+  /** Returns how many more bytes adding some states may take. An array that grows briefly exists twice. */
+  growthBy(more: number): number {
     const size = this.size + more;
-    return size * (4 * this.words + 5) + 4 * this.slotsFor(size);
+    const slots = this.slotsFor(size);
+    const isCopied = size > this.parents.length && this.parents.length < this.capacityFor(this.words);
+    return (isCopied ? size : more) * bytesPerRow(this.words) + (slots > this.table.length ? 4 * slots : 0);
   }
 
   /**
@@ -199,32 +169,70 @@ export class Visited {
   }
 
   private slotsFor(size: number): number {
-    let { slots } = this;
+    let slots = this.table.length;
     while (size > slots * MAX_LOAD) slots *= this.isSoaring ? 4 : 2;
-    return Math.min(slots, this.arena.table.length);
+    return Math.max(this.table.length, Math.min(slots, this.mostSlots));
   }
 
-  /** Returns whether `more` additional states would fit, with `words` words per row. */
-  hasRoomFor(more: number, words = this.words): boolean {
+  /** The table may take half of the memory. */
+  private get mostSlots(): number {
+    return Math.min(MOST_SLOTS, 2 ** Math.floor(Math.log2(this.maxBytes / 8)));
+  }
+
+  /** Returns the most states that the set can ever hold, with `words` words per row. */
+  capacityFor(words = this.words): number {
+    const byMemory = this.maxBytes / (bytesPerRow(words) + 4 / MAX_LOAD);
+    return Math.floor(Math.min(byMemory, MOST_WORDS / words, this.mostSlots * MAX_LOAD));
+  }
+
+  /**
+   * Makes room for `more` additional states, with `words` words per row. Returns false if that would exceed the limit,
+   * or if the operating system refuses, as it may under `ulimit -v`.
+   */
+  makeRoomFor(more: number, words = this.words): boolean {
     const size = this.size + more;
-    return (
-      size < this.parents.length && (size + 1) * words < this.rows.length && size <= this.arena.table.length * MAX_LOAD
-    );
+    const fits = size <= this.parents.length && size * words <= this.rows.length;
+    if (fits && size <= this.table.length * MAX_LOAD) return true;
+    const most = this.capacityFor(words);
+    if (size > most) return false;
+    try {
+      if (!fits) this.reserve(reservationFor(size, most, words), words);
+      const slots = this.slotsFor(size);
+      if (slots > this.table.length) this.enlarge(slots);
+      return true;
+    } catch (refused) {
+      if (refused instanceof RangeError) return false;
+      throw refused;
+    }
   }
 
-  /** Inserts the new successors of a batch in order, and compacts their entries to the front of `batch.affected`. */
+  private reserve(states: number, words: number): void {
+    const used = this.size * this.words;
+    // All three are allocated first, so that a refusal changes nothing.
+    const rows = new Int32Array(Math.max(states * words, used));
+    const parents = new Int32Array(states);
+    const via = new Uint8Array(states);
+    rows.set(this.rows.subarray(0, used));
+    parents.set(this.parents.subarray(0, this.size));
+    via.set(this.via.subarray(0, this.size));
+    this.rows = rows;
+    this.parents = parents;
+    this.via = via;
+  }
+
+  /**
+   * Inserts the new successors of a batch in order, and compacts their entries to the front of `batch.affected`. There
+   * must be room for all of them.
+   */
   take(batch: Successors): void {
     const before = this.size;
-    const slots = this.slotsFor(before + batch.size);
-    if (slots > this.slots) this.enlarge(slots);
     for (let from = 0; from < batch.size; from += TOGETHER)
       this.takeTogether(batch, from, Math.min(from + TOGETHER, batch.size), before);
   }
 
   private takeTogether({ rows: found, parents, via, affected }: Successors, from: number, to: number, before: number) {
-    const { hashes, words, productive, arena } = this;
-    const { table, rows } = arena;
-    const mask = this.slots - 1;
+    const { hashes, words, productive, table, rows } = this;
+    const mask = table.length - 1;
     this.prefetch(found, from, to);
     for (let each = from; each < to; each++) {
       const hash = hashes[each - from]!;
@@ -238,8 +246,8 @@ export class Visited {
       if (entry === 0) {
         const state = this.size++;
         for (let word = 0; word < words; word++) rows[state * words + word] = found[each * words + word]!;
-        arena.parents[state] = parent;
-        arena.via[state] = via[each]!;
+        this.parents[state] = parent;
+        this.via[state] = via[each]!;
         table[slot] = (hash & ~mask) | (state + 1);
         affected[state - before] = affected[each]!;
       } else if ((entry & mask) <= this.sizeBefore) continue;
@@ -250,18 +258,16 @@ export class Visited {
 
   /** Hashes a range of rows, then reads their buckets in a separate loop so that the cache misses overlap. */
   private prefetch(rows: Int32Array, from: number, to: number): void {
-    const { hashes, entries, words } = this;
-    const { table } = this.arena;
-    const mask = this.slots - 1;
+    const { hashes, entries, words, table } = this;
+    const mask = table.length - 1;
     for (let row = from; row < to; row++) hashes[row - from] = addressOf(rows, row * words, words);
     for (let nth = 0; nth < to - from; nth++) entries[nth] = table[hashes[nth]! & mask]!;
   }
 
   /** Returns the number of the state with this row, or -1 if it is not in the set. */
   find(found: Int32Array, target: number): number {
-    const { words } = this;
-    const { table, rows } = this.arena;
-    const mask = this.slots - 1;
+    const { words, table, rows } = this;
+    const mask = table.length - 1;
     return (table[seek(table, mask, rows, words, found, target, addressOf(found, target, words))]! & mask) - 1;
   }
 
@@ -270,18 +276,17 @@ export class Visited {
    * an earlier one only if the preceding bucket is full.
    */
   private enlarge(slots: number): void {
-    const { words, slots: before } = this;
-    const { table, rows } = this.arena;
+    const { words, rows, table: old } = this;
+    const before = old.length;
+    const table = newTable(slots);
     const more = slots - before;
     const strays: number[] = [];
-    let isBehindFull = table[before - 1] !== 0;
-    table.fill(0, before, slots);
+    let isBehindFull = old[before - 1] !== 0;
     for (let bucket = 0; bucket < before; bucket += BUCKET) {
-      const isFull = table[bucket + BUCKET - 1] !== 0;
-      for (let at = bucket; at < bucket + BUCKET && table[at] !== 0; at++) {
-        const entry = table[at]!;
+      const isFull = old[bucket + BUCKET - 1] !== 0;
+      for (let at = bucket; at < bucket + BUCKET && old[at] !== 0; at++) {
+        const entry = old[at]!;
         const row = (entry & (before - 1)) - 1;
-        table[at] = 0;
         if (isBehindFull && (addressOf(rows, row * words, words) & (before - 1)) !== bucket) strays.push(row);
         else {
           let slot = bucket + (entry & more);
@@ -291,14 +296,14 @@ export class Visited {
       }
       isBehindFull = isFull;
     }
-    this.slots = slots;
+    this.table = table;
     for (const row of strays) this.enter(row, row + 1);
   }
 
   /** Inserts a range of rows into the table. The rows must be distinct. */
   private enter(from: number, to: number): void {
-    const { table, rows } = this.arena;
-    const mask = this.slots - 1;
+    const { table, rows } = this;
+    const mask = table.length - 1;
     this.prefetch(rows, from, to);
     for (let row = from; row < to; row++) {
       const hash = this.hashes[row - from]!;
@@ -321,9 +326,24 @@ export class Visited {
       translation.apply(this.rows, state * from.words, state * to.words);
     }
     this.words = to.words;
-    this.arena.table.fill(0, 0, this.slots);
+    this.table.fill(0);
     for (let row = 0; row < this.size; row += TOGETHER) this.enter(row, Math.min(row + TOGETHER, this.size));
   }
+}
+
+/** A row has its words, a parent and a group. */
+const bytesPerRow = (words: number): number => 4 * words + 5;
+
+/** Returns the number of rows to reserve in order to hold `size`, of at most `most`. */
+function reservationFor(size: number, most: number, words: number): number {
+  const next = RESERVATIONS.map((bytes) => Math.floor(bytes / bytesPerRow(words))).find((rows) => rows >= size) ?? most;
+  // The last copy comes early, because the limit must leave room for the original too.
+  return 2 * next > most ? most : next;
+}
+
+/** Aligns the table so that each bucket is one cache line. Straddling two would cost two cache misses. */
+function newTable(slots: number): Int32Array {
+  return new Int32Array(new ArrayBuffer(LINE + 4 * slots), LINE - PREFIX, slots);
 }
 
 /** Returns the slot of a matching row, or the free slot where the row belongs. */
@@ -387,7 +407,7 @@ export class ProductiveGroups {
   nextLevel(from: number, to: number): void {
     const { masks } = this.parents;
     this.parents = this.present;
-    this.present = { from, masks: to - from > masks.length ? shared(2 * (to - from)) : masks };
+    this.present = { from, masks: to - from > masks.length ? new Int32Array(2 * (to - from)) : masks };
     this.present.masks.fill(0, 0, to - from);
   }
 

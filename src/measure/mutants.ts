@@ -5,9 +5,9 @@
  */
 
 import type { CheckResult } from "../analysis/result.ts";
+import { check } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
 import { addedTo, type Checkable, type Model } from "../define/model.ts";
-import { check } from "../hunt/check.ts";
 import { Deadline, shrink } from "../shrink/shrink.ts";
 import { ROUND, Runner, resolved } from "../simulate/runner.ts";
 import { PORTFOLIO } from "../simulate/strategies.ts";

@@ -1,10 +1,10 @@
 /** Finds a shortest run of the unchanged model to a state in which a mutant takes a different step. */
 import type { Counterexample } from "../analysis/result.ts";
+import { check } from "../check/check.ts";
 import type { Checkable } from "../define/model.ts";
 import { always, violation } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { sameValue } from "../define/value.ts";
-import { check } from "../hunt/check.ts";
 import type { Budget } from "./budget.ts";
 import { counterexampleIn } from "./mutant.ts";
 import { type Call, systemsOf } from "./recording.ts";

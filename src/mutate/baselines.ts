@@ -2,9 +2,9 @@
 
 import type { Progressing } from "../analysis/result.ts";
 import { plural } from "../base/numbers.ts";
+import { check } from "../check/check.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf, SynodError } from "../errors.ts";
-import { check } from "../hunt/check.ts";
 import { type CommandLimits, isOver } from "./budget.ts";
 import { type Baseline, nameOfTarget, type Original, type Target } from "./original.ts";
 import type { Recording } from "./recording.ts";

@@ -4,9 +4,9 @@
  */
 
 import type { CheckResult } from "../analysis/result.ts";
+import { check } from "../check/check.ts";
 import type { Checkable } from "../define/model.ts";
 import { sameValue } from "../define/value.ts";
-import { check } from "../hunt/check.ts";
 import type { SimulationResult } from "../simulate/result.ts";
 import { simulate } from "../simulate/simulate.ts";
 import { Budget, type CommandLimits } from "./budget.ts";

@@ -3,9 +3,9 @@
  * fail with the mutant, with the very options that the report prints.
  */
 import type { CheckResult } from "../analysis/result.ts";
+import { check } from "../check/check.ts";
 import type { Checkable } from "../define/model.ts";
 import { canonicalText } from "../define/value.ts";
-import { check } from "../hunt/check.ts";
 import type { SimulationResult } from "../simulate/result.ts";
 import { simulate } from "../simulate/simulate.ts";
 import { Budget, type CommandLimits } from "./budget.ts";

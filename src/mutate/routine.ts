@@ -2,9 +2,9 @@
 
 import type { CheckResult } from "../analysis/result.ts";
 import { count } from "../base/numbers.ts";
+import { check } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
-import { check } from "../hunt/check.ts";
 import { simulate } from "../simulate/simulate.ts";
 import { evidenceAtEnd, replay } from "../trace/replay.ts";
 import type { Budget } from "./budget.ts";

@@ -219,7 +219,8 @@ export function gapsIn(result: Result): Gap[] {
       const { limit } = inconclusive;
       if (isOfRuns(result)) return [{ message: `${LIMITS[limit]}: not all runs were completed` }];
       const advice = limit === "time" ? "; synod simulate looks for deeper bugs" : "";
-      const beyond = result.guided === undefined ? advice : `, except by ${guidedText(result)}`;
+      const sampled = `, except by ${guidedText(result)} with seed ${result.guided?.seed}`;
+      const beyond = result.guided === undefined ? advice : `${sampled}; synod simulate makes more with other seeds`;
       const unit = limit === "states" && result.zones !== undefined ? ", which counts zones" : "";
       return [{ message: `${LIMITS[limit]}${unit}: the remaining states were not checked${beyond}` }];
     }

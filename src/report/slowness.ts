@@ -37,8 +37,8 @@ function timeTexts({ seconds: total, delays, properties, growth }: CheckResult):
   if (total < SLOW) return [];
   if (diagrams !== undefined && diagrams < total / 2)
     return [
-      `slow: decision diagrams had a verdict after ${seconds(diagrams)}, but lack some of the figures`,
-      "suggestion: use --engine diagrams",
+      `slow: decision diagrams had a verdict after ${seconds(diagrams)}, but this report waited for statistics`,
+      "suggestion: use --no-statistics",
     ];
   if (slowest === undefined || (delays.properties ?? 0) < MOSTLY * total)
     return largest === undefined || growth !== undefined ? [] : growthTexts(largest, "slow");

@@ -4,12 +4,17 @@
  * violates the same property, though possibly with different evidence. The passes read no clock: only their caller can
  * cut them short.
  */
+
+import { sum } from "../base/numbers.ts";
 import type { Event } from "../define/event.ts";
 import type { Checkable } from "../define/model.ts";
 import { type Evaluable, isEvaluable, isLiveness } from "../define/property.ts";
 import { begunAt, restrictedTo, type System } from "../define/system.ts";
 import { canonicalText } from "../define/value.ts";
+import { SECOND } from "../engine/costs.ts";
+import { forecast } from "../engine/forecast.ts";
 import type { Limits } from "../engine/limits.ts";
+import type { Search } from "../engine/search.ts";
 import { inCausalOrder } from "./causal-order.ts";
 import { isLower, simplificationsOf, withLowerNumbers } from "./lower-numbers.ts";
 import { OtherRoutes } from "./other-routes.ts";
@@ -22,9 +27,21 @@ const MAX_STATES = 50_000;
 /** A longer run is too expensive to shrink again and again. */
 const LONGEST_REROUTED = 100;
 
+/** The work of a quick search, which is enough to prove a trace of a small model shortest. */
+const MOMENT = 0.1 * SECOND;
+/** The number of states on which a forecast must rest. */
+const ENOUGH_STATES = 2000;
+/** A search is worth its states if it can reach this share of a run's length, since a shortest run is often shorter. */
+const NEAR = 3 / 4;
+
 export interface PassOptions {
-  /** The maximum number of states that the search for a shorter run may visit. */
+  /**
+   * The maximum number of states that the search for a shorter run may visit. By default, it also gives up
+   * if its levels grow too fast to get near the length of the known run.
+   */
   readonly maxStates?: number | undefined;
+  /** Leaves out the costly passes, and gives the search for a shorter run only a moment. */
+  readonly isQuick?: boolean | undefined;
   /** Returns the limits on time and memory for a search that starts now. */
   readonly limits?: () => Partial<Limits>;
   /** Called if one of those limits or an interrupt stops a search. */
@@ -64,7 +81,7 @@ export class Passes<State> {
     const fewer = yield* this.withFewerEvents(given);
     report("without redundant events", fewer);
     let { run, isProved } = yield* this.shortest(fewer);
-    if (isEvaluable(property) && !isProved) {
+    if (isEvaluable(property) && !isProved && !this.options.isQuick) {
       while (run.steps.length <= LONGEST_REROUTED) {
         const other = yield* this.withFewerCauses(run);
         if (other === undefined) break;
@@ -187,8 +204,13 @@ export class Passes<State> {
     if (yield) return { isComplete: false };
     const { name, parameters } = this.model;
     const limits = () => ({ ...this.options.limits?.(), maxStates });
+    const { isQuick, maxStates: asked } = this.options;
+    const givesUp = (search: Search<State>) =>
+      isQuick ? search.work > MOMENT : asked === undefined && !canGetNear(search, depth, maxStates);
+    // A cycle is detected only after all states have been expanded.
+    const depth = isLiveness(this.property) ? Number.POSITIVE_INFINITY : length;
     try {
-      const searched = yield* shorterRun({ name, parameters, system }, this.property, length, limits);
+      const searched = yield* shorterRun({ name, parameters, system }, this.property, length, limits, givesUp);
       const { stoppedBy } = searched;
       if (stoppedBy !== undefined && stoppedBy !== "states" && stoppedBy !== "depth")
         this.options.onStopped?.(stoppedBy);
@@ -198,4 +220,9 @@ export class Passes<State> {
       return { isComplete: false };
     }
   }
+}
+
+/** Returns whether a search is expected to get near a depth within a number of states. */
+function canGetNear<State>({ widths, visited }: Search<State>, depth: number, maxStates: number): boolean {
+  return visited.size < ENOUGH_STATES || sum(widths) + forecast(widths, NEAR * depth + 1 - widths.length) <= maxStates;
 }

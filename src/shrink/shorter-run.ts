@@ -26,21 +26,30 @@ export interface Searched {
   readonly stoppedBy?: LimitKind | undefined;
 }
 
-/** Searches for a violation in fewer than `length` steps. Throws a ModelError if a function of the model throws. */
+/**
+ * Searches for a violation in fewer than `length` steps, until `givesUp` returns true at one of the search's
+ * checkpoints. Throws a ModelError if a function of the model throws.
+ */
 export function* shorterRun<State>(
   { name, parameters, system }: Pick<Checkable<State>, "name" | "parameters" | "system">,
   property: Property<State>,
   length: number,
   given: () => Partial<Limits>,
+  givesUp: (search: Search<State>) => boolean,
 ): Work<Searched> {
   // A deadlock is detected only when its state is expanded, and a cycle only after all states have been.
   const maxDepth = isLiveness(property) ? Number.POSITIVE_INFINITY : isEnding(property) ? length : length - 1;
   const limits = () => limitsFrom({ ...given(), maxDepth });
   const properties = [property.kind === "sometimes" ? never(property) : property];
-  let search: Search<State> | undefined;
   try {
-    search = new Search(system, properties, { limits: limits() });
-    yield* finish(search, search, [search, ...search.ends]);
+    const search = new Search(system, properties, { limits: limits() });
+    const mustPause = () => {
+      if (givesUp(search)) search.stoppedBy = "states";
+      return search.isDone;
+    };
+    yield* finish(search, search, [search, ...search.ends], mustPause);
+    // Nothing is claimed for a search that was cut short, so it needs no final audit.
+    if (search.stoppedBy === "states" && !search.knowsViolation) return { isComplete: false };
     const progress = new ProgressCheck(search, limits());
     yield* finish(progress, search, progress.all);
     const { properties: results, stoppedBy } = findingsOf(search, progress);
@@ -48,8 +57,6 @@ export function* shorterRun<State>(
     return { found: results[0]?.counterexample, isComplete, stoppedBy };
   } catch (thrown) {
     throw withTrace({ name, parameters, system, properties }, thrown);
-  } finally {
-    search?.leave();
   }
 }
 
@@ -58,10 +65,11 @@ function* finish<State>(
   work: Search<State> | ProgressCheck<State>,
   search: Search<State>,
   evaluators: readonly { evaluator: Evaluator<State> }[],
+  mustPause?: () => boolean,
 ): Work<void> {
   while (!work.isDone) {
     try {
-      work.run(SLICE);
+      work.run(SLICE, mustPause);
     } catch (thrown) {
       throw thrownIn(search, evaluators.find(({ evaluator }) => evaluator.unanswered)?.evaluator.unanswered, thrown);
     }

@@ -135,7 +135,8 @@ export async function toHaveStates(
   requireCounts(counts, limits);
   // The full state count can be recovered after symmetry reduction, but not if messages are dropped.
   const reduce = limits.reduce && { reduce: "nodes" as const };
-  const found = await searchForTest(whole, [], { ...limits, ...reduce }, this.task);
+  const statistics = "generated" in counts || "depth" in counts;
+  const found = await searchForTest(whole, [], { ...limits, ...reduce, statistics }, this.task);
   const warnings = found.warnings.filter((warning) => warning !== NO_PROPERTIES);
   const result = { ...found, warnings, distinct: found.reduction?.standsFor ?? found.distinct };
   const names = Object.keys(counts) as (keyof Counts)[];

@@ -3,12 +3,12 @@ import { resolve } from "node:path";
 import { withSaved } from "../analysis/conclusion.ts";
 import type { CheckResult } from "../analysis/result.ts";
 import { seconds } from "../base/numbers.ts";
-import type { Engine, Reduce } from "../check/options.ts";
+import { check } from "../check/check.ts";
+import type { CheckOptions, Engine, Reduce } from "../check/options.ts";
 import { emitWarnings } from "../define/fields.ts";
 import type { Checkable } from "../define/model.ts";
 import type { Limits } from "../engine/limits.ts";
 import { reasonOf, SynodError } from "../errors.ts";
-import { check } from "../hunt/check.ts";
 import { exceptionText } from "../report/parts/failure.ts";
 import { PAGE } from "../report/parts/layout.ts";
 import { errorData } from "../report/run.ts";
@@ -38,7 +38,7 @@ const { now } = Date;
 export async function searchForTest(
   whole: Checkable,
   properties: Checkable["properties"],
-  limits: SearchLimits,
+  limits: SearchLimits & Pick<CheckOptions, "statistics">,
   test: RunningTest = {},
 ) {
   const model = { ...whole, properties };
@@ -48,7 +48,7 @@ export async function searchForTest(
     // Ignore unreadable traces here, since `synod check` reports them.
     const saved = savedIn(process.cwd(), KEPT, () => {});
     const retried = retriedOn(model, saved);
-    return withSaved(await check(model, { ...limits, time, ...(signal && { signal }) }), retried);
+    return withSaved(await check(model, { statistics: false, ...limits, time, ...(signal && { signal }) }), retried);
   } catch (thrown) {
     throw thrown instanceof ModelError ? await errorWithTrace(thrown, whole, test) : thrown;
   }

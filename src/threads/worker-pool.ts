@@ -14,7 +14,12 @@ type Message<Made, News> =
 /** A command to a worker: the number of a piece to compute, or a request to stop the current one early. */
 type Command = number | "stop";
 
-type OnNews<News> = (piece: number, news: News) => void;
+interface PoolOptions<Made, News> {
+  readonly first?: number;
+  readonly onNews?: (piece: number, news: News) => void;
+  /** Called as soon as a piece has ended, in any order. `made` is undefined if the caller must compute it. */
+  readonly onEnd?: (piece: number, made: Made | undefined) => void;
+}
 
 export class WorkerPool<Made, News = never> {
   /** The first piece that has not been started. */
@@ -25,14 +30,10 @@ export class WorkerPool<Made, News = never> {
   private readonly begun = new Map<number, Promise<Made | undefined>>();
 
   /** Computes the pieces from `first` (inclusive) to `end` (exclusive). `end` may be infinite. */
-  constructor(
-    options: WorkerOptions,
-    end: number,
-    { first = 0, onNews }: { first?: number; onNews?: OnNews<News> } = {},
-  ) {
-    this.next = first;
+  constructor(workers: WorkerOptions, end: number, options: PoolOptions<Made, News> = {}) {
+    this.next = options.first ?? 0;
     this.end = end;
-    this.workers = Array.from({ length: options.members }, () => this.startWorker(options, onNews));
+    this.workers = Array.from({ length: workers.members }, () => this.startWorker(workers, options));
   }
 
   get isLoading(): boolean {
@@ -57,7 +58,7 @@ export class WorkerPool<Made, News = never> {
     await Promise.all(this.workers.map((worker) => worker.terminate()));
   }
 
-  private startWorker({ entry, data }: WorkerOptions, onNews: OnNews<News> | undefined): Thread {
+  private startWorker({ entry, data }: WorkerOptions, { onNews, onEnd }: PoolOptions<Made, News>): Thread {
     let making: { readonly piece: number; readonly resolve: (made: Made | undefined) => void } | undefined;
     const begin = () => {
       making = undefined;
@@ -66,16 +67,21 @@ export class WorkerPool<Made, News = never> {
       this.begun.set(piece, new Promise((resolve) => (making = { piece, resolve })));
       worker.postMessage(piece satisfies Command);
     };
+    const finish = (made: Made | undefined) => {
+      if (making === undefined) return;
+      making.resolve(made);
+      onEnd?.(making.piece, made);
+    };
     const worker = new Thread<Message<Made, News>>(entry, data, {
       onReady: begin,
       onMessage(message) {
         if (making === undefined) return;
         if (message.kind === "news") return onNews?.(making.piece, message.news);
-        making.resolve(message.made);
+        finish(message.made);
         begin();
       },
       // The caller will compute the piece itself and hit the same error.
-      onEnd: () => making?.resolve(undefined),
+      onEnd: () => finish(undefined),
     });
     return worker;
   }

@@ -199,7 +199,7 @@ test("a property with nondeterministic reads is named in the error", async () =>
   await expect(checked([fickle])).rejects.toMatchObject({ message: expect.stringContaining("fickle") });
 });
 
-test("`until` continues the search to the requested violation, with or without a second thread", async () => {
+test("`until` continues the search to the requested violation, with or without the deprecated `keeper`", async () => {
   const properties = [never("soon", ({ at }) => at === 2), never("late", ({ at }) => at === 9)];
   const model = { name: "walk", parameters: {}, system, properties };
   for (const keeper of [undefined, "if it takes long"] as const) {

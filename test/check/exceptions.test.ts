@@ -64,12 +64,6 @@ describe.each(places.map((each) => ({ each, place: each[0] })))("thrown in the $
   });
 });
 
-test("reports the same run with a second thread", async () => {
-  const alone = await checked(deep());
-  const { run } = await checked(deep(), { keeper: "at once" });
-  expect(run).toEqual(alone.run);
-});
-
 test("reports an earlier violation instead of a later exception", async () => {
   const model = deep();
   const two = { ...model.properties[0], name: "two", check: (state: never) => twoIn(state) } as never;

@@ -182,7 +182,6 @@ describe("the reachability passes", () => {
     while (!progress.isDone) progress.run(1000);
     const outcomes = goals.map((goal) => progress.of(goal)?.outcome);
     const { distinct } = search.coverage;
-    search.leave();
     return { distinct, progress, outcomes, expanded: expand.mock.calls.length };
   }
 

@@ -12,6 +12,8 @@ export interface Ran {
 
 interface Surroundings {
   readonly env?: Readonly<Record<string, string>>;
+  /** Whether both streams are a terminal. */
+  readonly isTTY?: boolean;
   /** Interrupts the command. */
   readonly signal?: AbortSignal;
   /** Called with all the output so far after each write. */
@@ -24,10 +26,17 @@ interface Surroundings {
 export async function run(
   folder: string,
   args: readonly string[],
-  { env = {}, signal = new AbortController().signal, onText = () => undefined, ...input }: Surroundings = {},
+  {
+    env = {},
+    isTTY = false,
+    signal = new AbortController().signal,
+    onText = () => undefined,
+    ...input
+  }: Surroundings = {},
 ): Promise<Ran> {
   const printed = { stdout: "", stderr: "", text: "" };
   const into = (stream: "stdout" | "stderr") => ({
+    isTTY,
     write(more: string) {
       printed[stream] += more;
       printed.text += more;

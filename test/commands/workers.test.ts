@@ -21,8 +21,7 @@ test.runIf(isFull)("gives the same results with one or several threads", { timeo
   const { document, threads } = await checked(1, "lamport-paxos/three-ballots");
   expect(JSON.stringify(document)).toContain('"distinct":185369');
   expect(threads).toEqual([1]);
-  // A single search uses at most two threads.
-  expect(await checked(4, "lamport-paxos/three-ballots")).toEqual({ document, threads: [2] });
+  expect(await checked(4, "lamport-paxos/three-ballots")).toEqual({ document, threads: [1] });
 });
 
 test("checks several configurations in parallel and reports them in order", {

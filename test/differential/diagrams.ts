@@ -95,8 +95,10 @@ export async function withDiagrams<State>(
   maxDepth: number,
 ): Promise<CheckResult> {
   const collectAt = (live: number) => (collects ? 1.2 * live : Number.POSITIVE_INFINITY);
-  const context = { seconds: () => 0, limits: () => limitsFrom({ maxDepth }), onTurn: async () => false };
-  return resultOf(model, await new DiagramRun(model, { until, collectAt, ...settings }, context).finish(), 0);
+  const context = { limits: () => limitsFrom({ maxDepth }), deadline: () => undefined, pause: async () => {} };
+  const run = new DiagramRun(model, { until, collectAt, ...settings }, context);
+  await run.finish();
+  return resultOf(model, run.findings(), 0);
 }
 
 /** Returns the length of each counterexample, except those of one kind of property. */

@@ -14,7 +14,6 @@ test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
   ["searches of actors", 10, 2_000],
   ["searches of transition systems", 6, 2_000],
   ["searches in one order", 3, 2_000],
-  ["searches with a second thread", 1, 100],
   ["reduced searches", 2, 600],
   ["reduced searches of nodes of one kind", 2, 600],
   ["searches of extended nodes", 4, 1_000],
@@ -32,6 +31,7 @@ test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
   ["random runs", 3, 500],
   ["guided runs", 4, 1_000],
   ["checks and simulations", 4, 5_000],
+  ["checks in turns", 6, 1_000],
   ["recorded histories", 100, 4_000],
 ])("%s", async (kind, cases, full) => {
   const numRuns = isFull ? full : cases;

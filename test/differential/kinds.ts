@@ -13,7 +13,8 @@ import { compareLiveness, livenessPlans } from "./liveness.ts";
 import { guidedRightly, runRightly } from "./random-runs.ts";
 import { reducedAlike } from "./reduced.ts";
 import { repeatedAlike, repeatedPlans } from "./repeated.ts";
-import { foundInOrder, type How, keptAlike, searchedAlike } from "./searched.ts";
+import { patterns, scheduledAlike } from "./scheduled.ts";
+import { foundInOrder, type How, searchedAlike } from "./searched.ts";
 import { sentAlike, sentPlans } from "./sent.ts";
 import { stagedAlike, stagedPlans } from "./staged.ts";
 import {
@@ -43,7 +44,6 @@ export const kinds = {
   "searches of actors": fc.asyncProperty(plansOfActors, hows, searchedAlike),
   "searches of transition systems": fc.asyncProperty(plansOfSystems, hows, searchedAlike),
   "searches in one order": fc.asyncProperty(plans, hows, foundInOrder),
-  "searches with a second thread": fc.asyncProperty(plans, hows, keptAlike),
   "reduced searches": fc.asyncProperty(plansOfActors, reducedAlike),
   "reduced searches of nodes of one kind": fc.asyncProperty(plansOfTwins, reducedAlike),
   "searches of extended nodes": fc.asyncProperty(plansOfExtensions, hows, searchedAlike),
@@ -71,6 +71,7 @@ export const kinds = {
   "diagrams of extended nodes": fc.asyncProperty(fc.oneof(plansOfExtensions, plansOfRequests), stresses, enginesAgree),
   "diagrams of unions": fc.asyncProperty(plansOfUnions, stresses, enginesAgree),
   "diagrams and terminal states": fc.asyncProperty(livenessPlans, stresses, enginesAgreeOnEnds),
+  "checks in turns": fc.asyncProperty(plans, patterns, fc.boolean(), scheduledAlike),
   "derived values and exceptions": fc.asyncProperty(derivedPlans, fc.nat(), stresses, derivedAlike),
   "recorded histories": fc.asyncProperty(histories, compareHistory),
   "timed systems": fc.asyncProperty(timedPlans, timedAlike),

@@ -41,9 +41,7 @@ export async function standsForAll<View>({ system, properties }: Searched<View>,
   assert.deepEqual(except(kept, states), [], "states that the full search does not have");
   if (reduced.isComplete) requireClosed(reduced);
   const sizes = { full: full.visited.size, reduced: reduced.visited.size };
-  reduced.leave();
   if (full.isComplete) assert.equal(await orbitsOf(system()), sizes.full, "sum of the orbits");
-  full.leave();
   return sizes;
 }
 
@@ -58,7 +56,6 @@ async function orbitsOf<View>(system: System<View>): Promise<number> {
   return await foundInRounds({ system, properties: [] }, ["nodes"], async (reduction) => {
     const search = ended(new Search(system, [], { ...optionsFor({}), reduction }));
     const { standsFor = search.visited.size } = reduction.resultFor(search);
-    search.leave();
     if (reduction.isWrong) return undefined;
     assert.ok(search.isComplete, "the orbits cover only part of the state space");
     return standsFor;
@@ -69,7 +66,6 @@ async function orbitsOf<View>(system: System<View>): Promise<number> {
 function levelsOf<View>(system: System<View>, properties: readonly Property<View>[], room: Room): Search<View> {
   const whole = ended(new Search(system, properties, optionsFor(room)));
   if (whole.stoppedBy === undefined) return whole;
-  whole.leave();
   // Use a fresh system, because the old one remembers bounds reached on the level that is now dropped.
   return ended(new Search(system.fresh(), properties, optionsFor({ maxDepth: whole.coverage.depth - 1 })));
 }
@@ -83,7 +79,6 @@ async function reducedTo<View>(system: System<View>, properties: readonly Proper
     const reduced = ended(new Search(system, properties, { ...optionsFor(limits), reduction }));
     assert.notEqual(reduced.stoppedBy, "memory", "not enough memory for this comparison");
     if (!reduction.isWrong) return { reduced, found: foundBy(reduced, isComplete) };
-    reduced.leave();
     return undefined;
   });
 }

@@ -1,41 +1,16 @@
 /** Compares the optimized search of a random definition with the complete results of the naive explorer. */
 import assert from "node:assert/strict";
 import type { Property, System } from "synod";
-import type { PropertyPlan } from "../engine/random-properties.ts";
 import { run } from "../engine/runs.ts";
 import { type Explored, explore } from "../oracle/explorer.ts";
-import {
-  counterexampleOf,
-  limitsFrom,
-  ProgressCheck,
-  Search,
-  type SearchOptions,
-  SharedStore,
-  stepsTo,
-} from "../search.ts";
+import { counterexampleOf, limitsFrom, ProgressCheck, Search, type SearchOptions, stepsTo } from "../search.ts";
 import { about, type Plan, type Subject } from "./subjects.ts";
 
 /** Options that affect only performance. */
-export interface How extends Pick<SearchOptions, "batch" | "buildAll" | "long"> {
-  /** Whether a second thread stores the states from the start. */
-  readonly isKept?: boolean;
-}
+export type How = Pick<SearchOptions, "batch" | "buildAll" | "long">;
 
 /** For larger state spaces, only the levels that fit within this limit are compared. */
 export const MAX_STATES = 120;
-
-/**
- * The same comparison with a second thread. The order of discovery is then nondeterministic, and a violation needs a
- * second search (check.ts), so violated properties are excluded.
- */
-export function keptAlike(plan: Plan, how: How): Promise<void> {
-  const { hits } = about(plan, ({ machine, claims }) => explore(machine, claims, MAX_STATES));
-  const isViolated = ({ kind }: PropertyPlan, number: number) =>
-    /always|step/.test(kind) && Object.keys(hits).some((name) => name.endsWith(` ${number}`));
-  const properties = plan.properties.filter((each, number) => !isViolated(each, number));
-  // Only full batches are sent to the second thread.
-  return searchedAlike({ ...plan, properties }, { ...how, batch: 1, isKept: true });
-}
 
 /** Expects the same states, in the same order and by the same paths, regardless of the search options. */
 export async function foundInOrder(plan: Plan, { buildAll = false, long = 1 }: How): Promise<void> {
@@ -52,29 +27,24 @@ export async function foundInOrder(plan: Plan, { buildAll = false, long = 1 }: H
 export function searchedAlike(plan: Plan, how: How): Promise<void> {
   return about(plan, async (subject) => {
     const expected = explore(subject.machine, subject.claims, MAX_STATES);
-    const search = await searched(subject.system(), subject.properties(), expected.maxDepth, how);
+    const search = searched(subject.system(), subject.properties(), expected.maxDepth, how);
     assert.deepEqual(summaryOfSearch(search), summaryOfOracle(expected));
     const states = statesIn(search, subject);
     const texts = expected.texts();
     assert.deepEqual(except(texts, states), [], "states that were not found");
     assert.equal(new Set(states).size, texts.length);
-    search.leave();
   });
 }
 
-async function searched<View>(
+function searched<View>(
   system: System<View>,
   properties: readonly Property<View>[],
   maxDepth: number,
-  { isKept, ...how }: How,
-): Promise<Search<View>> {
+  how: How,
+): Search<View> {
   const limits = limitsFrom({ maxDepth });
   const search = new Search(system, properties, { limits, until: ["what never happens"], ...how });
-  const sharedStore = isKept ? new SharedStore() : undefined;
-  while (sharedStore?.state === "loading") await new Promise((resolve) => setTimeout(resolve, 1));
-  if (sharedStore !== undefined) search.useStore(sharedStore);
   while (!search.isDone) search.run(1000);
-  await sharedStore?.dismiss();
   return search;
 }
 

@@ -19,12 +19,12 @@ import {
   violation,
 } from "synod";
 import "synod/vitest";
-import { beforeEach, describe, expect, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { leaderElection } from "../../models/leader-election/index.ts";
 import { raft } from "../../models/raft/index.ts";
-import { START } from "../../src/check/diagrams.ts";
 import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
+import { withTurns } from "../check/turns.ts";
 import { summaryOf } from "../differential/diagrams.ts";
 import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
@@ -242,17 +242,11 @@ test("an unknown engine is rejected", async () => {
 describe("by default", () => {
   /** With 60 counters, the sixth level has 5 million states and is far wider than the fifth. */
   const wide = (count: number, end: number) => counters(Array.from({ length: count }, () => end));
-  /** The default suite starts the diagrams two levels earlier, so that it needs far fewer states. */
   const [steps, beyondStart] = isFull ? [5, 4_000_000] : [3, 10_000];
 
-  beforeEach(() => {
-    if (isFull) return undefined;
-    const lowered = vi.spyOn(START, "manyStates", "get").mockReturnValue(5_000);
-    return () => lowered.mockRestore();
-  });
-
   test("diagrams take over if the states are too many to store", async () => {
-    const result = await check(modelOf(wide(60, 1), below("counter 0", 2)));
+    const checking = () => check(modelOf(wide(60, 1), below("counter 0", 2)));
+    const result = await (isFull ? checking() : withTurns(["explicit", "diagrams"], checking));
     expect(result).toMatchObject({ verdict: "held", exactDistinct: String(2n ** 60n), generated: Number.NaN });
   });
 

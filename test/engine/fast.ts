@@ -37,10 +37,7 @@ export function resultOf<State>(search: Search<State>): NaiveResult {
 }
 
 export function fast<State>(...how: Parameters<typeof explored<State>>): NaiveResult {
-  const search = explored(...how);
-  const result = resultOf(search);
-  search.leave();
-  return result;
+  return resultOf(explored(...how));
 }
 
 function verdictsOf<State>(search: Search<State>): Record<string, NaiveVerdict> {

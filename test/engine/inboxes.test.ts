@@ -19,7 +19,6 @@ function flooded() {
   const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) });
   const search = new Search(system, [], { limits: limitsFrom({ maxStates: STATES }) });
   while (!search.isDone) search.run(100);
-  search.leave();
   return search;
 }
 

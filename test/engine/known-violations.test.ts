@@ -13,14 +13,11 @@ import {
   transitionSystem,
   violation,
 } from "synod";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { resultOf } from "../../src/analysis/conclusion.ts";
 import { diagramFindings } from "../../src/analysis/diagram-findings.ts";
-import { withEarlier } from "../../src/analysis/findings.ts";
-import { DiagramRace, DiagramRun } from "../../src/check/diagrams.ts";
 import { type DiagramOptions, DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
-import type { Search } from "../../src/engine/search.ts";
 import { tickingClock } from "../clock.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
@@ -153,44 +150,5 @@ describe("the first run", () => {
     const [property] = withoutLayers(modelOf(system, racing)).properties;
     expect(property).toMatchObject(KNOWN);
     expect(property?.counterexample?.steps).toHaveLength(45);
-  });
-});
-
-describe("beside an explicit search with more states", () => {
-  /** Lets the diagrams run until their limit on states, then stops the explicit search. Returns the race's result. */
-  async function afterTurns(sharedMemory: number, stoppedBy: "time" | undefined) {
-    const model = modelOf(digits(), neverFull);
-    const explicit = {
-      evaluator: { properties: [] },
-      visited: { size: 2 ** 25 },
-      widths: { last: 1, previous: 1 },
-      seconds: Number.POSITIVE_INFINITY,
-      stoppedBy,
-    } as unknown as Search<Components>;
-    let limits = limitsFrom({ maxMemory: sharedMemory });
-    const setAside = vi.fn();
-    const context = { seconds: () => 0, limits: () => limits, onTurn: async () => false, setAside };
-    const race = new DiagramRace(explicit, model, {}, context);
-    limits = limitsFrom(HALF);
-    expect(race.mustStart()).toBe(true);
-    expect(await race.takeTurn()).toBeUndefined();
-    const left = race.leave(false);
-    if (left instanceof DiagramRun) return left.finish();
-    const own = { stoppedBy, properties: [{ name: neverFull.name, status: "unknown" }], warnings: [] };
-    const found = setAside.mock.calls.flat().reduce(withEarlier, own);
-    return found === own ? undefined : found;
-  }
-
-  describe.each([
-    ["that keep their memory", Number.POSITIVE_INFINITY],
-    ["that are discarded for lack of memory", 1],
-  ])("diagrams %s", (_, sharedMemory) => {
-    test("report their violation if that search stops at a limit", async () => {
-      expect(await afterTurns(sharedMemory, "time")).toMatchObject({ properties: [KNOWN] });
-    });
-
-    test("leave the result to that search if it finishes", async () => {
-      expect(await afterTurns(sharedMemory, undefined)).toBeUndefined();
-    });
   });
 });

@@ -13,7 +13,6 @@ async function roundsOf<State>(part: Pick<Checkable<State>, "system" | "properti
     const search = new Search(part.system, part.properties, { limits: limitsFrom({ maxStates: 20_000 }), reduction });
     while (!search.isDone) search.run(1000);
     rounds.push(search.visited.size);
-    search.leave();
     return !reduction.isWrong;
   });
   return rounds;

@@ -26,10 +26,7 @@ function searched<State>(system: System<State>, properties: readonly Property<St
 export function run<State>(system: System<State>, properties: readonly Property<State>[], options: How): Run {
   const search = searched(system, properties, options);
   // The exact point at which a limit stops a search depends on the number of pending successors.
-  if (search.stoppedBy !== undefined && search.stoppedBy !== "depth") {
-    search.leave();
-    fc.pre(false);
-  }
+  if (search.stoppedBy !== undefined && search.stoppedBy !== "depth") fc.pre(false);
   const { space, visited } = search;
   const { rows, parents, size } = visited;
   // Compare by value, because skipping a successor can change the order in which ids are assigned.
@@ -44,6 +41,5 @@ export function run<State>(system: System<State>, properties: readonly Property<
     ],
     built: search.built,
   };
-  search.leave();
   return run;
 }

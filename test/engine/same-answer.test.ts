@@ -19,10 +19,8 @@ import {
   violation,
 } from "synod";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { DiagramRace, DiagramRun } from "../../src/check/diagrams.ts";
 import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
-import type { Search } from "../../src/engine/search.ts";
 import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
@@ -272,22 +270,6 @@ describe("decision diagrams", () => {
     });
   });
 
-  test("ignore the exceptions of a witness that the explicit search beside them has reached", async () => {
-    const reached = sometimes<Components>("reached", (state) => (state["counter 0"] === 0 ? boom() : true));
-    const explicit = {
-      evaluator: { properties: [{ property: reached, decidedAt: 1 }] },
-      visited: { size: 2 ** 25 },
-      widths: { last: 1, previous: 1 },
-      seconds: Number.POSITIVE_INFINITY,
-      stoppedBy: "time",
-    } as unknown as Search<Components>;
-    const context = { seconds: () => 0, limits: limitsFrom, onTurn: async () => false };
-    const race = new DiagramRace(explicit, modelOf(counters([9]), reached), {}, context);
-    race.mustStart();
-    await race.takeTurn();
-    expect(await race.leave(false)?.finish()).toMatchObject({ witnesses: [{ reached: true }] });
-  });
-
   test("check the time limit before each evaluation of a property", async () => {
     let now = performance.now();
     const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
@@ -332,29 +314,5 @@ describe("decision diagrams", () => {
     const search = new DiagramSearch(counters([99]), [goal], { limits: limitsFrom(), workForShortest: () => 0 });
     search.run(Number.POSITIVE_INFINITY);
     expect(search.decided.get(goal)).toMatchObject({ isShortest: false });
-  });
-
-  test("give the explicit search's limit as the reason for undecided liveness", async () => {
-    const model = modelOf(
-      counters([9]),
-      eventually<Components>("counts", (state) => state["counter 0"] === 9),
-    );
-    const explicit = {
-      evaluator: { properties: [] },
-      visited: { size: 2 ** 25 },
-      widths: { last: 1, previous: 1 },
-      seconds: Number.POSITIVE_INFINITY,
-      stoppedBy: "time",
-    } as unknown as Search<Components>;
-    const race = new DiagramRace(
-      explicit,
-      model,
-      {},
-      { seconds: () => 0, limits: limitsFrom, onTurn: async () => false },
-    );
-    race.mustStart();
-    await race.takeTurn();
-    const left = race.leave(false);
-    expect(left instanceof DiagramRun && (await left.finish()).stoppedBy).toBe("time");
   });
 });

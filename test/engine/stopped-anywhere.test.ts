@@ -107,15 +107,3 @@ describe.each(["explicit", "diagrams"] as const)("the %s engine", (engine) => {
     }
   });
 });
-
-test.runIf(isFull)("a violation found with a second thread counts if the repeated search is stopped", async () => {
-  const stop = new AbortController();
-  const full = always<Components>("full", (state) => {
-    if (state["counter 0"] !== 40 || state["counter 1"] !== 40 || state["counter 2"] !== 40) return undefined;
-    stop.abort();
-    return violation("three counters are full");
-  });
-  const model = { ...modelOf([full]), system: counters([40, 40, 40, 20]) };
-  const result = await check(model, { engine: "explicit", keeper: "at once", signal: stop.signal });
-  expect(result.properties[0]?.counterexample?.steps).toHaveLength(120);
-});

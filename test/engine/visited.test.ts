@@ -7,11 +7,11 @@ import { dirname, join } from "node:path";
 import fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
-import { memoryOfGroups, reserveArena } from "../../src/engine/arena.ts";
 import { Layout } from "../../src/engine/layout.ts";
+import { memoryOfGroups } from "../../src/engine/memory.ts";
 import { Batch, hashRow, Visited } from "../../src/engine/visited.ts";
 import { isFull } from "../full.ts";
-import { explored, resultOf } from "./fast.ts";
+import { explored } from "./fast.ts";
 import { pack, unpack } from "./packing.ts";
 
 const MEMORY = 2 ** 24;
@@ -32,6 +32,7 @@ function taken(visited: Visited, rows: readonly Int32Array[], words: number, siz
       batch.parents[batch.size++] = start + at - 1;
     });
     const before = visited.size;
+    expect(visited.makeRoomFor(batch.size)).toBe(true);
     visited.take(batch);
     const newcomers = Array.from(batch.affected.subarray(0, visited.size - before));
     expect(newcomers).toEqual(Array.from(visited.parents.subarray(before, visited.size), (parent) => parent + 1));
@@ -56,7 +57,7 @@ test("stores random rows once each, in order", () => {
   );
   const exact = fc.property(some, ({ words, rows, batch }) => {
     const all = [Array.from({ length: words }, () => 0), ...rows].map((each) => Int32Array.from(each));
-    const visited = new Visited(words, reserveArena(MEMORY));
+    const visited = new Visited(words, MEMORY);
     const found = taken(visited, all, words, batch);
     const distinct = [...new Set(all.map((each) => each.join()))];
     expect(rowsOf(visited, words)).toEqual(distinct);
@@ -82,7 +83,7 @@ function colliding(first: number): Int32Array {
 test("distinguishes rows with the same hash", () => {
   const rows = Array.from({ length: 3000 }, (_, first) => colliding(first));
   expect(new Set(rows.map((row) => hashRow(row, 0, 2))).size).toBe(1);
-  const visited = new Visited(2, reserveArena(MEMORY));
+  const visited = new Visited(2, MEMORY);
   expect(taken(visited, rows, 2)).toEqual(rows.map((_, state) => state));
   expect(taken(visited, rows, 2)).toEqual([]);
   expect(rows.map((row) => visited.find(row, 0))).toEqual(rows.map((_, state) => state));
@@ -96,7 +97,7 @@ test.each([1, 2, 3])("keeps all rows of %i words when the table grows", (words) 
   const row = (value: number) =>
     Int32Array.from({ length: words }, (_, word) => (word === words - 1 ? Math.imul(value, 0x01000193) : 0));
   const rows = Array.from({ length: count }, (_, value) => row(value));
-  const visited = new Visited(words, reserveArena(2 ** 27));
+  const visited = new Visited(words, 2 ** 27);
   expect(taken(visited, rows, words).length).toBe(count);
   expect(taken(visited, rows, words)).toEqual([]);
   expect(rows.every((each, state) => visited.find(each, 0) === state)).toBe(true);
@@ -115,7 +116,7 @@ test("keeps all rows across layout changes", () => {
     const all = [Array.from({ length: 9 }, () => 0), ...rows];
     const [first, ...rest] = widths.map((each) => new Layout(each.map((bits) => 2 ** bits)));
     let layout = first as Layout;
-    const visited = new Visited(layout.words, reserveArena(MEMORY));
+    const visited = new Visited(layout.words, MEMORY);
     taken(
       visited,
       all.map((ids) => pack(ids, layout)),
@@ -123,6 +124,7 @@ test("keeps all rows across layout changes", () => {
     );
     const distinct = [...new Set(all.map((ids) => ids.join()))];
     for (const next of rest) {
+      visited.makeRoomFor(0, next.words);
       visited.repack(layout, next);
       layout = next;
       const kept = Array.from({ length: visited.size }, (_, state) =>
@@ -142,10 +144,10 @@ test("keeps all rows across layout changes", () => {
 });
 
 test.each([1, 2, 5])("a small set with rows of %i words reports that it is full before it overflows", (words) => {
-  const visited = new Visited(words, reserveArena(2 ** 16));
+  const visited = new Visited(words, 2 ** 16);
   const row = (first: number) => Int32Array.from({ length: words }, (_, at) => (at === 0 ? first : 0));
   let size = 0;
-  while (visited.hasRoomFor(100)) {
+  while (visited.makeRoomFor(100)) {
     const rows = Array.from({ length: 100 }, () => row(size++));
     taken(visited, rows, words);
   }
@@ -158,7 +160,7 @@ test.each([1, 2, 5])("a small set with rows of %i words reports that it is full 
 test.each([[[4]], [[2, 2]]])(
   "two steps from one state to the same new state are not marked as revisits, in batches of %o",
   (parts) => {
-    const visited = new Visited(2, reserveArena(MEMORY));
+    const visited = new Visited(2, MEMORY);
     taken(visited, [Int32Array.of(0, 0)], 2);
     visited.nextLevel(0);
     // All rows have the same hash, so the second evicts the first from the cache of recent rows.
@@ -183,42 +185,25 @@ test.each([[[4]], [[2, 2]]])(
 describe("search memory", () => {
   afterEach(() => void vi.unstubAllGlobals());
 
-  /** Makes allocations larger than `most` bytes fail. */
-  function allowing(most: number): void {
-    const Granted = SharedArrayBuffer;
-    class Refused extends Granted {
-      constructor(length: number) {
-        if (length > most) throw new RangeError("Array buffer allocation failed");
-        super(length);
+  test("a search reserves memory in proportion to its states", () => {
+    const { visited } = explored(twoPhaseCommit({ rms: 4 }).system);
+    expect(visited.size).toBe(1568);
+    expect(visited.rows.byteLength + visited.parents.byteLength).toBeLessThan(200_000);
+  });
+
+  test("a set keeps its states if the operating system refuses more memory", () => {
+    const visited = new Visited(1, MEMORY);
+    const rows = Array.from({ length: 100 }, (_, at) => Int32Array.of(at));
+    taken(visited, rows, 1);
+    class Refused extends Uint8Array {
+      constructor() {
+        super(-1);
       }
     }
-    vi.stubGlobal("SharedArrayBuffer", Refused);
-  }
-
-  test("an arena reserves half of the available address space", () => {
-    allowing(2 ** 24);
-    const { rows, parents, via } = reserveArena(2 ** 30);
-    expect(rows.byteLength).toBe(2 ** 23);
-    expect(parents.length).toBe(rows.length / 2);
-    expect(via.length).toBe(parents.length);
-  });
-
-  test("throws instead of retrying forever when no memory is available", () => {
-    allowing(0);
-    expect(() => reserveArena(2 ** 30)).toThrow(RangeError);
-  });
-
-  test("a search reuses the previous search's memory without its contents", () => {
-    const resourceManagers = (rms: number) => explored(twoPhaseCommit({ rms }).system);
-    const first = resourceManagers(4);
-    first.leave();
-    const second = resourceManagers(3);
-    first.leave();
-    expect(second.visited.arena).toBe(first.visited.arena);
-    expect(resultOf(second)).toMatchObject({ distinct: 288 });
-    expect(second.visited.find(second.visited.rows, 0)).toBe(0);
-    // Avoids `toBe`, which compares the entire contents when the objects differ.
-    expect(resourceManagers(3).visited.arena === second.visited.arena).toBe(false);
+    vi.stubGlobal("Uint8Array", Refused);
+    expect(visited.makeRoomFor(10_000)).toBe(false);
+    expect(visited.makeRoomFor(10_000)).toBe(false);
+    expect(rows.map((row) => visited.find(row, 0))).toEqual([...rows.keys()]);
   });
 
   test("uses the lowest limit among the enclosing cgroups, as under Slurm", () => {

@@ -30,7 +30,6 @@ test("matches the oracle on random wide systems", () => {
     const checked = propertiesOf(properties, looksAt(plan));
     const search = explored(systemOf(plan), checked, { batch, maxStates: 700 });
     const result = search.stoppedBy === undefined && search.visited.size < 700 ? resultOf(search) : undefined;
-    search.leave();
     fc.pre(result !== undefined);
     expect(result).toEqual(naive(systemOf(plan), checked));
     if (isRepacked(search)) seen.repacked++;

@@ -61,7 +61,6 @@ const mutants = mutantsOf(counter);
 async function rowsWith(maxStates: number | undefined) {
   const effort = { maxStates, chances: { seeds: 1, runs: 1 } };
   const rows = [];
-  // Run sequentially, because each concurrent search would reserve its own memory.
   for (const mutant of mutants) rows.push((await madeRow(mutant, effort, watched)).row);
   return rows;
 }

@@ -60,7 +60,7 @@ describe("a slow search names its cause", async () => {
   });
 
   test("the explicit search, if diagrams were much faster", () => {
-    expect(remarksAfter(60, { diagrams: 5, largest }).at(-1)).toBe("suggestion: use --engine diagrams");
+    expect(remarksAfter(60, { diagrams: 5, largest }).at(-1)).toBe("suggestion: use --no-statistics");
   });
 
   test("but a quick one does not", () => {

@@ -58,10 +58,23 @@ interface Report {
   }[];
 }
 
+/** Two of the searches have 10 million states. */
+const SPAWNING = `import { execFileSync } from "node:child_process";
+import { twoPhaseCommit } from "synod/models/two-phase-commit";
+import "synod/vitest";
+import { describe, expect, test } from "vitest";
+
+describe.concurrent("searches", () => {
+  test.each([9, 9, 2, 3, 4, 5, 6, 7])("%i", (rms) => expect(twoPhaseCommit({ rms })).toHold([], { engine: "explicit" }));
+});
+
+test("a program starts", () => expect(String(execFileSync(process.execPath, ["--version"]))).toMatch(/^v/));
+`;
+
 let scratch: Scratch;
 
 beforeAll(() => {
-  scratch = new Scratch({ "concurrent.test.js": CONCURRENT, "hook.test.js": HOOK });
+  scratch = new Scratch({ "concurrent.test.js": CONCURRENT, "hook.test.js": HOOK, "spawning.test.js": SPAWNING });
 });
 afterAll(() => scratch.remove());
 
@@ -82,4 +95,9 @@ test("a failing matcher that is not awaited in a hook fails the run", async () =
   const { code, text } = await scratch.run("hook.test.js");
   expect(text).toContain("system does not hold");
   expect(code).toBe(1);
+});
+
+test("a program can start after eight concurrent searches", async () => {
+  const { code, text } = await scratch.run("spawning.test.js", "--maxConcurrency=8");
+  expect([code, text]).toEqual([0, expect.stringContaining("9 passed")]);
 });

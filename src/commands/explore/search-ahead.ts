@@ -7,6 +7,7 @@ import { setImmediate } from "node:timers";
 import { never } from "../../analysis/counterexample.ts";
 import { DistanceMap, NEVER } from "../../analysis/distances.ts";
 import { plural } from "../../base/numbers.ts";
+import { check } from "../../check/check.ts";
 import type { Checkable } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
 import { always, type Evaluable, isEvaluable, type Property, step, violation } from "../../define/property.ts";
@@ -15,7 +16,6 @@ import type { Value } from "../../define/value.ts";
 import { type Limits, limitsFrom } from "../../engine/limits.ts";
 import { Search } from "../../engine/search.ts";
 import { SynodError } from "../../errors.ts";
-import { check } from "../../hunt/check.ts";
 import { conditionIn, fieldIn, isMet } from "../../report/page/condition.ts";
 import type { Outlook } from "../../report/page/exploring.ts";
 import { partsOf, shownIn } from "../../report/page/picture-of.ts";
@@ -48,7 +48,7 @@ export class SearchAhead<State> {
         this.states = search.coverage.distinct;
         await new Promise(setImmediate);
       }
-      if (!search.isComplete) return search.leave();
+      if (!search.isComplete) return;
       const ahead = new DistanceMap(search, this.model.properties);
       let since = performance.now();
       for (const _ of ahead.prepare()) {
@@ -91,10 +91,7 @@ export class SearchAhead<State> {
   private nearTo(from: Values): DistanceMap<State> | undefined {
     if (this.near?.from === from && this.near.ahead !== undefined) return this.near.ahead;
     try {
-      if (this.near?.from !== from) {
-        this.near?.search.leave();
-        this.near = { from, search: this.searchFrom([from], limitsFrom(NEAR)) };
-      }
+      if (this.near?.from !== from) this.near = { from, search: this.searchFrom([from], limitsFrom(NEAR)) };
       const { search } = this.near;
       const until = performance.now() + TURN;
       while (!search.isDone) {

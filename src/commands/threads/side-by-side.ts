@@ -4,6 +4,7 @@
  */
 import { availableParallelism } from "node:os";
 import { clearTimeout, setTimeout } from "node:timers";
+import type { Counterexample } from "../../analysis/result.ts";
 import { threadFile } from "../../threads/thread.ts";
 import { WorkerPool } from "../../threads/worker-pool.ts";
 import type { OnProgress } from "../status-line.ts";
@@ -20,7 +21,8 @@ const MOST_THREADS = 8;
 export const workerCount = (workers: number | undefined): number =>
   workers ?? Math.min(availableParallelism(), MOST_THREADS);
 
-export type News = Parameters<OnProgress>;
+/** What a task reports while it runs: its progress, or a violation whose trace it is still shortening. */
+export type News = Parameters<OnProgress> | Counterexample;
 
 interface Work<Made> {
   readonly pieces: number;
@@ -28,12 +30,15 @@ interface Work<Made> {
   readonly data: unknown;
   /** Runs a task in this thread. `isAlone` is true if no other thread is working at the same time. */
   readonly make: (at: number, onProgress: OnProgress, isAlone: boolean) => Promise<Made>;
+  /** Called when a worker reports a violation, and when it finishes a task before that is requested. */
+  readonly onViolation?: (at: number, counterexample: Counterexample) => void;
+  readonly onEarlyEnd?: (at: number, made: Made) => void;
 }
 
 export function sideBySide<Made>(
   signal: AbortSignal,
   workers: number | undefined,
-  { pieces, data, make }: Work<Made>,
+  { pieces, data, make, onViolation, onEarlyEnd }: Work<Made>,
   secondsAlone = SECONDS_WORTH_THREADS,
 ) {
   let pool: WorkerPool<Made, News> | undefined;
@@ -42,8 +47,17 @@ export function sideBySide<Made>(
   let listener: OnProgress = () => undefined;
   const start = (first: number) => {
     const members = Math.min(workerCount(workers), pieces - first);
-    const onNews = (piece: number, news: News) => piece === awaited && listener(...news);
-    if (members > 1) pool = new WorkerPool({ members, entry: threadFile("worker"), data }, pieces, { first, onNews });
+    if (members < 2) return;
+    pool = new WorkerPool({ members, entry: threadFile("worker"), data }, pieces, {
+      first,
+      onNews(at, news) {
+        if (!Array.isArray(news)) onViolation?.(at, news);
+        else if (at === awaited) listener(...news);
+      },
+      onEnd(at, made) {
+        if (at > awaited && made !== undefined) onEarlyEnd?.(at, made);
+      },
+    });
   };
   const stop = () => pool?.stop();
   signal.addEventListener("abort", stop);

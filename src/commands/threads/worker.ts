@@ -3,7 +3,7 @@
  * runs.
  */
 import { startHeartbeat } from "../../base/running.ts";
-import { type HuntInput, joinHunt } from "../../hunt/round.ts";
+import { joinRounds, type RoundsInput } from "../../check/random-round.ts";
 import { type Mutant, madeRow } from "../../measure/mutants.ts";
 import { joinSimulation, type SimulationInput } from "../../simulate/round.ts";
 import { givenData } from "../../threads/thread.ts";
@@ -15,15 +15,15 @@ import { choose, entriesFor, sameAmong } from "../selection.ts";
 import type { RunsInput } from "../simulate.ts";
 import type { News } from "./side-by-side.ts";
 
-type Input = SearchInput | SeededInput | SourceInput | SimulationInput | HuntInput;
+type Input = SearchInput | SeededInput | SourceInput | SimulationInput | RoundsInput;
 
 async function join(input: Input): Promise<void> {
   if ("plan" in input) {
     const { folder, options, ...wanted } = input.model as RunsInput;
     await joinSimulation(async () => sameAmong(await choose(folder, options, "sound"), wanted).build());
-  } else if ("hunted" in input) {
-    const { folder, options, ...wanted } = input.hunted as RunsInput;
-    await joinHunt(async () => sameAmong(await choose(folder, options), wanted).build());
+  } else if ("checked" in input) {
+    const { folder, options, ...wanted } = input.checked as RunsInput;
+    await joinRounds(async () => sameAmong(await choose(folder, options), wanted).build());
   } else if ("effort" in input) {
     const mutants = mutantsFor(await entriesFor(input.folder, input.options), input.options);
     joinPool<unknown, News>((at, send, signal) =>
@@ -38,7 +38,11 @@ async function join(input: Input): Promise<void> {
   } else {
     const chosen = await choose(input.folder, input.options);
     joinPool<unknown, News>(async (at, send, signal) =>
-      searchOne(sameAmong(chosen, input.names[at]), input, { signal, onProgress: (...news) => send(news) }),
+      searchOne(sameAmong(chosen, input.names[at]), input, {
+        signal,
+        onProgress: (...news) => send(news),
+        onViolation: send,
+      }),
     );
   }
 }

@@ -5,7 +5,7 @@
  *
  * The *top* of a step is the position of its highest level. The steps are applied separately for each top.
  */
-import { grown } from "../arena.ts";
+import { grown } from "../memory.ts";
 import { NONE } from "./changes.ts";
 import { type Deliveries, NO_CHAIN, type Reading, type Relation, type Step } from "./relation.ts";
 import { EDGES, EMPTY, END, MISS, type Store } from "./store.ts";

@@ -5,7 +5,7 @@
  *
  * The recursion is kept in one frame per level, so that the search can pause and collect garbage between any two turns.
  */
-import { grown } from "../arena.ts";
+import { grown } from "../memory.ts";
 import { Image, TARGETS } from "./image.ts";
 import type { Relation } from "./relation.ts";
 import { CLOSURE, EDGES, EMPTY, type Store } from "./store.ts";

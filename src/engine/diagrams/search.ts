@@ -6,11 +6,14 @@
  * The work is written as generators that pause often, so that it can run in time slices. No decision depends on time.
  */
 import { performance } from "node:perf_hooks";
+import { sum } from "../../base/numbers.ts";
 import type { Ending, Possible } from "../../define/liveness.ts";
 import { isEnding, isEvaluable, type Property } from "../../define/property.ts";
 import type { System } from "../../define/system.ts";
 import { IMPURE, SynodError } from "../../errors.ts";
+import { workOfModel } from "../costs.ts";
 import { Evaluator } from "../evaluation/evaluator.ts";
+import { forecast } from "../forecast.ts";
 import type { LimitKind, Limits } from "../limits.ts";
 import { Space } from "../space.ts";
 import { isClosed } from "./closure.ts";
@@ -46,6 +49,12 @@ export interface DiagramOptions {
 /** The number of states whose successors the final audit computes again. */
 const AUDITED = 64;
 
+/** The work (costs.ts) of one operation on diagrams. */
+const OPERATION = 1.3;
+
+/** The costs of fewer layers than this say nothing about the next ones. */
+const ENOUGH_LAYERS = 6;
+
 const collectAt = (live: number) => Math.max(2 ** 25, 3 * live);
 
 /** An allowance of about ten seconds' worth of work, or of a few times the work so far if that is more. */
@@ -74,6 +83,10 @@ interface Fallback<State> {
   readonly decided: ReadonlyMap<Property<State>, Decision>;
   readonly checked: bigint;
   readonly untimed: bigint | undefined;
+  /** Whether it includes the violations that stop the search. */
+  readonly isViolated: boolean;
+  /** The number of operations at which the search in layers is cut off. */
+  readonly end: number;
 }
 
 export class DiagramSearch<State> {
@@ -104,7 +117,9 @@ export class DiagramSearch<State> {
   private readonly stopper: Stopper;
   private readonly reached = new Handle(EMPTY);
   private fallback: Fallback<State> | undefined;
-  private work: Work | undefined;
+  /** The operations that each layer of the current search in layers has taken. */
+  private layerCosts: number[] = [];
+  private task: Work | undefined;
 
   constructor(system: System<State>, properties: readonly Property<State>[], options: DiagramOptions) {
     this.options = options;
@@ -115,11 +130,38 @@ export class DiagramSearch<State> {
     this.evaluator = new Evaluator(this.space, properties.filter(isEvaluable));
     this.properties = new SetEvaluator(this.sets, this.evaluator, options.warmUpStates);
     this.progress = new ProgressCheck(this.sets, options.isPart ? [] : properties);
-    this.work = this.sets.holding([this.reached], this.search());
+    this.task = this.sets.holding([this.reached], this.search());
   }
 
   get isDone(): boolean {
-    return this.work === undefined || this.stoppedBy !== undefined;
+    return this.task === undefined || this.stoppedBy !== undefined;
+  }
+
+  /** The work done so far (costs.ts). */
+  get work(): number {
+    const { sets, evaluator, progress } = this;
+    const evaluators = [evaluator, ...[...progress.goals.values()].map((goal) => goal.evaluator)];
+    return OPERATION * sets.work + workOfModel(sets.learned, sum(evaluators.map(({ evaluations }) => evaluations)));
+  }
+
+  /** The runs to the violations that stop the search, as soon as each has one. The layers may find shorter ones. */
+  get knownRuns(): ReadonlyMap<Property<State>, Run> {
+    const { decided, isViolated } = this.fallback ?? this;
+    const known = isViolated ? [...decided] : [];
+    const violations = known.filter(([{ kind }]) => kind !== "sometimes");
+    const runs = new Map(
+      violations.flatMap(([property, { run }]) => (run === undefined ? [] : [[property, run] as const])),
+    );
+    return runs.size === violations.length ? runs : new Map();
+  }
+
+  /** Returns whether the layers are looking for shorter runs, and can reach a depth within their allowance. */
+  canReach(depth: number): boolean {
+    const { fallback, layerCosts, sets } = this;
+    if (this.isDone || !fallback?.isViolated) return false;
+    return (
+      layerCosts.length < ENOUGH_LAYERS || sets.work + forecast(layerCosts, depth - layerCosts.length) < fallback.end
+    );
   }
 
   /** Whether the search has found a violation, with or without a run to it. */
@@ -132,7 +174,7 @@ export class DiagramSearch<State> {
   }
 
   /** Whether the search has found the violations that stop it. */
-  private get isViolated(): boolean {
+  get isViolated(): boolean {
     const names = this.violations.map(({ name }) => name);
     return names.length > 0 && (this.options.until ?? []).every((name) => names.includes(name));
   }
@@ -161,12 +203,12 @@ export class DiagramSearch<State> {
     const startedAt = performance.now();
     try {
       while (!this.isDone) {
-        if (this.work?.next().done) this.work = undefined;
+        if (this.task?.next().done) this.task = undefined;
         else this.stopper.poll(false);
         if (mustPause?.() || performance.now() >= startedAt + milliseconds) return;
       }
     } catch (thrown) {
-      this.work = undefined;
+      this.task = undefined;
       if (!this.isLimit(thrown)) throw thrown;
       this.hasOverflowed = !(thrown instanceof Stopped);
       this.stopAt(thrown instanceof Stopped ? thrown.limit : "memory");
@@ -325,7 +367,8 @@ export class DiagramSearch<State> {
 
   /** Runs a search in layers after saturation, whose findings count again unless that search has found its answer. */
   private *withFallback(allowance: number, search: Work<boolean>): Work {
-    this.fallback = { decided: new Map(this.decided), checked: this.checked, untimed: this.untimed };
+    const { checked, untimed, isViolated } = this;
+    this.fallback = { decided: new Map(this.decided), checked, untimed, isViolated, end: this.sets.work + allowance };
     const result = yield* this.sets.atMost(allowance, search);
     if (result === undefined || (!result && !this.isViolated)) this.fallBack();
     this.fallback = undefined;
@@ -372,8 +415,12 @@ export class DiagramSearch<State> {
     const last = new Handle(EMPTY);
     const next = new Handle(EMPTY);
     const holding = <Result>(work: Work<Result>) => sets.holding([layers, last, next], work);
+    let before = sets.work;
+    this.layerCosts = [];
     try {
       do {
+        if (layers.all.length > 1) this.layerCosts.push(sets.work - before);
+        before = sets.work;
         last.node = layers.last;
         yield* holding(this.findHits(last, "states", layers));
         if (isEnough()) return false;

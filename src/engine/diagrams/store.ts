@@ -7,7 +7,7 @@
  * found it.
  */
 import { endianness } from "node:os";
-import { grown } from "../arena.ts";
+import { grown } from "../memory.ts";
 
 /** The empty set, and the node at which every path ends. */
 export const EMPTY = 0;

@@ -9,9 +9,9 @@
  */
 import { slotOfPair } from "../../base/hash.ts";
 import { memoised } from "../../define/memo.ts";
-import { grown } from "../arena.ts";
 import { Tuples } from "../interner.ts";
 import { bitOf, type Layout, WORD } from "../layout.ts";
+import { grown } from "../memory.ts";
 import type { Projections } from "../projections.ts";
 
 /** Log2 of the number of changes cached per component. The same few changes recur constantly. */

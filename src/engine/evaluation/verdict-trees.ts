@@ -1,6 +1,6 @@
 /** The memoised results of properties, keyed by the values that they read. */
 import { SynodError } from "../../errors.ts";
-import { grown } from "../arena.ts";
+import { grown } from "../memory.ts";
 import type { Projections } from "../projections.ts";
 
 /** Tree codes other than node offsets. A witness counts as HOLDS until it is reached, and as FAILS in that state. */

@@ -2,7 +2,7 @@
  * The permutations of the symmetric nodes. They are numbered, and tables give the component that each one moves to each
  * position and the image of each value. The canonical form of a state is its lexicographically smallest image.
  */
-import { grown } from "../arena.ts";
+import { grown } from "../memory.ts";
 import type { Automorphism } from "./automorphism.ts";
 
 /** A state, step or run, represented by the ids of its states. */

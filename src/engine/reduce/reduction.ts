@@ -4,8 +4,8 @@
  * are discarded and the next round starts with what was learned (check.ts).
  */
 import type { Checkable } from "../../define/model.ts";
-import { grown } from "../arena.ts";
 import { UNSURE } from "../evaluation/read-sets.ts";
+import { grown } from "../memory.ts";
 import { Space } from "../space.ts";
 import type { Batch, Successors, Visited } from "../visited.ts";
 import { InertMessages } from "./inert-messages.ts";

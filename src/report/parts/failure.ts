@@ -1,11 +1,12 @@
 /** Renders counterexamples, exceptions and replayed traces as text, with notes on how they were found. */
 
-import type { CheckResult } from "../../analysis/result.ts";
+import type { CheckResult, Counterexample } from "../../analysis/result.ts";
 import { count, plural, seconds } from "../../base/numbers.ts";
 import type { Evidence } from "../../define/evidence.ts";
 import type { SetTo } from "../../define/parameters.ts";
 import type { Chance, ExceptionRun } from "../../trace/exception.ts";
 import type { Replay } from "../../trace/replay.ts";
+import { textOfEvents } from "../../trace/retrace.ts";
 import type { Retried } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
 import { type Failure, guidedText, reducedText, shortestText, stagesText, statesText, zonesText } from "../account.ts";
@@ -14,7 +15,11 @@ import { type Exception, type Found, isOfRuns, placeIn, type Result, type Shrunk
 import { type Layout, PAGE, present, printable, wrapped } from "./layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "./trace-text.ts";
 
-export type Saved = Pick<Found, "result" | "replays" | "pictures" | "explanations"> & Partial<Pick<Found, "traces">>;
+export interface Saved extends Pick<Found, "result" | "replays" | "pictures" | "explanations" | "command"> {
+  readonly traces?: Found["traces"];
+  /** A counterexample that the reader has just seen. */
+  readonly onScreen?: Counterexample | undefined;
+}
 
 /** Returns the counterexample to show, which is the shrunk one if there is one, with its explanation and files. */
 export function shownOf({ replays, pictures, explanations }: Saved, { counterexample, shrunk }: Failure) {
@@ -25,7 +30,7 @@ export function shownOf({ replays, pictures, explanations }: Saved, { counterexa
 
 /** Renders a failure. `more` contains additional notes. */
 export function failureText(saved: Saved, failure: Failure, options: Layout, more: readonly string[] = []): string {
-  const { result, traces } = saved;
+  const { result, traces, onScreen } = saved;
   const { shrunk, counterexample: original } = failure;
   const { counterexample, explanation, replay, picture } = shownOf(saved, failure);
   const isExpected = original.property === result.expected;
@@ -41,6 +46,8 @@ export function failureText(saved: Saved, failure: Failure, options: Layout, mor
       isExpected && "as expected",
     ).join(", "),
     explanation,
+    isRepeated:
+      onScreen?.property === counterexample.property && textOfEvents(onScreen) === textOfEvents(counterexample),
     notes: [...notesOn(result, failure), briefSettings(result), ...more],
     commands: {
       replay,
@@ -49,6 +56,12 @@ export function failureText(saved: Saved, failure: Failure, options: Layout, mor
     },
   };
   return traceText(view, options);
+}
+
+/** Renders a counterexample whose report is still to come. `note` says why. */
+export function previewText(model: string, counterexample: Counterexample, note: string, options: Layout): string {
+  const ending = `violated ${lengthText(counterexample)}`;
+  return traceText({ ...counterexample, mark: "✗", model, ending, notes: [note] }, options);
 }
 
 function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure): string {

@@ -34,6 +34,8 @@ export interface TraceView extends Pick<Replay, "start" | "steps" | "loop" | "re
   readonly explanation?: Explanation | undefined;
   /** The source location of an exception. */
   readonly thrownAt?: string | undefined;
+  /** Whether the steps are left out, because the reader has just seen them. */
+  readonly isRepeated?: boolean;
   readonly notes?: readonly string[];
   /** Commands and file paths, keyed by label, such as `replay`. */
   readonly commands?: Readonly<Record<string, string | undefined>>;
@@ -46,6 +48,12 @@ export function traceText(view: TraceView, options: Layout): string {
   const { breaks, cause } = explanation ?? { breaks: [] };
   const marked = [...breaks, ...(cause ? [cause] : []), { step: (loop ?? 0) + 1 }].flatMap(({ step }) => step ?? []);
   const title = flowed([`${mark} ${printable(property, 60)}`, printable(model), printable(ending)], " ", width - 2);
+  const run = [
+    ...stepLines(steps, options, verbose ? undefined : marked),
+    ...(loop === undefined || steps.length === 0 ? [] : [repetitionText(steps.length, loop)]),
+    ...abstractStepLines(evidence?.details, steps.length, options),
+    ...afterwardsLines(afterwardsIn(evidence?.details), width),
+  ];
   return [
     ...title.map((line, index) => `${index === 0 ? "" : "  "}${inColour(mark, line, style)}`),
     ...(breaks.length > 1
@@ -54,10 +62,7 @@ export function traceText(view: TraceView, options: Layout): string {
     ...indented([start === undefined ? "" : printable(startText(start))], width),
     ...(cause === undefined ? [] : ["", ...causeTexts(cause).flatMap((text) => hanging(text, width))]),
     "",
-    ...stepLines(steps, options, verbose ? undefined : marked),
-    ...(loop === undefined || steps.length === 0 ? [] : [repetitionText(steps.length, loop)]),
-    ...abstractStepLines(evidence?.details, steps.length, options),
-    ...afterwardsLines(afterwardsIn(evidence?.details), width),
+    ...(view.isRepeated ? indented(["the trace is shown above"], width) : run),
     ...(steps.length > 0 ? [""] : []),
     // Keep the location on one line so that terminals can turn it into a link.
     ...(thrownAt === undefined ? [] : [`    thrown at ${printable(thrownAt)}`]),
@@ -116,7 +121,7 @@ function noteLines(notes: readonly string[], style: Style, width: number): strin
 }
 
 /** Commands are never wrapped. A long one starts at the left margin so that it can be pasted unchanged. */
-function commandLines(purpose: string, command: string | undefined, width: number): string[] {
+export function commandLines(purpose: string, command: string | undefined, width: number): string[] {
   if (command === undefined) return [];
   const line = `    ${purpose}: ${command}`;
   return line.length <= width ? [line] : [`    ${purpose}:`, command];

@@ -1,5 +1,5 @@
 /** Changes the result for a property after its search has ended. */
-import type { PropertyResult } from "../analysis/result.ts";
+import type { PropertyResult } from "./result.ts";
 
 /**
  * Copies a result with a new counterexample, and without the fields that qualify a property that held. Spreading it

@@ -1,27 +1,16 @@
 // `check` runs guided runs beside a search that is no longer small. They can add a violation, and nothing else.
 import { always, type Checkable, type CheckOptions, check, ModelError, type Property, violation } from "synod";
-import { beforeEach, expect, test, vi } from "vitest";
-import { Search } from "../../src/engine/search.ts";
+import { expect, test } from "vitest";
 import { PAGE } from "../../src/report/parts/layout.ts";
 import { resultText } from "../../src/report/text.ts";
 import { isFull } from "../full.ts";
 import { fitsIn, type Log, logOf, overflow } from "./overflow.ts";
+import { times, withTurns } from "./turns.ts";
 
 const timeout = 120_000;
 
-/** In the default suite, the search overstates its work, so that everything happens this many levels earlier. */
-const EARLIER = isFull ? 0 : 2;
-const SCALE = 3 ** EARLIER;
-/** By this number of states, the guided runs have found what they will find. */
-const ENOUGH = 50_000 / SCALE;
-
-beforeEach(() => {
-  const workOf = Object.getOwnPropertyDescriptor(Search.prototype, "work")?.get;
-  const scaled = vi.spyOn(Search.prototype, "work", "get").mockImplementation(function (this: Search<Log>) {
-    return SCALE * workOf?.call(this);
-  });
-  return () => scaled.mockRestore();
-});
+/** By this number of states, the random runs have found what they will find. */
+const ENOUGH = isFull ? 50_000 : 5_000;
 
 const modelOf = (system = logOf(), ...properties: Property<Log>[]): Checkable<Log> => ({
   name: "log",
@@ -34,7 +23,9 @@ const modelOf = (system = logOf(), ...properties: Property<Log>[]): Checkable<Lo
 function checkedUntil(model: Checkable<Log>, isEnough: (...progress: Progress) => unknown, options: CheckOptions = {}) {
   const stop = new AbortController();
   const onProgress = (...progress: Progress) => isEnough(...progress) && stop.abort();
-  return check(model, { ...options, signal: stop.signal, onProgress });
+  const checking = () => check(model, { ...options, signal: stop.signal, onProgress });
+  // In the default suite, the random runs need not wait until the search has proved long.
+  return isFull ? checking() : withTurns([...times(20, "explicit", "random"), "explicit"], checking);
 }
 type Progress = Parameters<NonNullable<CheckOptions["onProgress"]>>;
 
@@ -57,7 +48,7 @@ test.runIf(isFull)(
 
 test("a violation that the search reaches soon afterwards is reported as if it were alone", { timeout }, async () => {
   let wasAhead = false;
-  const model = () => overflow({ room: 10 - EARLIER });
+  const model = () => overflow({ room: isFull ? 10 : 7 });
   const beside = await checkedUntil(model(), ({ guided }) => {
     wasAhead ||= guided?.hasFound === true;
   });

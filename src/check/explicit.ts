@@ -1,0 +1,81 @@
+/** Runs the explicit search, followed by the analysis of liveness on its states. */
+import { thrownIn } from "../analysis/counterexample.ts";
+import { type Findings, findingsOf } from "../analysis/findings.ts";
+import { ProgressCheck } from "../analysis/liveness/liveness.ts";
+import type { LimitKind } from "../engine/limits.ts";
+import type { Part } from "../engine/reduce/reduction.ts";
+import { Search, type SearchOptions } from "../engine/search.ts";
+import { type CheckContext, type Method, SLICE } from "./context.ts";
+
+export class ExplicitRun<State> implements Method {
+  readonly search: Search<State>;
+  private readonly context: CheckContext;
+  private analysis: ProgressCheck<State> | undefined;
+
+  constructor({ system, properties }: Part<State>, options: Partial<SearchOptions<State>>, context: CheckContext) {
+    this.search = new Search(system, properties, { limits: context.limits(), ...options });
+    this.context = context;
+  }
+
+  get work(): number {
+    return this.search.work;
+  }
+
+  /** Whether the search rests on a reduction that has proved wrong, so that it must be repeated. */
+  get isVoid(): boolean {
+    return this.search.reduction?.isWrong === true;
+  }
+
+  get isDone(): boolean {
+    return this.search.isDone && (this.isVoid || this.progress.isDone);
+  }
+
+  get stoppedBy(): LimitKind | undefined {
+    return this.search.stoppedBy ?? this.analysis?.stoppedBy;
+  }
+
+  /** The analysis of liveness. The search must be done. */
+  private get progress(): ProgressCheck<State> {
+    this.analysis ??= new ProgressCheck(this.search, this.context.limits());
+    return this.analysis;
+  }
+
+  /** The analysis of liveness counts no work, so the turn in which it begins lasts until it ends. */
+  advance(target: number): boolean {
+    const { search } = this;
+    let isOver = false;
+    const mustPause = () => {
+      isOver = search.work >= target;
+      return isOver;
+    };
+    try {
+      if (!search.isDone) search.run(SLICE, mustPause);
+      else if (!this.isDone) this.progress.run(SLICE);
+    } catch (thrown) {
+      const evaluators = [search, ...search.ends, ...(this.analysis?.all ?? [])].map(({ evaluator }) => evaluator);
+      throw thrownIn(search, evaluators.find(({ unanswered }) => unanswered)?.unanswered, thrown);
+    }
+    return isOver || this.isDone;
+  }
+
+  stop(limit: LimitKind): void {
+    if (!this.search.isDone) this.search.stoppedBy = limit;
+    else if (!this.isDone) this.progress.stoppedBy = limit;
+  }
+
+  /** Searches to the end, without taking turns. Returns undefined if the search is void. */
+  async finish(): Promise<Findings | undefined> {
+    const { context } = this;
+    while (!this.isDone) {
+      this.advance(Number.POSITIVE_INFINITY);
+      await context.pause(this.search);
+      if (context.signal?.aborted) this.stop("interrupted");
+    }
+    return this.isVoid ? undefined : this.findings();
+  }
+
+  /** The search must be done. */
+  findings(): Findings {
+    return findingsOf(this.search, this.progress);
+  }
+}

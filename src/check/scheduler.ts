@@ -1,0 +1,276 @@
+/**
+ * Lets the explicit search, the decision diagrams and random runs take turns, until one of them has the answer. Turns
+ * are measured in counted work, so without a limit, the result depends on neither timing nor threads.
+ */
+import { type Findings, withDistances, withEarlier, witnessResults } from "../analysis/findings.ts";
+import type { WitnessResult } from "../analysis/result.ts";
+import { sum } from "../base/numbers.ts";
+import { isLiveness } from "../define/property.ts";
+import { SECOND } from "../engine/costs.ts";
+import { boundedWork } from "../engine/diagrams/search.ts";
+import type { LimitKind } from "../engine/limits.ts";
+import type { Part, Reduction } from "../engine/reduce/reduction.ts";
+import { type CheckContext, type Goal, type Method, meets } from "./context.ts";
+import { DiagramRun } from "./diagrams.ts";
+import { ExplicitRun } from "./explicit.ts";
+import { ignoringExceptionsIn } from "./first-states.ts";
+import { SEED } from "./random-round.ts";
+import type { RandomRuns } from "./random-runs.ts";
+import { canReach, METHODS, type MethodName, type Outlook, type Shares, Sharing } from "./shares.ts";
+import type { Violations } from "./violations.ts";
+
+/** The work of one turn. */
+const TURN = 0.05 * SECOND;
+/** Beyond this share of the memory limit, only one of the exhaustive searches continues. */
+const SHARED_MEMORY = 1 / 2;
+
+const NONE: Shares = { explicit: 0, diagrams: 0, random: 0 };
+
+export interface Plan<State> {
+  readonly part: Part<State>;
+  readonly goal: Goal;
+  readonly reduction: Reduction<State> | undefined;
+  readonly mayUseDiagrams: boolean;
+  /** Whether the result must have the statistics that only the explicit search knows, if its states fit in memory. */
+  readonly wantsStatistics: boolean;
+  /** These two outlive a search that has to be repeated with another reduction. */
+  readonly random: RandomRuns<State>;
+  readonly violations: Violations<State>;
+}
+
+export class Scheduler<State> {
+  private readonly plan: Plan<State>;
+  private readonly context: CheckContext;
+  private readonly maxMemory: number;
+  /** Either search is dropped if the other one needs its memory. */
+  private explicit: ExplicitRun<State> | undefined;
+  private diagrams: DiagramRun<State> | undefined;
+  private mayStartDiagrams: boolean;
+  /** What a dropped search had found: violations, the distances of witnesses, and the limit that stopped it. */
+  private readonly earlier: Findings[] = [];
+  private witnesses: readonly WitnessResult[] = [];
+  private explicitLimit: LimitKind | undefined;
+  /** The work that each method is owed according to its shares. */
+  private readonly owed = { explicit: 0, diagrams: 0, random: 0 };
+  private readonly sharing: Sharing;
+
+  constructor(plan: Plan<State>, context: CheckContext) {
+    const { part, goal, reduction, mayUseDiagrams } = plan;
+    this.plan = plan;
+    this.context = context;
+    this.maxMemory = context.limits().maxMemory;
+    this.explicit = new ExplicitRun(part, { ...goal, reduction }, context);
+    this.mayStartDiagrams = mayUseDiagrams;
+    // A check that expects a violation reports a shortest trace, which the explicit search finds soonest.
+    this.sharing = new Sharing(plan.wantsStatistics || this.hasLiveness || goal.until !== undefined);
+  }
+
+  /** Returns undefined if the reduction has proved wrong. */
+  async run(): Promise<Findings | undefined> {
+    while (!this.hasAnswer) {
+      const shares = await this.shares();
+      const [next] = METHODS.filter((name) => shares[name] > 0).sort((a, b) => this.owed[b] - this.owed[a]);
+      if (next === undefined) break;
+      const spent = await this.takeTurn(this.method(next));
+      this.owed[next] -= spent;
+      for (const name of METHODS) this.owed[name] += (spent * shares[name]) / sum(Object.values(shares));
+      if (this.context.deadline() !== undefined) break;
+      await this.noteViolations();
+      await this.shareMemory();
+    }
+    return await this.findings();
+  }
+
+  /** Whether a search has ended in a way that leaves nothing to wait for. */
+  private get hasAnswer(): boolean {
+    const { explicit, diagrams } = this;
+    if (explicit?.isDone) return true;
+    if (explicit === undefined) return diagrams?.isDone !== false;
+    return diagrams?.hasAnswer === true && !(this.awaitsExplicit && this.fitsExplicit(diagrams.search.needed));
+  }
+
+  /** Whether the diagrams have an answer that the explicit search would improve on. */
+  private get awaitsExplicit(): boolean {
+    const { diagrams } = this;
+    if (!diagrams?.hasAnswer) return false;
+    // If a model both throws and violates a property, the order of the explicit search decides which is reported.
+    if (diagrams.exception !== undefined || this.plan.wantsStatistics) return true;
+    return !diagrams.search.isViolated && this.hasLiveness;
+  }
+
+  private get hasLiveness(): boolean {
+    const { part, goal } = this.plan;
+    return !goal.isPart && part.properties.some(isLiveness);
+  }
+
+  private fitsExplicit(states: bigint): boolean {
+    return states <= (this.explicit?.search.visited.capacityFor() ?? 0);
+  }
+
+  private async shares(): Promise<Shares> {
+    const { explicit, diagrams, mayStartDiagrams } = this;
+    const { random, violations } = this.plan;
+    if (random.isDone) await random.stop();
+    if (this.awaitsExplicit && !random.isViolated && !random.exception) return { ...NONE, explicit: 1 };
+    if (random.exception !== undefined) return this.sharesToReach(0);
+    if (!violations.isEmpty) return await this.sharesForShorterTrace();
+    if (explicit === undefined) return { ...NONE, diagrams: 1, random: random.isDone ? 0 : 1 / 8 };
+    const started = diagrams && { work: diagrams.work, states: Number(diagrams.search.sets.found) };
+    return this.sharing.sharesFor({
+      explicit: progressOf(explicit),
+      diagrams: mayStartDiagrams ? { work: 0, states: 0 } : started,
+      random: random.isDone ? undefined : random,
+    });
+  }
+
+  /** Once a violation is known, a search goes on only while it is expected to reach the length of its trace. */
+  private async sharesForShorterTrace(): Promise<Shares> {
+    const { violations } = this.plan;
+    if (violations.hasLoop) return NONE;
+    const shares = this.sharesToReach(violations.length);
+    if (shares.explicit + shares.diagrams > 0) return shares;
+    await violations.shrink();
+    return this.sharesToReach(violations.length);
+  }
+
+  private sharesToReach(depth: number): Shares {
+    const { explicit, diagrams } = this;
+    const canGoOn = explicit !== undefined && canReach(progressOf(explicit), depth);
+    return { explicit: Number(canGoOn), diagrams: Number(diagrams?.search.canReach(depth) ?? false), random: 0 };
+  }
+
+  private method(name: MethodName): Method {
+    if (name === "random") return this.plan.random;
+    if (name === "diagrams") this.diagrams ??= this.startDiagrams();
+    return this[name] as Method;
+  }
+
+  private startDiagrams(): DiagramRun<State> {
+    const { part, goal } = this.plan;
+    const decided = this.explicit?.search.evaluator.properties.filter(({ decidedAt }) => decidedAt >= 0) ?? [];
+    const names = decided.map(({ property }) => property.name);
+    this.mayStartDiagrams = false;
+    // A system records the bounds that were reached, and how far the diagrams got must not show in the other result.
+    const own = { system: part.system.fresh(), properties: ignoringExceptionsIn(names, part.properties) };
+    return new DiagramRun(own, { ...goal, workForShortest: boundedWork }, this.context);
+  }
+
+  /** Returns the work that the method has done in its turn. */
+  private async takeTurn(method: Method): Promise<number> {
+    const { work } = method;
+    for (let isOver = false; !isOver; isOver ||= this.context.deadline() !== undefined) {
+      isOver = method.advance(work + TURN);
+      await this.reportProgress();
+    }
+    return method.work - work;
+  }
+
+  /** Reports the progress of the search that has found more states. */
+  private async reportProgress(): Promise<void> {
+    const { explicit, diagrams } = this;
+    const { random, violations } = this.plan;
+    const isAhead = diagrams?.isDone === false && diagrams.search.sets.found > (explicit?.search.visited.size ?? 0);
+    const { search } = (isAhead ? diagrams : (explicit ?? diagrams)) as ExplicitRun<State> | DiagramRun<State>;
+    const { extent } = random;
+    await this.context.pause(search, extent.runs === 0 ? undefined : { ...extent, hasFound: !violations.isEmpty });
+  }
+
+  /** Announces and accepts the first violations that end the check. */
+  private async noteViolations(): Promise<void> {
+    const { random, violations, goal } = this.plan;
+    if (!violations.isEmpty || this.hasAnswer) return;
+    if (random.isViolated) {
+      // Diagrams that know no violation cannot shorten this one.
+      if (this.explicit !== undefined && !this.diagrams?.hasAnswer) this.diagrams = undefined;
+      const sought = random.failures.filter(({ property }) => !goal.until?.length || goal.until.includes(property));
+      return await violations.accept(sought.map((each) => violations.failureOf(each)));
+    }
+    await violations.accept(this.diagrams?.failures() ?? []);
+    const { known } = random;
+    const names = known.map(({ property }) => property);
+    const last = violations.wantsPreview && meets(goal, names) ? known.at(-1) : undefined;
+    if (last !== undefined) await violations.preview(violations.failureOf(last));
+  }
+
+  /** Drops one of the searches if it has run out of memory, or before the two do so together. */
+  private async shareMemory(): Promise<void> {
+    const { explicit, diagrams } = this;
+    if (explicit === undefined) return;
+    if (explicit.isDone) {
+      if (explicit.stoppedBy !== "memory" || !this.knowsMore(explicit)) return;
+      this.explicitLimit = "memory";
+      return this.dropExplicit(explicit);
+    }
+    if (diagrams?.hasAnswer || (diagrams === undefined && !this.mayStartDiagrams)) return;
+    if (!diagrams?.isDone && process.memoryUsage.rss() < SHARED_MEMORY * this.maxMemory) return;
+    if (diagrams?.isDone === false && !this.fitsExplicit(diagrams.search.sets.found))
+      return this.dropExplicit(explicit);
+    await diagrams?.stop("memory");
+    if (diagrams?.search.knowsViolation && !diagrams.exception) this.earlier.push(diagrams.findings());
+    this.diagrams = undefined;
+    this.mayStartDiagrams = false;
+  }
+
+  /** Returns whether the diagrams have more to report than an explicit search that cannot finish. */
+  private knowsMore({ search }: ExplicitRun<State>): boolean {
+    const { diagrams } = this;
+    if (diagrams === undefined || diagrams.isUseless) return false;
+    if (diagrams.hasAnswer || diagrams.search.knowsViolation) return true;
+    return diagrams.search.checked > search.visited.size;
+  }
+
+  private dropExplicit(explicit: ExplicitRun<State>): void {
+    explicit.stop("interrupted");
+    if (explicit.search.knowsViolation) this.earlier.push(explicit.findings());
+    this.witnesses = witnessResults(explicit.search);
+    this.explicit = undefined;
+  }
+
+  /** Ends all methods, and combines what they have found. */
+  private async findings(): Promise<Findings | undefined> {
+    const { random, violations, goal } = this.plan;
+    if (this.explicit?.isVoid) return undefined;
+    await random.stop();
+    const found = this.earlier.reduce(withEarlier, await this.exhaustiveFindings());
+    const isFinal = (findings: Findings) => meets(goal, violatedIn(findings));
+    const isStopped = found.stoppedBy !== undefined;
+    // Only a limit lets the runs count that workers have made ahead of their turn.
+    const isAtLimit = isStopped && (this.context.deadline() !== undefined || found.stoppedBy === "memory");
+    const failures = isAtLimit ? random.known : random.failures;
+    const all = await violations.addedTo(found, !isStopped && isFinal(found) ? [] : failures);
+    if (isStopped && random.exception !== undefined && !isFinal(all)) throw random.exception.thrown;
+    const extent = isAtLimit && !random.isViolated ? random.extent : random.grantedExtent;
+    return { ...all, ...(isStopped && extent.runs > 0 && { guided: { seed: SEED, ...extent } }) };
+  }
+
+  /** Returns the findings of the exhaustive search that has more to report. */
+  private async exhaustiveFindings(): Promise<Findings> {
+    const { explicit, diagrams } = this;
+    const deadline = this.context.deadline();
+    if (explicit?.isDone && explicit.stoppedBy === undefined) {
+      const findings = explicit.findings();
+      if (!diagrams?.hasAnswer || this.hasLiveness) return findings;
+      return { ...findings, delays: { ...findings.delays, diagrams: diagrams.search.seconds } };
+    }
+    const limit = explicit?.stoppedBy ?? deadline;
+    await diagrams?.stop(limit ?? "interrupted");
+    if (explicit !== undefined && !this.knowsMore(explicit)) {
+      explicit.stop(limit ?? "interrupted");
+      return explicit.findings();
+    }
+    if (explicit !== undefined) this.dropExplicit(explicit);
+    const { search } = diagrams as DiagramRun<State>;
+    const findings = withDistances((diagrams as DiagramRun<State>).findings(), this.witnesses);
+    // Only the explicit search checks liveness, so its limit is the reason why such a property is undecided.
+    const inherited = search.isComplete && this.hasLiveness ? (this.explicitLimit ?? limit) : undefined;
+    return { ...findings, stoppedBy: findings.stoppedBy ?? inherited };
+  }
+}
+
+function progressOf<State>({ work, search }: ExplicitRun<State>): Outlook["explicit"] {
+  return { work, workOfModel: search.workOfModel, states: search.visited.size, widths: search.widths };
+}
+
+function violatedIn({ properties }: Findings): string[] {
+  return properties.filter(({ status }) => status === "violated").map(({ name }) => name);
+}

@@ -1,0 +1,138 @@
+/**
+ * Decides how the methods of a check share the work. The one that is most likely to answer gets most of it, and the
+ * others get enough to prove that forecast wrong. Everything here depends on counts, and never on time.
+ */
+import { sum } from "../base/numbers.ts";
+import { SECOND } from "../engine/costs.ts";
+import { forecast, growthOf } from "../engine/forecast.ts";
+
+export const METHODS = ["explicit", "diagrams", "random"] as const;
+export type MethodName = (typeof METHODS)[number];
+
+/** Relative amounts of work. */
+export type Shares = Readonly<Record<MethodName, number>>;
+
+/** How far a search has come. */
+interface Progress {
+  readonly work: number;
+  readonly states: number;
+}
+
+export interface Outlook {
+  readonly explicit: Progress & {
+    /** The part of the work that went into the user's functions. */
+    readonly workOfModel: number;
+    /** The numbers of states in the levels so far. */
+    readonly widths: readonly number[];
+  };
+  /** Undefined if diagrams cannot be used, or have ended. */
+  readonly diagrams: Progress | undefined;
+  /** Undefined if the random runs have ended. */
+  readonly random: Pick<Progress, "work"> | undefined;
+}
+
+/** A search that ends within this much work is small, and runs alone. */
+const SMALL = 0.5 * SECOND;
+/**
+ * Diagrams need a few seconds to get going, so they pay off from a few million states on. The fewer states a forecast
+ * rests on, the higher it must be: their product must reach this. It must reach far more if the explicit search is
+ * needed anyway, because then the diagrams help only with states that do not fit in memory.
+ */
+const LARGE_SPACE = 3e12;
+const HUGE_SPACE = 1e15;
+/** Diagrams also get a small share from the first number of states on if the levels still widen, or from the second. */
+const MANY_STATES = 2e6;
+const VERY_MANY_STATES = 2 ** 25;
+/** Changing the engine is worthwhile only while the states that remain are this many times those that were found. */
+const EARLY_ENOUGH = 4;
+/** The work for which diagrams lead in a large space, whatever they find. Their first seconds go into an order. */
+const TRIAL = 4 * SECOND;
+/** Diagrams that find this many states per unit of work can finish even a space that explodes. */
+const FAR_AHEAD = 2e7 / SECOND;
+
+/** A space explodes if its levels still grow by this factor at this number of states. Few such searches finish. */
+const EXPLOSIVE_GROWTH = 2.6;
+const ENOUGH_STATES = 10_000;
+/** The explicit search is not expected to finish if it has done the first amount of work and needs the second. */
+const ENOUGH_WORK = 2 * SECOND;
+const OUT_OF_REACH = 500 * SECOND;
+
+/** Random runs find many bugs within this much work, so they get it as soon as the search proves to be long. */
+const FIRST_RUNS = 0.2 * SECOND;
+/** A search is long after this much work, or after more if it seems to have found most of its states. */
+const LONG = 3 * SECOND;
+const LONG_IF_ENDING = 8 * SECOND;
+/** The longer a search has taken, the longer it is likely to take. The share of the random runs grows on this scale. */
+const PATIENCE = 60 * SECOND;
+
+type Role = "none" | "beside" | "leading";
+
+export class Sharing {
+  private readonly needsExplicit: boolean;
+  /** Whether the space has ever looked large. Forecasts waver, and changing back would waste the diagrams' start. */
+  private isLarge = false;
+
+  /** Set `needsExplicit` if an answer of the diagrams would not end a check whose states fit in memory. */
+  constructor(needsExplicit: boolean) {
+    this.needsExplicit = needsExplicit;
+  }
+
+  sharesFor(outlook: Outlook): Shares {
+    const { explicit, diagrams, random } = outlook;
+    if (explicit.work < SMALL) return { explicit: 1, diagrams: 0, random: 0 };
+    this.isLarge ||= looksLarge(explicit, this.needsExplicit ? HUGE_SPACE : LARGE_SPACE);
+    const role = this.roleOfDiagrams(outlook);
+    const beside = role === "none" ? 0 : 1 / 8;
+    const isFarAhead = diagrams !== undefined && diagrams.states > FAR_AHEAD * diagrams.work;
+    if (random !== undefined && isHopeless(explicit, role) && !isFarAhead)
+      return { explicit: 1 / 16, diagrams: random.work < FIRST_RUNS ? 0 : beside, random: 1 };
+    const age = explicit.work + (diagrams?.work ?? 0);
+    const isEnding = forecast(explicit.widths) < explicit.states;
+    if (!this.isLarge && age < (isEnding ? LONG_IF_ENDING : LONG)) return { explicit: 1, diagrams: beside, random: 0 };
+    if (random !== undefined && random.work < FIRST_RUNS) return { explicit: 0, diagrams: 0, random: 1 };
+    const share = random === undefined ? 0 : Math.min(1 / 32 + (age / PATIENCE) ** 2, isFarAhead ? 1 / 8 : 1 / 3);
+    if (role === "leading") return { explicit: 1 / 32, diagrams: 1, random: share };
+    return { explicit: 1, diagrams: beside, random: share };
+  }
+
+  private roleOfDiagrams({ explicit, diagrams }: Outlook): Role {
+    if (diagrams === undefined) return "none";
+    const { isLarge, needsExplicit } = this;
+    const { states, widths } = explicit;
+    // This is the work that the explicit search would need for the states that the diagrams have found.
+    const worth = (diagrams.states * explicit.work) / states;
+    if (diagrams.work < (isLarge ? TRIAL : 0) + worth) return "leading";
+    const isWidening = !needsExplicit && states >= MANY_STATES && growthOf(widths) >= 1;
+    return isLarge || isWidening || states >= VERY_MANY_STATES ? "beside" : "none";
+  }
+}
+
+function looksLarge({ states, widths }: Outlook["explicit"], threshold: number): boolean {
+  const left = forecast(widths);
+  return left >= EARLY_ENOUGH * states && left * states >= threshold;
+}
+
+/** Returns whether neither exhaustive search is likely to finish. */
+function isHopeless({ states, widths, work }: Outlook["explicit"], role: Role): boolean {
+  if (states >= ENOUGH_STATES && growthOf(widths) >= EXPLOSIVE_GROWTH) return true;
+  return role !== "leading" && work >= ENOUGH_WORK && (forecast(widths) * work) / states >= OUT_OF_REACH;
+}
+
+/**
+ * The work that the explicit search may do in all, once a trace is known that may be longer than its own would be. It
+ * gets more if its levels grow slowly, because the same work then takes it through more of them.
+ */
+const FOR_SHORTEST_IF_SLOW = 16 * SECOND;
+const FOR_SHORTEST_IF_FAST = 6 * SECOND;
+const SLOW_GROWTH = 1.7;
+/** The user's functions may be far cheaper than is assumed, and that must not cost a shortest trace. */
+const DISCOUNT = 3 / 4;
+
+/** Returns whether an explicit search is expected to reach a depth within its allowance. */
+export function canReach({ work, workOfModel, states, widths }: Outlook["explicit"], depth: number): boolean {
+  const speed = Math.max(0, Math.min(1, (growthOf(widths) - SLOW_GROWTH) / (EXPLOSIVE_GROWTH - SLOW_GROWTH)));
+  const allowance = FOR_SHORTEST_IF_SLOW + speed * (FOR_SHORTEST_IF_FAST - FOR_SHORTEST_IF_SLOW);
+  // This leaves out the last level, in which the search ends at the first violation.
+  const needed = Math.max(states, sum(widths) + forecast(widths, depth - widths.length));
+  return (needed / states) * (work - DISCOUNT * workOfModel) < allowance;
+}

@@ -1,0 +1,140 @@
+/**
+ * The violations that random runs or diagrams have found, whose traces need not be shortest. Each is announced as soon
+ * as it has lost its needless events. The costly passes of the shrinker run only if they can still make a difference.
+ */
+import { reproduced } from "../analysis/counterexample.ts";
+import type { Findings } from "../analysis/findings.ts";
+import type { Counterexample, PropertyResult } from "../analysis/result.ts";
+import { revised } from "../analysis/revised.ts";
+import { type Checkable, propertyNamed } from "../define/model.ts";
+import { counterexampleIn, type Effort, type Failure, QUICKLY, shrinkWith } from "../shrink/shrink.ts";
+import type { MetFailure } from "../simulate/round.ts";
+import { resolved } from "../simulate/runner.ts";
+import type { CheckContext } from "./context.ts";
+
+/** The check's search has covered more than the shrinker's own would. Its other passes are bounded by steps. */
+const THOROUGHLY: Effort = { maxStates: 1000, maxSteps: 1_000_000 };
+/** Shrinking gets this many seconds even if the check has reached its time limit or was interrupted. */
+const GRACE = 1;
+
+/** A counterexample, and how much effort has gone into shrinking it. */
+interface Shortened {
+  readonly counterexample: Counterexample;
+  readonly isShortest: boolean;
+  readonly effort: Effort;
+}
+
+export type OnViolation = (counterexample: Counterexample) => void;
+
+export class Violations<State> {
+  /** By the name of the property. */
+  private readonly accepted = new Map<string, Shortened>();
+  private readonly model: Checkable<State>;
+  private readonly context: CheckContext;
+  /** Undefined once a violation has been announced. */
+  private announce: OnViolation | undefined;
+
+  constructor(model: Checkable<State>, context: CheckContext, announce: OnViolation | undefined) {
+    this.model = model;
+    this.context = context;
+    this.announce = announce;
+  }
+
+  get isEmpty(): boolean {
+    return this.accepted.size === 0;
+  }
+
+  get wantsPreview(): boolean {
+    return this.announce !== undefined;
+  }
+
+  /** The number of steps in the longest trace. */
+  get length(): number {
+    return Math.max(...[...this.accepted.values()].map(({ counterexample }) => counterexample.steps.length));
+  }
+
+  /** Whether a trace is an infinite run, which no search could prove shortest. */
+  get hasLoop(): boolean {
+    return [...this.accepted.values()].some(({ counterexample }) => counterexample.loop !== undefined);
+  }
+
+  failureOf({ property, schedule, loop }: MetFailure): Failure {
+    return { property, ...resolved(this.model.system.fresh(), schedule), loop };
+  }
+
+  /** Announces a failure that does not count yet, because a worker has found it ahead of its turn. */
+  async preview(failure: Failure): Promise<void> {
+    this.announced(await this.trimmed(failure));
+  }
+
+  /** Adds the failures that end the check. Throws SYN023 if one of them does not reproduce. */
+  async accept(failures: readonly Failure[]): Promise<void> {
+    for (const failure of failures) this.accepted.set(failure.property, await this.trimmed(failure));
+    const last = this.accepted.get(failures.at(-1)?.property ?? "");
+    if (last !== undefined) this.announced(last);
+  }
+
+  private announced({ counterexample }: Shortened): void {
+    this.announce?.(counterexample);
+    this.announce = undefined;
+  }
+
+  /** Runs the costly passes on all traces, unless that has been done. */
+  async shrink(): Promise<void> {
+    for (const [name, known] of this.accepted) this.accepted.set(name, await this.thoroughly(known));
+  }
+
+  /**
+   * Returns the findings with the violations that they lack, and with every trace shrunk that may not be shortest. One
+   * that merely happened on the way to the accepted ones is not shown, and is spared the costly passes.
+   */
+  async addedTo(findings: Findings, failures: readonly MetFailure[] = []): Promise<Findings> {
+    const properties: PropertyResult[] = [];
+    for (const result of findings.properties) {
+      const known = await this.bestFor(result, failures);
+      if (known === undefined) properties.push(result);
+      else {
+        const isShown = this.accepted.size === 0 || this.accepted.has(result.name);
+        const { counterexample, isShortest } = isShown ? await this.thoroughly(known) : known;
+        properties.push(revised(result, { status: "violated", counterexample, ...(!isShortest && { isShortest }) }));
+      }
+    }
+    return { ...findings, properties };
+  }
+
+  /** Returns the trace that is to replace a result, if there is one. */
+  private async bestFor(result: PropertyResult, failures: readonly MetFailure[]): Promise<Shortened | undefined> {
+    const { name, status, counterexample, isShortest } = result;
+    if (status !== "unknown" && isShortest !== false) return undefined;
+    if (this.accepted.has(name)) return this.accepted.get(name);
+    const met = failures.find(({ property }) => property === name);
+    const failure = counterexample ?? (met && this.failureOf(met));
+    return failure && (await this.trimmed(failure));
+  }
+
+  private async trimmed(failure: Failure): Promise<Shortened> {
+    const { model } = this;
+    const asItIs = () => reproduced(model.system.fresh(), propertyNamed(model, failure.property), failure);
+    return (await this.shrunk(failure, QUICKLY)) ?? { counterexample: asItIs(), isShortest: false, effort: QUICKLY };
+  }
+
+  private async thoroughly(known: Shortened): Promise<Shortened> {
+    if (known.isShortest || known.effort === THOROUGHLY) return known;
+    const found = (await this.shrunk(known.counterexample, THOROUGHLY)) ?? known;
+    // A trace that has been announced is not exchanged for another one of the same length.
+    const { counterexample } = found.counterexample.steps.length < known.counterexample.steps.length ? found : known;
+    return { counterexample, isShortest: found.isShortest, effort: THOROUGHLY };
+  }
+
+  private async shrunk(failure: Failure, effort: Effort): Promise<Shortened | undefined> {
+    const { context } = this;
+    const { signal } = context;
+    const isInterrupted = context.deadline() === "interrupted";
+    const time = isInterrupted ? GRACE : Math.max(GRACE, context.limits().time);
+    const options = { ...effort, time, ...(signal && !isInterrupted && { signal }) };
+    // An error in the shrinker must not replace a violation.
+    const ignore = () => undefined;
+    const found = await shrinkWith(this.model, failure, options, ignore).catch(ignore);
+    return found && { counterexample: counterexampleIn(found), isShortest: found.isShortest, effort };
+  }
+}

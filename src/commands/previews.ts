@@ -1,0 +1,57 @@
+/**
+ * Shows a counterexample as soon as it is found, if its report has to wait: for a shorter trace, or for the
+ * configurations before it. Previews go to stderr, like all progress, so that stdout stays one final report.
+ */
+import type { Counterexample } from "../analysis/result.ts";
+import { previewText } from "../report/parts/failure.ts";
+import type { Options } from "./options.ts";
+import type { Chosen } from "./selection.ts";
+import type { StatusLine } from "./status-line.ts";
+import { layoutOf, type Terminal } from "./terminal.ts";
+
+export class Previews {
+  private readonly terminal: Terminal;
+  private readonly options: Options;
+  private readonly status: StatusLine;
+  /** By the name of the configuration. */
+  private readonly shown = new Map<string, Counterexample>();
+  private readonly queued = new Map<string, Counterexample>();
+
+  constructor(terminal: Terminal, options: Options, status: StatusLine) {
+    this.terminal = terminal;
+    this.options = options;
+    this.status = status;
+  }
+
+  /** Shows a violation for which a shorter trace is being sought. */
+  show({ name }: Chosen, counterexample: Counterexample): void {
+    this.print(name, counterexample, "looking for a shorter trace; Ctrl-C ends that and saves the best one");
+  }
+
+  /** Keeps the violation of a configuration that has finished before its turn, in case that turn is long in coming. */
+  queue({ name }: Chosen, counterexample: Counterexample): void {
+    this.queued.set(name, counterexample);
+  }
+
+  showQueued(): void {
+    for (const [name, counterexample] of this.queued)
+      this.print(name, counterexample, "the report follows those of the earlier configurations");
+    this.queued.clear();
+  }
+
+  /** Notes that a configuration is being reported. Returns its preview if the reader of the report has seen that. */
+  settle(name: string): Counterexample | undefined {
+    const { stdout, stderr } = this.terminal;
+    this.queued.delete(name);
+    return stdout.isTTY && stderr.isTTY ? this.shown.get(name) : undefined;
+  }
+
+  private print(name: string, counterexample: Counterexample, note: string): void {
+    const { terminal, options } = this;
+    if (!options.isText || this.shown.has(name)) return;
+    this.shown.set(name, counterexample);
+    const layout = layoutOf({ ...terminal, stdout: terminal.stderr }, options);
+    this.status.clear();
+    terminal.stderr.write(`${previewText(name, counterexample, note, layout)}\n\n`);
+  }
+}

@@ -1,0 +1,30 @@
+/**
+ * Extrapolates the levels of a breadth-first search. The factor by which they grow falls from one level to the next,
+ * as the nodes run into their bounds. Early in a search, a forecast can be a hundred times too high, so it may only
+ * decide where work is spent.
+ */
+
+/** The growth factor is multiplied by something in this range at each level. Both come from the bundled models. */
+const FASTEST_DECLINE = 0.9;
+const SLOWEST_DECLINE = 0.96;
+
+/** Returns the factor by which the last level exceeds the one before it. */
+export function growthOf(levels: readonly number[]): number {
+  const [previous, last] = levels.slice(-2);
+  return previous === undefined || last === undefined ? 1 : last / Math.max(1, previous);
+}
+
+/** Returns the expected total size of the next `count` levels, or of all that remain. */
+export function forecast(levels: readonly number[], count = Number.POSITIVE_INFINITY): number {
+  let growth = growthOf(levels);
+  const observed = Math.sqrt(growth / growthOf(levels.slice(-4, -2))) || 0;
+  const decline = Math.max(FASTEST_DECLINE, Math.min(observed, SLOWEST_DECLINE));
+  let size = levels.at(-1) ?? 0;
+  let total = 0;
+  for (let left = count; left > 0 && size >= 1 && Number.isFinite(size); left--) {
+    growth *= decline;
+    size *= growth;
+    total += size;
+  }
+  return total;
+}

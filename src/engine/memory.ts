@@ -1,0 +1,70 @@
+/** The memory that is available to a search, and the typed arrays that grow with it. */
+import { readFileSync } from "node:fs";
+import { totalmem } from "node:os";
+import { join } from "node:path";
+
+/** Returns the bytes available to this process: the machine's memory, or the limit of its container or batch job. */
+export function availableMemory(): number {
+  ofGroups ??= memoryOfGroups();
+  // Outside a container, this returns either 0 or an impossibly large number.
+  const contained = process.constrainedMemory() || Number.POSITIVE_INFINITY;
+  return Math.min(contained, ofGroups, totalmem());
+}
+
+let ofGroups: number | undefined;
+
+/**
+ * Returns the lowest memory limit among the cgroups that contain this process, reading the files under `root`. Node
+ * checks only the innermost cgroup, but Slurm sets a job's limit higher up the hierarchy.
+ */
+export function memoryOfGroups(root = "/"): number {
+  const groups = /^0::(.*)$/m.exec(contentsOf(join(root, "proc/self/cgroup")))?.[1]?.split("/") ?? [];
+  const limits = groups.map((_, at) => join(root, "sys/fs/cgroup", ...groups.slice(0, at + 1), "memory.max"));
+  // The file contains "max" if there is no limit.
+  return Math.min(...limits.map((path) => Number.parseInt(contentsOf(path), 10) || Number.POSITIVE_INFINITY));
+}
+
+function contentsOf(path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch {
+    return "";
+  }
+}
+
+/**
+ * Allocates an array whose storage is off-heap even if it is small. Optimised code can inline the address of the
+ * elements only in that case (generated-look-up.ts).
+ */
+export function outside(length: number): Int32Array {
+  return new Int32Array(new ArrayBuffer(4 * length));
+}
+
+/** Returns a longer copy of an array, padded with zeros. */
+export function grown(array: Int32Array, length: number): Int32Array<ArrayBuffer> {
+  const longer = new Int32Array(length);
+  longer.set(array);
+  // Pages are committed only when written, so the next resize will cost just the size of the copy.
+  noteGrowing(longer, longer.byteLength);
+  return longer;
+}
+
+/** Allocates an empty hash table, and records that it will double in size when it fills up. */
+export function hashTable(length: number): Int32Array<ArrayBuffer> {
+  const table = new Int32Array(length);
+  noteGrowing(table, 2 * table.byteLength);
+  return table;
+}
+
+/** The array whose next resize will need the most memory. Small arrays are not tracked. */
+let largest: { readonly array: WeakRef<Int32Array>; readonly bytes: number } | undefined;
+const SMALL = 1 << 20;
+
+function noteGrowing(array: Int32Array, bytes: number): void {
+  if (bytes >= SMALL && bytes >= largestGrowth()) largest = { array: new WeakRef(array), bytes };
+}
+
+/** Returns the most memory, in bytes, that resizing any one of this thread's arrays could add. */
+export function largestGrowth(): number {
+  return largest?.array.deref() === undefined ? 0 : largest.bytes;
+}

@@ -1,0 +1,201 @@
+// The first complete answer ends a check, whichever method has it, and no limit loses a violation.
+import {
+  always,
+  type Checkable,
+  type CheckOptions,
+  type Counterexample,
+  check,
+  eventually,
+  type Property,
+  sometimes,
+  violation,
+} from "synod";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
+import { tickingClock } from "../clock.ts";
+import { counters } from "../engine/counters.ts";
+import type { Components } from "../engine/random-systems.ts";
+import { overflow } from "./overflow.ts";
+import { times, withTurns } from "./turns.ts";
+
+const modelOf = (ends: readonly number[], ...properties: Property<Components>[]): Checkable<Components> => ({
+  name: "counters",
+  parameters: {},
+  system: counters(ends),
+  properties,
+});
+
+/** The explicit search needs several turns for these 100,000 states. */
+const DIGITS = [9, 9, 9, 9, 9];
+const isFull = (state: Components) => DIGITS.every((_, at) => state[`counter ${at}`] === 9);
+const inRange = always<Components>("in range", (state) => (state["counter 0"] === 10 ? violation("10") : undefined));
+const neverFull = always<Components>("never full", (state) => (isFull(state) ? violation("full") : undefined));
+const byDiagrams = (model: Checkable<Components>, options: CheckOptions) =>
+  withTurns(["explicit", "diagrams"], () => check(model, options));
+
+/** Returns options that interrupt a check as soon as it announces a violation. */
+function untilAnnounced(): CheckOptions {
+  const stop = new AbortController();
+  return { signal: stop.signal, onViolation: () => stop.abort() };
+}
+
+describe("when the diagrams answer first", () => {
+  test("they end a check that needs no statistics, which keeps the known distances of witnesses", async () => {
+    const near = sometimes<Components>("near", (state) => state["counter 1"] === 2);
+    const result = await byDiagrams(modelOf(DIGITS, inRange, near, sometimes("far", isFull)), { statistics: false });
+    expect(result).toMatchObject({ verdict: "held", distinct: 100_000, generated: Number.NaN });
+    expect(result.witnesses.map(({ reached, steps }) => [reached, steps])).toEqual([
+      [true, 2],
+      [true, undefined],
+    ]);
+  });
+
+  test("by default, the check waits for the statistics", async () => {
+    const result = await byDiagrams(modelOf(DIGITS, inRange), {});
+    expect(result).toMatchObject({ verdict: "held", generated: 450_001, depth: 46, terminal: 1 });
+    expect(result.delays.diagrams).toBeGreaterThan(0);
+  });
+
+  test("it does not wait for statistics of more states than fit in memory", async () => {
+    const result = await byDiagrams(modelOf(Array(12).fill(9), inRange), {});
+    expect(result).toMatchObject({ verdict: "held", distinct: 1e12, generated: Number.NaN });
+  });
+
+  test("it waits for the explicit search to decide liveness", async () => {
+    const beyond = eventually<Components>("beyond", (state) => state["counter 0"] === 10);
+    const result = await byDiagrams(modelOf(DIGITS, inRange, beyond), { statistics: false });
+    expect(result.properties.map(({ status }) => status)).toEqual(["held", "violated"]);
+  });
+
+  test("a limit of the explicit search is the reason why liveness is undecided", async () => {
+    const stop = new AbortController();
+    // The diagrams have no frontier, so this is the first report after they have finished.
+    const onProgress = ({ frontier }: { frontier: number }) => frontier > 0 && stop.abort();
+    const model = modelOf(DIGITS, inRange, eventually("full", isFull));
+    const result = await withTurns(["diagrams"], () => check(model, { signal: stop.signal, onProgress }));
+    expect(result).toMatchObject({ distinct: 100_000, inconclusive: { kind: "limit", limit: "interrupted" } });
+    expect(result.properties.map(({ status }) => status)).toEqual(["held", "unknown"]);
+  });
+
+  test("they ignore the exceptions of a witness that the explicit search has reached", async () => {
+    const reached = sometimes<Components>("reached", (state) => {
+      if (state["counter 0"] === 0 && state["counter 1"] !== 0) throw new Error("boom");
+      return state["counter 0"] !== 0;
+    });
+    const result = await byDiagrams(modelOf(DIGITS, inRange, reached), { statistics: false });
+    expect(result).toMatchObject({ verdict: "held", generated: Number.NaN });
+  });
+
+  test("their shortest trace ends the check", async () => {
+    const result = await withTurns(["diagrams"], () =>
+      check(modelOf(Array(12).fill(9), neverFull), { statistics: false }),
+    );
+    expect(result.properties[0]?.counterexample?.steps).toHaveLength(45);
+    expect(result.properties[0]).not.toHaveProperty("isShortest");
+  });
+});
+
+describe("a violation that the diagrams know", () => {
+  const KNOWN = { verdict: "violated", properties: [{ status: "violated", isShortest: false }] };
+
+  /** Makes every pause of the diagrams end their turn. */
+  function shortenTurns(): void {
+    let work = 0;
+    const spy = vi.spyOn(DiagramSearch.prototype, "work", "get").mockImplementation(() => (work += 1e5));
+    onTestFinished(() => spy.mockRestore());
+  }
+
+  test("is reported if the check is interrupted", async () => {
+    shortenTurns();
+    expect(await byDiagrams(modelOf(DIGITS, neverFull), untilAnnounced())).toMatchObject(KNOWN);
+  });
+
+  test("is reported if they are dropped for lack of memory, and the explicit search runs out of it too", async () => {
+    shortenTurns();
+    const rss = vi.spyOn(process.memoryUsage, "rss").mockReturnValue(0);
+    onTestFinished(() => rss.mockRestore());
+    const onViolation = () => void rss.mockReturnValue(2 ** 41);
+    tickingClock(0.1);
+    expect(await byDiagrams(modelOf(DIGITS, neverFull), { maxMemory: 2 ** 40, onViolation })).toMatchObject(KNOWN);
+  });
+
+  test("is announced with `engine: diagrams` too", async () => {
+    tickingClock(10);
+    const announced: number[] = [];
+    const onViolation = ({ steps }: Counterexample) => void announced.push(steps.length);
+    const result = await check(modelOf(DIGITS, neverFull), { engine: "diagrams", onViolation });
+    expect(announced).toEqual([45]);
+    expect(result.properties[0]).not.toHaveProperty("isShortest");
+  });
+});
+
+describe("a violation that random runs find", () => {
+  const afterSomeLevels = <State>(model: Checkable<State>, options: CheckOptions = {}) =>
+    withTurns([...times(3, "explicit"), "random"], () => check(model, options));
+
+  test("is announced once, and ends the check at once if the search cannot reach its length", async () => {
+    const announced: Counterexample[] = [];
+    let states = 0;
+    const result = await afterSomeLevels(overflow(), {
+      onViolation: (counterexample) => void announced.push(counterexample),
+      onProgress({ distinct }) {
+        if (announced.length === 0) states = distinct;
+      },
+    });
+    expect(announced.map(({ steps }) => steps.length)).toEqual([25]);
+    expect(result.properties[0]).toMatchObject({ isShortest: false, counterexample: announced[0] });
+    expect(result.distinct).toBe(states);
+  });
+
+  test("is announced without its needless events", async () => {
+    const high = always<Components>("high", (state) => (state["counter 0"] === 60 ? violation("60") : undefined));
+    let announced: Counterexample | undefined;
+    const onViolation = (counterexample: Counterexample) => {
+      announced = counterexample;
+    };
+    await afterSomeLevels(modelOf(Array(4).fill(99), high), { onViolation });
+    expect(announced?.steps).toHaveLength(60);
+  });
+
+  test("ends the check at once if it is one of liveness", async () => {
+    const beyond = eventually<Components>("beyond", (state) => state["counter 0"] === 10);
+    const result = await withTurns(["random"], () => check(modelOf(DIGITS, beyond)));
+    expect(result).toMatchObject({ verdict: "violated", distinct: 1 });
+  });
+});
+
+describe.each([
+  ["a sound model", inRange, "held"],
+  ["a deep violation", neverFull, "violated"],
+])("with all methods taking turns on %s", (_, property, verdict) => {
+  const POINTS = process.env.SYNOD_FULL === undefined ? 4 : 60;
+  const MAX_MEMORY = 2 ** 40;
+  const checked = (options: CheckOptions) =>
+    withTurns([...times(3, "explicit", "diagrams", "random"), "diagrams"], () =>
+      check(modelOf(DIGITS, property), options),
+    );
+
+  test.each(["time", "memory", "interrupted"])("a limit on %s never changes the answer", async (limit) => {
+    const readings = tickingClock(0.1);
+    expect((await checked({})).verdict).toBe(verdict);
+    const ticks = readings();
+    const verdicts = new Set<string>();
+    for (let point = 0; point < POINTS; point++) {
+      vi.restoreAllMocks();
+      const stop = new AbortController();
+      const at = (ticks * point) / POINTS;
+      const now = tickingClock(0.1, (tick) => limit === "interrupted" && tick > at && stop.abort());
+      vi.spyOn(process.memoryUsage, "rss").mockImplementation(() => (limit === "memory" && now() > at ? 2 ** 41 : 0));
+      const onViolation = vi.fn();
+      const time = limit === "time" ? at / 10_000 : Number.POSITIVE_INFINITY;
+      const result = await checked({ time, maxMemory: MAX_MEMORY, signal: stop.signal, onViolation });
+      verdicts.add(result.verdict);
+      if (onViolation.mock.calls.length > 0) expect(result.verdict).toBe("violated");
+      if (result.verdict === "held") expect(result.distinct).toBe(100_000);
+      if (result.verdict === "inconclusive") expect(result.inconclusive).toEqual({ kind: "limit", limit });
+      else expect(result.verdict).toBe(verdict);
+    }
+    vi.restoreAllMocks();
+    expect(verdicts).toContain("inconclusive");
+  });
+});
