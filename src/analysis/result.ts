@@ -207,5 +207,9 @@ export interface CheckResult extends CommonResult, Coverage {
 export interface Progressing extends Coverage {
   readonly growth?: Growth;
   /** The guided runs so far. If they have found a violation, the search is looking for a shorter trace. */
-  readonly guided?: Pick<GuidedRuns, "runs" | "steps"> & { readonly hasFound: boolean };
+  readonly guided?: Pick<GuidedRuns, "runs" | "steps"> & {
+    readonly hasFound: boolean;
+    /** The message of an exception in one of them. The search is then looking for an earlier failure. */
+    readonly thrown?: string;
+  };
 }

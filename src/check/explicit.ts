@@ -59,8 +59,8 @@ export class ExplicitRun<State> implements Method {
   }
 
   stop(limit: LimitKind): void {
-    if (!this.search.isDone) this.search.stoppedBy = limit;
-    else if (!this.isDone) this.progress.stoppedBy = limit;
+    if (!this.search.isDone) this.search.interrupt(limit);
+    else if (!this.isDone) this.progress.interrupt(limit);
   }
 
   /** Searches to the end, without taking turns. Returns undefined if the search is void. */

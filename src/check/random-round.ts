@@ -23,8 +23,9 @@ export interface TimedFailure extends MetFailure {
 
 /** What a round has done so far. */
 export interface Tally {
-  /** The steps of each run, and the work that had been done before it. */
-  readonly runs: readonly { readonly steps: number; readonly work: number }[];
+  /** The steps of each run, the depth at which it ended, and the work that had been done before it. */
+  readonly runs: readonly { readonly steps: number; readonly depth: number; readonly work: number }[];
+  readonly steps: number;
   readonly work: number;
   readonly failures: readonly TimedFailure[];
   /** An exception in the model, which ends the round. A worker leaves such a round to the check's own thread. */
@@ -34,7 +35,7 @@ export interface Tally {
 
 export class RandomRound<State> {
   readonly number: number;
-  tally: Tally = { runs: [], work: 0, failures: [], isDone: false };
+  tally: Tally = { runs: [], steps: 0, work: 0, failures: [], isDone: false };
   private readonly runner: Runner<State>;
 
   /** If `isOver` returns true, the current run is abandoned and the round is done. */
@@ -47,7 +48,6 @@ export class RandomRound<State> {
   /** Executes the next run. */
   play(): void {
     const { runner, tally } = this;
-    const { steps } = runner.checked;
     const count = tally.runs.length + 1;
     let ending: Pick<Tally, "isDone" | "exception">;
     try {
@@ -61,8 +61,9 @@ export class RandomRound<State> {
       .map((failure) => ({ ...failure, property: failure.property.name, work: tally.work }));
     // Even a run in which nothing is enabled must make progress.
     const work = runner.checked.work + count;
-    const runs = [...tally.runs, { steps: runner.checked.steps - steps, work: tally.work }];
-    this.tally = { runs, work, failures: [...tally.failures, ...found], ...ending };
+    const { steps, walk } = runner.checked;
+    const runs = [...tally.runs, { steps: steps - tally.steps, depth: walk.depth, work: tally.work }];
+    this.tally = { runs, steps, work, failures: [...tally.failures, ...found], ...ending };
   }
 }
 

@@ -21,6 +21,9 @@ const RESERVE = 1 / 4;
 /** Workers take a second or two to load, so they start only once the runs have had this much work. */
 const WORTH_WORKERS = 2 * SECOND;
 
+/** The number of rounds by which workers may be ahead of the granted work. */
+const MOST_AHEAD = 256;
+
 type Extent = Pick<GuidedRuns, "runs" | "steps">;
 
 function extentOf(runs: Tally["runs"], before: Extent): Extent {
@@ -30,6 +33,8 @@ function extentOf(runs: Tally["runs"], before: Extent): Extent {
 export class RandomRuns<State> implements Method {
   /** The work that has been granted. The runs of this thread or of workers may be ahead of it. */
   work = 0;
+  /** The length of the longest run within the granted work. */
+  depth = 0;
   /** Whether there will be no more runs, because they have found what they look for or have been stopped. */
   isDone = false;
   /** The first failure of each property in the granted work, and the exception that has ended the runs, if any. */
@@ -63,10 +68,8 @@ export class RandomRuns<State> implements Method {
 
   /** The runs and steps of all threads. */
   get extent(): Extent {
-    return extentOf(
-      [...this.tallies.values()].flatMap(({ runs }) => runs),
-      this.before,
-    );
+    const all = [this.before, ...[...this.tallies.values()].map(({ runs, steps }) => ({ runs: runs.length, steps }))];
+    return { runs: sum(all.map(({ runs }) => runs)), steps: sum(all.map(({ steps }) => steps)) };
   }
 
   /** The runs and steps within the granted work, and up to the failure that has ended them. */
@@ -113,6 +116,7 @@ export class RandomRuns<State> implements Method {
   private grant(target: number): boolean {
     for (let tally = this.tallies.get(this.current); tally !== undefined; tally = this.tallies.get(++this.current)) {
       const isGranted = ({ work }: { readonly work: number }) => this.workBefore + work < target;
+      this.depth = Math.max(this.depth, ...tally.runs.filter(isGranted).map(({ depth }) => depth));
       const isNew = ({ property }: TimedFailure) => this.failures.every((each) => each.property !== property);
       for (const failure of tally.failures.filter(isGranted).filter(isNew))
         if (!this.isViolated || failure.run === this.failures.at(-1)?.run) this.failures.push(failure);
@@ -123,6 +127,9 @@ export class RandomRuns<State> implements Method {
       this.workBefore += tally.work;
       this.before = extentOf(tally.runs, this.before);
       this.tallies.delete(this.current);
+      // The result has already arrived as news.
+      void this.pool?.piece(this.current);
+      this.pool?.extendTo(this.current + MOST_AHEAD);
     }
     return false;
   }
@@ -146,7 +153,7 @@ export class RandomRuns<State> implements Method {
   /** Lets workers take the rounds after the one that this thread has. */
   private startWorkers(crew: WorkerOptions): void {
     const data: RoundsInput = { checked: crew.data, until: this.goal.until, secondsLeft: this.context.limits().time };
-    this.pool ??= new WorkerPool({ ...crew, data }, Number.POSITIVE_INFINITY, {
+    this.pool ??= new WorkerPool({ ...crew, data }, this.current + MOST_AHEAD, {
       first: (this.own?.number ?? -1) + 1,
       onNews: (round, tally) => void this.tallies.set(round, tally),
       onEnd: (round, tally) => void (tally === undefined && this.abandoned.add(round)),

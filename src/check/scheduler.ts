@@ -10,13 +10,15 @@ import { SECOND } from "../engine/costs.ts";
 import { boundedWork } from "../engine/diagrams/search.ts";
 import type { LimitKind } from "../engine/limits.ts";
 import type { Part, Reduction } from "../engine/reduce/reduction.ts";
+import { reasonOf } from "../errors.ts";
+import { ThrownAfter } from "../trace/exception.ts";
 import { type CheckContext, type Goal, type Method, meets } from "./context.ts";
 import { DiagramRun } from "./diagrams.ts";
 import { ExplicitRun } from "./explicit.ts";
 import { ignoringExceptionsIn } from "./first-states.ts";
 import { SEED } from "./random-round.ts";
 import type { RandomRuns } from "./random-runs.ts";
-import { canReach, METHODS, type MethodName, type Outlook, type Shares, Sharing } from "./shares.ts";
+import { canReach, METHODS, type MethodName, type Outlook, type Shares, Sharing, statesBefore } from "./shares.ts";
 import type { Violations } from "./violations.ts";
 
 /** The work of one turn. */
@@ -85,7 +87,7 @@ export class Scheduler<State> {
   private get hasAnswer(): boolean {
     const { explicit, diagrams } = this;
     if (explicit?.isDone) return true;
-    if (explicit === undefined) return diagrams?.isDone !== false;
+    if (explicit === undefined) return diagrams === undefined || diagrams.isDone;
     return diagrams?.hasAnswer === true && !(this.awaitsExplicit && this.fitsExplicit(diagrams.search.needed));
   }
 
@@ -103,16 +105,17 @@ export class Scheduler<State> {
     return !goal.isPart && part.properties.some(isLiveness);
   }
 
-  private fitsExplicit(states: bigint): boolean {
+  private fitsExplicit(states: bigint | number): boolean {
     return states <= (this.explicit?.search.visited.capacityFor() ?? 0);
   }
 
   private async shares(): Promise<Shares> {
     const { explicit, diagrams, mayStartDiagrams } = this;
     const { random, violations } = this.plan;
-    if (random.isDone) await random.stop();
-    if (this.awaitsExplicit && !random.isViolated && !random.exception) return { ...NONE, explicit: 1 };
+    if (random.isDone || this.awaitsExplicit || !violations.isEmpty) await random.stop();
+    // Nothing is known about the depth of the first exception or violation, so the search gets its whole allowance.
     if (random.exception !== undefined) return this.sharesToReach(0);
+    if (this.awaitsExplicit && !random.isViolated) return { ...NONE, explicit: 1 };
     if (!violations.isEmpty) return await this.sharesForShorterTrace();
     if (explicit === undefined) return { ...NONE, diagrams: 1, random: random.isDone ? 0 : 1 / 8 };
     const started = diagrams && { work: diagrams.work, states: Number(diagrams.search.sets.found) };
@@ -125,11 +128,15 @@ export class Scheduler<State> {
 
   /** Once a violation is known, a search goes on only while it is expected to reach the length of its trace. */
   private async sharesForShorterTrace(): Promise<Shares> {
-    const { violations } = this.plan;
+    const { violations, wantsStatistics, random } = this.plan;
     if (violations.hasLoop) return NONE;
     const shares = this.sharesToReach(violations.length);
     if (shares.explicit + shares.diagrams > 0) return shares;
     await violations.shrink();
+    const states = this.explicit && statesBefore(progressOf(this.explicit), violations.length + 1);
+    // The diagrams cannot supply the statistics of a violation that they have found.
+    if (wantsStatistics && !random.isViolated && states !== undefined && this.fitsExplicit(states))
+      return { ...NONE, explicit: 1 };
     return this.sharesToReach(violations.length);
   }
 
@@ -171,8 +178,10 @@ export class Scheduler<State> {
     const { random, violations } = this.plan;
     const isAhead = diagrams?.isDone === false && diagrams.search.sets.found > (explicit?.search.visited.size ?? 0);
     const { search } = (isAhead ? diagrams : (explicit ?? diagrams)) as ExplicitRun<State> | DiagramRun<State>;
-    const { extent } = random;
-    await this.context.pause(search, extent.runs === 0 ? undefined : { ...extent, hasFound: !violations.isEmpty });
+    const { extent, exception } = random;
+    const cause = exception?.thrown instanceof ThrownAfter ? exception.thrown.thrown : exception?.thrown;
+    const guided = { ...extent, hasFound: !violations.isEmpty, ...(exception && { thrown: reasonOf(cause) }) };
+    await this.context.pause(search, extent.runs === 0 ? undefined : guided);
   }
 
   /** Announces and accepts the first violations that end the check. */
@@ -180,7 +189,7 @@ export class Scheduler<State> {
     const { random, violations, goal } = this.plan;
     if (!violations.isEmpty || this.hasAnswer) return;
     if (random.isViolated) {
-      // Diagrams that know no violation cannot shorten this one.
+      // Diagrams that have not found it cannot shorten it, and what else they know by now could depend on timing.
       if (this.explicit !== undefined && !this.diagrams?.hasAnswer) this.diagrams = undefined;
       const sought = random.failures.filter(({ property }) => !goal.until?.length || goal.until.includes(property));
       return await violations.accept(sought.map((each) => violations.failureOf(each)));
@@ -189,7 +198,8 @@ export class Scheduler<State> {
     const { known } = random;
     const names = known.map(({ property }) => property);
     const last = violations.wantsPreview && meets(goal, names) ? known.at(-1) : undefined;
-    if (last !== undefined) await violations.preview(violations.failureOf(last));
+    // A liveness failure may never get its turn, because the diagrams can end the check without deciding it.
+    if (last !== undefined && last.loop === undefined) await violations.preview(violations.failureOf(last));
   }
 
   /** Drops one of the searches if it has run out of memory, or before the two do so together. */
@@ -201,14 +211,20 @@ export class Scheduler<State> {
       this.explicitLimit = "memory";
       return this.dropExplicit(explicit);
     }
-    if (diagrams?.hasAnswer || (diagrams === undefined && !this.mayStartDiagrams)) return;
-    if (!diagrams?.isDone && process.memoryUsage.rss() < SHARED_MEMORY * this.maxMemory) return;
-    if (diagrams?.isDone === false && !this.fitsExplicit(diagrams.search.sets.found))
-      return this.dropExplicit(explicit);
-    await diagrams?.stop("memory");
-    if (diagrams?.search.knowsViolation && !diagrams.exception) this.earlier.push(diagrams.findings());
+    const isCrowded = process.memoryUsage.rss() >= SHARED_MEMORY * this.maxMemory;
+    if (isCrowded) this.mayStartDiagrams = false;
+    if (diagrams === undefined || diagrams.hasAnswer) return;
+    // Diagrams that are done without an answer have run out of memory or stack by themselves.
+    if (diagrams.isDone) return await this.dropDiagrams(diagrams);
+    if (!isCrowded) return;
+    if (this.fitsExplicit(diagrams.search.sets.found)) await this.dropDiagrams(diagrams);
+    else this.dropExplicit(explicit);
+  }
+
+  private async dropDiagrams(diagrams: DiagramRun<State>): Promise<void> {
+    await diagrams.stop("memory");
+    if (diagrams.search.knowsViolation && !diagrams.exception) this.earlier.push(diagrams.findings());
     this.diagrams = undefined;
-    this.mayStartDiagrams = false;
   }
 
   /** Returns whether the diagrams have more to report than an explicit search that cannot finish. */
@@ -268,7 +284,8 @@ export class Scheduler<State> {
 }
 
 function progressOf<State>({ work, search }: ExplicitRun<State>): Outlook["explicit"] {
-  return { work, workOfModel: search.workOfModel, states: search.visited.size, widths: search.widths };
+  const { workOfModel, visited, widths, branching } = search;
+  return { work, workOfModel, states: visited.size, widths, branching };
 }
 
 function violatedIn({ properties }: Findings): string[] {

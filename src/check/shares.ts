@@ -24,11 +24,13 @@ export interface Outlook {
     readonly workOfModel: number;
     /** The numbers of states in the levels so far. */
     readonly widths: readonly number[];
+    /** The new states per expanded state in the current level. */
+    readonly branching: number;
   };
   /** Undefined if diagrams cannot be used, or have ended. */
   readonly diagrams: Progress | undefined;
-  /** Undefined if the random runs have ended. */
-  readonly random: Pick<Progress, "work"> | undefined;
+  /** Undefined if the random runs have ended. `depth` is the length of the longest one. */
+  readonly random: { readonly work: number; readonly depth: number } | undefined;
 }
 
 /** A search that ends within this much work is small, and runs alone. */
@@ -84,8 +86,8 @@ export class Sharing {
     const role = this.roleOfDiagrams(outlook);
     const beside = role === "none" ? 0 : 1 / 8;
     const isFarAhead = diagrams !== undefined && diagrams.states > FAR_AHEAD * diagrams.work;
-    if (random !== undefined && isHopeless(explicit, role) && !isFarAhead)
-      return { explicit: 1 / 16, diagrams: random.work < FIRST_RUNS ? 0 : beside, random: 1 };
+    if (random !== undefined && isHopeless(explicit, random, role) && !isFarAhead)
+      return { explicit: 1 / 4, diagrams: random.work < FIRST_RUNS ? 0 : beside, random: 1 };
     const age = explicit.work + (diagrams?.work ?? 0);
     const isEnding = forecast(explicit.widths) < explicit.states;
     if (!this.isLarge && age < (isEnding ? LONG_IF_ENDING : LONG)) return { explicit: 1, diagrams: beside, random: 0 };
@@ -113,9 +115,19 @@ function looksLarge({ states, widths }: Outlook["explicit"], threshold: number):
 }
 
 /** Returns whether neither exhaustive search is likely to finish. */
-function isHopeless({ states, widths, work }: Outlook["explicit"], role: Role): boolean {
-  if (states >= ENOUGH_STATES && growthOf(widths) >= EXPLOSIVE_GROWTH) return true;
-  return role !== "leading" && work >= ENOUGH_WORK && (forecast(widths) * work) / states >= OUT_OF_REACH;
+function isHopeless(explicit: Outlook["explicit"], random: NonNullable<Outlook["random"]>, role: Role): boolean {
+  const { states, widths, work, branching } = explicit;
+  // However fast the levels grow, there are hardly more of them than the longest run has steps.
+  const levels = random.work === 0 ? Number.POSITIVE_INFINITY : random.depth + 1 - widths.length;
+  const workLeft = (forecast(widths, levels) * work) / states;
+  const explodes = states >= ENOUGH_STATES && Math.min(growthOf(widths), branching) >= EXPLOSIVE_GROWTH;
+  if (explodes) return workLeft >= PATIENCE;
+  return role !== "leading" && work >= ENOUGH_WORK && branching >= 1 && workLeft >= OUT_OF_REACH;
+}
+
+/** Returns the number of states that a search is expected to store before it begins the level at a depth. */
+export function statesBefore({ states, widths }: Outlook["explicit"], depth: number): number {
+  return Math.max(states, sum(widths) + forecast(widths, depth - widths.length));
 }
 
 /**
@@ -129,10 +141,9 @@ const SLOW_GROWTH = 1.7;
 const DISCOUNT = 3 / 4;
 
 /** Returns whether an explicit search is expected to reach a depth within its allowance. */
-export function canReach({ work, workOfModel, states, widths }: Outlook["explicit"], depth: number): boolean {
+export function canReach(explicit: Outlook["explicit"], depth: number): boolean {
+  const { work, workOfModel, states, widths } = explicit;
   const speed = Math.max(0, Math.min(1, (growthOf(widths) - SLOW_GROWTH) / (EXPLOSIVE_GROWTH - SLOW_GROWTH)));
   const allowance = FOR_SHORTEST_IF_SLOW + speed * (FOR_SHORTEST_IF_FAST - FOR_SHORTEST_IF_SLOW);
-  // This leaves out the last level, in which the search ends at the first violation.
-  const needed = Math.max(states, sum(widths) + forecast(widths, depth - widths.length));
-  return (needed / states) * (work - DISCOUNT * workOfModel) < allowance;
+  return (statesBefore(explicit, depth) / states) * (work - DISCOUNT * workOfModel) < allowance;
 }

@@ -10,7 +10,7 @@ import { threadFile } from "../threads/thread.ts";
 import { retriedOn, type SavedFailure } from "../trace/saved.ts";
 import { recordImports } from "./imports.ts";
 import type { Options } from "./options.ts";
-import type { Previews } from "./previews.ts";
+import { isPreviewed, type Previews } from "./previews.ts";
 import { needsStatistics } from "./reporters.ts";
 import { type Chosen, selectionOf } from "./selection.ts";
 import { runSession, type Source } from "./session.ts";
@@ -92,8 +92,7 @@ export async function searchOne(chosen: Chosen, input: SearchInput, { onViolatio
   lookingAt(chosen.name, options.limits.time);
   const model = chosen.build();
   const retried = retriedOn(model, savedOf(saved, folder, chosen));
-  // A seeded bug among other configurations gets only a line in the report.
-  const isShown = options.isText && (model.expect === undefined || names.length === 1 || options.verbose);
+  const isShown = isPreviewed(model, options, names.length);
   const statistics = needsStatistics(options);
   const found = await check(model, { statistics, ...options.limits, ...more, ...(isShown && { onViolation }) });
   const gone = settledBy(found, retried).filter(({ outcome }) => outcome !== "fails");

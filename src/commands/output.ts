@@ -59,6 +59,7 @@ export function printerFor(
     previews,
 
     cover({ name, build }: Chosen, covered: Covered, elapsed: number): void {
+      if ("guided" in covered && covered.guided?.thrown !== undefined) previews.showError(name, covered.guided.thrown);
       if (elapsed >= LONG) previews.showQueued();
       if (elapsed >= LONG && warned !== name) {
         warned = name;

@@ -3,11 +3,18 @@
  * configurations before it. Previews go to stderr, like all progress, so that stdout stays one final report.
  */
 import type { Counterexample } from "../analysis/result.ts";
+import { printable } from "../base/printable.ts";
+import type { Checkable } from "../define/model.ts";
 import { previewText } from "../report/parts/failure.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
 import type { StatusLine } from "./status-line.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
+
+/** Returns whether a model's violation is worth a preview. A seeded bug among other configurations gets one line. */
+export function isPreviewed({ expect }: Checkable, { isText, verbose }: Options, configurations: number): boolean {
+  return isText && (expect === undefined || configurations === 1 || verbose);
+}
 
 export class Previews {
   private readonly terminal: Terminal;
@@ -16,6 +23,7 @@ export class Previews {
   /** By the name of the configuration. */
   private readonly shown = new Map<string, Counterexample>();
   private readonly queued = new Map<string, Counterexample>();
+  private readonly thrownIn = new Set<string>();
 
   constructor(terminal: Terminal, options: Options, status: StatusLine) {
     this.terminal = terminal;
@@ -26,6 +34,15 @@ export class Previews {
   /** Shows a violation for which a shorter trace is being sought. */
   show({ name }: Chosen, counterexample: Counterexample): void {
     this.print(name, counterexample, "looking for a shorter trace; Ctrl-C ends that and saves the best one");
+  }
+
+  /** Shows an exception in a random run, while the search looks for an earlier failure. */
+  showError(name: string, message: string): void {
+    if (!this.options.isText || this.thrownIn.has(name)) return;
+    this.thrownIn.add(name);
+    this.status.keep(
+      `${name}  ${printable(message)}\n    looking for a shorter trace; Ctrl-C ends that and shows this one`,
+    );
   }
 
   /** Keeps the violation of a configuration that has finished before its turn, in case that turn is long in coming. */

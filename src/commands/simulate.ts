@@ -13,6 +13,7 @@ import { strategiesNamed } from "../simulate/strategies.ts";
 import { threadFile } from "../threads/thread.ts";
 import { retriedOn } from "../trace/saved.ts";
 import type { Options } from "./options.ts";
+import { isPreviewed } from "./previews.ts";
 import { type Chosen, choose } from "./selection.ts";
 import { runSession } from "./session.ts";
 import { shrunkFailures, trimmedFailure } from "./shrink-failures.ts";
@@ -56,11 +57,9 @@ export async function simulateCommand(terminal: Terminal, options: Options): Pro
         const retried = retriedOn(model, savedOf(saved, folder, each));
         const data: RunsInput = { folder, options, name: each.name, file: each.file };
         const crew = { members, entry: threadFile("worker"), data, atOnce };
-        // A seeded bug among other configurations gets only a line in the report.
-        const isShown = options.isText && (model.expect === undefined || all.length === 1 || options.verbose);
         let showing: Promise<void> | undefined;
         const preview = (found: Counterexample, isReportDue: boolean) => {
-          if (!isShown) return;
+          if (!isPreviewed(model, options, all.length)) return;
           showing ??= trimmedFailure(each, found, options, signal).then(({ counterexample, isFinal }) => {
             if (!isFinal || !isReportDue) previews.show(each, counterexample);
           });

@@ -160,8 +160,8 @@ export class Search<State> {
     return this.expanded === this.visited.size && this.batch.size === 0;
   }
 
-  interrupt(): void {
-    this.stoppedBy ??= "interrupted";
+  interrupt(limit: LimitKind = "interrupted"): void {
+    this.stoppedBy ??= limit;
   }
 
   /** Runs the final audit. If a limit cuts the audit short, the search counts as stopped by that limit. */
@@ -181,7 +181,13 @@ export class Search<State> {
     return this.workOfModel + SUCCESSOR * this.built + STATE * this.visited.size + PART * this.space.parts;
   }
 
-  /** The part of that work that went into the user's functions. */
+  /** The new states per expanded state in the current level. It starts high, and ends as the next level's growth. */
+  get branching(): number {
+    const expanded = this.cursor - (this.levelEnd - (this.widths.at(-1) ?? 0));
+    return expanded === 0 ? Number.POSITIVE_INFINITY : (this.visited.size - this.levelEnd) / expanded;
+  }
+
+  /** The part of the work that went into the user's functions. */
   get workOfModel(): number {
     return workOfModel(this.space.learned, this.evaluator.evaluations);
   }

@@ -44,7 +44,7 @@ export function* shorterRun<State>(
   try {
     const search = new Search(system, properties, { limits: limits() });
     const mustPause = () => {
-      if (givesUp(search)) search.stoppedBy = "states";
+      if (givesUp(search)) search.interrupt("states");
       return search.isDone;
     };
     yield* finish(search, search, [search, ...search.ends], mustPause);

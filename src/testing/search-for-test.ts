@@ -121,7 +121,10 @@ export async function matcherResult({ isNot, task: test = {} }: MatcherState, an
 
 /** Replaces command-line flags in a report with the names of the corresponding matcher options. */
 function withOptions(text: string, { maxDepth }: SearchLimits): string {
-  const withEngine = text.replace(/(?<=for one, use )--engine (explicit|diagrams)/g, 'engine: "$1"');
+  const withEngine = text.replace(
+    /(?<=for one,\s+use\s+|explicit\s+or\s+)--engine\s+(explicit|diagrams)/g,
+    'engine: "$1"',
+  );
   return withEngine.replace(/(?<=\()--(time|max-(\w)(\w+))(?=\))/g, (_, name: string, first: string, rest: string) => {
     if (name === "time") return name;
     return name === "max-depth" && maxDepth === undefined ? "within" : `max${first.toUpperCase()}${rest}`;

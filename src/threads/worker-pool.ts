@@ -26,6 +26,8 @@ export class WorkerPool<Made, News = never> {
   next: number;
   private end: number;
   private readonly workers: readonly Thread[];
+  /** For each worker that has run out of pieces, the function that gives it another one. */
+  private readonly idle: (() => void)[] = [];
   /** The pieces that workers have started but the caller has not yet collected. */
   private readonly begun = new Map<number, Promise<Made | undefined>>();
 
@@ -48,6 +50,12 @@ export class WorkerPool<Made, News = never> {
     return await made;
   }
 
+  /** Adds pieces up to a later `end`. */
+  extendTo(end: number): void {
+    this.end = end;
+    for (const begin of this.idle.splice(0)) begin();
+  }
+
   /** Stops the pieces in progress early, and starts no more. */
   stop(): void {
     this.end = this.next;
@@ -60,9 +68,10 @@ export class WorkerPool<Made, News = never> {
 
   private startWorker({ entry, data }: WorkerOptions, { onNews, onEnd }: PoolOptions<Made, News>): Thread {
     let making: { readonly piece: number; readonly resolve: (made: Made | undefined) => void } | undefined;
-    const begin = () => {
+    const begin = (): void => {
       making = undefined;
-      if (this.next >= this.end) return;
+      if (worker.state === "over") return;
+      if (this.next >= this.end) return void this.idle.push(begin);
       const piece = this.next++;
       this.begun.set(piece, new Promise((resolve) => (making = { piece, resolve })));
       worker.postMessage(piece satisfies Command);

@@ -7,6 +7,7 @@ import {
   check,
   eventually,
   type Property,
+  possible,
   sometimes,
   violation,
 } from "synod";
@@ -117,6 +118,13 @@ describe("a violation that the diagrams know", () => {
     const onViolation = () => void rss.mockReturnValue(2 ** 41);
     tickingClock(0.1);
     expect(await byDiagrams(modelOf(DIGITS, neverFull), { maxMemory: 2 ** 40, onViolation })).toMatchObject(KNOWN);
+  });
+
+  test("does not keep them from deciding the other `possible` properties", async () => {
+    shortenTurns();
+    const goals = [0, 1].map((at) => possible<Components>(`${at} is low`, (state) => state[`counter ${at}`] === 0));
+    const { properties } = await withTurns(["diagrams"], () => check(modelOf(DIGITS, ...goals), { statistics: false }));
+    expect(properties.map(({ counterexample }) => counterexample?.steps.length)).toEqual([1, 1]);
   });
 
   test("is announced with `engine: diagrams` too", async () => {

@@ -8,25 +8,25 @@ import { SECOND } from "../../src/engine/costs.ts";
 function searchOf(states: number, growth: number, seconds: number): Outlook["explicit"] {
   const widths = [states * (1 - 1 / growth)];
   for (let factor = growth; widths.length < 8; factor /= 0.95) widths.unshift((widths[0] as number) / factor);
-  return { work: seconds * SECOND, workOfModel: 0, states: sum(widths), widths };
+  return { work: seconds * SECOND, workOfModel: 0, states: sum(widths), widths, branching: growth };
 }
 
 const NOT_STARTED = { work: 0, states: 0 };
 
 function leaderOf(outlook: Pick<Outlook, "explicit"> & Partial<Outlook>, sharing = new Sharing(false)) {
-  const shares = sharing.sharesFor({ diagrams: NOT_STARTED, random: { work: 3 * SECOND }, ...outlook });
+  const shares = sharing.sharesFor({ diagrams: NOT_STARTED, random: { work: 3 * SECOND, depth: 300 }, ...outlook });
   return METHODS.find((name) => shares[name] > sum(Object.values(shares)) / 2);
 }
 
 const large = searchOf(200_000, 2.1, 1);
 
 test("a small search runs alone", () => {
-  const outlook = { explicit: searchOf(200_000, 1.4, 1), diagrams: NOT_STARTED, random: { work: 0 } };
+  const outlook = { explicit: searchOf(200_000, 1.4, 1), diagrams: NOT_STARTED, random: { work: 0, depth: 0 } };
   expect(new Sharing(false).sharesFor(outlook)).toEqual({ explicit: 1, diagrams: 0, random: 0 });
 });
 
 test("diagrams lead in a large space, after the first random runs", () => {
-  expect(leaderOf({ explicit: large, random: { work: 0 } })).toBe("random");
+  expect(leaderOf({ explicit: large, random: { work: 0, depth: 0 } })).toBe("random");
   expect(leaderOf({ explicit: large })).toBe("diagrams");
 });
 
@@ -43,6 +43,13 @@ test("random runs lead in a space that explodes, unless diagrams are far ahead",
   const explicit = searchOf(200_000, 3, 1);
   expect(leaderOf({ explicit })).toBe("random");
   expect(leaderOf({ explicit, diagrams: { work: SECOND, states: 1e12 } })).toBe("diagrams");
+});
+
+test("a wide space does not explode if its runs are short, or if its last level finds little", () => {
+  const explicit = searchOf(20_000, 3, 1);
+  expect(leaderOf({ explicit, diagrams: undefined })).toBe("random");
+  expect(leaderOf({ explicit, diagrams: undefined, random: { work: SECOND, depth: 8 } })).toBe("explicit");
+  expect(leaderOf({ explicit: { ...explicit, branching: 0.5 }, diagrams: undefined })).toBe("explicit");
 });
 
 test("random runs lead if the model's functions are too slow for the states that remain", () => {

@@ -46,6 +46,14 @@ test("the preview of a staged search starts from the initial state", async () =>
   expect([code, stepsIn(stderr)]).toEqual([1, 1]);
 });
 
+test("an exception in a random run is shown while the search goes on", async () => {
+  const stop = new AbortController();
+  const onText = (text: string) => text.includes("looking for a shorter trace") && stop.abort();
+  const checking = () => run(folder, ["check", `${OVERFLOW}/throwing`], { signal: stop.signal, onText });
+  const { text } = await withTurns(["explicit", "random"], checking);
+  expect(text).toMatch(/out of room\n +looking for a shorter trace.*SYN016/s);
+});
+
 test("after a miss, the report says how to go on, and then mentions the growth", async () => {
   const stop = new AbortController();
   const checking = () => run(folder, ["check", OVERFLOW, "--set", "room=40"], { signal: stop.signal });

@@ -63,8 +63,8 @@ export class ProgressCheck<State> {
     return this.all.filter(isVacuous).map(({ property }) => property.name);
   }
 
-  interrupt(): void {
-    this.stoppedBy ??= "interrupted";
+  interrupt(limit: LimitKind = "interrupted"): void {
+    this.stoppedBy ??= limit;
   }
 
   /** Runs for about `milliseconds`, or until done. */

@@ -144,10 +144,10 @@ export class DiagramSearch<State> {
     return OPERATION * sets.work + workOfModel(sets.learned, sum(evaluators.map(({ evaluations }) => evaluations)));
   }
 
-  /** The runs to the violations that stop the search, as soon as each has one. The layers may find shorter ones. */
+  /** The runs to the violations that stop the search, once all that remains is to look for shorter ones. */
   get knownRuns(): ReadonlyMap<Property<State>, Run> {
     const { decided, isViolated } = this.fallback ?? this;
-    const known = isViolated ? [...decided] : [];
+    const known = isViolated && (this.fallback !== undefined || this.isDone) ? [...decided] : [];
     const violations = known.filter(([{ kind }]) => kind !== "sometimes");
     const runs = new Map(
       violations.flatMap(([property, { run }]) => (run === undefined ? [] : [[property, run] as const])),

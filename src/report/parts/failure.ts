@@ -97,8 +97,8 @@ function notesOn(result: Result, { counterexample, random, shrunk }: Failure): s
 
 /** Says how to get a shortest trace from a search that has reported another one. */
 function waitText({ engine }: CheckResult): string {
-  const name = engine.levels === undefined ? "explicit" : "diagrams";
-  return `a shorter trace may exist; to wait for one, use --engine ${name}`;
+  const engines = engine.levels === undefined ? "--engine explicit or --engine diagrams" : "--engine diagrams";
+  return `a shorter trace may exist; to wait for one, use ${engines}`;
 }
 
 const chanceText = ({ run, seed, strategy }: Chance): string =>
