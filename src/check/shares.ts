@@ -97,9 +97,10 @@ export class Sharing {
     return { explicit: 1, diagrams: beside, random: share };
   }
 
-  private roleOfDiagrams({ explicit, diagrams }: Outlook): Role {
+  private roleOfDiagrams({ explicit, diagrams, random }: Outlook): Role {
     if (diagrams === undefined) return "none";
-    const { isLarge, needsExplicit } = this;
+    const { needsExplicit } = this;
+    const isLarge = this.isLarge && levelsLeft(explicit, random) > 1;
     const { states, widths } = explicit;
     // This is the work that the explicit search would need for the states that the diagrams have found.
     const worth = (diagrams.states * explicit.work) / states;
@@ -114,12 +115,15 @@ function looksLarge({ states, widths }: Outlook["explicit"], threshold: number):
   return left >= EARLY_ENOUGH * states && left * states >= threshold;
 }
 
+/** However fast the levels grow, there are hardly more of them than the longest random run has steps. */
+function levelsLeft({ widths }: Outlook["explicit"], random: Outlook["random"]): number {
+  return random === undefined || random.work === 0 ? Number.POSITIVE_INFINITY : random.depth + 1 - widths.length;
+}
+
 /** Returns whether neither exhaustive search is likely to finish. */
-function isHopeless(explicit: Outlook["explicit"], random: NonNullable<Outlook["random"]>, role: Role): boolean {
+function isHopeless(explicit: Outlook["explicit"], random: Outlook["random"], role: Role): boolean {
   const { states, widths, work, branching } = explicit;
-  // However fast the levels grow, there are hardly more of them than the longest run has steps.
-  const levels = random.work === 0 ? Number.POSITIVE_INFINITY : random.depth + 1 - widths.length;
-  const workLeft = (forecast(widths, levels) * work) / states;
+  const workLeft = (forecast(widths, levelsLeft(explicit, random)) * work) / states;
   const explodes = states >= ENOUGH_STATES && Math.min(growthOf(widths), branching) >= EXPLOSIVE_GROWTH;
   if (explodes) return workLeft >= PATIENCE;
   return role !== "leading" && work >= ENOUGH_WORK && branching >= 1 && workLeft >= OUT_OF_REACH;
