@@ -52,10 +52,13 @@ export async function measurePasses({ against, runs, row, folder }: Setting): Pr
       const plain = await answerOf(ROOT, args, folder);
       if (plain.exitCode !== 0) throw new BenchFailure(`${name} did not hold:\n${plain.stdout}`);
       plains.push(plain);
-      const limit = ["--time", `${Math.ceil(PATIENCE * plain.wall)}`];
-      for (const { root, options, answers } of rivals)
-        if (answers[0]?.exitCode !== INCONCLUSIVE)
-          answers.push(await answerOf(root, [...args, ...options, ...limit], folder));
+      const limit = Math.ceil(PATIENCE * plain.wall);
+      for (const { root, options, answers } of rivals) {
+        if (answers[0]?.exitCode === INCONCLUSIVE) continue;
+        const answer = await answerOf(root, [...args, ...options, "--time", `${limit}`], folder);
+        // A command that was waiting for statistics still has a verdict when it is stopped.
+        answers.push(answer.wall < limit ? answer : { ...answer, exitCode: INCONCLUSIVE });
+      }
     }
     const plain = figuresOf(plains);
     const others = rivals.map(({ answers }) => figuresOf(answers));
