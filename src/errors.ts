@@ -9,6 +9,7 @@ const CODES = {
   badParameter: "SYN004",
   noModels: "SYN005",
   badDefinition: "SYN006",
+  strict: "SYN007",
   reducerThrew: "SYN010",
   mutation: "SYN011",
   notAValue: "SYN012",

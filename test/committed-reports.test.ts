@@ -29,6 +29,6 @@ test("reports/bench.md has every benchmark", () => {
 });
 
 test.each(["bench", "log", "mutants", "random-runs", "shrinking"])("reports/%s.md is of the latest release", (name) => {
-  const [, release] = /^## \[(.+)\]/m.exec(read("CHANGELOG.md")) ?? [];
+  const [, release] = /^## \[(\d.+)\]/m.exec(read("CHANGELOG.md")) ?? [];
   expect(read(`reports/${name}.md`)).toContain(`\nSynod ${release}, `);
 });

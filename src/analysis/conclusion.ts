@@ -100,7 +100,13 @@ function whyInconclusive<State>(
   neverEnabled: readonly string[],
 ): Inconclusive | undefined {
   if (stoppedBy !== undefined) return { kind: "limit", limit: stoppedBy };
-  const unmet = [...witnesses.filter(({ reached }) => !reached).map(({ name }) => name), ...vacuous];
+  // Time may have stopped before a witness could be reached, so this is the more useful reason.
+  const untimely = properties.filter(({ timeStoppedAt }) => timeStoppedAt !== undefined).map(({ name }) => name);
+  if (untimely.length > 0) return { kind: "cut off", properties: untimely, witnesses: [], actions: [] };
+  const empty = properties.filter(({ saysNothing }) => saysNothing !== undefined).map(({ name }) => name);
+  const unmet = [
+    ...new Set([...witnesses.filter(({ reached }) => !reached).map(({ name }) => name), ...vacuous, ...empty]),
+  ];
   // One empty array is normal in a small configuration, but if every property's array is empty, nothing was checked.
   if (stages.length === 0 && properties.every(({ isEmpty }) => isEmpty))
     unmet.push(...properties.map(({ name }) => name));
@@ -129,6 +135,46 @@ export function withSaved(result: CheckResult, retried: readonly Retried[]): Che
   const { inconclusive: _, ...rest } = result;
   return { ...rest, properties, verdict: "violated", asExpected: isMet(properties, result.expected) };
 }
+
+/**
+ * Builds the result of replaying a saved failure without a search. One that can no longer be replayed is undecided, but
+ * only causes a warning, because a fix usually makes one of its steps impossible.
+ */
+export function resultOfSaved(
+  model: Pick<Checkable, "name" | "parameters"> & Partial<Checkable>,
+  retried: Retried,
+  seconds: number,
+): CheckResult {
+  const { name, parameters, changed, definedAt } = model;
+  const { path, property, outcome } = retried;
+  const own = model.properties?.find((each) => each.name === property);
+  const { kind = "always", about = "", source = "" } = own ?? {};
+  const counterexample = savedAgainst(property, [retried]);
+  const status = ({ fails: "violated", fixed: "held", lost: "unknown" } as const)[outcome];
+  const described = { name: property, kind: kind as PropertyResult["kind"], about, source, evaluations: 0 };
+  const expected = counterexample && model.expect?.violates;
+  const result = {
+    name,
+    parameters,
+    changed,
+    replayOf: path,
+    verdict: status === "unknown" ? ("inconclusive" as const) : status,
+    ...(expected !== undefined && { expected }),
+    asExpected: counterexample === undefined || expected !== undefined,
+    ...NOTHING_SEARCHED,
+    properties: [located({ ...described, status, ...(counterexample && { counterexample }) }, own?.definedAt)],
+    warnings: outcome === "lost" ? [`${path} can no longer be replayed; delete it if its bug is fixed`] : [],
+    seconds,
+    memory: process.memoryUsage.rss(),
+  };
+  return located(result, definedAt);
+}
+
+const NOTHING_SEARCHED = {
+  ...{ distinct: 0, generated: 0, depth: 0, frontier: 0, terminal: 0, rate: 0 },
+  ...{ witnesses: [], stages: [], bounds: [], notIdle: [], delays: { relayouts: 0 } },
+  engine: { built: 0, blocks: 0, effects: 0, busiest: { group: "", blocks: 0 }, words: 0, relayouts: 0, threads: 1 },
+};
 
 /** Returns whether a search began at a stage's witness or in a prepared state, and so may have skipped states. */
 export function isPartial({ stages, startsFrom }: CheckResult): boolean {

@@ -6,7 +6,8 @@ import type { Coverage } from "../engine/limits.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { eventsAlong, reproduced } from "./counterexample.ts";
 import { emptyFieldsIn } from "./empty-fields.ts";
-import { blamingImpurity, type Findings, uselessBounds, warningsOn, withoutTrace } from "./findings.ts";
+import { blamingImpurity, type Findings, kindOf, uselessBounds, warningsOn, withoutTrace } from "./findings.ts";
+import { boundsOf, withoutFalsePasses } from "./gaps.ts";
 import { exploredBy, growthIn } from "./growth.ts";
 import type { PropertyResult, WitnessResult } from "./result.ts";
 import { slownessOf } from "./slowness.ts";
@@ -34,7 +35,8 @@ export function diagramFindings<State>(
   const { space, sets, evaluator, decided, sample } = search;
   const { system } = space;
   sets.levels.recordMessages();
-  const properties = all.flatMap((property) => resultOf(search, property) ?? []);
+  const results = all.flatMap((property) => resultOf(search, property) ?? []);
+  const properties = withoutFalsePasses(results, all, system, evaluator);
   const isFine = search.isComplete && !isPart && properties.every(({ status }) => status === "held");
   const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   const sampleOf = (most: number) => sample.slice(0, most).map((ids) => stateOf(system, space.valuesOf(ids)));
@@ -47,7 +49,7 @@ export function diagramFindings<State>(
     properties,
     witnesses: all.flatMap((property) => (property.kind === "sometimes" ? [witnessOf(search, property)] : [])),
     stages: [],
-    bounds: system.bounds.map(({ name, limit, reached }) => ({ name, limit, reached: reached(space.valuesHad) })),
+    bounds: boundsOf(system, space.valuesHad),
     exercised: space.covered.actions,
     covered: space.covered.steps,
     vacuous: search.progress.vacuous,
@@ -82,7 +84,16 @@ function resultOf<State>(search: DiagramSearch<State>, property: Property<State>
   const outcome = outcomeOf(search, property);
   const isEmpty = outcome.status === "held" && tracked?.isEmpty;
   return located(
-    { name, kind, about, source, evaluations: evaluations ?? 0, ...outcome, ...(isEmpty && { isEmpty }) },
+    {
+      name,
+      kind,
+      about,
+      source,
+      evaluations: evaluations ?? 0,
+      ...outcome,
+      ...(isEmpty && { isEmpty }),
+      ...kindOf(property),
+    },
     definedAt,
   );
 }
@@ -90,7 +101,7 @@ function resultOf<State>(search: DiagramSearch<State>, property: Property<State>
 function outcomeOf<State>(
   { space, decided, progress, isComplete }: DiagramSearch<State>,
   property: Property<State>,
-): Pick<PropertyResult, "status" | "counterexample" | "isShortest" | "cutOff"> {
+): Pick<PropertyResult, "status" | "counterexample" | "isShortest" | "cutOff" | "hasNoEnds"> {
   const { run, isShortest } = decided.get(property) ?? {};
   if (run !== undefined) {
     const counterexample = blamingImpurity(space, () =>
@@ -99,7 +110,7 @@ function outcomeOf<State>(
     return { status: "violated", counterexample, ...(isShortest === false && { isShortest }) };
   }
   if (isEvaluable(property) ? isComplete && !decided.has(property) : progress.held.has(property))
-    return { status: "held" };
+    return { status: "held", ...(isEnding(property) && !progress.hasEnds && { hasNoEnds: true }) };
   const cutOff = progress.openEnds.get(property);
   return { status: "unknown", ...(cutOff && { cutOff }) };
 }

@@ -1,8 +1,10 @@
 /** Collects the findings of a search, from which the result of a check is built. */
 import { roleOf } from "../define/event.ts";
+import { losesEvidence } from "../define/evidence.ts";
 import type { Ending } from "../define/liveness.ts";
 import { nearest } from "../define/names.ts";
 import type { Property } from "../define/property.ts";
+import { isRefinement } from "../define/property-list.ts";
 import { located } from "../define/site.ts";
 import { fieldsAmong } from "../define/value.ts";
 import type { CoveredStep } from "../engine/covered.ts";
@@ -14,6 +16,7 @@ import type { Space } from "../engine/space.ts";
 import { SynodError } from "../errors.ts";
 import { counterexampleOf, endlessCounterexampleOf, type Found, stepsTo } from "./counterexample.ts";
 import { emptyFieldsIn } from "./empty-fields.ts";
+import { boundsOf, withoutFalsePasses } from "./gaps.ts";
 import { exploredBy, growthIn } from "./growth.ts";
 import type { ProgressCheck } from "./liveness/liveness.ts";
 import type { CheckResult, Growth, PropertyResult, WitnessResult } from "./result.ts";
@@ -39,7 +42,8 @@ export interface Findings extends Pick<CheckResult, Reported> {
 export function findingsOf<State>(search: Search<State>, progress: ProgressCheck<State>): Findings {
   if (!search.isViolated) search.audit();
   const { coverage, space, stoppedBy, evaluator } = search;
-  const properties = blamingImpurity(space, () => propertyResults(search, progress));
+  const results = blamingImpurity(space, () => propertyResults(search, progress));
+  const properties = withoutFalsePasses(results, [...search.liveness, ...search.endings], space.system, evaluator);
   const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   const isFine = search.isComplete && !search.isPart && properties.every(({ status }) => status === "held");
   const undecided = evaluator.properties.filter(({ decidedAt }) => decidedAt < 0).map(({ property }) => property);
@@ -51,7 +55,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
     properties,
     witnesses: witnessResults(search),
     stages: [],
-    bounds: space.system.bounds.map(({ name, limit, reached }) => ({ name, limit, reached: reached(space.valuesHad) })),
+    bounds: boundsOf(space.system, space.valuesHad),
     exercised: space.covered.actions,
     covered: space.covered.steps,
     vacuous: progress.vacuous,
@@ -104,7 +108,7 @@ export function withoutTrace(property: string): string {
 
 type PropertyStatus = Pick<
   PropertyResult,
-  "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty"
+  "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty" | "hasNoEnds"
 >;
 
 /**
@@ -115,7 +119,7 @@ function propertyResults<State>(search: Search<State>, progress: ProgressCheck<S
   const resultOf = (property: Property<State>, evaluations = 0, outcome: PropertyStatus) => {
     const { name, about, source, definedAt } = property;
     const kind = property.kind as PropertyResult["kind"];
-    return located({ name, kind, about, source, evaluations, ...outcome }, definedAt);
+    return located({ name, kind, about, source, evaluations, ...outcome, ...kindOf(property) }, definedAt);
   };
   return [
     ...evaluator.properties.flatMap((tracked) => {
@@ -142,6 +146,9 @@ function propertyResults<State>(search: Search<State>, progress: ProgressCheck<S
   ];
 }
 
+export const kindOf = <State>(property: Property<State>): Pick<PropertyResult, "isRefinement"> =>
+  isRefinement(property) ? { isRefinement: true } : {};
+
 /** A counterexample usually fails to reproduce because of an impure function, so this lets the audit identify it. */
 export function blamingImpurity<State, Result>(space: Space<State>, reproduce: () => Result): Result {
   try {
@@ -159,6 +166,7 @@ function endOutcome<State>(search: Search<State>, property: Ending<State>): [eva
   const { evaluations } = tracked.evaluator;
   const open = search.isComplete ? tracked.firstOpen : undefined;
   const outcome = outcomeOf(search, tracked, search.isComplete && open === undefined);
+  if (outcome.status === "held" && !tracked.hasEnds) return [evaluations, { ...outcome, hasNoEnds: true }];
   if (open === undefined || outcome.status !== "unknown") return [evaluations, outcome];
   const cutOff = { bounds: open.bounds, steps: stepsTo(search, open.state), ends: tracked.openEnds };
   return [evaluations, { ...outcome, cutOff }];
@@ -192,7 +200,7 @@ export function warningsOn<State>(
     ...(space.system.warnings?.(space.valuesHad, hasSeenAll) ?? []),
     ...absentFields(space, hasSeenAll),
     ...withheldEvidence(evaluator),
-    ...(hasSeenAll ? unchangedFields(space, evaluator) : []),
+    ...(hasSeenAll ? [...unchangedFields(space, evaluator), ...unchangedVariables(evaluator)] : []),
   ];
 }
 
@@ -239,14 +247,22 @@ function absentFields<State>({ projections, domains, system }: Space<State>, has
   return [...new Set(sentences)];
 }
 
-/**
- * Warns about invariants that created evidence but never returned it, which suggests a missing `return`. Those that
- * create evidence in every state are exempt, since they may be building it in advance.
- */
+/** Warns about invariants that created evidence but never returned it, which suggests a missing `return`. */
 function withheldEvidence<State>({ properties }: Evaluator<State>): string[] {
   return properties
-    .filter(({ withheld, evaluations, decidedAt }) => withheld > 0 && withheld < evaluations && decidedAt < 0)
+    .filter((tracked) => tracked.decidedAt < 0 && losesEvidence(tracked))
     .map(({ property: { name } }) => `property ${name} calls violation(…), but never returns the result`);
+}
+
+/** Warns about the variables that a mapping keeps constant, since the refinement says nothing about them. */
+function unchangedVariables<State>({ properties }: Evaluator<State>): string[] {
+  return properties.flatMap(({ property: { name }, unchanged }) =>
+    unchanged.size === 0
+      ? []
+      : [
+          `the mapping of ${name} never changes ${[...unchanged].join(", ")}; if that is intended, list it in \`constant\``,
+        ],
+  );
 }
 
 /** Warns about properties that read only node fields that never change. A handler may be writing the wrong field. */

@@ -26,7 +26,7 @@ export type Inconclusive =
   | ({ readonly kind: "vacuous" } & Missed)
   /** A staged search cannot decide progress properties, and decision diagrams cannot decide liveness properties. */
   | ({ readonly kind: "unjudged"; readonly properties: readonly string[] } & Missed)
-  /** A bound cuts off runs before they reach the goal of a progress property. */
+  /** A bound cuts off runs before they reach the goal of a progress property, or stops time. */
   | ({ readonly kind: "cut off"; readonly properties: readonly string[] } & Missed);
 
 /** Both arrays are empty unless the check is vacuous. */
@@ -69,7 +69,13 @@ export interface PropertyResult {
   readonly restsOn?: readonly string[];
   /** Set for a per-member property whose array was empty in every state. */
   readonly isEmpty?: true;
-  /** Explains why a liveness property holds regardless of what the protocol does, which makes the check vacuous. */
+  /** Set for an `endsOnlyWhen` property if no state is terminal. */
+  readonly hasNoEnds?: true;
+  /** Set for a refinement, which says nothing about the liveness of its specification. */
+  readonly isRefinement?: true;
+  /** The bounds that left the property undecided by stopping time. */
+  readonly timeStoppedAt?: readonly string[];
+  /** Explains why the property would hold regardless of what the protocol does, which makes the check vacuous. */
   readonly saysNothing?: string;
   /** Set if a bound prevented a liveness property from being decided. */
   readonly cutOff?: CutOffRun;
@@ -118,8 +124,11 @@ export interface WitnessResult extends Pick<PropertyResult, "name" | "about" | "
 
 export interface BoundResult {
   readonly name: string;
+  /** It is "undeclared" if a node reports the bound, but the system does not list it. */
   readonly limit: number | string;
   readonly reached: boolean;
+  /** Set if it has cut off a timer or a message with a deadline, so that no node got past that deadline. */
+  readonly stopsTime?: true;
 }
 
 /** The result of a stage other than the last. */
@@ -186,6 +195,8 @@ export interface CheckResult extends CommonResult, Coverage {
   readonly witnesses: readonly WitnessResult[];
   /** Every stage except the last. Their states are included in the totals. */
   readonly stages: readonly StageResult[];
+  /** Set if nothing was searched, and this is the result of replaying the saved failure with this path. */
+  readonly replayOf?: string;
   /** The prepared state in which the search began, if any. */
   readonly startsFrom?: string;
   readonly bounds: readonly BoundResult[];

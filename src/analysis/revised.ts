@@ -2,12 +2,12 @@
 import type { PropertyResult } from "./result.ts";
 
 /**
- * Copies a result with a new counterexample, and without the fields that qualify a property that held. Spreading it
+ * Copies a result with some changes, and without the fields that qualify a property that held. Spreading it
  * would call the slow getter of `definedAt`.
  */
 export function revised(result: PropertyResult, changes: Partial<PropertyResult>): PropertyResult {
   const fields = Object.getOwnPropertyDescriptors(result);
-  for (const name of ["cutOff", "isEmpty", "restsOn", "saysNothing", "isShortest"])
+  for (const name of ["cutOff", "isEmpty", "restsOn", "saysNothing", "hasNoEnds", "timeStoppedAt", "isShortest"])
     Reflect.deleteProperty(fields, name);
   return Object.defineProperties({}, { ...fields, ...Object.getOwnPropertyDescriptors(changes) }) as PropertyResult;
 }

@@ -7,7 +7,7 @@ import { type Findings, withEarlier } from "../analysis/findings.ts";
 import { LongSearch } from "../analysis/growth.ts";
 import type { CheckResult, Counterexample } from "../analysis/result.ts";
 import { isAskedToEnd } from "../base/running.ts";
-import { validateFields } from "../define/fields.ts";
+import { requireNoWarnings, validateFields } from "../define/fields.ts";
 import { type Checkable, preparedModel, propertyNamed, requireCheckable } from "../define/model.ts";
 import { requireKnown } from "../define/names.ts";
 import { isEnding, isLiveness } from "../define/property.ts";
@@ -62,7 +62,9 @@ export async function check<State>(given: Checkable<State>, wanted: CheckOptions
     const findings = await searchInStages(model, until, find);
     // The stop flag is visible to a thread immediately, but `signal` is not aborted until the next event loop turn.
     if (findings.stoppedBy === "interrupted") await new Promise(setImmediate);
-    return resultOf(model, findings, seconds(), notReduced);
+    const result = resultOf(model, findings, seconds(), notReduced);
+    if (options.strict && result.asExpected) requireNoWarnings(result.warnings);
+    return result;
   } catch (thrown) {
     throw withTrace(model, thrown);
   }

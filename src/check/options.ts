@@ -43,6 +43,8 @@ export interface CheckOptions extends Partial<Limits> {
    * random runs. Naming an engine turns off the other two methods.
    */
   readonly engine?: Engine | undefined;
+  /** Makes a check that would pass with warnings reject with SYN007 instead. */
+  readonly strict?: boolean | undefined;
   /** Aborting this signal stops the search. The result then reports the coverage so far. */
   readonly signal?: AbortSignal;
   /** @deprecated It has no effect. A search runs on one thread, and `crew` gives other threads to the random runs. */
@@ -53,6 +55,7 @@ export interface CheckOptions extends Partial<Limits> {
 
 /** For most options, a misspelled name is harmless: ignoring the option cannot reduce the coverage of the search. */
 export const OPTIONS: Fields = {
+  refuses: "misplaced",
   optional: {
     maxStates: "a number",
     maxDepth: "a number",
@@ -60,6 +63,7 @@ export const OPTIONS: Fields = {
     time: "a number",
     until: "a list",
     statistics: "a boolean",
+    strict: "a boolean",
     onViolation: "a function",
   },
   harmless: [

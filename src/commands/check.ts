@@ -12,6 +12,7 @@ import { recordImports } from "./imports.ts";
 import type { Options } from "./options.ts";
 import { isPreviewed, type Previews } from "./previews.ts";
 import { needsStatistics } from "./reporters.ts";
+import { replayed, replaysFor } from "./saved-failures.ts";
 import { type Chosen, selectionOf } from "./selection.ts";
 import { runSession, type Source } from "./session.ts";
 import { shareOf, weightsIn } from "./shards.ts";
@@ -25,7 +26,8 @@ export async function checkCommand(terminal: Terminal, options: Options): Promis
   const { folder } = terminal;
   const { shard, weightsFile } = options;
   const importsSoFar = options.watch && terminal.watch ? recordImports() : undefined;
-  const { chosen: all, simulateOnly } = await selectionOf(folder, options);
+  const { chosen: configurations, simulateOnly, models } = await selectionOf(folder, options);
+  const all = [...configurations, ...replaysFor(models, configurations, folder, options)];
   const names = all.map(({ name }) => name);
   const chosen = shard ? shareOf(names, weightsIn(folder, weightsFile), shard).flatMap((at) => all[at] ?? []) : all;
   const sourceFor = (saved: readonly SavedFailure[], previews: Previews) =>
@@ -52,7 +54,7 @@ function searchesOf(
 ): Source {
   const { folder, signal, previous } = terminal;
   const { workers, limits } = options;
-  const chosen = all.filter(({ name }) => !previous?.found.has(name) && !previous?.lost.has(name));
+  const chosen = all.filter(({ name, replays }) => !replays && !previous?.found.has(name) && !previous?.lost.has(name));
   const data: SearchInput = { folder, options, saved, names: chosen.map(({ name, file }) => ({ name, file })) };
   // The memory limit applies to the whole process, so concurrent searches would affect each other's results.
   const searches = sideBySide(signal, limits.maxMemory === undefined ? workers : 1, {
@@ -74,6 +76,7 @@ function searchesOf(
   return {
     end: searches.end,
     async find(wanted, onProgress) {
+      if (wanted.replays !== undefined) return replayed(wanted, wanted.replays);
       const at = chosen.indexOf(wanted);
       const found = await searches.piece(at, onProgress);
       const { inconclusive } = found.result;

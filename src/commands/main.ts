@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { limitMemory, lookingAt } from "../base/running.ts";
+import { requireNoWarnings } from "../define/fields.ts";
 import { SynodError } from "../errors.ts";
 import { documentText } from "../report/json.ts";
 import { errorData, TOOL, verdictOn } from "../report/run.ts";
@@ -53,7 +54,9 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
       hint: "Example: synod check two-phase-commit --set rms=5",
     });
   const command = commandNamed(first);
+  const warnings: string[] = [];
   const given = readOptions(rest, command.name, (sentence) => {
+    warnings.push(sentence);
     if (!isContinued(terminal)) stderr.write(`warning: ${sentence}\n`);
   });
   const options = { ...given, words: given.words.flatMap((word) => filesFor(folder, word)) };
@@ -63,7 +66,10 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   if (options.limits.maxMemory !== undefined) limitMemory(options.limits.maxMemory);
   // The output is machine-readable, so keep anything that models print out of it.
   if (!options.isText || options.format !== "text") terminal.reserveStdout?.();
-  return await runWithReports(folder, command.name, options, () => runCommand(terminal, options));
+  return await runWithReports(terminal, command.name, options, () => {
+    if (options.strict) requireNoWarnings(warnings);
+    return runCommand(terminal, options);
+  });
 }
 
 /**

@@ -157,6 +157,7 @@ const OPTIONS = {
   weightsFile: option("--costs FILE", "balance shards using a file from --reporter costs", "check", last),
   watch: option("--watch", "check again when a file changes", "check", isGiven),
   save: option("--save", "save failures in traces/ as regression tests", "check simulate", isGiven),
+  strict: option("--strict", "fail on any warning", "check simulate merge", isGiven),
   against: option("--against REV", "git revision to compare a failure with", EXPLAINING, last, "HEAD"),
   coverage: option("--coverage", "report coverage, and write a plot to --out", "simulate", isGiven),
   only: option("--only KIND", "seeded (bugs) or source (mutants)", "mutants", mutantKind, "both"),
@@ -193,7 +194,7 @@ function assignment(text: string): [string, string] {
  * These options affect results, so a command that does not support one must reject it. Other unsupported options are
  * ignored with a warning.
  */
-const ESSENTIAL = "set with properties from to reduce merge shard save format reporters".split(" ");
+const ESSENTIAL = "set with properties from to reduce merge shard save strict format reporters".split(" ");
 
 type Values<Table extends Readonly<Record<string, Option>>> = {
   readonly [Name in keyof Table]: ReturnType<Table[Name]["read"]>;

@@ -4,7 +4,7 @@ import { count, plural, seconds } from "../base/numbers.ts";
 import { type Ending, endingText, modelLine } from "../report/ending.ts";
 import { exceptionText, goneText } from "../report/parts/failure.ts";
 import { printable, widest } from "../report/parts/layout.ts";
-import { type AnyOutcome, goneIn, isFound, resultsIn } from "../report/run.ts";
+import { type AnyOutcome, goneIn, isFound, replayIn, resultsIn } from "../report/run.ts";
 import { coverageLines } from "../report/runs-covered.ts";
 import { briefText, resultText } from "../report/text.ts";
 import { isFile } from "./model-argument.ts";
@@ -55,6 +55,14 @@ export function printerFor(
     last = form;
   };
 
+  /** Names the files that `--save` has written. */
+  const printKept = (paths: readonly string[]) => {
+    if (paths.length === 0) return;
+    const text = paths.map((path) => `saved as a regression test: ${printable(path)}`).join("\n");
+    if (isText) print(text, "block");
+    else terminal.stderr.write(`${text}\n`);
+  };
+
   return {
     previews,
 
@@ -87,14 +95,18 @@ export function printerFor(
       if (!isFound(outcome)) {
         const { exception, error } = outcome;
         if (exception !== undefined) print(exceptionText(exception, error.message, layout), "block");
+        printKept(exception?.kept === undefined ? [] : [exception.kept]);
         return;
       }
-      if (!isFine(outcome) || !(quiet || isOverview)) {
+      // A saved failure that is gone gets only the line below.
+      const isGone = replayIn(outcome.result) !== undefined && outcome.result.verdict !== "violated";
+      if (!isGone && (!isFine(outcome) || !(quiet || isOverview))) {
         if (isBrief && outcome.result.asExpected) print(briefText(outcome.result, layout), "line");
         else print(resultText({ ...outcome, onScreen }, layout), "block");
         const covered = options.coverage && "coverage" in outcome.result && outcome.result.coverage;
         if (covered) print(coverageLines(covered, layout).join("\n"), "block");
       }
+      printKept([...(outcome.kept?.values() ?? [])]);
       const gone = goneIn(outcome);
       if (gone.length > 0) print(goneText(gone, layout), isBrief ? "line" : "block");
     },

@@ -61,9 +61,14 @@ export async function reportersFor(command: "check" | "simulate", folder: string
     const report = KNOWN.get(name)?.report ?? (await reporterIn(folder, name));
     found.push({ name, report: report as Reporter<CommandRun> });
   }
-  // JSON runs last because it includes the exit code, which depends on whether the other reports could be written.
-  return found.sort((a, b) => Number(a.name === "json") - Number(b.name === "json"));
+  // These show the exit code, which depends on whether the other reports could be written. Printing comes last, since
+  // it cannot be taken back.
+  const rankOf = ({ name }: NamedReporter) => WITH_VERDICT.indexOf(name);
+  return found.sort((a, b) => rankOf(a) - rankOf(b));
 }
+
+/** The reporters that must show a failure exactly if the exit code is not 0. */
+export const WITH_VERDICT = ["html", "junit", "github", "json"];
 
 /** Returns the built-in reporters that a command supports, other than `text`. */
 function knownTo(command: string): readonly (readonly [string, Known])[] {
@@ -165,14 +170,15 @@ const UNFINISHED = new SynodError("unfinished", "this run has not finished: it i
 
 /**
  * Validates the reporters and runs a command. So that a stale verdict is never mistaken for a new one, existing reports
- * are first replaced with an "unfinished" error, and then with the actual error if the command throws.
+ * are first replaced with an "unfinished" error, and every report shows the actual error if the command throws.
  */
 export async function runWithReports(
-  folder: string,
+  terminal: Terminal,
   name: string,
   options: Options,
   run: () => Promise<number>,
 ): Promise<number> {
+  const { folder } = terminal;
   const isOfMutants = name === "merge" && isShardOfMutants(folder, options.words[0] ?? "");
   if (!WITH_REPORTS.includes(name) || isOfMutants) {
     requireKnown(name, options);
@@ -183,6 +189,7 @@ export async function runWithReports(
     return await run();
   } catch (failure) {
     replaceReports(folder, name, options, failure);
+    reportFailure(terminal, name, options, failure);
     throw failure;
   }
 }
@@ -196,13 +203,33 @@ function isShardOfMutants(folder: string, path: string): boolean {
   }
 }
 
-/** Replaces the existing reports in the `--out` folder with reports that contain an error and no results. */
-function replaceReports(folder: string, name: string, options: Options, failure: unknown): void {
-  const { reporters, shard, words, out } = options;
+function failedRun(name: string, { words }: Options, failure: unknown) {
   const isShardOfRuns = (path: string) => name === "merge" && basename(path).startsWith("simulate-");
   const command = name === "simulate" || words.some(isShardOfRuns) ? "simulate" : "check";
   const error = errorData(failure);
-  const run = { command, tool: TOOL, exitCode: EXIT.error, seconds: 0, outcomes: [], left: [], error } as const;
+  return { command, tool: TOOL, exitCode: EXIT.error, seconds: 0, outcomes: [], left: [], error } as const;
+}
+
+/** Writes the reports of a command that has failed before it could. main.ts prints the error, also as JSON. */
+function reportFailure(terminal: Terminal, name: string, options: Options, failure: unknown): void {
+  const { reporters, out } = options;
+  const run = failedRun(name, options, failure);
+  const isAlone = reporters.length === 1;
+  for (const [reporter, { report }] of knownTo(run.command)) {
+    if (!reporters.includes(reporter) || !WITH_VERDICT.includes(reporter) || (reporter === "json" && isAlone)) continue;
+    try {
+      writeReport(report(run, { folder: terminal.folder, env: terminal.env, isAlone }), terminal, out);
+    } catch {
+      // The first error is the one to report.
+    }
+  }
+}
+
+/** Replaces the existing reports in the `--out` folder with reports that contain an error and no results. */
+function replaceReports(folder: string, name: string, options: Options, failure: unknown): void {
+  const { reporters, shard, out } = options;
+  const run = failedRun(name, options, failure);
+  const { command } = run;
   const files = shard === undefined ? {} : { [shardFileName(command, shard.part, shard.of)]: "" };
   for (const [reporter, { report }] of knownTo(command))
     if (reporters.includes(reporter) && reporter !== "costs")

@@ -4,7 +4,7 @@ import { withText } from "../base/shell.ts";
 import { addedTo, type Checkable, type Model, withWarnings } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
-import { baseOf } from "../trace/saved.ts";
+import { baseOf, type SavedFailure } from "../trace/saved.ts";
 import { additionsIn, nothingAdded, withAdditions } from "./additions.ts";
 import { partsOf, type Word } from "./model-argument.ts";
 import { loadModels, modelNamed } from "./models.ts";
@@ -29,6 +29,8 @@ export interface Chosen {
   readonly about?: readonly [model: string, configuration: string];
   /** The command-line arguments that select only this configuration. */
   readonly words?: string;
+  /** Set if this is not a configuration to search, but a saved failure to replay. */
+  readonly replays?: SavedFailure;
 }
 
 /**
@@ -55,7 +57,10 @@ export const build = ({ model, configuration, warnings = [] }: Entry, set: Optio
   withWarnings(configuration === undefined ? model(set) : model.configured(configuration, set), warnings);
 
 /** Resolves the command-line arguments, defaulting to all models. Throws SYN001 or SYN005. */
-export async function entriesFor(folder: string, options: Pick<Options, "words" | "with">): Promise<readonly Entry[]> {
+export async function entriesFor(
+  folder: string,
+  options: Pick<Options, "words" | "with"> & Partial<Pick<Options, "set">>,
+): Promise<readonly Entry[]> {
   const entries = await entriesNamed(folder, options.words);
   if (options.with.length === 0) return entries;
   if (options.words.length === 0 && entries.length > 1)
@@ -64,7 +69,7 @@ export async function entriesFor(folder: string, options: Pick<Options, "words" 
     });
   const additions = await additionsIn(folder, options.with);
   // Entries are compared by the identity of their models.
-  const extended = new Map(entries.map(({ model }) => [model, withAdditions(model, additions)]));
+  const extended = new Map(entries.map(({ model }) => [model, withAdditions(model, additions, options.set)]));
   const { warnings } = additions;
   return entries.map((entry) => ({ ...entry, model: extended.get(entry.model) as Model, warnings }));
 }
@@ -113,7 +118,7 @@ export async function choose(folder: string, options: Options, which: "all" | "s
   return (await selectionOf(folder, options, which)).chosen;
 }
 
-/** Like `choose`, but also returns the names of the `simulateOnly` configurations that it left out. */
+/** Like `choose`, but also returns the models that are selected as a whole, and their `simulateOnly` configurations. */
 export async function selectionOf(folder: string, options: Options, which: "all" | "sound" = "all") {
   const { words, set, full, properties } = options;
   const hasSettings = Object.keys(set).length > 0;
@@ -139,7 +144,11 @@ export async function selectionOf(folder: string, options: Options, which: "all"
   const simulateOnly = simulateOnlyIn(named.filter(isWholeModel), entries, folder);
   if (options.with.length > 0 && chosen.length > 0 && chosen.every(addsNothing)) throw nothingAdded();
   if (chosen.length > 0)
-    return { chosen: properties.length === 0 ? chosen : withOnly(chosen, properties), simulateOnly };
+    return {
+      chosen: properties.length === 0 ? chosen : withOnly(chosen, properties),
+      simulateOnly,
+      models: named.filter(isWholeModel),
+    };
   const problem =
     which === "all"
       ? "there is nothing to check: all configurations need --full or are for simulation only"

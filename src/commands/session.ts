@@ -6,6 +6,7 @@
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
 import { count } from "../base/numbers.ts";
+import { emittedWarnings, requireNoWarnings } from "../define/fields.ts";
 import { errorFrom, SynodError } from "../errors.ts";
 import { printable, wrapped } from "../report/parts/layout.ts";
 import {
@@ -19,20 +20,20 @@ import {
 } from "../report/run.ts";
 import { replayLine } from "../report/trace/trace-of.ts";
 import type * as Keep from "../shrink/keep.ts";
-import { baseOf, isAbout, KEPT, type SavedFailure, savedIn } from "../trace/saved.ts";
+import { baseOf, type SavedFailure } from "../trace/saved.ts";
 import { awaitSignal, EXIT, exitBy } from "./exit.ts";
 import { hasModels } from "./manifest.ts";
 import { partsOf, type Word } from "./model-argument.ts";
 import type { Options } from "./options.ts";
 import { printerFor } from "./output.ts";
 import type { Previews } from "./previews.ts";
-import { deliver, type NamedReporter, reportersFor } from "./reporters.ts";
+import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
+import { isReplayedBy, savedFor } from "./saved-failures.ts";
 import type { Chosen } from "./selection.ts";
 import { shardReporter } from "./shards.ts";
 import type { OnProgress } from "./status-line.ts";
 import { isContinued, layoutOf, type Terminal } from "./terminal.ts";
 import { TraceSaver } from "./trace-saver.ts";
-import { savedOf } from "./traces.ts";
 
 /** Where results come from: searches, random runs, or shard files. */
 export interface Source {
@@ -109,7 +110,7 @@ class Session {
     const { job, chosen, outcomes, printer } = this;
     const { command, terminal, merged, simulateOnly } = job;
     const startedAt = performance.now();
-    const saved = merged === undefined ? savedFailures(job, chosen, (thrown) => this.fail(thrown)) : [];
+    const saved = merged === undefined ? savedFailures(job, (thrown) => this.fail(thrown)) : [];
     for (const { thrown, where } of merged?.errors ?? []) this.fail(thrown, where);
     const source = job.sourceFor(saved, printer.previews);
     for (const each of chosen) await this.collect(each, source);
@@ -117,11 +118,30 @@ class Session {
     await this.saver.end();
     const late = terminal.late?.();
     if (late !== undefined) this.fail(late);
+    if (job.options.strict) this.failOn(emittedWarnings());
     const seconds = merged?.seconds ?? (performance.now() - startedAt) / 1000;
     const left = chosen.map(({ name }) => name).filter((name) => !outcomes.some((outcome) => outcome.name === name));
     printer.ending({ outcomes, left: left.length, simulateOnly, command, seconds });
-    for (const reporter of reporters) await this.report(reporter, seconds, left);
+    await this.deliverAll(reporters, seconds, left);
     return this.exitCode();
+  }
+
+  /** If a report cannot be written, the exit code changes, so those that show it are written again. */
+  private async deliverAll(reporters: readonly NamedReporter[], seconds: number, left: readonly string[]) {
+    const passing: NamedReporter[] = [];
+    for (const reporter of reporters) {
+      await this.report(reporter, seconds, left);
+      if (this.exitCode() === EXIT.held && WITH_VERDICT.includes(reporter.name)) passing.push(reporter);
+    }
+    if (this.exitCode() !== EXIT.held) for (const reporter of passing) await this.report(reporter, seconds, left);
+  }
+
+  private failOn(warnings: readonly string[]): void {
+    try {
+      requireNoWarnings(warnings);
+    } catch (thrown) {
+      this.fail(thrown);
+    }
   }
 
   /** Records and prints the outcome of a configuration, reusing the one from an earlier thread if there is one. */
@@ -156,6 +176,7 @@ class Session {
       await new Promise(setImmediate);
       const late = terminal.late?.();
       if (late !== undefined) throw late;
+      if (this.job.options.strict && answer.result.asExpected) requireNoWarnings(answer.result.warnings);
       // Save the originals first, so that they survive even if shrinking has to be killed.
       const files = await this.saver.saveFailures(chosen, answer);
       const described = { name, about, command };
@@ -206,9 +227,9 @@ class Session {
 }
 
 /** Returns the saved failures that match the command line, and prints the notes that precede the results. */
-function savedFailures({ terminal, options, all }: Job, chosen: readonly Chosen[], fail: (thrown: unknown) => void) {
+function savedFailures({ terminal, options, all }: Job, fail: (thrown: unknown) => void) {
   const { folder } = terminal;
-  const { words, set, shard, properties } = options;
+  const { words, set, shard } = options;
   const { width } = layoutOf(terminal, options);
   const note = (sentences: readonly string[], ...commands: readonly string[]) => {
     const lines = [...sentences.flatMap((each) => wrapped(each, width)), ...commands];
@@ -220,22 +241,17 @@ function savedFailures({ terminal, options, all }: Job, chosen: readonly Chosen[
       "This project has no models yet: run `npx synod init` to create one.",
       `Using the ${count(all.length)} configurations bundled with Synod instead.`,
     ]);
-  const saved = savedIn(folder, KEPT, fail).filter(
-    ({ trace }) => properties.length === 0 || trace.verdict !== "violated" || properties.includes(trace.property),
-  );
+  const saved = savedFor(folder, options, fail);
   const isOne = ({ file, name }: Word) => name !== undefined && (file !== undefined || name.includes("/"));
-  const isPart =
-    words.some((word) => isOne(partsOf(folder, word))) || Object.keys(set).length > 0 || shard !== undefined;
-  if (isPart || !options.isText) return saved;
-  const models = new Set(chosen.map(({ name }) => baseOf(name)));
+  const isPart = words.some((word) => isOne(partsOf(folder, word))) || Object.keys(set).length > 0;
+  if (isPart || (shard?.part ?? 1) > 1) return saved;
+  const models = new Set(all.map(({ name }) => baseOf(name)));
   const asked = saved.filter(({ trace }) => words.length === 0 || models.has(baseOf(trace.model)));
-  const tried = chosen.flatMap(({ file, outline }) =>
-    savedOf(asked, folder, { file }).filter(({ trace }) => outline === undefined || isAbout(trace, outline)),
-  );
-  // A failure whose model or parameters no longer exist must not be mistaken for fixed.
-  for (const { path, trace } of asked.filter((each) => !tried.includes(each))) {
-    const why = `${printable(path)} was not replayed: no configuration matches its model and parameters.`;
-    note([why], `  replay: ${replayLine(terminal.replay, path, trace)}`);
+  // A failure whose model no longer exists must not be mistaken for fixed.
+  for (const { path, trace } of asked.filter((each) => !isReplayedBy(all, each, folder))) {
+    const why = `${printable(path)} was not replayed: no configuration matches its model and parameters`;
+    if (options.strict) fail(new SynodError("strict", why, { hint: "Delete it, or check its model too." }));
+    else note([`${why}.`], `  replay: ${replayLine(terminal.replay, path, trace)}`);
   }
   return saved;
 }

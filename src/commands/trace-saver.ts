@@ -1,5 +1,5 @@
 /** Saves the trace and HTML page of each failure in the `--out` folder and, with `--save`, in `traces/`. */
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { accountOf, shortestText } from "../report/account.ts";
 import type { Explanation, Picture } from "../report/page/picture.ts";
 import { present } from "../report/parts/layout.ts";
@@ -56,9 +56,10 @@ interface SavedFiles {
   trace?: string;
   replay?: string;
   picture?: string | undefined;
+  kept?: string;
 }
 
-type FilesByProperty = Required<Pick<Found, "traces" | "replays" | "pictures" | "explanations">>;
+type FilesByProperty = Required<Pick<Found, "traces" | "replays" | "kept" | "pictures" | "explanations">>;
 
 export class TraceSaver {
   private readonly context: SaverContext;
@@ -82,7 +83,7 @@ export class TraceSaver {
     for (const { counterexample, random } of accountOf(result).failures) {
       const origin = { ...originOf(terminal.folder, chosen), random };
       const files = await this.save(chosen, traceOf(result, counterexample, origin), counterexample.steps, {
-        isKept: counterexample.property !== result.expected,
+        isKept: counterexample.property !== result.expected && counterexample.saved === undefined,
         hasPage,
         isCompared: !result.asExpected,
         notes: [shortestText(result, counterexample)].filter((note) => note !== ""),
@@ -93,6 +94,7 @@ export class TraceSaver {
     return {
       traces: byProperty(saved, (files) => files.trace),
       replays: byProperty(saved, (files) => files.replay),
+      kept: byProperty(saved, (files) => files.kept),
       pictures: byProperty(saved, (files) => files.picture),
       explanations: explanations ?? byProperty(saved, (files) => files.explanation),
     };
@@ -138,10 +140,13 @@ export class TraceSaver {
     if (!(thrown instanceof ModelError)) return { error };
     const { run } = thrown;
     const trace = exceptionTraceOf(chosen.name, error, run, originOf(folder, chosen));
-    const how = { isKept: true, hasPage: true, isCompared: false };
-    const { trace: path, replay, picture } = await this.save(chosen, trace, run.steps, how);
+    const how = { isKept: chosen.replays === undefined, hasPage: true, isCompared: false };
+    const { trace: path, replay, picture, kept } = await this.save(chosen, trace, run.steps, how);
     // A merged result already refers to the page that its shard wrote, so do not overwrite that with undefined.
-    return { error: { ...error, trace: path }, exception: { ...run, folder, replay, ...(picture && { picture }) } };
+    return {
+      error: { ...error, trace: path },
+      exception: { ...run, folder, replay, ...(kept && { kept }), ...(picture && { picture }) },
+    };
   }
 
   async end(): Promise<void> {
@@ -171,16 +176,14 @@ export class TraceSaver {
     if (!canWrite()) return files;
     try {
       // The suffix keeps the traces of random runs from replacing those of a search.
-      const name = traceFileName(
-        trace.model,
-        trace.property,
-        ...present(trace.random && "random", isShrunk && "shrunk"),
-      );
+      const suffixes = present(trace.random && "random", isShrunk && "shrunk");
+      const { replays } = chosen;
+      const name = replays ? basename(replays.path) : traceFileName(trace.model, trace.property, ...suffixes);
       const path = join(options.out, "traces", name);
       writeTrace(resolve(folder, path), trace);
       files.trace = path;
       files.replay = replayLine(terminal.replay, path, chosen);
-      if (isKept) keepFailure?.(resolve(folder, KEPT), build(), trace);
+      if (isKept && keepFailure) files.kept = join(KEPT, keepFailure(resolve(folder, KEPT), build(), trace).name);
       const overview = options.reporters.includes("html") && { check: "../check.html" };
       files.picture = picture && savePage(folder, path, { ...picture, replay: files.replay, ...overview });
     } catch (thrown) {

@@ -8,7 +8,7 @@
  */
 import { types } from "node:util";
 import { SynodError } from "../errors.ts";
-import type { Evidence, Finding } from "./evidence.ts";
+import { type Evidence, evidenceMade, type Finding, setEvidenceMade } from "./evidence.ts";
 import type { Aimed, Eventual } from "./liveness.ts";
 import type { Always, Evaluable, Sometimes, Step } from "./property.ts";
 import { callUserCode } from "./purity/call.ts";
@@ -83,11 +83,11 @@ function answerOf<State>(
   const { before, after } = views;
   views.begin();
   if (property.kind === "always")
-    return evidenceOf(name, () => (member === undefined ? property.check(after) : property.each?.check(member, after)));
+    return checkedBy(name, () => (member === undefined ? property.check(after) : property.each?.check(member, after)));
   const used: ReadSource[] = [];
   sources = used;
   try {
-    const finding = evidenceOf(name, () =>
+    const finding = checkedBy(name, () =>
       member === undefined ? property.check(before, after) : property.each?.check(member, before, after),
     );
     if (finding === undefined) return undefined;
@@ -107,6 +107,25 @@ let sources: ReadSource[] | undefined;
 /** Records how to read the source of a derived value, in case it must be known whether the step changed that. */
 export function noteSource(readSource: ReadSource): void {
   sources?.push(readSource);
+}
+
+/** Runs an invariant. A violation that it creates only once is a constant, and does not count as lost. */
+function checkedBy(name: string, evaluate: () => unknown): Finding {
+  const made = evidenceMade();
+  const finding = evidenceOf(name, evaluate);
+  if (finding !== undefined || evidenceMade() === made) return finding;
+  setEvidenceMade(made);
+  return evidenceOf(name, evaluate);
+}
+
+/** While an engine evaluates a refinement, the variables that no step has changed so far. */
+const UNCHANGED = Symbol.for("synod.unchanged-variables");
+const shared: typeof globalThis & { [UNCHANGED]?: Set<string> | undefined } = globalThis;
+
+export const unchangedVariables = (): Set<string> | undefined => shared[UNCHANGED];
+
+export function setUnchangedVariables(variables: Set<string> | undefined): void {
+  shared[UNCHANGED] = variables;
 }
 
 function evidenceOf(name: string, evaluate: () => unknown): Finding {

@@ -3,7 +3,8 @@
  * silently ignoring a field would make a check weaker than the user intended.
  */
 import { SynodError } from "../errors.ts";
-import { insteadOf, nearest } from "./names.ts";
+import { OPTION_NAMES, placeOf, placeOfValue } from "./misplaced.ts";
+import { insteadOf, nearest, suggestion } from "./names.ts";
 import { isKind, type Kind, requireKind } from "./value.ts";
 
 type Kinds = Readonly<Record<string, Kind>>;
@@ -15,6 +16,11 @@ export interface Fields {
   readonly optional?: Kinds;
   /** Fields that can be omitted without weakening a check. Misspelling one only causes a warning. */
   readonly harmless?: readonly string[];
+  /**
+   * Makes more unknown fields errors. With `"misplaced"`, these are the options of other parts of a model. With
+   * `"any"`, they are all fields that are more than a comment.
+   */
+  readonly refuses?: "misplaced" | "any";
 }
 
 /**
@@ -31,27 +37,62 @@ export function validateFields(what: string, given: unknown, fields: Fields): st
   for (const [name, kind] of Object.entries(required)) requireKind(`${what}: ${name}`, values[name], kind);
   for (const [name, kind] of Object.entries(optional))
     if (!isOmitted(values[name], kind)) requireKind(`${what}: ${name}`, values[name], kind);
+  for (const name of [...Object.keys(required), ...Object.keys(optional)])
+    if (fields.refuses !== undefined && isComposite(values[name])) inPlace.add(values[name]);
   return warnings;
 }
+
+/** The values that have been given in their place. Mentioning one of them elsewhere too drops nothing. */
+const inPlace = new WeakSet<object>();
+
+const isComposite = (value: unknown): value is object => Object(value) === value;
 
 function isOmitted(value: unknown, kind: Kind): boolean {
   return value === undefined || value === null || (value === false && (kind === "an object" || kind === "a list"));
 }
 
-/** Returns the warning for an unknown field, or throws SYN006 if it looks like a misspelling. */
+/** Returns the warning for an unknown field, or throws SYN006 if ignoring it could weaken a check. */
 function unknownField(what: string, values: Readonly<Record<string, unknown>>, name: string, fields: Fields): string {
+  const { required, optional, harmless = [], refuses } = fields;
+  const value = values[name];
+  const known = [...Object.keys({ ...required, ...optional }), ...harmless];
+  const problem = `${what} has the unknown field ${name}`;
+  const meant = value === undefined ? undefined : misspelt(name, values, fields);
+  if (meant !== undefined) throw new SynodError("badDefinition", problem, { hint: `Did you mean ${meant}?` });
+  const place = refuses && !isInert(value, values, known) ? misplaced(name, value, known) : undefined;
+  if (place !== undefined) throw new SynodError("badDefinition", problem, { hint: `Write it as in: ${place}` });
+  if (refuses === "any" && typeof value !== "string" && ![undefined, null, false, 0].includes(value as never))
+    throw new SynodError("badDefinition", problem, { hint: suggestion(name, known) });
+  return `${problem}, which is ignored${insteadOf(name, known)}`;
+}
+
+/** Returns the absent field that has a similar name and the same kind, if there is one. */
+function misspelt(name: string, values: Readonly<Record<string, unknown>>, fields: Fields): string | undefined {
   const { required, optional, harmless = [] } = fields;
-  const kinds = { ...required, ...optional };
-  const candidates = Object.entries(kinds)
-    .filter(([field, kind]) => !(field in values) && !harmless.includes(field) && isKind(values[name], kind))
-    .map(([field]) => field)
-    // Any two short names are within two edits of each other, but `id` is not a misspelling of `of`.
-    .filter((field) => field.length > 2);
-  const meant = values[name] === undefined ? undefined : nearest(name, candidates);
-  if (meant !== undefined)
-    throw new SynodError("badDefinition", `${what} has the unknown field ${name}`, { hint: `Did you mean ${meant}?` });
-  const known = [...Object.keys(kinds), ...harmless];
-  return `${what} has the unknown field ${name}, which is ignored${insteadOf(name, known)}`;
+  const candidates = Object.entries({ ...required, ...optional })
+    .filter(([field, kind]) => values[field] === undefined && !harmless.includes(field) && isKind(values[name], kind))
+    .map(([field]) => field);
+  // Any two short names are within two edits of each other, but `id` is not a misspelling of `of`.
+  const isShort = (field: string) => field.length <= 2;
+  const isSwapped = (field: string) => [...field].reverse().join("") === name;
+  const long = candidates.filter((field) => !isShort(field));
+  return nearest(name, long) ?? nearest(name, candidates.filter(isShort), 1) ?? candidates.find(isSwapped);
+}
+
+/** Returns whether a value asks for nothing, or only for what has been given in its place too. */
+function isInert(value: unknown, values: Readonly<Record<string, unknown>>, known: readonly string[]): boolean {
+  if (value === undefined || value === null) return true;
+  if (!isComposite(value)) return false;
+  const listed = known.flatMap((name) => values[name]);
+  const isListed = (each: unknown) => listed.includes(each);
+  return inPlace.has(value) || isListed(value) || (Array.isArray(value) && value.every(isListed));
+}
+
+function misplaced(name: string, value: unknown, known: readonly string[]): string | undefined {
+  // A near miss of one of the object's own fields is not the option of another.
+  const isOwn = nearest(name, known, 1) !== undefined;
+  const option = OPTION_NAMES.includes(name) ? name : !isOwn && name.length > 4 && nearest(name, OPTION_NAMES, 1);
+  return (option ? placeOf(option, value) : undefined) ?? placeOfValue(name, value);
 }
 
 const emitted = new Set<string>();
@@ -65,6 +106,17 @@ export function emitWarnings(warnings: readonly string[]): void {
     emitted.add(warning);
     process.emitWarning(printableWarning(warning), "SynodWarning");
   }
+}
+
+/** Returns the warnings that this thread has emitted. */
+export const emittedWarnings = (): readonly string[] => [...emitted];
+
+/** Throws SYN007 if there are warnings. Call it for a check that would otherwise pass in strict mode. */
+export function requireNoWarnings(warnings: readonly string[]): void {
+  const [first, ...others] = warnings;
+  if (first === undefined) return;
+  const more = others.length === 0 ? "" : ` The other warnings: ${others.join("; ")}`;
+  throw new SynodError("strict", first, { hint: `Strict mode allows no warning.${more}` });
 }
 
 /** Warnings include names from user data, so control characters are removed before they reach a terminal. */

@@ -4,7 +4,8 @@
  * which terminal states are allowed.
  */
 import { SynodError } from "../errors.ts";
-import { type About, evidenceMade, type Finding, type Named } from "./evidence.ts";
+import { noteCreated } from "./created.ts";
+import { type About, evidenceMade, type Finding, type Named, optionWarnings } from "./evidence.ts";
 import { callersOf } from "./site.ts";
 import { requireKind } from "./value.ts";
 
@@ -84,7 +85,7 @@ export function possible<View>(
   goal: (view: View) => boolean,
   about: AboutPossible<View> = {},
 ): Possible<View> {
-  return { ...aimed(name, goal, about), kind: "possible", definedAt: callersOf(possible) };
+  return noteCreated({ ...aimed(name, goal, about), kind: "possible", definedAt: callersOf(possible) });
 }
 
 /** Requires every fair run to reach the goal eventually. The goal does not have to stay true afterwards. */
@@ -93,7 +94,7 @@ export function eventually<View>(
   goal: (view: View) => boolean,
   about: AboutEventual<View> = {},
 ): Eventual<View> {
-  return { ...livenessProperty(name, goal, about), definedAt: callersOf(eventually) };
+  return noteCreated({ ...livenessProperty(name, goal, about), definedAt: callersOf(eventually) });
 }
 
 /**
@@ -108,7 +109,7 @@ export function leadsTo<View>(
 ): Eventual<View> {
   // Without `from`, the property would silently weaken to `eventually`.
   requireKind(`property ${name}: from`, from, "a function");
-  return { ...livenessProperty(name, to, about), from, definedAt: callersOf(leadsTo) };
+  return noteCreated({ ...livenessProperty(name, to, about), from, definedAt: callersOf(leadsTo) });
 }
 
 /** Requires the goal to hold infinitely often in every fair run. */
@@ -117,34 +118,51 @@ export function alwaysEventually<View>(
   goal: (view: View) => boolean,
   about: AboutEventual<View> = {},
 ): Eventual<View> {
-  return { ...livenessProperty(name, goal, about), from: () => true, definedAt: callersOf(alwaysEventually) };
+  return noteCreated({
+    ...livenessProperty(name, goal, about),
+    from: () => true,
+    definedAt: callersOf(alwaysEventually),
+  });
 }
 
-/** Checks for deadlock: every terminal state must satisfy `isFine`. The shallowest one that does not is reported. */
+/**
+ * Checks for deadlock: every terminal state must satisfy `isFine`. The shallowest one that does not is reported. A
+ * state is terminal even if steps remain that change nothing but clocks, or which writes are synced.
+ */
 export function endsOnlyWhen<View>(
   name: string,
   isFine: (view: View) => boolean,
-  { upTo = [], ...about }: AboutEnding<View> = {},
+  about: AboutEnding<View> = {},
 ): Ending<View> {
+  const { upTo = [] } = about;
   requireKind(`property ${name}: upTo`, upTo, "a list");
-  return { ...aimed(name, isFine, about), kind: "ending" as LaterKind, upTo, definedAt: callersOf(endsOnlyWhen) };
+  return noteCreated({
+    ...aimed(name, isFine, about),
+    kind: "ending" as LaterKind,
+    upTo,
+    definedAt: callersOf(endsOnlyWhen),
+  });
 }
 
 function livenessProperty<View>(
   name: string,
   goal: (view: View) => boolean,
-  { upTo = [], ...about }: AboutEventual<View>,
+  about: AboutEventual<View>,
 ): Eventual<View> {
+  const { upTo = [] } = about;
   requireKind(`property ${name}: upTo`, upTo, "a list");
   return { ...aimed(name, goal, about), kind: "eventually" as LaterKind, upTo };
 }
 
-function aimed<View>(
-  name: string,
-  goal: (view: View) => boolean,
-  { unless = () => false, missing = () => undefined, about = "", source = "" }: AboutPossible<View>,
-): Aimed<View> {
-  return { name, about, source, goal: refusingEvidence(name, goal), unless, missing };
+function aimed<View>(name: string, goal: (view: View) => boolean, options: AboutPossible<View>): Aimed<View> {
+  const { unless = () => false, missing = () => undefined, about = "", source = "" } = options;
+  // Without its trigger, the property would require the goal only once.
+  if (typeof Reflect.get(Object(options), "from") === "function")
+    throw new SynodError("badDefinition", `property ${name} has \`from\` among its options`, {
+      hint: "Write it as in: leadsTo(name, from, to)",
+    });
+  const warned = optionWarnings(name, options, { harmless: ["unless", "missing", "upTo", "mayBeEmpty"] });
+  return { name, about, source, ...warned, goal: refusingEvidence(name, goal), unless, missing };
 }
 
 /** Wraps a goal to throw SYN017 if it returns a violation like an invariant, since that object would be truthy. */

@@ -1,25 +1,33 @@
 /** Validates a model definition and the result of its `build` function. */
+import { SynodError } from "../errors.ts";
 import { emitWarnings, type Fields, validateFields } from "./fields.ts";
 
 const MODEL: Fields = {
+  refuses: "misplaced",
   required: { name: "a string", build: "a function" },
   optional: { parameters: "an object", configurations: "a list", costs: "a list" },
   harmless: ["about", "source", "costs"],
 };
 
-const PARAMETER: Fields = { required: { default: "a value", parse: "a function" }, harmless: ["about", "accepts"] };
+const PARAMETER: Fields = {
+  refuses: "misplaced",
+  required: { default: "a value", parse: "a function" },
+  harmless: ["about", "accepts"],
+};
 
 const CONFIGURATION: Fields = {
+  refuses: "misplaced",
   required: { name: "a string" },
   optional: { set: "an object", expect: "an object", stages: "a list", simulateOnly: "a boolean" },
   harmless: ["about", "control", "full"],
 };
 
-const EXPECTATION: Fields = { required: { violates: "a string" } };
+const EXPECTATION: Fields = { refuses: "misplaced", required: { violates: "a string" } };
 
-const STAGE: Fields = { optional: { reach: "a string", set: "an object" } };
+const STAGE: Fields = { refuses: "misplaced", optional: { reach: "a string", set: "an object" } };
 
 const BUILT: Fields = {
+  refuses: "misplaced",
   required: { system: "an object", properties: "a list" },
   optional: { view: "a function", idle: "a list", landmarks: "a list", startsFrom: "a string", warnings: "a list" },
   // `build` may return another instantiated model, which has `name` and the fields listed after it.
@@ -60,21 +68,36 @@ export function validateModel(definition: Defined): string[] {
   // Emit this warning directly: nothing will run, so there will be no result to attach it to.
   if (configurations?.length === 0) emitWarnings([`${what} has no configurations, so \`synod check\` skips it`]);
   for (const [at, configuration] of (configurations ?? []).entries())
-    warnings.push(...validateConfiguration(`${what}: configuration ${configuration?.name || at + 1}`, configuration));
+    warnings.push(
+      ...validateConfiguration(`${what}: configuration ${configuration?.name || at + 1}`, configuration, parameters),
+    );
   return warnings;
 }
 
-function validateConfiguration(what: string, configuration: Configured): string[] {
-  const warnings = validateFields(what, configuration, CONFIGURATION);
+function validateConfiguration(what: string, configuration: Configured, parameters: object): string[] {
+  const warnings = validateSettings(what, configuration, CONFIGURATION, parameters);
   const { expect, stages } = configuration;
   return [
     ...warnings,
     ...(expect === undefined ? [] : validateFields(`${what}: expect`, expect, EXPECTATION)),
-    ...(stages ?? []).flatMap((stage, at) => validateFields(`${what}: stage ${at + 1}`, stage, STAGE)),
+    ...(stages ?? []).flatMap((stage, at) => validateSettings(`${what}: stage ${at + 1}`, stage, STAGE, parameters)),
   ];
+}
+
+/** Validates a configuration or a stage, in which a parameter has an effect only inside `set`. */
+function validateSettings(what: string, given: object, fields: Fields, parameters: object): string[] {
+  const warnings = validateFields(what, given, fields);
+  const own = [...Object.keys({ ...fields.required, ...fields.optional }), ...(fields.harmless ?? [])];
+  const loose = Object.keys(given).find((name) => Object.hasOwn(parameters, name) && !own.includes(name));
+  if (loose === undefined) return warnings;
+  throw new SynodError("badDefinition", `${what} has the parameter ${loose} outside of \`set\``, {
+    hint: `Write it as in: set: { ${loose}: … }`,
+  });
 }
 
 /** Returns any warnings about the result of `build`, and throws SYN006 if it is invalid. */
 export function validateBuilt(model: string, built: object): string[] {
-  return validateFields(`${model}: the result of build`, built, BUILT);
+  // Only an instantiated model has its parameters as values, and its stages as systems.
+  const harmless = BUILT.harmless?.filter((name) => "name" in built || !["parameters", "stages"].includes(name)) ?? [];
+  return validateFields(`${model}: the result of build`, built, { ...BUILT, harmless });
 }

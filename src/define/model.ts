@@ -4,6 +4,8 @@
  */
 import { reasonOf, SynodError } from "../errors.ts";
 import { type CostTable, requireCosts } from "./costs.ts";
+import { creating, itemsIn, unusedAmong } from "./created.ts";
+import { isProperty } from "./misplaced.ts";
 import { validateBuilt, validateModel } from "./model-validation.ts";
 import { nameGivenTwice, requireKnown, suggestion } from "./names.ts";
 import {
@@ -158,7 +160,16 @@ function modelFrom<P extends Parameters, State, View>(
     for (const settings of [set, ...stages.map((stage) => stage.set ?? {})])
       resolveParameters(part === "" ? name : `${name}/${part}`, parameters, settings as Settings);
 
-  const builtWith = (values: Values<P>) => withAdditions(name, builtFrom(definition, values), additions, values);
+  const allValues = () => configurations.map(({ set = {} }) => resolveParameters(name, parameters, set as Settings));
+  const builtWith = (values: Values<P>) => {
+    const built = builtFrom(definition, values);
+    if (additions.length === 0) return built;
+    return withAdditions(
+      name,
+      built,
+      additions.flatMap((each) => addedBy(name, each, values, allValues)),
+    );
+  };
   const build = (label: string, given: Settings, expect: Expectation | undefined): Checkable<State> => {
     const values = resolveParameters(name, parameters, given);
     const built = withWarnings(builtWith(values), warnings);
@@ -198,16 +209,11 @@ function modelFrom<P extends Parameters, State, View>(
 }
 
 /** Adds properties to a built model. Throws SYN006 if a name is taken, since results could not tell them apart. */
-function withAdditions<P extends Parameters, State, View>(
+function withAdditions<State, View>(
   model: string,
   built: Built<State, View>,
-  additions: readonly Addition<P, View>[],
-  values: Values<P>,
+  given: readonly Property<View>[],
 ): Built<State, View> {
-  if (additions.length === 0) return built;
-  const given = additions.flatMap((each) =>
-    propertiesIn<View>(model, typeof each === "function" ? defining(model, () => each(values)) : each),
-  );
   // Without a view, `View` is `State`.
   const lifted = built.view === undefined ? (given as unknown as Property<State>[]) : over(built.view, given);
   const marked = [...new Set(lifted)].map((property) => ({ ...property, isAdded: true as const }));
@@ -222,14 +228,47 @@ function withAdditions<P extends Parameters, State, View>(
   return withWarnings({ ...built, properties: [...built.properties, ...properties] }, warnings);
 }
 
+/**
+ * Returns the properties of an addition. Throws SYN006 if it is a function that creates a property, and returns it
+ * neither for these values nor for those of any configuration.
+ */
+function addedBy<P extends Parameters, View>(
+  model: string,
+  addition: Addition<P, View>,
+  values: Values<P>,
+  allValues: () => readonly Values<P>[],
+): Property<View>[] {
+  if (typeof addition !== "function") return propertiesIn(model, addition);
+  const calledWith = (each: Values<P>) =>
+    creating(() =>
+      propertiesIn<View>(
+        model,
+        defining(model, () => addition(each)),
+      ),
+    );
+  const { result, created } = calledWith(values);
+  if (unusedAmong(created, result).length === 0) return result;
+  const lost = unusedAmong(created, [...result, ...allValues().flatMap((each) => calledWith(each).result)]);
+  if (lost.length === 0) return result;
+  throw new SynodError(
+    "badDefinition",
+    `a function that adds properties to ${model} does not return ${lost.join(", ")}`,
+    {
+      hint: "Return every property that it creates, as in: return [first, second]",
+    },
+  );
+}
+
 /** Returns the properties that `withProperties` has added to a model. */
 export function addedTo<State>({ properties }: Pick<Built<State>, "properties">): readonly Property<State>[] {
   return properties.filter(({ isAdded }) => isAdded);
 }
 
-/** Throws SYN006 unless `given` is a property or an array of them. */
+/** Throws SYN006 unless `given` is a property or a group of them. */
 function propertiesIn<View>(model: string, given: unknown): Property<View>[] {
-  const all = [given].flat();
+  const items = itemsIn(given);
+  // An object without any property is a mistake, and not an empty group.
+  const all = items.some(isProperty) ? items : [given].flat();
   const at = all.findIndex((each) => !isProperty(each));
   if (at < 0) return all as Property<View>[];
   throw new SynodError("badDefinition", `${whatIs(all[at])} cannot be added to ${model} as a property`, {
@@ -281,7 +320,8 @@ function builtFrom<P extends Parameters, State, View>(
 ): Built<State, View> {
   const { name } = definition;
   return defining(name, () => {
-    const built = requireFinished(`${name}: build`, definition.build(values));
+    // The properties that `build` creates are its own business, even while a file of `--with` is loading.
+    const built = requireFinished(`${name}: build`, creating(() => definition.build(values)).result);
     const fault = faultIn(built);
     if (fault === undefined) return withFinalProperties(withWarnings(built, validateBuilt(name, built)));
     throw new SynodError("badDefinition", `${name} cannot be built: ${fault}`, {
@@ -323,7 +363,12 @@ export const NO_PROPERTIES = "there are no properties to check";
 export function preparedModel<State>(model: Checkable<State>, warnings: readonly string[]): Checkable<State> {
   // A bare system is often checked without properties on purpose, but a model from `defineModel` is not.
   const lacksProperties = model.properties.length === 0 && model.definedAt !== undefined;
-  return withWarnings(withFinalProperties(model), lacksProperties ? [...warnings, NO_PROPERTIES] : warnings);
+  const ofProperties = model.properties.flatMap((property) => property.warnings ?? []);
+  return withWarnings(withFinalProperties(model), [
+    ...warnings,
+    ...ofProperties,
+    ...(lacksProperties ? [NO_PROPERTIES] : []),
+  ]);
 }
 
 function faultIn(built: unknown, isAccepted = isProperty): string | undefined {
@@ -354,12 +399,6 @@ export function isModel(value: unknown): value is Model {
 
 export function isSystem(value: unknown): value is System<unknown> {
   return isObject(value) && "components" in value && "groups" in value;
-}
-
-const KINDS: readonly unknown[] = ["always", "step", "sometimes", "possible", "eventually", "ending"];
-
-export function isProperty(value: unknown): boolean {
-  return isObject(value) && typeof value.name === "string" && KINDS.includes(value.kind);
 }
 
 /**

@@ -23,7 +23,7 @@ export function withFinalProperties<State, Model extends Listing<State>>(model: 
   return withOwnNames<State, Model>(withCompanions<State, Model>(withOwnNames<State, Model>({ ...model, properties })));
 }
 
-const isRefinement = <State>(property: Property<State>) => "companionsFor" in property;
+export const isRefinement = <State>(property: Property<State>) => "companionsFor" in property;
 
 function withCompanions<State, Model extends Listing<State>>(model: Model & Listing<State>): Model {
   const { system, startsFrom } = model;

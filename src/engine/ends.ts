@@ -5,6 +5,7 @@
 import type { Ending } from "../define/liveness.ts";
 import { sometimes } from "../define/property.ts";
 import { cutOffsIn } from "../define/system.ts";
+import { Ends } from "../trace/ends.ts";
 import { Evaluator } from "./evaluation/evaluator.ts";
 import type { Space } from "./space.ts";
 
@@ -16,17 +17,29 @@ export class TrackedEnding<State> {
   /** The first bad terminal state cut off by bounds not listed in `upTo`. `openEnds` counts all such states. */
   firstOpen: { readonly state: number; readonly bounds: readonly string[] } | undefined;
   openEnds = 0;
+  /** Whether any state is terminal. */
+  hasEnds = false;
   private readonly space: Space<State>;
+  private readonly ends: Ends;
 
   constructor(space: Space<State>, property: Ending<State>) {
     this.space = space;
     this.property = property;
+    this.ends = new Ends(space.system);
     this.evaluator = new Evaluator(space, [sometimes(property.name, property.goal)]);
+  }
+
+  /** Checks a state whose steps may all be idle, and returns whether it is the first violation. */
+  evaluateIfEnd(state: number, rows: Int32Array, base: number): boolean {
+    const { space } = this;
+    if (this.decidedAt >= 0 || !this.ends.isEnd(space.valuesOf(space.layout.unpack(rows, base)))) return false;
+    return this.evaluateEnd(state, rows, base);
   }
 
   /** Checks a terminal state, and returns whether it is the first violation. */
   evaluateEnd(state: number, rows: Int32Array, base: number): boolean {
     const { space, evaluator } = this;
+    this.hasEnds = true;
     if (this.decidedAt >= 0 || evaluator.fails(evaluator.properties[0]!, rows, base)) return false;
     const cutOffs = cutOffsIn(space.system, space.valuesOf(space.layout.unpack(rows, base)));
     if (cutOffs.length === 0) this.decidedAt = state;

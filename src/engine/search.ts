@@ -6,6 +6,7 @@ import { performance } from "node:perf_hooks";
 import type { Ending, Eventual, Possible } from "../define/liveness.ts";
 import { isEnding, isEvaluable, isLiveness, type Property } from "../define/property.ts";
 import { type System, zoneComponentOf } from "../define/system.ts";
+import { hasIdleSteps, isBookkeeping } from "../trace/ends.ts";
 import { workOfModel } from "./costs.ts";
 import { TrackedEnding } from "./ends.ts";
 import { Evaluator } from "./evaluation/evaluator.ts";
@@ -67,6 +68,8 @@ export class Search<State> {
   /** The evaluator's counter when the limits were last checked after an evaluation. */
   private lastEvaluation = 0;
   private batch: Batch;
+  /** The components that are not bookkeeping. Defined if idle steps could hide a terminal state from a property. */
+  private readonly visible: readonly number[] | undefined;
   /** Defined if the system has time. */
   private readonly untimed: UntimedStates | undefined;
   /** The state being expanded, and the first state of the next level. */
@@ -95,6 +98,8 @@ export class Search<State> {
     this.evaluator = new Evaluator(this.space, properties.filter(isEvaluable));
     this.endings = properties.filter(isEnding);
     this.ends = isPart ? [] : this.endings.map((property) => new TrackedEnding(this.space, property));
+    if (this.ends.length > 0 && hasIdleSteps(system))
+      this.visible = system.components.flatMap((component, at) => (isBookkeeping(component) ? [] : [at]));
     reduction?.nodes?.attend(this.evaluator);
     this.goals = properties.filter((property) => property.kind === "possible");
     this.liveness = properties.filter(isLiveness);
@@ -263,13 +268,27 @@ export class Search<State> {
       return;
     }
     this.batch.count(count);
-    if (count === 0) this.evaluateEnd(this.cursor);
+    if (count === 0) this.evaluateEnd(this.cursor, "evaluateEnd");
+    else if (this.visible !== undefined && !this.hasVisibleStep(size)) this.evaluateEnd(this.cursor, "evaluateIfEnd");
     this.cursor++;
   }
 
-  private evaluateEnd(state: number): void {
-    const violated = this.ends.filter((each) => each.evaluateEnd(state, this.visited.rows, state * this.batch.words));
+  private evaluateEnd(state: number, how: "evaluateEnd" | "evaluateIfEnd"): void {
+    const violated = this.ends.filter((each) => each[how](state, this.visited.rows, state * this.batch.words));
     if (violated.length > 0) this.noteViolation();
+  }
+
+  /** Returns whether a successor in the batch, from an index on, differs from its parent in more than bookkeeping. */
+  private hasVisibleStep(from: number): boolean {
+    const { batch, visible = [] } = this;
+    const { word, field } = this.space.layout;
+    const base = this.cursor * batch.words;
+    for (let each = from; each < batch.size; each++)
+      for (const component of visible) {
+        const at = word[component]!;
+        if ((batch.rows[each * batch.words + at]! ^ this.visited.rows[base + at]!) & field[component]!) return true;
+      }
+    return false;
   }
 
   private successors(state: number): number {

@@ -3,12 +3,13 @@
  * state of a specification. Every initial state must become an initial state, and every step must become either a step
  * of the specification or no change at all.
  */
+import { unchangedVariables } from "../define/evaluate.ts";
 import type { About, Finding } from "../define/evidence.ts";
 import { always, type Property, type Start, type Step, sometimes, step, violation } from "../define/property.ts";
 import { requireFinished } from "../define/purity/call.ts";
 import { callersOf } from "../define/site.ts";
 import type { System } from "../define/system.ts";
-import { canonicalText, requireKind } from "../define/value.ts";
+import { canonicalText, requireKind, sameValue } from "../define/value.ts";
 import { changesBy } from "../trace/change-text.ts";
 import { describeEvent, showValue } from "../trace/describe.ts";
 import { type Change, differences } from "../trace/difference.ts";
@@ -17,6 +18,12 @@ import { Specification } from "./specification.ts";
 
 /** The number of steps of the specification that a counterexample lists. */
 const MOST_LISTED = 100;
+
+/** Options for `refines`. */
+export interface AboutRefinement extends About {
+  /** The variables of the specification that are meant to keep their value, so that they cause no warning. */
+  readonly constant?: readonly string[];
+}
 
 /**
  * Defines the property that a model implements a specification, which is a transition system. `mapping` returns the
@@ -30,17 +37,22 @@ export function refines<View, Abstract extends object>(
   name: string,
   specification: System<Abstract> | { readonly system: System<Abstract> },
   mapping: (view: View) => NoInfer<Abstract>,
-  about: About = {},
+  { constant = [], ...about }: AboutRefinement = {},
 ): Step<View> {
   requireKind("refines: the name", name, "a string");
   const abstract = new Specification(name, specification);
   requireKind(`the mapping of ${name}`, mapping, "a function");
+  requireKind(`property ${name}: constant`, constant, "a list");
   const imageOf = (view: View) => abstract.stateFrom(requireFinished(`the mapping of ${name}`, mapping(view)));
   const abstractionOf = (view: View) => abstract.fieldsOf(imageOf(view));
   const definedAt = callersOf(refines);
 
   function checkStep(before: View, after: View): Finding {
     const [from, to] = [imageOf(before), imageOf(after)];
+    const unchanged = unchangedVariables();
+    if (unchanged?.size)
+      for (const [at, variable] of abstract.variables.entries())
+        if (unchanged.has(variable) && !sameValue(from[at], to[at])) unchanged.delete(variable);
     return abstract.allows(from, to) ? undefined : stepViolation(abstract, from, to);
   }
 
@@ -82,7 +94,8 @@ export function refines<View, Abstract extends object>(
   }
 
   const companionsFor = (start: Start<View>) => companionsOf(start).map((each) => ({ ...each, definedAt }));
-  return { ...step(name, checkStep, about), definedAt, abstractionOf, companionsFor };
+  const variables = abstract.variables.filter((each) => !constant.includes(each));
+  return { ...step(name, checkStep, about), definedAt, abstractionOf, companionsFor, variables };
 }
 
 function rethrow(thrown: unknown): never {

@@ -34,7 +34,8 @@ export function accountOf(result: Result) {
   const failures = mostTellingFirst(result, failuresIn(result));
   const missing = missingIn(result, failures);
   const points = [...properties, ...result.witnesses.map((each) => witnessPoint(each, result))];
-  return { mark: MARKS[statusOf(result)], words: wordsOf(result, missing), points, failures, missing };
+  const mark = MARKS[result.verdict === "inconclusive" ? "open" : statusOf(result)];
+  return { mark, words: wordsOf(result, missing), points, failures, missing };
 }
 
 /** Formats the number of states, with all of its digits. */
@@ -50,6 +51,7 @@ export const zonesText = ({ zones }: Pick<CheckResult, "zones">): string =>
 export function assumptionsText(result: Result): string {
   if (isOfRuns(result) || result.verdict !== "held" || result.assumptions === undefined) return "";
   const { drift, delay, pause } = result.assumptions;
+  const stops = result.bounds.filter(({ stopsTime }) => stopsTime).map(({ name }) => name);
   const upTo = (what: string, limit: number | undefined) =>
     limit === undefined ? `${what} of any length` : `${what} up to ${limit}`;
   // Rounding removes the error of the multiplication.
@@ -59,7 +61,8 @@ export function assumptionsText(result: Result): string {
     upTo("message delays", delay),
     pause === 0 ? "no pauses" : upTo("pauses", pause),
   );
-  return `assumes ${parts.join(", ")}`;
+  const until = stops.length === 0 ? "" : `; covers runs only until time stops at the bound ${stops.join(" or ")}`;
+  return `assumes ${parts.join(", ")}${printable(until)}`;
 }
 
 /** Returns the suffix that limits a claim to the runs that were searched, such as ` from two-leaders-at-once`. */
@@ -73,6 +76,8 @@ function wordsOf(result: Result, missing: string | undefined): string {
   const announced = printable(expected ?? "", 40);
   if (asExpected && expected !== undefined) return `${announced} violated, as expected`;
   if (!isOfRuns(result)) {
+    if (asExpected && result.replayOf !== undefined)
+      return verdict === "held" ? "no longer fails" : "cannot be replayed";
     if (asExpected) return `held${fromText(result)}`;
     if (verdict === "inconclusive") return inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
     return missing ?? "violated";
@@ -124,18 +129,22 @@ function mostTellingFirst({ expected, properties }: Result, failures: readonly F
 
 const ALWAYS_EMPTY = "its list was always empty";
 
-function searchedPoint(property: PropertyResult, { engine }: CheckResult): Point {
+function searchedPoint(property: PropertyResult, { engine, replayOf }: CheckResult): Point {
   const { name, about, kind, status, counterexample, cutOff, saysNothing, isEmpty, restsOn = [] } = property;
   const remarkOn = () => {
     if (cutOff !== undefined) return cutOffText(cutOff);
     if (counterexample !== undefined) return `violated ${lengthText(counterexample)}`;
     if (saysNothing !== undefined) return "vacuous";
+    if (replayOf !== undefined) return status === "held" ? "in the saved run" : "unknown";
+    if (property.timeStoppedAt !== undefined) return "not violated before time stops";
     if (kind === "eventually" && engine.levels !== undefined) return "unknown: needs the explicit search";
     if (status !== "held")
       return ["possible", "eventually"].includes(kind)
         ? "unknown: requires the full state space"
         : "not violated so far";
     if (isEmpty) return `vacuous: ${ALWAYS_EMPTY}`;
+    if (property.hasNoEnds) return "no state is terminal, so it examined none";
+    if (property.isRefinement) return "safety only";
     return restsOn.length === 0 ? "" : `assumes that ${printable(restsOn.join(", "))} eventually happens`;
   };
   const distance = counterexample && plural(counterexample.steps.length, "step");
@@ -146,8 +155,9 @@ function searchedPoint(property: PropertyResult, { engine }: CheckResult): Point
  * For a liveness property, the remark gives the number of steps until the goal was reached. Waits still pending at the
  * end of a run are counted separately.
  */
-function simulatedPoint({ name, about, violated, isEmpty, goalTimes }: SimulatedProperty): Point {
+function simulatedPoint({ name, about, violated, isEmpty, saysNothing, goalTimes }: SimulatedProperty): Point {
   if (violated) return { mark: "✗", name, about, remark: "violated" };
+  if (saysNothing !== undefined) return { mark: "?", name, about, remark: "vacuous" };
   if (isEmpty) return { mark: "·", name, about, remark: `vacuous: ${ALWAYS_EMPTY}` };
   const times = goalTimes && typicalOf(goalTimes);
   const parts = present(
@@ -192,6 +202,12 @@ const OPEN = {
 } as const;
 
 function whyOpen(result: Result, kind: keyof typeof OPEN): string {
+  const stops = isOfRuns(result) ? [] : [...new Set(result.properties.flatMap((each) => each.timeStoppedAt ?? []))];
+  if (stops.length > 0)
+    return printable(
+      `the bound ${stops.join(" and ")} cuts off a step that has a deadline, so time stops there for all nodes; let the node give up instead, as with \`enabled\` on its timer, or accept this with time: { upTo: ${JSON.stringify(stops)} }`,
+      600,
+    );
   if (kind !== "unjudged" || isOfRuns(result) || result.stages.length > 0 || result.engine.levels === undefined)
     return OPEN[kind];
   return `decision diagrams cannot check liveness, so check it in a configuration that the explicit search can hold; the properties marked ✓ hold in all ${statesText(result)}${fromText(result)}`;
@@ -233,9 +249,9 @@ export function gapsIn(result: Result): Gap[] {
       const why = (name: string) => {
         if (result.properties.some((each) => each.name === name && each.isEmpty))
           return `${name} is vacuous: ${ALWAYS_EMPTY}`;
-        if (isOfRuns(result)) return `no run reached ${name}`;
         const reason = result.properties.find((each) => each.name === name)?.saysNothing;
-        return reason === undefined ? `no state satisfies ${name}` : `${name} is vacuous: ${reason}`;
+        if (reason !== undefined) return `${name} is vacuous: ${reason}`;
+        return isOfRuns(result) ? `no run reached ${name}` : `no state satisfies ${name}`;
       };
       const never = `never enabled: ${actions.join(", ")}; if that is intended, declare it idle next to \`properties\`:`;
       return [
@@ -247,7 +263,8 @@ export function gapsIn(result: Result): Gap[] {
     case "cut off":
       return inconclusive.properties.map((name) => {
         const cutOff = isOfRuns(result) ? undefined : result.properties.find((each) => each.name === name)?.cutOff;
-        const reason = cutOff === undefined ? whyOpen(result, "unjudged") : `${cutOffText(cutOff)}: ${OPEN["cut off"]}`;
+        const reason =
+          cutOff === undefined ? whyOpen(result, inconclusive.kind) : `${cutOffText(cutOff)}: ${OPEN["cut off"]}`;
         return { property: name, message: reason };
       });
   }

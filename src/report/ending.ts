@@ -3,7 +3,17 @@ import { stripVTControlCharacters } from "node:util";
 import { count, plural, seconds, sum, withSeparators } from "../base/numbers.ts";
 import { FROM_A_LATER_STATE, SIMULATE_ONLY } from "./page/survey.ts";
 import { columnsOf, flowed, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
-import { type AnyOutcome, type CommandRun, isFound, isOfRuns, PAST, type Result, resultsIn, statusOf } from "./run.ts";
+import {
+  type AnyOutcome,
+  type CommandRun,
+  isFound,
+  isOfRuns,
+  PAST,
+  type Result,
+  replayIn,
+  resultsIn,
+  statusOf,
+} from "./run.ts";
 
 export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcomes" | "simulateOnly"> {
   /** The number of configurations skipped because of an interruption. */
@@ -23,6 +33,7 @@ const TROUBLES = [
 function groupOf(outcome: AnyOutcome) {
   if (!isFound(outcome)) return "ended by an error";
   const status = statusOf(outcome.result);
+  if (status === "held" && replayIn(outcome.result) !== undefined) return "replayed";
   if (status !== "open") return status;
   return outcome.result.inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
 }
@@ -34,16 +45,18 @@ function tallyOf(outcomes: readonly AnyOutcome[]) {
   const held = namesOf("held").length;
   const partial = namesOf("partial").length;
   const caught = namesOf("caught").length;
-  return { held, partial, caught, troubled: troubled.filter(({ names }) => names.length > 0) };
+  const replayed = namesOf("replayed").length;
+  return { held, partial, caught, replayed, troubled: troubled.filter(({ names }) => names.length > 0) };
 }
 
 export function endingText(ending: Ending, { style, width }: Layout): string {
   const { command = "check", outcomes, left, simulateOnly = [] } = ending;
-  const { held, partial, caught, troubled } = tallyOf(outcomes);
+  const { held, partial, caught, replayed, troubled } = tallyOf(outcomes);
   const counts = present(
     held > 0 && `${count(held)} ${command === "check" ? "held" : "without a failure"}`,
     partial > 0 && `${count(partial)} held ${FROM_A_LATER_STATE}`,
     caught > 0 && `${plural(caught, "bug")} caught`,
+    replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
     left > 0 && `${count(left)} not ${PAST[command]}`,
   );
   const troubles = troubled.flatMap(({ label, names, colour }) =>
@@ -92,11 +105,12 @@ const INDENT = "    ";
  */
 export function modelLine(end: Omit<Ending, "seconds">, model: string, column: number, layout: Layout): string {
   const { style, width } = layout;
-  const { held, partial, caught, troubled } = tallyOf(end.outcomes);
+  const { held, partial, caught, replayed, troubled } = tallyOf(end.outcomes);
   const counts = present(
     held > 0 && `${count(held).padStart(3)} held`,
     partial > 0 && `${count(partial)} held ${FROM_A_LATER_STATE}`,
     caught > 0 && `${plural(caught, "bug")} caught`,
+    replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
     ...troubled.map(({ label, names }) => `${count(names.length)} ${label}`),
     end.left > 0 && `${count(end.left)} not checked`,
   );

@@ -9,7 +9,7 @@ import { fenced, plainText } from "./parts/markup.ts";
 import type { AnyOutcome, CommandRun, Report, Result, Setting } from "./run.ts";
 import { isFound, isInterrupted, isOfRuns, PAST, resultsIn, statusOf, verdictOn } from "./run.ts";
 import { mermaidOf } from "./trace/mermaid.ts";
-import { type Trouble, troublesOf, warningsOf } from "./trouble.ts";
+import { type Trouble, troublesOf, troublesOfRun, warningsOf } from "./trouble.ts";
 
 /** GitHub shows at most this many errors per step, and the same number of warnings. */
 export const ANNOTATIONS = 10;
@@ -26,7 +26,7 @@ type Level = "error" | "warning";
  * otherwise.
  */
 export function githubReporter(run: CommandRun, setting: Setting): Report {
-  const errors = run.outcomes.flatMap(troublesOf);
+  const errors = [...troublesOfRun(run), ...run.outcomes.flatMap(troublesOf)];
   const warnings = run.outcomes.flatMap(warningsOf);
   const commands = annotations("error", errors, setting) + annotations("warning", warnings, setting);
   const text = summaryOf(run, errors, warnings);

@@ -7,14 +7,15 @@ import { accountOf } from "./account.ts";
 import { surveyPage } from "./page/page.ts";
 import { type CoveredPhases, modelIn, type Surveyed, type SurveyedModel } from "./page/survey.ts";
 import { type CheckRun, isFound, type Outcome, originOf, type Report, resultsIn, statusOf, verdictOn } from "./run.ts";
-import { troublesOf } from "./trouble.ts";
+import { troublesOf, troublesOfRun } from "./trouble.ts";
 
-export function htmlReporter({ tool, exitCode, seconds, outcomes, left, simulateOnly = [], error }: CheckRun): Report {
+export function htmlReporter(run: CheckRun): Report {
+  const { tool, exitCode, seconds, outcomes, left, simulateOnly = [], error } = run;
   const survey = {
     tool,
     verdict: verdictOn(exitCode),
     seconds,
-    error: error && `${error.code}: ${error.message}`,
+    error: error ? `${error.code}: ${error.message}` : troublesOfRun(run)[0]?.messages[0],
     configurations: outcomes.map(surveyed),
     models: unique(outcomes.map(({ name }) => modelIn(name))).map((model) => modelOf(model, outcomes)),
     left,

@@ -20,7 +20,7 @@ import {
   type Report,
   type Result,
 } from "./run.ts";
-import { troublesOf } from "./trouble.ts";
+import { troublesOf, troublesOfRun } from "./trouble.ts";
 
 /**
  * The test case for the search or simulation as a whole. Only this case has a duration, because CI servers sum the
@@ -45,14 +45,14 @@ interface Case {
 }
 
 export function junitReporter(run: CommandRun): Report {
-  const { command = "check", seconds, outcomes, left, simulateOnly = [], error } = run;
+  const { command = "check", seconds, outcomes, left, simulateOnly = [] } = run;
   const suites = [
     ...outcomes.map(suiteOf),
     ...left.map((name) => skippedSuite(name, `not ${PAST[command]}: the run was interrupted`)),
     ...simulateOnly.map((name) => skippedSuite(name, `skipped: ${SIMULATE_ONLY}`)),
   ];
-  if (suites.length === 0 && error !== undefined)
-    suites.push({ name: "synod", cases: [errorCase(`${error.code}: ${error.message}`)] });
+  const ofRun = troublesOfRun(run).map(({ messages }) => errorCase(messages[0]));
+  if (ofRun.length > 0) suites.push({ name: "synod", cases: ofRun });
   const { skipped: _, ...counts } = countsOf(suites.flatMap(({ cases }) => cases));
   const all = element("testsuites", { name: "synod", ...counts, time: seconds.toFixed(3) }, suites.flatMap(suiteXml));
   return { files: { [`${command}.junit.xml`]: `<?xml version="1.0" encoding="UTF-8"?>\n${all.join("\n")}\n` } };

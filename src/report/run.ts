@@ -55,6 +55,8 @@ export interface Found<Of extends Result = Result> extends Described {
   readonly traces: ReadonlyMap<string, string>;
   /** The commands that replay the traces. */
   readonly replays: ReadonlyMap<string, string>;
+  /** The paths of the traces that `--save` has kept as regression tests. */
+  readonly kept?: ReadonlyMap<string, string>;
   /** The paths of the HTML pages, for failures that are shown in full. */
   readonly pictures?: ReadonlyMap<string, string>;
   /** The explanations, for failures that are shown in full. */
@@ -116,6 +118,8 @@ export interface Exception extends ExceptionRun {
   readonly folder: string;
   /** The command that replays the trace, if it was saved. */
   readonly replay?: string | undefined;
+  /** The path of the trace, if `--save` has kept it as a regression test. */
+  readonly kept?: string | undefined;
   /** The path of the HTML page, if it was saved. */
   readonly picture?: string | undefined;
 }
@@ -156,6 +160,9 @@ export function resultsIn<Of extends Found>(outcomes: readonly (Of | Broken)[]):
 export function originOf(result: Result): string | undefined {
   return isOfRuns(result) ? undefined : (result.stages.at(-1)?.reach ?? result.startsFrom);
 }
+
+/** Returns the path of a saved failure, if a result is that of its replay. */
+export const replayIn = (result: Result): string | undefined => (isOfRuns(result) ? undefined : result.replayOf);
 
 export function statusOf(result: Result): Status {
   if (!result.asExpected) return result.verdict === "inconclusive" ? "open" : "failed";

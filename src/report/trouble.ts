@@ -7,7 +7,7 @@ import { breakTexts } from "./explanation.ts";
 import { exceptionText, failureText, shownOf } from "./parts/failure.ts";
 import { PAGE } from "./parts/layout.ts";
 import { lengthText, startText } from "./parts/trace-text.ts";
-import { type Broken, type Found, isFound, isOfRuns, type Result } from "./run.ts";
+import { type Broken, type CommandRun, type Found, isFound, isInterrupted, isOfRuns, type Result } from "./run.ts";
 import type { Diagram } from "./trace/mermaid.ts";
 
 export interface Trouble {
@@ -23,6 +23,20 @@ export interface Trouble {
   /** The run that leads to the problem, and a function that renders it as text. */
   readonly run?: Diagram;
   readonly render?: () => string;
+}
+
+/**
+ * Returns what makes a run fail apart from its configurations: an error that belongs to none of them, or the reason why
+ * it is incomplete. With those of the outcomes, there is a trouble exactly if the exit code is not 0.
+ */
+export function troublesOfRun({ exitCode, outcomes, error }: CommandRun): Trouble[] {
+  const ofRun = (kind: Trouble["kind"], message: string) => [
+    { model: "synod", property: undefined, kind, messages: [message], sites: [] },
+  ];
+  const isOfOutcome = outcomes.some((each) => !isFound(each) && each.error.message === error?.message);
+  if (error !== undefined && !isOfOutcome) return ofRun("error", `${error.code}: ${error.message}`);
+  if (exitCode === 0 || outcomes.some((each) => troublesOf(each).length > 0)) return [];
+  return ofRun("limit", isInterrupted(exitCode) ? "the run was interrupted" : "not all shards finished");
 }
 
 export function troublesOf(outcome: Found | Broken): Trouble[] {

@@ -1,6 +1,7 @@
 /** A walk on which every state, step and run is checked. Strategies and guided runs only choose its steps. */
 
 import { emptyFieldsIn } from "../analysis/empty-fields.ts";
+import { unacceptedStops } from "../analysis/gaps.ts";
 import type { Checkable } from "../define/model.ts";
 import { type Evaluable, isEvaluable } from "../define/property.ts";
 import { stateOf } from "../trace/interpret.ts";
@@ -120,6 +121,9 @@ export class CheckedWalk<State> {
     const { system } = walk;
     const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided).map(({ property }) => property);
     const empty = emptyFieldsIn(undecided, { system, sample: [stateOf(system, valuesOf(walk.cells))] });
-    return [...new Set([...audit.warnings(), ...(system.warnings?.(audit.valuesHad, false) ?? []), ...empty])];
+    const stops = unacceptedStops(system).map((bound) => `the bound ${bound} stops time for all nodes in some runs`);
+    return [
+      ...new Set([...audit.warnings(), ...(system.warnings?.(audit.valuesHad, false) ?? []), ...empty, ...stops]),
+    ];
   }
 }

@@ -8,6 +8,7 @@ import { type Ending, type Eventual, type Fairness, owedIn } from "../define/liv
 import { memoised } from "../define/memo.ts";
 import { isEnding, isLiveness, type Property } from "../define/property.ts";
 import { cutOffsIn } from "../define/system.ts";
+import { Ends, hasIdleSteps, isBookkeeping } from "../trace/ends.ts";
 import { WalkEvaluator } from "./walk/evaluator.ts";
 import type { Move } from "./walk/moves.ts";
 import { type Cells, isSameState, valuesOf } from "./walk/step.ts";
@@ -34,6 +35,8 @@ interface Monitor<State> {
   wait?: { readonly since: number; readonly visits: Map<number, number> } | undefined;
   /** The length of each wait that ended by reaching the goal. */
   met: number[];
+  /** Whether any run has triggered the property in a state that is not exempt. */
+  isTriggered: boolean;
 }
 
 /** A state of the current run. Its enabled fair events are computed only if the run ends or loops there. */
@@ -47,6 +50,7 @@ const NO_WAITS: Waits = [];
 
 export class RunProgress<State> {
   private readonly walk: Walk<State>;
+  private readonly ends: Ends | undefined;
   readonly monitors: readonly Monitor<State>[];
   /** The monitors that are still active because no run has violated their property. */
   private open: readonly Monitor<State>[];
@@ -60,7 +64,9 @@ export class RunProgress<State> {
       property,
       evaluator: new WalkEvaluator(walk, witnessesOf(property)),
       met: [],
+      isTriggered: false,
     }));
+    this.ends = hasIdleSteps(walk.system) ? new Ends(walk.system) : undefined;
     this.open = this.monitors;
   }
 
@@ -108,8 +114,7 @@ export class RunProgress<State> {
   private isWaiting(monitor: Monitor<State>): boolean {
     const { property, evaluator } = monitor;
     const { depth } = this.walk;
-    if (!isLiveness<State>(property))
-      return this.walk.isTerminal() && !evaluator.decides(GOAL) && !evaluator.decides(EXEMPT);
+    if (!isLiveness<State>(property)) return this.isAtEnd() && !evaluator.decides(GOAL) && !evaluator.decides(EXEMPT);
     const begun = () => ({ since: depth, visits: new Map<number, number>() });
     if (depth === 0) {
       monitor.met = [];
@@ -117,9 +122,20 @@ export class RunProgress<State> {
     }
     const isGoal = evaluator.decides(GOAL);
     if (isGoal && monitor.wait !== undefined) monitor.met.push(depth - monitor.wait.since);
-    if (isGoal || evaluator.decides(EXEMPT)) monitor.wait = undefined;
+    const isExempt = !isGoal && evaluator.decides(EXEMPT);
+    monitor.isTriggered ||= !isExempt && (property.from === undefined ? depth === 0 : evaluator.decides(TRIGGERED));
+    if (isGoal || isExempt) monitor.wait = undefined;
     else monitor.wait ??= evaluator.decides(TRIGGERED) ? begun() : undefined;
     return monitor.wait !== undefined;
+  }
+
+  /** A run that is stuck among idle steps soon takes one of them, so only then are they examined. */
+  private isAtEnd(): boolean {
+    const { walk, ends } = this;
+    if (walk.isTerminal()) return true;
+    if (ends === undefined) return false;
+    const wasIdle = walk.changed.every((component) => isBookkeeping(walk.system.components[component]!));
+    return (wasIdle || !walk.canChange()) && ends.isEnd(valuesOf(walk.cells));
   }
 
   /** Returns the violation of a property whose goal is unmet, or undefined if the goal may still be reached. */

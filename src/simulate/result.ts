@@ -29,7 +29,7 @@ export interface RunFailure {
   readonly strategy: string;
 }
 
-type OfProperty = "name" | "about" | "source" | "definedAt" | "evaluations" | "isEmpty";
+type OfProperty = "name" | "about" | "source" | "definedAt" | "evaluations" | "isEmpty" | "saysNothing";
 
 /** The result for one property. `evaluations` is summed over all threads, each of which has its own verdict cache. */
 export interface SimulatedProperty extends Pick<PropertyResult, OfProperty> {

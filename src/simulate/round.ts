@@ -7,6 +7,7 @@ import { setImmediate } from "node:timers";
 import { threadId } from "node:worker_threads";
 import { sum } from "../base/numbers.ts";
 import { isAskedToEnd, lookingAt } from "../base/running.ts";
+import { losesEvidence } from "../define/evidence.ts";
 import { memoised } from "../define/memo.ts";
 import type { Checkable } from "../define/model.ts";
 import { isLiveness } from "../define/property.ts";
@@ -95,7 +96,13 @@ export function roundMaker<State>(model: Checkable<State>, plan: Plan, isOver: (
     for (const { property, evaluator } of progress.monitors)
       evaluations.set(property.name, sum(evaluator.properties.map((each) => each.evaluations)));
     const empty = new Set(evaluator.properties.filter(({ isEmpty }) => isEmpty).map(({ property }) => property.name));
-    return { evaluations, goalTimes, empty, reached: new Map(reached), enabled: new Map(enabled) };
+    const namesOf = (all: readonly { property: { name: string } }[]) =>
+      new Set(all.map(({ property }) => property.name));
+    const losing = namesOf(evaluator.properties.filter(losesEvidence));
+    const untriggered = namesOf(
+      progress.monitors.filter(({ property, isTriggered }) => isLiveness(property) && !isTriggered),
+    );
+    return { evaluations, goalTimes, empty, losing, untriggered, reached: new Map(reached), enabled: new Map(enabled) };
   }
 
   return {

@@ -10,10 +10,13 @@ import { reproduced } from "../analysis/counterexample.ts";
 import type { Counterexample } from "../analysis/result.ts";
 import { count, plural } from "../base/numbers.ts";
 import type { Event } from "../define/event.ts";
-import { emitWarnings, validateFields } from "../define/fields.ts";
+import { LOST_EVIDENCE, losesEvidence } from "../define/evidence.ts";
+import { emitWarnings, requireNoWarnings, validateFields } from "../define/fields.ts";
 import { type Checkable, isSystem, requireCheckable } from "../define/model.ts";
+import { isLiveness } from "../define/property.ts";
 import { withFinalProperties } from "../define/property-list.ts";
 import type { System } from "../define/system.ts";
+import { SynodError } from "../errors.ts";
 import { exceptionText } from "../report/parts/failure.ts";
 import { PAGE } from "../report/parts/layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
@@ -28,6 +31,8 @@ import { type Replay, replay, type TraceStep } from "../trace/replay.ts";
 import { followUpOf } from "./follow-up.ts";
 
 export interface ScheduleOptions {
+  /** Throws SYN007 instead of printing a warning. Some warnings come only with the 100th run. */
+  readonly strict?: boolean;
   /** The name of a scheduling strategy, or `portfolio` to use all of them. */
   readonly strategy?: string;
   /** The maximum number of steps in a run. */
@@ -64,9 +69,14 @@ export function schedules<State>(
   ) as Checkable<State>;
   requireCheckable("schedules", given);
   const checkable = withFinalProperties(given);
-  const fields = { optional: { strategy: "a string", depth: "a value" } } as const;
-  emitWarnings(validateFields("the options argument of schedules", options, fields));
-  emitWarnings([...(checkable.warnings ?? []), ...(checkable.system.oversights ?? [])]);
+  const fields = {
+    refuses: "misplaced",
+    optional: { strategy: "a string", depth: "a value", strict: "a boolean" },
+  } as const;
+  const ofOptions = validateFields("the options argument of schedules", options, fields);
+  const ofProperties = checkable.properties.flatMap(({ warnings = [] }) => warnings);
+  const warn = options.strict ? requireNoWarnings : emitWarnings;
+  warn([...ofOptions, ...(checkable.warnings ?? []), ...ofProperties, ...(checkable.system.oversights ?? [])]);
   const { strategy, depth } = options;
   const runner = new Runner(checkable, { strategy, depth });
   // Load lazily, because applications that import `synod` may not have fast-check installed.
@@ -83,7 +93,7 @@ export function schedules<State>(
 
     generate(random: fc.Random): fc.Value<Run<State>> {
       const drawn = generated(checkable, runner, seeds.generate(random, undefined).value);
-      if (++this.runs === RUNS_BEFORE_WARNINGS) emitWarnings(warningsAfterRuns(checkable.name, runner));
+      if (++this.runs === RUNS_BEFORE_WARNINGS) warn(warningsAfterRuns(checkable.name, runner));
       return new Value(drawn.run, drawn);
     }
 
@@ -107,10 +117,14 @@ export function schedules<State>(
 const RUNS_BEFORE_WARNINGS = 100;
 
 function warningsAfterRuns<State>(model: string, runner: Runner<State>): string[] {
-  const { evaluator } = runner.checked;
+  const { evaluator, progress } = runner.checked;
+  const losing = evaluator.properties.find(losesEvidence)?.property.name;
+  if (losing !== undefined) throw new SynodError("badReturn", `${model}: ${losing} is vacuous: ${LOST_EVIDENCE}`);
+  const untriggered = progress.monitors.filter(({ property, isTriggered }) => isLiveness(property) && !isTriggered);
   const empty = evaluator.properties.filter(({ isEmpty }) => isEmpty).map(({ property }) => property.name);
   return [
     ...runner.checked.warnings(),
+    ...untriggered.map(({ property }) => `${model}: ${property.name} is vacuous: no run has triggered it`),
     ...empty.map((name) => `${model}: ${name} is vacuous: its list was empty in ${RUNS_BEFORE_WARNINGS} runs`),
   ];
 }

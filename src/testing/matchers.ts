@@ -4,6 +4,7 @@ import { never } from "../analysis/counterexample.ts";
 import type { CheckResult } from "../analysis/result.ts";
 import { count, plural } from "../base/numbers.ts";
 import { printable } from "../base/printable.ts";
+import { requireNoWarnings } from "../define/fields.ts";
 import { type Checkable, isModel, isSystem, type Model, NO_PROPERTIES, propertyNamed } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import { isEvaluable, type Property, sometimes } from "../define/property.ts";
@@ -149,6 +150,7 @@ export async function toHaveStates(
   const sentence = `${name} has more than ${figures}`;
   if (result.inconclusive?.kind === "limit")
     return await matcherResult(this, { isTrue: undefined, sentence, result, model: whole, limits });
+  if (limits.strict) requireNoWarnings(warnings);
   const pass = names.every((each) => result[each] === counts[each]);
   return { pass, actual, expected: counts, message: () => `${name} has ${figures}` };
 }
@@ -223,7 +225,7 @@ function isAnother(own: Property<never>, { definedAt }: Property<never>): boolea
   return here.file !== there.file || here.line !== there.line || here.column !== there.column;
 }
 
-const OPTIONS = ["maxStates", "maxDepth", "maxMemory", "time", "reduce"];
+const OPTIONS = ["maxStates", "maxDepth", "maxMemory", "time", "reduce", "strict"];
 /** Additional options that are passed through to `check`. */
 const PASSED_ON = ["until", "onProgress", "signal", "keeper", "engine"];
 const COUNTS = ["distinct", "generated", "depth"];

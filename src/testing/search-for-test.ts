@@ -5,7 +5,7 @@ import type { CheckResult } from "../analysis/result.ts";
 import { seconds } from "../base/numbers.ts";
 import { check } from "../check/check.ts";
 import type { CheckOptions, Engine, Reduce } from "../check/options.ts";
-import { emitWarnings } from "../define/fields.ts";
+import { emitWarnings, requireNoWarnings } from "../define/fields.ts";
 import type { Checkable } from "../define/model.ts";
 import type { Limits } from "../engine/limits.ts";
 import { reasonOf, SynodError } from "../errors.ts";
@@ -29,6 +29,8 @@ export interface SearchLimits extends Partial<Limits> {
   readonly reduce?: Reduce;
   /** Set to `"diagrams"` to store sets of states as decision diagrams. */
   readonly engine?: Engine;
+  /** Makes an assertion that would pass with warnings throw SYN007 instead. */
+  readonly strict?: boolean;
 }
 
 /** The real clock, which Vitest's own timestamps use. It is captured here so that fake timers do not affect it. */
@@ -48,7 +50,10 @@ export async function searchForTest(
     // Ignore unreadable traces here, since `synod check` reports them.
     const saved = savedIn(process.cwd(), KEPT, () => {});
     const retried = retriedOn(model, saved);
-    return withSaved(await check(model, { statistics: false, ...limits, time, ...(signal && { signal }) }), retried);
+    return withSaved(
+      await check(model, { statistics: false, ...limits, strict: false, time, ...(signal && { signal }) }),
+      retried,
+    );
   } catch (thrown) {
     throw thrown instanceof ModelError ? await errorWithTrace(thrown, whole, test) : thrown;
   }
@@ -98,6 +103,7 @@ export async function matcherResult({ isNot, task: test = {} }: MatcherState, an
   // An inconclusive search fails both the assertion and its negation.
   const { isTrue: pass = isNot, sentence, result, model, limits } = answer;
   if (pass !== isNot) {
+    if (limits.strict) requireNoWarnings(result.warnings);
     // A passing test prints no report, so emit the warnings separately.
     emitWarnings(result.warnings.map((warning) => `${result.name}: ${warning}`));
     return { pass, message: () => sentence };

@@ -13,6 +13,7 @@ import { cutOffsIn, type System, zoneComponentOf } from "../define/system.ts";
 import { canonicalText, sameValue } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
 import { describeEvent } from "./describe.ts";
+import { Ends } from "./ends.ts";
 import { type Course, enabledIn, stateOf, type Values } from "./interpret.ts";
 
 /** The default state limit, which takes a few seconds to reach. */
@@ -78,10 +79,12 @@ export function deadEnd<State>(
 /** Returns evidence if a state is a deadlock rather than a valid terminal state. */
 export function badEnd<State>(system: System<State>, property: Ending<State>, values: Values): Evidence | undefined {
   const state = stateOf(system, values);
-  if (isGoal(property, state) || enabledIn(system, values).length > 0) return undefined;
+  if (isGoal(property, state) || !new Ends(system).isEnd(values)) return undefined;
   if (cutOffsIn(system, values).length > 0) return undefined;
+  const problem =
+    enabledIn(system, values).length === 0 ? "no step is enabled" : "no step can change anything any more";
   return {
-    message: withReason("no step is enabled", missingText(property, state)),
+    message: withReason(problem, missingText(property, state)),
     details: { ...missingIn(property, state)?.details },
   };
 }

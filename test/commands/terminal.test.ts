@@ -63,9 +63,9 @@ test("prints the state growth hint on a separate line that is not erased", () =>
   expect(written[3]?.startsWith(`${ERASE}raft  1,234,567 states`)).toBe(true);
 });
 
-test("reports a misspelled fault once, during the search", () => {
+test("reports a budget without effect once, during the search", () => {
   const counter = defineNode<object, { readonly type: "none" }>({ name: "counter", initial: () => ({}), on: {} });
-  const faults = { timeouts: 2 } as Faults;
+  const faults = { timeout: 2 } as Faults;
   const system = actorSystem({ nodes: { counter: [counter] }, network: bag({ noop: "leave" }), faults });
   const build = () => ({ name: "counts", parameters: {}, system, properties: [] });
   const { terminal, written } = terminalWith({}, false);
@@ -73,7 +73,7 @@ test("reports a misspelled fault once, during the search", () => {
   const chosen = { name: "counts", build, file: undefined };
   const printer = printerFor(terminal, options, [chosen], "check");
   for (const elapsed of [0.5, 1, 2]) printer.cover(chosen, coverage, elapsed);
-  expect(written).toEqual(["counts  warning: `faults` names timeouts, which does not exist (did you mean timeout?)\n"]);
+  expect(written).toEqual(["counts  warning: the timeout budget has no effect: none of its nodes has `timers`\n"]);
 });
 
 test("CI=false does not count as CI", () => {

@@ -83,12 +83,12 @@ describe("check", () => {
     expect(code).toBe(2);
   });
 
-  test("takes nested arrays and objects, and warns about a function that is not the default export", async () => {
+  test("takes nested arrays and objects, and warns about a helper that it exports", async () => {
     const synod = projectWith({
       "mine.ts": `export const nested = [[${invariant("a", "false")}]];
         export const named = { b: ${invariant("b", "false")} };
         export default ${invariant("c", "false")};
-        export const forSize = () => ${WRONG};`,
+        export const forSize = (size) => 2 * size;`,
     });
     const [result] = JSON.parse((await synod("check lock/ --with mine.ts --reporter json")).stdout).models;
     expect(result.properties.map(({ name }: { name: string }) => name).sort()).toEqual([

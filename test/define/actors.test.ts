@@ -123,16 +123,21 @@ describe("fault budgets", () => {
   });
 
   test("`messages` restricts a fault to the listed message types", () => {
-    expect(kinds(busy, { loss: { times: 1, messages: ["letter"] } })).not.toContain("lose");
+    const reading = { ...busy, on: { ...busy.on, letter() {} } };
+    expect(kinds(reading, { loss: { times: 1, messages: ["letter"] } })).not.toContain("lose");
     expect(kinds(busy, { loss: { times: 1, messages: ["note"] } })).toContain("lose");
     expect(() => kinds(busy, { restart: { times: 1, messages: ["note"] } })).toThrow(
       "the restart budget cannot have `messages`: it affects nodes",
     );
   });
 
-  test("warns if `messages` lists a type that no node handles", async () => {
-    const { warnings } = await checked(noteTaker(), { loss: { times: 1, messages: ["not"] } });
-    expect(warnings).toContain("the loss budget names not, which no node handles (did you mean note?)");
+  test("`messages` cannot list a type that no node handles", () => {
+    expect(() => kinds(busy, { loss: { times: 1, messages: ["not"] } })).toThrow(
+      expect.objectContaining({
+        message: "the loss budget names not, which no node handles",
+        hint: "Did you mean note?",
+      }),
+    );
   });
 
   test("an exhausted budget is reported as a reached bound", async () => {
@@ -203,7 +208,9 @@ describe("a crash", () => {
   });
 
   test("is not enabled for a node that does not declare `durable`", () => {
-    expect(kinds(noteTaker(taking), { restart: 1 })).toEqual(["deliver"]);
+    const nodes = { node: [noteTaker(taking)], other: [noteTaker({ durable: [] })] };
+    const system = actorSystem({ nodes, network: bag({ noop: "leave" }), faults: { restart: 1 } });
+    expect(enabledIn(system, system.initial[0] ?? []).map(({ event }) => event.kind)).toEqual(["deliver"]);
   });
 
   test.each([
@@ -248,7 +255,7 @@ describe("destroying a node", () => {
   });
 
   test("requires a `replace` handler and a destroy budget", () => {
-    expect(kinds(noteTaker({ durable: ["saved"] }), { destroy: 1 })).toEqual([]);
+    expect(() => kinds(noteTaker({ durable: ["saved"] }), { destroy: 1 })).toThrow("none of its nodes has `replace`");
     expect(kinds(noteTaker({ replace }))).toEqual([]);
     expect(kinds(noteTaker({ replace }), { destroy: 1 })).toEqual(["destroy"]);
   });

@@ -150,7 +150,7 @@ describe("a connection", () => {
     [1, []],
     [{ times: 1, calls: false }, []],
     [{ times: 1, calls: true, only: ["client 0"] }, []],
-    [{ times: 1, calls: true, messages: ["receipt"] }, []],
+    [{ times: 1, calls: true, messages: [] }, []],
     [{ times: 1, calls: true, only: ["bank 0"], messages: ["charge"] }, [DISCONNECTED]],
   ])("with the budget %j has the faults %j", (loss = 0, faults) => {
     expect(stepsAfter(paying({}, { loss }))).toEqual([CHARGE, ...faults]);
@@ -211,7 +211,7 @@ describe("a callee", () => {
 
   test("does not crash during a late call, or if the budget is for other nodes", () => {
     expect(stepsAfter(paying({ timesOut: true }, { restart: 1 }), GIVES_UP)).toEqual([LATE, DROPPED]);
-    expect(stepsAfter(paying({}, { restart: { times: 1, only: ["client 0"] } }))).toEqual([CHARGE]);
+    expect(stepsAfter(paying({}, { restart: { times: 1, only: [] } }))).toEqual([CHARGE]);
   });
 
   test("keeps the messages and events of each of the handler's choices", () => {

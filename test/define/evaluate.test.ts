@@ -104,14 +104,14 @@ test.each(["check", "simulate"] as const)(
   },
 );
 
-test("an invariant may collect violations and return one conditionally", async () => {
+test("an invariant that collects violations does not pass if it returns none of them", async () => {
   const collects = (most: number) =>
     always<Counter>("enough", ({ n }) => {
       const found = Array.from({ length: n }, (_, at) => violation(`${at} is there`));
       return found.length > most ? found[0] : undefined;
     });
   expect(await check(modelOf(counter, collects(2)))).toMatchObject({ verdict: "violated", warnings: [] });
-  expect(await check(modelOf(counter, collects(3)))).toMatchObject({ verdict: "held", warnings: [{}] });
+  expect(await check(modelOf(counter, collects(3)))).toMatchObject({ verdict: "inconclusive" });
 });
 
 test("validates the results of witnesses, goals, `unless` and `missing`", async () => {

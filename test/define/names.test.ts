@@ -221,7 +221,7 @@ const paying = (
   observers: Readonly<Record<string, Observer<number, never>>> = {},
 ) => actorSystem({ nodes: { payer: [node] }, network: bag({ noop: "leave" }), faults, observers });
 
-describe("a name that has no effect causes a warning but does not change the verdict", () => {
+describe("a name that has no effect", () => {
   const resultOf = (system: ReturnType<typeof paying>) =>
     check({ name: "payer", parameters: {}, system, properties: [] });
   const warned = async (system: ReturnType<typeof paying>) => {
@@ -231,13 +231,21 @@ describe("a name that has no effect causes a warning but does not change the ver
   };
 
   test.each<[string, object]>([
-    ["the restart budget names payer 1, which does not exist", { restart: { times: 1, only: ["payer 1"] } }],
-    ["`faults` names restarts, which does not exist (did you mean restart?)", { restarts: 1 }],
+    [
+      "the restart budget names payer 1, which is not the address of a node",
+      { restart: { times: 1, only: ["payer 1"] } },
+    ],
+    ["`faults` has the unknown field restarts", { restarts: 1 }],
     ["the restart budget has no effect: none of its nodes has `durable`", { restart: 1 }],
     ["the destroy budget has no effect: none of its nodes has `replace`", { destroy: 1 }],
-    ["the timeout budget has no effect: none of its nodes has `timers`", { timeout: 1 }],
-  ])("%s", async (warning, faults) => {
-    expect(await warned(paying(payer, faults))).toEqual([warning]);
+  ])("is an error if it drops a fault: %s", (message, faults) => {
+    expect(() => paying(payer, faults)).toThrow(refused(message));
+  });
+
+  test("causes a warning if it only limits timers that do not exist", async () => {
+    expect(await warned(paying(payer, { timeout: 1 }))).toEqual([
+      "the timeout budget has no effect: none of its nodes has `timers`",
+    ]);
   });
 
   test("does not warn about a zero budget or a fault that applies to a node", async () => {

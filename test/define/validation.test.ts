@@ -11,7 +11,6 @@ import {
   defineModel,
   endsOnlyWhen,
   eventually,
-  fifo,
   integer,
   leadsTo,
   over,
@@ -187,26 +186,16 @@ describe("possibly harmless mistakes", () => {
     expect(await warningsOn(servers({ nodes: {} }))).toEqual(["the actor system has no nodes"]);
   });
 
-  test("warns about properties in the wrong place", async () => {
-    const { warnings } = await check(model({ properties: [fine], build: () => ({ ...build(), properties: [] }) })());
-    expect(warnings).toEqual([
-      "model counter has the unknown field properties, which is ignored",
-      "there are no properties to check",
-    ]);
-  });
-
   test("does not warn about a part that is conditionally omitted", async () => {
     expect(await warningsOn(servers({ observers: null }, { timers: false }))).toEqual([]);
   });
 
   test("emits a process warning once if there is no result to attach it to", async () => {
     const emitted = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-    fifo(untyped({ lossy: true }));
-    fifo(untyped({ lossy: true }));
+    model({ configurations: [] });
     model({ configurations: [] });
     await expect(checkable([fine], counter({ invariants: [] }))).toHold();
     expect(emitted.mock.calls.map(([text]) => text)).toEqual([
-      "fifo has the unknown field lossy, which is ignored",
       "model counter has no configurations, so `synod check` skips it",
       "counter: transition system has the unknown field invariants, which is ignored",
     ]);

@@ -43,13 +43,14 @@ export function definitionOf({ network, faults, hops, nodes, crowd, observers }:
   const there = (address: string) => addresses.find((each) => each === address) ?? "x 0";
   const nodeOf = nodesWith(hops, there);
   const idle: RandomNode = { name: "idle", initial: () => ({}), on: {} };
+  const roles = {
+    ...(crowd > 0 && { w: Array<RandomNode>(crowd).fill(idle) }),
+    ...Object.fromEntries(Object.entries(nodes).map(([role, plans]) => [role, plans.map(nodeOf)])),
+  };
   return {
-    nodes: {
-      ...(crowd > 0 && { w: Array<RandomNode>(crowd).fill(idle) }),
-      ...Object.fromEntries(Object.entries(nodes).map(([role, plans]) => [role, plans.map(nodeOf)])),
-    },
+    nodes: roles,
     network: networks[network],
-    faults: faultsOf(network, faults, there),
+    faults: withoutErrors(faultsOf(network, faults, there), roles),
     observers: Object.fromEntries(
       observers.map(({ of, kind }, at) => [
         `o${at}`,
@@ -69,6 +70,20 @@ function faultsOf(network: string, faults: ActorPlan["faults"], there: (address:
       typeof allowance === "number" ? allowance : { ...allowance, only: [...new Set(allowance.only.map(there))] },
     ]),
   );
+}
+
+/** Leaves out what Synod refuses: a fault that can strike none of its nodes, and a type that no node handles. */
+function withoutErrors(faults: Faults, roles: RandomSystem["nodes"]): Faults {
+  const nodes = Object.entries(roles).flatMap(([role, all]) => all.map((node, at) => ({ node, at: `${role} ${at}` })));
+  const isHandled = (type: string) => nodes.some(({ node }) => type in node.on);
+  const valid = Object.entries(faults).flatMap(([fault, allowance]) => {
+    const { only, messages } = Object(allowance);
+    const needs = ({ restart: "durable", destroy: "replace" } as const)[fault];
+    const targets = nodes.filter(({ at }) => only?.includes(at) ?? true);
+    if (needs && targets.length > 0 && targets.every(({ node }) => !node[needs])) return [];
+    return [[fault, messages ? { ...Object(allowance), messages: messages.filter(isHandled) } : allowance]];
+  });
+  return Object.fromEntries(valid);
 }
 
 const watching: Readonly<Record<ActorPlan["observers"][number]["kind"], Seen>> = {

@@ -26,7 +26,8 @@ function outcome(result: CheckResult): Outcome {
 }
 
 function reported(outcomes: readonly Outcome[], env: Readonly<Record<string, string>> = {}) {
-  const whole: CheckRun = { tool: "synod 0.0.0", exitCode: 1, seconds: 1, outcomes, left: [], error: undefined };
+  const exitCode = outcomes.every((each) => "result" in each && each.result.asExpected) ? 0 : 1;
+  const whole: CheckRun = { tool: "synod 0.0.0", exitCode, seconds: 1, outcomes, left: [], error: undefined };
   return githubReporter(whole, { folder: root, env, isAlone: true });
 }
 

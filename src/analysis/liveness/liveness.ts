@@ -23,6 +23,8 @@ const STRIDE = 32;
  */
 const WORTHWHILE = 0.1;
 
+export const NEVER_TRIGGERED = "it is never triggered in a state that is not exempt";
+
 export class ProgressCheck<State> {
   readonly all: readonly OpenStates<State>[] = [];
   /** The limit that stopped the analysis early, if any. */
@@ -161,8 +163,7 @@ function* outcomeOf<State>(open: OpenStates<State>): Generator<undefined, Livene
     const saysNothing = `it would hold even if the goal were never reached, as every run would ${end}`;
     return { status: "unknown", saysNothing };
   }
-  const saysNothing = "it is never triggered in a state that is not exempt";
-  return { status: "held", restsOn, ...(!open.isTriggered && { saysNothing }) };
+  return { status: "held", restsOn, ...(!open.isTriggered && { saysNothing: NEVER_TRIGGERED }) };
 }
 
 /** Returns whether any bound may have cut off an event. Fault budgets do not count. */

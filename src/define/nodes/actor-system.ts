@@ -31,7 +31,7 @@ import { Layers } from "./layers.ts";
 import { isBuiltIn, type Network } from "./network.ts";
 import { nodeGroups } from "./node-groups.ts";
 import { type Findings, NodeSteps } from "./node-steps.ts";
-import { overlookedIn, unknownAmong, unknownInFaults, unknownTypes, unusedOnCalls } from "./oversights.ts";
+import { overlookedIn, unknownAmong, unknownTypes, unusedOnCalls } from "./oversights.ts";
 import { initialStateOf } from "./reaction.ts";
 import { START, started } from "./start.ts";
 import { STEPS, stepNames } from "./step-names.ts";
@@ -59,7 +59,7 @@ function compiled<R extends Roles, O extends Observers>(
   );
   const budgets = budgetComponents(faults, network, 2 * nodes.length + observers.length);
   const allBounds = { ...sequentialBounds(nodes), ...bounds };
-  const findings: Findings = { reached: new Set(), warnings: new Map() };
+  const findings: Findings = { reached: new Set(), stoppingTime: new Set(), warnings: new Map() };
   const typesRead = new Set<string>();
   const nameOf = stepNames(nodes);
   const time = definition.time || undefined;
@@ -128,7 +128,8 @@ function compiled<R extends Roles, O extends Observers>(
       })),
     ],
     reported: () => findings.reached,
-    oversights: [...warnings, ...unknownInFaults(faults, nodes), ...unspentBudgets(nodes, budgets)],
+    stoppingTime: () => findings.stoppingTime,
+    oversights: [...warnings, ...unspentBudgets(nodes, budgets)],
     warnings: (valuesOf, hasSeenAll) => [
       ...overlookedIn(nodes, observers, valuesOf, hasSeenAll),
       ...unknownTypes(typesRead, nodes, valuesOf, hasSeenAll),
@@ -208,13 +209,16 @@ function nodesOf(roles: Roles): Node[] {
   });
 }
 
-/** Returns a warning for each budget that no node can spend. */
+/** Throws SYN006 for a fault that can strike no node. A timeout budget without timers only causes a warning. */
 function unspentBudgets(nodes: readonly Node[], budgets: readonly Budget[]): string[] {
   return budgets.flatMap((budget) => {
     const { name, limit, allows, needs } = budget;
     const isAllowed = nodes.some(({ identity }) => allows(identity.address));
     if (limit === 0 || !isAllowed || nodes.some((node) => mayStrike(budget, node))) return [];
-    return [`the ${name} has no effect: none of its nodes has \`${needs}\``];
+    const problem = `the ${name} has no effect: none of its nodes has \`${needs}\``;
+    if (needs === "timers") return [problem];
+    const line = needs === "durable" ? "durable: [], listing the fields that survive" : "replace(self, context) { … }";
+    throw new SynodError("badDefinition", problem, { hint: `Give the nodes that may fail ${line}.` });
   });
 }
 
@@ -233,7 +237,14 @@ function actionsOf(nodes: readonly Node[], budgets: readonly Budget[], nameOf: R
     return nodes.filter((node) => mayStrike(budget, node)).map(({ role }) => nameOf(role, "fault", fault));
   });
   const others = budgets.filter(({ target }) => target !== "node").map(({ fault }) => fault);
-  return [...new Set([...names, ...faults, ...others])];
+  return [...new Set([...names, ...faults, ...others, ...nodes.flatMap((node) => hooksAmongHandlers(node, nameOf))])];
+}
+
+/** A handler that has the name of a missing hook was probably meant as that hook, unless such a message arrives. */
+function hooksAmongHandlers({ role, definition }: Node, nameOf: ReturnType<typeof stepNames>): string[] {
+  return (["start", "restart", "replace"] as const)
+    .filter((hook) => Object.hasOwn(definition.on, hook) && !definition[hook] && !definition.optional?.includes(hook))
+    .map((hook) => nameOf(role, "message", hook));
 }
 
 /**

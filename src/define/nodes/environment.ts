@@ -147,12 +147,24 @@ export class Recorder implements Environment {
     return options[index] as (typeof options)[number];
   };
 
-  readonly sync = (): void => {
+  readonly sync = (...ignored: readonly unknown[]): void => {
+    const hint = "It syncs all durable fields of the node. To model two files, give each its own node.";
+    if (ignored.length > 0) this.refuse("calls sync with an argument, but it takes none", `Write sync(). ${hint}`);
     const { syncs, choices } = this.made();
     syncs.push({ ...this.soFar(), choices: choices.length });
   };
 
-  readonly resetTimer = (name: string): void => void this.made().resets.push(name);
+  /** A callback of `forEach` gets two more arguments, which are harmless. */
+  readonly resetTimer = (name: string, ...ignored: readonly unknown[]): void => {
+    const hint = `Write resetTimer(${JSON.stringify(name)}), and let the timer's \`after\` compute the duration.`;
+    if (ignored.length === 1) this.refuse("calls resetTimer with a second argument, but it takes only a name", hint);
+    this.made().resets.push(name);
+  };
+
+  private refuse(problem: string, hint: string): never {
+    this.failure ??= new SynodError("badDefinition", `${this.what} ${problem}`, { hint });
+    throw this.failure;
+  }
 
   readonly expired = (name: string): boolean => {
     const { resets, readings } = this.made();

@@ -72,6 +72,7 @@ export class Layers {
         drift: time.drift ?? 0,
         ...(typeof time.delay === "number" && { delay: time.delay }),
         ...(typeof pause === "number" && { pause }),
+        ...(time.upTo && { upTo: time.upTo }),
       }
     );
   }

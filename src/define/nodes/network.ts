@@ -12,7 +12,7 @@
  */
 import { SynodError } from "../../errors.ts";
 import type { Address, Message } from "../event.ts";
-import { emitWarnings, validateFields } from "../fields.ts";
+import { validateFields } from "../fields.ts";
 import { requireKnown } from "../names.ts";
 import { canonicalText } from "../value.ts";
 
@@ -26,6 +26,8 @@ export type Inbox = readonly Envelope[];
 
 /** The delivery semantics of a network. Create one with `bag`, `set` or `fifo`. */
 export interface Network {
+  /** Likely mistakes in its options. */
+  readonly warnings?: readonly string[];
   readonly kind: "bag" | "set" | "fifo";
   readonly noop: "leave" | "consume";
   /** Returns the distinct messages that could be delivered next. */
@@ -58,17 +60,19 @@ const SEMANTICS: Readonly<Record<Network["kind"], Omit<Network, "kind" | "noop">
  */
 export function bag(options: { readonly noop: "leave" | "consume" }): Network {
   if (options === undefined) throw new SynodError("badDefinition", 'bag needs an option, as in bag({ noop: "leave" })');
-  emitWarnings(validateFields("bag", options, { required: { noop: "a string" } }));
+  const warnings = validateFields("bag", options, { refuses: "any", required: { noop: "a string" } });
   requireKnown("`noop` of a bag is", options.noop, ["leave", "consume"]);
-  return { kind: "bag", noop: options.noop, ...SEMANTICS.bag };
+  return { kind: "bag", noop: options.noop, ...SEMANTICS.bag, ...(warnings.length > 0 && { warnings }) };
 }
 
 /**
  * Creates an unordered network that never removes messages, as is usual in TLA+ specifications. A message may be
  * delivered any number of times or not at all, so loss and duplication need no budget.
  */
-export function set(): Network {
-  return { kind: "set", noop: "leave", ...SEMANTICS.set };
+export function set(): Network;
+export function set(options: object = {}): Network {
+  const warnings = validateFields("set", options, { refuses: "any", harmless: ["noop"] });
+  return { kind: "set", noop: "leave", ...SEMANTICS.set, ...(warnings.length > 0 && { warnings }) };
 }
 
 /**
@@ -76,8 +80,8 @@ export function set(): Network {
  * Ignored messages are always consumed, so the `noop` option has no effect.
  */
 export function fifo(options: { readonly noop?: "leave" | "consume" } = {}): Network {
-  emitWarnings(validateFields("fifo", options, { harmless: ["noop"] }));
-  return { kind: "fifo", noop: "consume", ...SEMANTICS.fifo };
+  const warnings = validateFields("fifo", options, { refuses: "any", harmless: ["noop"] });
+  return { kind: "fifo", noop: "consume", ...SEMANTICS.fifo, ...(warnings.length > 0 && { warnings }) };
 }
 
 /** Returns whether a network has the functions of its kind. A model may have replaced some of them. */

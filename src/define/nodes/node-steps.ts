@@ -43,6 +43,8 @@ export interface Surroundings {
 export interface Findings {
   /** The model bounds that reducers have reported hitting. */
   readonly reached: Set<string>;
+  /** Those among them that have cut off a step with a deadline. */
+  readonly stoppingTime: Set<string>;
   /** Warning messages keyed by subject, with at most one per handler. */
   readonly warnings: Map<string, string>;
 }
@@ -342,6 +344,7 @@ export class NodeSteps {
   private delivery(local: Value, envelope: Envelope): Result[] {
     const { definition, identity } = this.node;
     const responses = this.responsesWhileRunning(local, deliveryTo(identity.address, definition, envelope));
+    if (typeof this.shared.time?.delay === "number") this.noteDeadline(responses);
     return this.withStutteringChoices(
       local,
       responses.map((response) => this.delivered(envelope, response)),
@@ -377,13 +380,22 @@ export class NodeSteps {
     if (enabled !== undefined && !this.query(`${what}: enabled`, local, (self) => enabled(self, index), Boolean))
       return [{ event, bounds: [] }];
     const firing = event.kind === "timeout" ? event.timer : undefined;
-    const results = this.responsesWhileRunning(local, { what, run }, firing).map((response) => {
+    const responses = this.responsesWhileRunning(local, { what, run }, firing);
+    if (firing !== undefined && this.timers.hasDeadline(firing)) this.noteDeadline(responses);
+    const results = responses.map((response) => {
       const { reaction, timers } = response;
       // A timer with a duration must fire for time to go on, even if its handler changes nothing.
       const hasEffect = !reaction.isNoop || timers !== undefined;
       return this.resultOf(withChoices(event, reaction.requests?.choices), action, response, hasEffect);
     });
     return this.withStutteringChoices(local, results);
+  }
+
+  /** If bounds cut off every outcome of an event that has a deadline, time cannot pass that deadline. */
+  private noteDeadline(responses: readonly Response[]): void {
+    if (responses.some(({ reaction }) => reaction.reached.length === 0)) return;
+    for (const bound of responses.flatMap(({ reaction }) => reaction.reached))
+      this.shared.findings.stoppingTime.add(bound);
   }
 
   /**

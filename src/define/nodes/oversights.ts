@@ -6,7 +6,7 @@ import { insteadOf, nearest } from "../names.ts";
 import type { ValuesOf } from "../system.ts";
 import { fieldsAmong, sameValue, shortText } from "../value.ts";
 import type { Node, PlacedObserver } from "./actors.ts";
-import { type Budget, FAULTS, type Faults } from "./faults.ts";
+import type { Budget } from "./faults.ts";
 import type { Inbox } from "./network.ts";
 
 type Nodes = readonly Node[];
@@ -25,25 +25,6 @@ export function overlookedIn(nodes: Nodes, observers: Placed, valuesOf: ValuesOf
     ...roles.flatMap((role) => missingIn(role, members(role), valuesOf, hasSeenAll)),
     ...(hasSeenAll ? blindAmong(observers, valuesOf) : []),
   ];
-}
-
-/** Returns a warning for each unknown name in the fault budgets. */
-export function unknownInFaults(faults: Faults, nodes: Nodes): string[] {
-  const addresses = nodes.map(({ identity }) => identity.address);
-  const types = [...new Set(nodes.flatMap(({ definition }) => Object.keys(definition.on)))];
-  return Object.entries(faults).flatMap(([fault, allowance]) => {
-    if (!(FAULTS as readonly string[]).includes(fault))
-      return [`\`faults\` names ${fault}, which does not exist${insteadOf(fault, FAULTS)}`];
-    const { only = [], messages = [] } = typeof allowance === "object" ? (allowance ?? {}) : {};
-    return [
-      ...only
-        .filter((address) => !addresses.includes(address))
-        .map((address) => `the ${fault} budget names ${address}, which does not exist`),
-      ...messages
-        .filter((type) => !types.includes(type))
-        .map((type) => `the ${fault} budget names ${type}, which no node handles${insteadOf(type, types)}`),
-    ];
-  });
 }
 
 /** Returns a warning if an exhaustive search never spent a loss budget that could have applied to calls. */

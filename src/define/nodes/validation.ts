@@ -1,19 +1,22 @@
 /** Validates an actor system definition, including its nodes, network, fault budgets and observers. */
 import { SynodError } from "../../errors.ts";
+import { roleOf } from "../event.ts";
 import { type Fields, validateFields } from "../fields.ts";
 import { fairnessOf } from "../liveness.ts";
-import { requireKnown, suggestion } from "../names.ts";
+import { nearest, requireKnown, suggestion } from "../names.ts";
 import { requireKind } from "../value.ts";
 import type { ActorSystem, AnyNode, Observers, Roles } from "./actors.ts";
 import { type Budget, FAULTS, type Faults, isAbsent } from "./faults.ts";
 
 const SYSTEM: Fields = {
+  refuses: "misplaced",
   required: { network: "an object", nodes: "an object" },
   optional: { faults: "an object", observers: "an object", bounds: "an object", time: "an object" },
   harmless: ["show"],
 };
 
 const NODE: Fields = {
+  refuses: "misplaced",
   required: { initial: "a function", on: "an object" },
   optional: {
     start: "a function",
@@ -31,16 +34,26 @@ const NODE: Fields = {
   harmless: ["name", "hidden", "optional"],
 };
 
-const STEP: Fields = { required: { run: "a function" }, optional: { enabled: "a function", fair: "a value" } };
+const STEP: Fields = {
+  refuses: "misplaced",
+  required: { run: "a function" },
+  optional: { enabled: "a function", fair: "a value" },
+};
 
 const TIMER: Fields = { ...STEP, optional: { ...STEP.optional, after: "a value" } };
 
-const TIME: Fields = { optional: { delay: "a value", drift: "a number" } };
-const TIME_FIELDS = Object.keys(TIME.optional ?? {});
+const TIME: Fields = { refuses: "any", optional: { delay: "a value", drift: "a number", upTo: "a list" } };
 
-const OBSERVER: Fields = { required: { observe: "a function" }, optional: { initial: "a value", of: "a string" } };
+const FAULT_BUDGETS: Fields = { refuses: "any", optional: Object.fromEntries(FAULTS.map((each) => [each, "a value"])) };
+
+const OBSERVER: Fields = {
+  refuses: "misplaced",
+  required: { observe: "a function" },
+  optional: { initial: "a value", of: "a string" },
+};
 
 const BUDGET: Fields = {
+  refuses: "any",
   required: { times: "a value" },
   optional: {
     only: "a list",
@@ -56,7 +69,7 @@ const BUDGET: Fields = {
 /** Returns any warnings, and throws SYN006 if the definition is invalid. */
 export function validateActorSystem(definition: ActorSystem<Roles, Observers>): string[] {
   const warnings = validateFields("actor system", definition, SYSTEM);
-  const { nodes, network, faults, observers } = definition;
+  const { nodes, network, faults, observers, bounds } = definition;
   requireKind("actor system: network.deliverable", network.deliverable, "a function");
   for (const [role, members] of Object.entries(nodes)) {
     requireKind(`nodes.${role}`, members, "a list");
@@ -64,13 +77,32 @@ export function validateActorSystem(definition: ActorSystem<Roles, Observers>): 
       if (members.indexOf(node) === index) warnings.push(...validateNode(`${role} ${index}`, node));
   }
   if (Object.values(nodes).every((members) => members.length === 0)) warnings.push("the actor system has no nodes");
-  for (const [name, observer] of Object.entries(observers ?? {}))
+  const addresses = Object.entries(nodes).flatMap(([role, members]) => members.map((_, index) => `${role} ${index}`));
+  for (const [name, observer] of Object.entries(observers ?? {})) {
     warnings.push(...validateFields(`observer ${name}`, observer, OBSERVER));
-  return [...warnings, ...validateBudgets(faults ?? {}), ...validateTime(definition)];
+    if (typeof observer.of === "string") requireAddress(`observer ${name}`, observer.of, addresses);
+  }
+  for (const [name, limit] of Object.entries(bounds || {}))
+    if (Object(limit) === limit) validateFields("`bounds`", { [name]: limit }, { refuses: "any" });
+  const types = Object.values(nodes).flatMap((members) => members.flatMap(({ on }) => Object.keys(on)));
+  const ofBudgets = validateBudgets(faults || {}, addresses, [...new Set(types)]);
+  return [...warnings, ...(network.warnings ?? []), ...ofBudgets, ...validateTime(definition)];
+}
+
+function requireAddress(what: string, address: string, addresses: readonly string[]): void {
+  if (addresses.includes(address)) return;
+  const ofRole = addresses.filter((each) => roleOf(each) === roleOf(String(address)));
+  const listed = (ofRole.length > 0 ? ofRole : addresses).map((each) => JSON.stringify(each));
+  throw new SynodError("badDefinition", `${what} names ${address}, which is not the address of a node`, {
+    hint: `Choose from ${listed.join(", ")}.`,
+  });
 }
 
 function validateNode(address: string, node: AnyNode): string[] {
   const warnings = validateFields(address, node, NODE);
+  for (const [type, handler] of Object.entries(node.on))
+    if (handler && typeof handler !== "function")
+      validateFields(`${address}: on`, { [type]: handler }, { refuses: "any" });
   if (node.toSelf !== undefined && node.toSelf !== "at once")
     requireKind(`${address}: toSelf, unless it is "at once",`, node.toSelf, "a list");
   if (typeof node.unsynced === "string") {
@@ -89,31 +121,36 @@ function validateNode(address: string, node: AnyNode): string[] {
   return warnings;
 }
 
-function validateBudgets(faults: Faults): string[] {
-  return FAULTS.flatMap((fault) => {
+function validateBudgets(faults: Faults, addresses: readonly string[], types: readonly string[]): string[] {
+  const ofBudgets = FAULTS.flatMap((fault) => {
     const budget = faults[fault];
     if (isAbsent(budget) || typeof budget !== "object") return [];
     const what = `the ${fault} budget`;
     const warnings = validateFields(what, budget, BUDGET);
     const { shape } = budget as Pick<Budget, "shape">;
     if (typeof shape === "string") requireKnown(`the shape of ${what} is`, shape, ["split", "one-way", "link"]);
+    if (budget.times === 0) return warnings;
+    for (const address of budget.only || []) requireAddress(what, address, addresses);
+    const unhandled = (budget.messages || []).find((type) => !types.includes(type));
+    if (unhandled !== undefined)
+      throw new SynodError("badDefinition", `${what} names ${unhandled}, which no node handles`, {
+        hint: suggestion(unhandled, types),
+      });
     // A timeout budget that applies to no nodes is a legitimate way to disable all timers.
-    if (budget.times === 0 || fault === "timeout") return warnings;
+    if (fault === "timeout") return warnings;
+    // A computed list may be empty on purpose for some parameters.
     const empty = (["only", "messages"] as const).filter((field) => budget[field]?.length === 0);
     return [...warnings, ...empty.map((field) => `${what} has no effect: \`${field}\` is empty`)];
   });
+  // A misspelt fault with a budget of 0 drops nothing, unless it is the timeout, which is otherwise unlimited.
+  const asksForNothing = ([name, budget]: [string, unknown]) => !budget && nearest(name, FAULTS) !== "timeout";
+  const given = Object.fromEntries(Object.entries(faults).filter((each) => !asksForNothing(each)));
+  return [...validateFields("`faults`", given, FAULT_BUDGETS), ...ofBudgets];
 }
 
 function validateTime({ time, nodes }: ActorSystem<Roles, Observers>): string[] {
   if (!time) return [];
   const timers = Object.values(nodes).flatMap((members) => members.flatMap((node) => Object.values(node.timers ?? {})));
   const isUsed = timers.some(({ after }) => after !== undefined);
-  // An ignored field, such as `clockDrift`, would leave the model with perfect clocks.
-  const unknown = Object.keys(time).find((name) => !TIME_FIELDS.includes(name));
-  if (unknown !== undefined)
-    throw new SynodError("badDefinition", `time has the unknown field ${unknown}`, {
-      hint: suggestion(unknown, TIME_FIELDS),
-    });
-  validateFields("time", time, TIME);
-  return isUsed ? [] : ["`time` has no effect: no timer has `after`"];
+  return [...validateFields("time", time, TIME), ...(isUsed ? [] : ["`time` has no effect: no timer has `after`"])];
 }

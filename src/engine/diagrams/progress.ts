@@ -2,6 +2,7 @@
 import type { Ending, Possible } from "../../define/liveness.ts";
 import { isEnding, type Property, sometimes } from "../../define/property.ts";
 import { cutOffsIn } from "../../define/system.ts";
+import { Ends, hasIdleSteps } from "../../trace/ends.ts";
 import { Evaluator } from "../evaluation/evaluator.ts";
 import { shortestRunInto } from "./layers.ts";
 import { SetEvaluator } from "./set-evaluator.ts";
@@ -24,10 +25,14 @@ export class ProgressCheck<State> {
   readonly vacuous: string[] = [];
   readonly openEnds = new Map<Property<State>, OpenEnds>();
   readonly properties: readonly (Possible<State> | Ending<State>)[];
+  /** Whether any state is terminal. */
+  hasEnds = false;
   private readonly sets: Sets<State>;
+  private readonly ends: Ends;
 
   constructor(sets: Sets<State>, properties: readonly Property<State>[]) {
     this.sets = sets;
+    this.ends = new Ends(sets.space.system);
     this.properties = properties.filter((property) => property.kind === "possible" || isEnding(property));
     for (const property of this.properties) this.goals.set(property, this.evaluatorOf(property.name, property.goal));
   }
@@ -45,8 +50,25 @@ export class ProgressCheck<State> {
   }
 
   private *unfinishedEndsIn(set: number, property: Ending<State>): Work<number> {
-    const terminal = this.sets.terminalIn(set);
-    return this.sets.store.minus(terminal, yield* this.goals.get(property)!.satisfying(terminal));
+    const { store } = this.sets;
+    const quiet = this.sets.quietIn(set);
+    this.hasEnds ||= this.endsAmong(quiet, "first") !== EMPTY;
+    return this.endsAmong(store.minus(quiet, yield* this.goals.get(property)!.satisfying(quiet)), "all");
+  }
+
+  /** Whether idle steps lead to another step depends on states outside the set, so each state is examined by itself. */
+  private endsAmong(quiet: number, wanted: "first" | "all"): number {
+    const { store, levels, space, checkLimits } = this.sets;
+    if (!hasIdleSteps(space.system)) return quiet;
+    let ends = EMPTY;
+    for (let left = quiet; left !== EMPTY && (wanted === "all" || ends === EMPTY); ) {
+      checkLimits();
+      const path = store.pathIn(left);
+      const state = store.setOf(path);
+      left = store.minus(left, state);
+      if (this.ends.isEnd(space.valuesOf(levels.idsOf(path)))) ends = store.union(ends, state);
+    }
+    return ends;
   }
 
   /**

@@ -4,7 +4,7 @@
  * reads. If a step changes nothing that a part has read, even the lookup is skipped (read-sets.ts).
  */
 import { performance } from "node:perf_hooks";
-import { decides, isEmptyIn, type Span, spansOf, type Views } from "../../define/evaluate.ts";
+import { decides, isEmptyIn, type Span, setUnchangedVariables, spansOf, type Views } from "../../define/evaluate.ts";
 import { evidenceMade } from "../../define/evidence.ts";
 import type { Evaluable } from "../../define/property.ts";
 import type { Projection, Read } from "../../define/system.ts";
@@ -39,6 +39,8 @@ export interface TrackedProperty<State> extends PropertyStatus<State> {
   readonly reads: Set<number>;
   /** The number of evaluations that created evidence but did not return it. */
   withheld: number;
+  /** For a refinement, the mapped variables that no step has changed. */
+  readonly unchanged: Set<string>;
   /** The total evaluation time in milliseconds. */
   elapsed: number;
   /** The ids of the target state of the violating step. */
@@ -109,6 +111,7 @@ export class Evaluator<State> {
       evaluations: 0,
       reads: new Set(),
       withheld: 0,
+      unchanged: new Set(property.kind === "step" ? property.variables : []),
       elapsed: 0,
       decidedAt: -1,
       stepTo: undefined,
@@ -311,7 +314,9 @@ export class Evaluator<State> {
     const startedAt = performance.now();
     const made = evidenceMade();
     this.isEvaluating = true;
+    setUnchangedVariables(tracked.unchanged);
     const hasDecided = decides(tracked.property, span, this.views);
+    setUnchangedVariables(undefined);
     const isEmpty = tracked.isEmpty && isEmptyIn(tracked.property, this.views);
     // The property may have caught the exception.
     this.requireVisible();

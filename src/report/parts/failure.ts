@@ -83,6 +83,7 @@ function notesOn(result: Result, { counterexample, random, shrunk }: Failure): s
     const error = shrunk?.error && `error while shrinking: ${shrunk.error}`;
     return present(how, present(effort, shrunk && certaintyOf(shrunk)).join(", "), error);
   }
+  if (result.replayOf !== undefined) return [`saved in ${saved}, and replayed with its parameters`];
   const { kind, isShortest } = result.properties.find(({ name }) => name === counterexample.property) ?? {};
   const isSampled = isShortest === false && result.guided !== undefined;
   const states = result.zones === undefined ? statesText(result) : `${statesText(result)} (${zonesText(result)})`;

@@ -24,6 +24,8 @@ import type { Walk } from "./walk.ts";
 export interface Status<State> {
   readonly property: Evaluable<State>;
   evaluations: number;
+  /** The evaluations that created a violation, but did not return one. */
+  withheld: number;
   /** Whether this is a per-member property whose array has been empty in every state so far. */
   isEmpty: boolean;
   /** Whether a run has violated the property or satisfied the witness. */
@@ -85,6 +87,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
       property,
       isEmpty: isEmptyIn(property, { before: initial, after: initial }),
       evaluations: 0,
+      withheld: 0,
       isDecided: false,
     }));
     this.parts = this.properties.flatMap((status) =>
@@ -183,6 +186,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     this.evaluation++;
     status.evaluations++;
     const result = decides(property, span, this.views);
+    if (!result && evidenceMade() !== made) status.withheld++;
     const isRemarkable = result ? property.kind !== "sometimes" : evidenceMade() !== made;
     status.isEmpty &&= isEmptyIn(property, this.views);
     const { reads } = this;

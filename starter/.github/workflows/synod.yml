@@ -26,7 +26,7 @@ jobs:
           restore-keys: synod-traces-
       # Check every state within the bounds. Failures appear as annotations on the violated property and in the job
       # summary. The time limit leaves enough time to save the results.
-      - run: timeout 20m node_modules/.bin/synod check --time 10m --save --reporter text,github,junit
+      - run: timeout 20m node_modules/.bin/synod check --time 10m --strict --save --reporter text,github,junit
       - run: npx --no-install vitest run
         if: ${{ !cancelled() }}
       - run: npx --no-install tsc --noEmit

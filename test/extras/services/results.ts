@@ -39,10 +39,11 @@ function audited(nodes: Nodes): object {
 
 /** Runs each piece of code once in a client of its own. A component with `durable` may crash once. */
 export async function explored(nodes: Nodes, ...codes: readonly Code[]): Promise<CheckResult & { results: string[] }> {
+  const canCrash = Object.values(nodes).some((all) => all.some((node) => Reflect.get(node, "durable")));
   const system = actorSystem({
     nodes: { ...audited(nodes), client: codes.map(clientOf) },
     network: bag({ noop: "leave" }),
-    faults: { timeout: 0, restart: 1 },
+    faults: { timeout: 0, restart: canCrash ? 1 : 0 },
   });
   const results = new Set<string>();
   const noted = always("noted", (state: ReturnType<typeof system.state>) => {

@@ -8,6 +8,11 @@ export interface Time {
   readonly delay?: number | undefined;
   /** A timer that is set for `d` takes between `d * (1 - drift)` and `d * (1 + drift)`. The default is 0. */
   readonly drift?: number | undefined;
+  /**
+   * The bounds at which time may stop. If a bound cuts off a timer or a message that has a deadline, no node can get
+   * past that deadline. A check is then inconclusive, unless the bound is listed here.
+   */
+  readonly upTo?: readonly string[] | undefined;
 }
 
 /** Clocks count in millionths of the model's unit. */

@@ -44,6 +44,13 @@ export class Timers {
     return this.drift !== undefined && this.names.length > 0;
   }
 
+  /** Returns whether a timer may have to fire by some time. One whose duration is computed is assumed to. */
+  hasDeadline(name: string): boolean {
+    if (!this.areTimed || !this.names.includes(name)) return false;
+    const { after, fair } = this.timerOf(name);
+    return typeof after === "function" ? fair !== false : this.rangeIn(this.node.initial, name)[1] !== UNBOUNDED;
+  }
+
   /** Throws SYN006 unless a timer that a reducer has named exists and has a duration. */
   requireDuration(what: string, name: string): void {
     requireKnown(`${what} names the timer`, String(name), Object.keys(this.node.definition.timers ?? {}));

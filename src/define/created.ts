@@ -1,0 +1,70 @@
+/** Notices the properties that some code creates, so that none of them can go unchecked by mistake. */
+import type { Named } from "./evidence.ts";
+import { isProperty } from "./misplaced.ts";
+import { isKind } from "./value.ts";
+
+/** The list that receives new properties. It is global because a model may import its own copy of this package. */
+const CREATED = Symbol.for("synod.created-properties");
+const shared: typeof globalThis & { [CREATED]?: Named[] | undefined } = globalThis;
+
+export function noteCreated<Property extends Named>(property: Property): Property {
+  shared[CREATED]?.push(property);
+  return property;
+}
+
+/** Starts a new list, and returns a function that ends it. An enclosing list does not receive its properties. */
+function beginList(): () => Named[] {
+  const outer = shared[CREATED];
+  const created: Named[] = [];
+  shared[CREATED] = created;
+  return () => {
+    shared[CREATED] = outer;
+    return created;
+  };
+}
+
+export interface Creation<Result> {
+  readonly result: Result;
+  readonly created: readonly Named[];
+}
+
+export function creating<Result>(run: () => Result): Creation<Result> {
+  const end = beginList();
+  try {
+    return { result: run(), created: end() };
+  } finally {
+    end();
+  }
+}
+
+/** Like `creating`, for loading a module. Nothing else may create properties meanwhile. */
+export async function creatingAsync<Result>(run: () => Promise<Result>): Promise<Creation<Result>> {
+  const end = beginList();
+  try {
+    return { result: await run(), created: end() };
+  } finally {
+    end();
+  }
+}
+
+/** Returns the names of the created properties that are not among the used ones, not even as a renamed copy. */
+export function unusedAmong(created: readonly Named[], used: readonly Named[]): string[] {
+  const isUsed = ({ name, definedAt }: Named) =>
+    used.some((each) => each.name === name || each.definedAt === definedAt);
+  return [...new Set(created.filter((each) => !isUsed(each)).map(({ name }) => name))];
+}
+
+/** Returns whether a value is an array, a Set, a Map or an object in which properties may be grouped. */
+function isGroup(value: unknown): value is object {
+  if (Array.isArray(value) || value instanceof Set || value instanceof Map) return true;
+  return isKind(value, "an object") && !isProperty(value) && !("system" in (value as object));
+}
+
+/** Returns the items of nested groups, or the value itself if it is not a group. */
+export function itemsIn(value: unknown, seen = new Set<unknown>()): unknown[] {
+  if (!isGroup(value)) return [value];
+  if (seen.has(value)) return [];
+  seen.add(value);
+  const items = value instanceof Set || value instanceof Map ? [...value.values()] : Object.values(value);
+  return items.flatMap((item) => itemsIn(item, seen));
+}

@@ -1,0 +1,72 @@
+/**
+ * Recognises an unknown field of a definition that would have changed the check if it had been written in its place.
+ * Ignoring it would drop a fault, a property or an assumption.
+ */
+import { isKind, isObject, type Kind } from "./value.ts";
+
+/** For each option, the kind of its value and the line in which it belongs. Required fields cannot go missing. */
+const PLACES: Readonly<Record<string, readonly [Kind, string]>> = {
+  parameters: ["an object", "defineModel({ parameters: { … } })"],
+  configurations: ["a list", "defineModel({ configurations: [ … ] })"],
+  set: ["an object", "configurations: [{ name, set: { … } }]"],
+  expect: ["an object", "configurations: [{ name, expect: { violates: … } }]"],
+  violates: ["a string", "configurations: [{ name, expect: { violates: … } }]"],
+  stages: ["a list", "configurations: [{ name, stages: [ … ] }]"],
+  simulateOnly: ["a boolean", "configurations: [{ name, simulateOnly: true }]"],
+  reach: ["a string", "stages: [{ reach: … }, {}]"],
+  view: ["a function", "build: () => ({ system, properties, view })"],
+  startsFrom: ["a string", "build: () => ({ system, properties, startsFrom: … })"],
+  constraints: ["a list", "transitionSystem({ initial, actions, constraints: [ … ] })"],
+  faults: ["an object", "actorSystem({ nodes, network, faults: { … } })"],
+  observers: ["an object", "actorSystem({ nodes, network, observers: { … } })"],
+  bounds: ["an object", "actorSystem({ nodes, network, bounds: { … } })"],
+  time: ["an object", "actorSystem({ nodes, network, time: { … } })"],
+  delay: ["a number", "time: { delay: … }"],
+  drift: ["a number", "time: { drift: … }"],
+  upTo: ["a list", "time: { upTo: [ … ] }, or leadsTo(name, from, to, { upTo: [ … ] })"],
+  only: ["a list", "faults: { restart: { times: 1, only: [ … ] } }"],
+  disconnects: ["a boolean", "faults: { restart: { times: 1, disconnects: true } }"],
+  atMost: ["a number", "faults: { pause: { times: 1, atMost: … } }"],
+  heals: ["a boolean", "faults: { partition: { times: 1, heals: … } }"],
+  start: ["a function", "defineNode({ start(self, context) { … } })"],
+  restart: ["a function", "defineNode({ restart(self, context) { … } })"],
+  replace: ["a function", "defineNode({ replace(self, context) { … } })"],
+  timers: ["an object", "defineNode({ timers: { … } })"],
+  actions: ["an object", "defineNode({ actions: { … } })"],
+  durable: ["a list", "defineNode({ durable: [ … ] })"],
+  unsynced: ["a string", "defineNode({ durable: [ … ], unsynced: … })"],
+  discriminant: ["a string", "defineNode({ discriminant: … })"],
+  toSelf: ["a value", "defineNode({ toSelf: … })"],
+  after: ["a value", "timers: { name: { after: …, run } }"],
+  enabled: ["a function", "timers: { name: { enabled: (self) => …, run } }, or the same in actions"],
+  fair: ["a value", "actions: { name: { fair: …, run } }, or beside `next` in an action of a transition system"],
+};
+
+/** The faults, whose budgets are numbers or have `times`. */
+const BUDGETS = ["loss", "duplication", "restart", "destroy", "timeout", "pause", "partition"];
+
+export const OPTION_NAMES = [...Object.keys(PLACES), ...BUDGETS];
+
+/** Returns the line in which an option with this name and value belongs, if there is one. */
+export function placeOf(name: string, value: unknown): string | undefined {
+  const isBudget = typeof value === "number" || (isObject(value) && "times" in value);
+  if (BUDGETS.includes(name) && isBudget) return `actorSystem({ nodes, network, faults: { ${name}: … } })`;
+  const [kind, line] = (Object.hasOwn(PLACES, name) && PLACES[name]) || [];
+  return kind !== undefined && isKind(value, kind) ? line : undefined;
+}
+
+/** Returns the line in which a value belongs whatever its name is, because it is a property or a step. */
+export function placeOfValue(name: string, value: unknown): string | undefined {
+  if (!isObject(value) && !Array.isArray(value)) return undefined;
+  if ([value, ...Object.values(value).flat()].some(isProperty)) return "build: () => ({ system, properties: [ … ] })";
+  if (isStep(value)) return `defineNode({ timers: { ${name}: … } }), or the same with actions`;
+  return Object.values(value).some(isStep) ? "defineNode({ timers: { … }, actions: { … } })" : undefined;
+}
+
+const isStep = (value: unknown) => isObject(value) && typeof value.run === "function";
+
+const KINDS: readonly unknown[] = ["always", "step", "sometimes", "possible", "eventually", "ending"];
+
+export function isProperty(value: unknown): boolean {
+  return isObject(value) && typeof value.name === "string" && KINDS.includes(value.kind);
+}
