@@ -161,7 +161,7 @@ function aimed<View>(name: string, goal: (view: View) => boolean, options: About
     throw new SynodError("badDefinition", `property ${name} has \`from\` among its options`, {
       hint: "Write it as in: leadsTo(name, from, to)",
     });
-  const warned = optionWarnings(name, options, { harmless: ["unless", "missing", "upTo", "mayBeEmpty"] });
+  const warned = optionWarnings(name, options, ["unless", "missing"]);
   return { name, about, source, ...warned, goal: refusingEvidence(name, goal), unless, missing };
 }
 

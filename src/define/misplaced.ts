@@ -27,6 +27,7 @@ const PLACES: Readonly<Record<string, readonly [Kind, string]>> = {
   only: ["a list", "faults: { restart: { times: 1, only: [ … ] } }"],
   disconnects: ["a boolean", "faults: { restart: { times: 1, disconnects: true } }"],
   atMost: ["a number", "faults: { pause: { times: 1, atMost: … } }"],
+  shape: ["a string", "faults: { partition: { times: 1, shape: … } }"],
   heals: ["a boolean", "faults: { partition: { times: 1, heals: … } }"],
   start: ["a function", "defineNode({ start(self, context) { … } })"],
   restart: ["a function", "defineNode({ restart(self, context) { … } })"],

@@ -37,6 +37,10 @@ const runs: readonly (readonly [what: string, args: readonly string[]])[] = [
   ["terminal states left undecided by a bound", ["check", fixture("relay.ts")]],
   ["random runs that wait", ["simulate", fixture("key.ts"), "--seed", "1", "--runs", "20"]],
   ["a list with liveness properties", ["list", fixture("key.ts")]],
+  ["a bound that stops time", ["check", fixture("stopped.ts")]],
+  ["a bound that may stop time", ["check", fixture("stopped.ts"), "--set", "accepted=true"]],
+  ["random runs that trigger nothing", ["simulate", fixture("stopped.ts"), "--seed", "1", "--runs", "5"]],
+  ["a refinement", ["check", "commit-refinement/"]],
   ["a reduced search", ["check", "basic-paxos/alone", "--reduce"]],
   ["a reduced search that falls back to all states", ["check", fixture("key.ts"), "--reduce"]],
   ["bounds and `possible` properties", ["check", "basic-paxos/alone"]],
@@ -69,6 +73,14 @@ const runs: readonly (readonly [what: string, args: readonly string[]])[] = [
 
 test.each(runs)("the report for %s is valid", async (_what, args) => {
   expect(faultsOf(await documentOf(...args))).toEqual([]);
+});
+
+test("the report for a saved failure with parameters of its own is valid", async () => {
+  const own = temporaryFolder("saved-schema");
+  await run(own, ["check", fixture("lock.ts"), "--set", "bug=double-grant", "--set", "clients=3", "--save"]);
+  const document = JSON.parse((await run(own, ["check", fixture("lock.ts"), "--reporter", "json"])).stdout);
+  expect(document.models.at(-1)).toMatchObject({ replayOf: expect.any(String), verdict: "violated" });
+  expect(faultsOf(document)).toEqual([]);
 });
 
 test("the report for a replay is valid", async () => {

@@ -142,8 +142,9 @@ function validateBudgets(faults: Faults, addresses: readonly string[], types: re
     const empty = (["only", "messages"] as const).filter((field) => budget[field]?.length === 0);
     return [...warnings, ...empty.map((field) => `${what} has no effect: \`${field}\` is empty`)];
   });
-  // A misspelt fault with a budget of 0 drops nothing, unless it is the timeout, which is otherwise unlimited.
-  const asksForNothing = ([name, budget]: [string, unknown]) => !budget && nearest(name, FAULTS) !== "timeout";
+  // A misspelt fault with a budget of 0 drops nothing. But timeouts are unlimited by default, and partitions heal.
+  const asksForNothing = ([name, budget]: [string, unknown]) =>
+    !budget && name !== "heals" && nearest(name, FAULTS) !== "timeout";
   const given = Object.fromEntries(Object.entries(faults).filter((each) => !asksForNothing(each)));
   return [...validateFields("`faults`", given, FAULT_BUDGETS), ...ofBudgets];
 }

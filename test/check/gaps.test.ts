@@ -1,0 +1,283 @@
+// A search that has examined less than it seems to have does not pass.
+import {
+  actorSystem,
+  always,
+  bag,
+  check,
+  defineNode,
+  endsOnlyWhen,
+  type Finding,
+  fifo,
+  leadsTo,
+  type Property,
+  refines,
+  type System,
+  simulate,
+  sometimes,
+  step,
+  type Time,
+  transitionSystem,
+  violation,
+} from "synod";
+import "synod/vitest";
+import { describe, expect, test } from "vitest";
+import { PAGE } from "../../src/report/parts/layout.ts";
+import { resultText } from "../../src/report/text.ts";
+
+const ENGINES = ["explicit", "diagrams"] as const;
+const RUNS = { seed: 1, runs: 20 };
+
+const modelOf = <State>(system: System<State>, ...properties: Property<State>[]) => ({
+  name: "model",
+  parameters: {},
+  system,
+  properties,
+});
+
+const textOf = (result: Parameters<typeof resultText>[0]["result"]) =>
+  resultText({ result, traces: new Map(), replays: new Map() }, PAGE).replace(/\s+/g, " ");
+
+interface Counter {
+  readonly n: number;
+}
+
+const counter = transitionSystem<Counter>({
+  initial: { n: 0 },
+  actions: [{ name: "add", reads: ["n"], fair: true, next: ({ n }) => (n < 3 ? { n: n + 1 } : undefined) }],
+});
+
+describe("a violation that is created and not returned", () => {
+  const dropsFrom = (least: number) => (state: Counter) => {
+    [state.n].forEach((n) => (n >= least ? violation("too large") : undefined));
+    return undefined;
+  };
+  const dropping: [string, Property<Counter>][] = [
+    ["in some states", always("small", dropsFrom(2))],
+    ["in every state", always("small", dropsFrom(0))],
+    ["in a step", step<Counter>("small", (_, after) => dropsFrom(2)(after))],
+  ];
+
+  describe.each(dropping)("%s", (_, property) => {
+    test.each(ENGINES)("makes a check vacuous (%s)", async (engine) => {
+      const result = await check(modelOf(counter, property), { engine });
+      expect(result.inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["small"] });
+      expect(textOf(result)).toContain("small is vacuous: it calls violation(…), but never returns the result");
+    });
+
+    test("makes a simulation vacuous", async () => {
+      expect((await simulate(modelOf(counter, property), RUNS)).inconclusive).toMatchObject({ witnesses: ["small"] });
+    });
+  });
+
+  function lazily(): (state: Counter) => Finding {
+    let tooLarge: Finding;
+    return ({ n }) => {
+      tooLarge ??= violation("too large");
+      return n > 3 ? tooLarge : undefined;
+    };
+  }
+  const prepared = ({ n }: Counter) => {
+    const tooLarge = violation("too large");
+    return n > 3 ? tooLarge : undefined;
+  };
+
+  test.each([
+    ["is made once", lazily],
+    ["is prepared in every state", () => prepared],
+  ])("is harmless if it %s", async (_, made) => {
+    for (const engine of ENGINES)
+      expect(await check(modelOf(counter, always("small", made())), { engine })).toMatchObject({
+        verdict: "held",
+        warnings: [],
+      });
+    expect((await simulate(modelOf(counter, always("small", made())), RUNS)).verdict).toBe("no-failure");
+  });
+});
+
+describe("a bound on a timer", () => {
+  const retrying = (time: Time | undefined, { givesUp = false } = {}) => {
+    const client = defineNode<{ retries: number }, never>({
+      name: "client",
+      initial: () => ({ retries: 0 }),
+      on: {},
+      timers: {
+        retry: {
+          after: 100,
+          enabled: ({ retries }) => !givesUp || retries < 2,
+          run: ({ retries }, { reached }) => (retries === 2 ? reached("retries") : { retries: retries + 1 }),
+        },
+      },
+    });
+    const lease = defineNode<{ isOver: boolean }, never>({
+      name: "lease",
+      initial: () => ({ isOver: false }),
+      on: {},
+      timers: { ends: { after: 1_000, enabled: ({ isOver }) => !isOver, run: () => ({ isOver: true }) } },
+    });
+    const nodes = { client: [client], lease: [lease] };
+    const system = actorSystem({ nodes, network: bag({ noop: "consume" }), ...(time && { time }) });
+    return modelOf(
+      system,
+      always("lasts", ({ nodes }) => (nodes.lease[0]?.isOver ? violation("it is over") : undefined)),
+    );
+  };
+
+  test.each(ENGINES)("makes a check inconclusive if it stops time, and is listed (%s)", async (engine) => {
+    const result = await check(retrying({}), { engine });
+    expect(result).toMatchObject({
+      verdict: "inconclusive",
+      bounds: [{ name: "retries", reached: true, stopsTime: true }],
+      properties: [{ status: "unknown", timeStoppedAt: ["retries"] }],
+    });
+    expect(textOf(result)).toContain('time: { upTo: ["retries"] }');
+  });
+
+  test.each(ENGINES)("may stop time if the model accepts that, and the pass says so (%s)", async (engine) => {
+    const result = await check({ ...retrying({ upTo: ["retries"] }), idle: ["lease: ends"] }, { engine });
+    expect(result.verdict).toBe("held");
+    expect(textOf(result)).toContain("covers runs only until time stops at the bound retries");
+  });
+
+  test("is not accepted by naming another bound", async () => {
+    expect((await check(retrying({ upTo: ["retry"] }))).inconclusive?.kind).toBe("cut off");
+  });
+
+  test("hides a bug that appears if the node gives up instead", async () => {
+    expect((await check(retrying({}, { givesUp: true }))).verdict).toBe("violated");
+  });
+
+  test("stops nothing in a system without time", async () => {
+    const { bounds } = await check({ ...retrying(undefined), properties: [sometimes("starts", () => true)] });
+    expect(bounds).toEqual([{ name: "retries", limit: "undeclared", reached: true }]);
+  });
+
+  test("causes a warning in a simulation", async () => {
+    expect((await simulate(retrying({}), RUNS)).warnings).toEqual([expect.stringContaining("retries")]);
+  });
+});
+
+describe("endsOnlyWhen", () => {
+  type Ask = { readonly type: "ask" };
+  const client = defineNode<{ isAnswered: boolean }, { readonly type: "reply" }>({
+    name: "client",
+    initial: () => ({ isAnswered: false }),
+    start: (_, { send }) => send("server 0", { type: "ask" } as never),
+    on: { reply: () => ({ isAnswered: true }) },
+  });
+  const serving = (isBuggy: boolean, idle: object, more: object) => {
+    const server = defineNode<{ isReady: boolean }, Ask>({
+      name: "server",
+      initial: () => ({ isReady: !isBuggy }),
+      on: { ask: ({ isReady }, _, { from, send }) => void (isReady && send(from, { type: "reply" } as never)) },
+      ...(isBuggy && { actions: { boot: { enabled: ({ isReady }) => !isReady, run: () => ({ isReady: true }) } } }),
+      ...idle,
+    });
+    return modelOf(
+      actorSystem({ nodes: { client: [client], server: [server] }, network: fifo(), ...more }),
+      endsOnlyWhen("answered", ({ nodes }) => nodes.client[0]?.isAnswered === true),
+    );
+  };
+  const syncs = { run: (_: unknown, { sync }: { sync: () => void }) => sync() };
+
+  describe.each([
+    ["a timer that only restarts", { timers: { flush: { after: 100, run() {} } } }, { time: {} }],
+    [
+      "a timer that only syncs",
+      { durable: ["isReady"], unsynced: "prefix", timers: { flush: { after: 100, ...syncs } } },
+      { time: {} },
+    ],
+  ])("behind %s", (_, idle, more) => {
+    test.each(ENGINES)("finds a deadlock, and accepts a proper end (%s)", async (engine) => {
+      const { properties } = await check(serving(true, idle, more), { engine });
+      expect(properties[0]?.counterexample?.steps).toHaveLength(2);
+      const fine = await check(serving(false, idle, more), { engine });
+      expect(fine.properties).toEqual([expect.objectContaining({ status: "held" })]);
+      expect(fine.properties[0]?.hasNoEnds).toBeUndefined();
+    });
+
+    test("finds a deadlock in random runs", async () => {
+      expect((await simulate(serving(true, idle, more), RUNS)).verdict).toBe("violated");
+    });
+  });
+
+  test.each(ENGINES)("says so if it has examined no state (%s)", async (engine) => {
+    const endless = transitionSystem<Counter>({
+      initial: { n: 0 },
+      actions: [{ name: "flip", reads: ["n"], next: ({ n }) => ({ n: 1 - n }) }],
+    });
+    const never = endsOnlyWhen<Counter>("never", () => false);
+    expect(textOf(await check(modelOf(endless, never), { engine }))).toContain("no state is terminal");
+  });
+});
+
+test("a simulation that never triggers a leadsTo is vacuous, as the check is", async () => {
+  const from = (n: number) =>
+    modelOf(
+      counter,
+      leadsTo<Counter>(
+        "grows",
+        (state) => state.n === n,
+        (state) => state.n === 3,
+      ),
+    );
+  const vacuous = { kind: "vacuous", witnesses: ["grows"] };
+  expect((await check(from(9))).inconclusive).toMatchObject(vacuous);
+  expect((await simulate(from(9), RUNS)).inconclusive).toMatchObject(vacuous);
+  expect((await simulate(from(1), RUNS)).verdict).toBe("no-failure");
+});
+
+describe("a refinement", () => {
+  const specification = transitionSystem<{ n: number; isLost: boolean }>({
+    initial: { n: 0, isLost: false },
+    actions: [{ name: "add", reads: ["n"], next: ({ n }) => (n < 3 ? { n: n + 1 } : undefined) }],
+  });
+  const refining = (about = {}) =>
+    modelOf(
+      counter,
+      refines("counts", specification, ({ n }: Counter) => ({ n, isLost: false }), about),
+    );
+
+  test.each(ENGINES)("says that it covers safety only, and warns of a constant variable (%s)", async (engine) => {
+    const result = await check(refining(), { engine });
+    expect(textOf(result)).toContain("✓ counts safety only");
+    expect(result.warnings).toEqual([expect.stringContaining("the mapping of counts never changes isLost")]);
+  });
+
+  test("does not warn of a variable that is declared constant", async () => {
+    expect((await check(refining({ constant: ["isLost"] }))).warnings).toEqual([]);
+  });
+});
+
+test("sync refuses an argument, which it would ignore", async () => {
+  const node = defineNode<Counter, never>({
+    name: "node",
+    initial: () => ({ n: 0 }),
+    durable: ["n"],
+    unsynced: "prefix",
+    on: {},
+    actions: { syncs: { run: (_, { sync }) => (sync as (file: string) => void)("log") } },
+  });
+  await expect(check(modelOf(actorSystem({ nodes: { node: [node] }, network: fifo() })))).rejects.toThrow(
+    expect.objectContaining({ code: "SYN006", hint: expect.stringContaining("Write sync()") }),
+  );
+});
+
+describe("strict mode", () => {
+  const commented = (most: number) =>
+    modelOf(
+      counter,
+      always<Counter>("small", ({ n }) => (n > most ? violation("too large") : undefined), { note: "" } as object),
+    );
+  const refused = expect.objectContaining({ code: "SYN007", message: expect.stringContaining("unknown field note") });
+
+  test("turns a pass with a warning into an error", async () => {
+    expect(await check(commented(3))).toMatchObject({ verdict: "held", warnings: [expect.any(String)] });
+    await expect(check(commented(3), { strict: true })).rejects.toThrow(refused);
+    await expect(simulate(commented(3), { ...RUNS, strict: true })).rejects.toThrow(refused);
+    await expect(expect(commented(3)).toHold([], { strict: true })).rejects.toThrow("SYN007");
+  });
+
+  test("does not hide a violation", async () => {
+    expect((await check(commented(2), { strict: true })).verdict).toBe("violated");
+  });
+});
