@@ -52,9 +52,10 @@ const TRIAL = 4 * SECOND;
 /** Diagrams that find this many states per unit of work can finish even a space that explodes. */
 const FAR_AHEAD = 2e7 / SECOND;
 
-/** A space explodes if its levels still grow by this factor at this number of states. Few such searches finish. */
-const EXPLOSIVE_GROWTH = 2.6;
+/** The first levels of every space grow fast, so no forecast is trusted that rests on fewer states. */
 const ENOUGH_STATES = 10_000;
+/** A space explodes if its levels then still grow by this factor. Few such searches finish. */
+const EXPLOSIVE_GROWTH = 2.6;
 /** The explicit search is not expected to finish if it has done the first amount of work and needs the second. */
 const ENOUGH_WORK = 2 * SECOND;
 const OUT_OF_REACH = 500 * SECOND;
@@ -112,7 +113,7 @@ export class Sharing {
 
 function looksLarge({ states, widths }: Outlook["explicit"], threshold: number): boolean {
   const left = forecast(widths);
-  return left >= EARLY_ENOUGH * states && left * states >= threshold;
+  return states >= ENOUGH_STATES && left >= EARLY_ENOUGH * states && left * states >= threshold;
 }
 
 /** However fast the levels grow, there are hardly more of them than the longest random run has steps. */

@@ -399,7 +399,7 @@ interface Level {
  *
  * Groups are stored in a 32-bit mask. Groups 32 apart share a bit, and all count as productive if any of them is.
  */
-export class ProductiveGroups {
+class ProductiveGroups {
   private parents: Level = { from: 0, masks: new Int32Array(0) };
   private present: Level = { from: 0, masks: new Int32Array(0) };
 
