@@ -85,6 +85,7 @@ export function errorFrom(fields: Pick<SynodError, "code" | "message"> & Partial
  * second line is included too.
  */
 export function reasonOf(thrown: unknown): string {
-  const text = thrown instanceof Error ? thrown.message : String(thrown);
+  const { message } = Object(thrown) as { readonly message?: unknown };
+  const text = typeof message === "string" ? message : String(thrown);
   return (/^.*(?:(?<=:)\n.+)?/.exec(text)?.[0] ?? "").replace("\n", " ").slice(0, 300);
 }

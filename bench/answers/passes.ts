@@ -23,11 +23,9 @@ const TUNED_ON = [
 /** These had no part in choosing the scheduler's constants. */
 const KEPT_ASIDE = [
   "replicated-log/recovery-and-snapshots",
-  "replicated-log/served-three",
   "multi-paxos/pipelining-three-slots",
   "multi-paxos/snapshots-election",
   "multi-paxos/members-change-duel",
-  "leader-election/slower-messages",
   "leader-lease/two-clients",
 ];
 

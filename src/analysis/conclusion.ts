@@ -138,7 +138,7 @@ export function withSaved(result: CheckResult, retried: readonly Retried[]): Che
 
 /**
  * Builds the result of replaying a saved failure without a search. One that can no longer be replayed is undecided, but
- * only causes a warning, because a fix usually makes one of its steps impossible.
+ * does not fail, because a fix usually makes one of its steps impossible.
  */
 export function resultOfSaved(
   model: Pick<Checkable, "name" | "parameters"> & Partial<Checkable>,
@@ -163,7 +163,7 @@ export function resultOfSaved(
     asExpected: counterexample === undefined || expected !== undefined,
     ...NOTHING_SEARCHED,
     properties: [located({ ...described, status, ...(counterexample && { counterexample }) }, own?.definedAt)],
-    warnings: outcome === "lost" ? [`${path} can no longer be replayed; delete it if its bug is fixed`] : [],
+    warnings: [],
     seconds,
     memory: process.memoryUsage.rss(),
   };

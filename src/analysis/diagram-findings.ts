@@ -5,7 +5,7 @@ import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { Coverage } from "../engine/limits.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { eventsAlong, reproduced } from "./counterexample.ts";
-import { emptyFieldsIn } from "./empty-fields.ts";
+import { doubtsAbout } from "./doubts.ts";
 import { blamingImpurity, type Findings, kindOf, uselessBounds, warningsOn, withoutTrace } from "./findings.ts";
 import { boundsOf, withoutFalsePasses } from "./gaps.ts";
 import { exploredBy, growthIn } from "./growth.ts";
@@ -58,7 +58,7 @@ export function diagramFindings<State>(
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete && !isPart ? uselessBounds(space, all.filter(isEnding), open) : []),
       ...(isFine ? mistakesInViews(evaluator, sampleOf) : []),
-      ...emptyFieldsIn(
+      ...doubtsAbout(
         all.filter((property) => !decided.has(property)),
         {
           system,

@@ -1,18 +1,21 @@
 /**
- * Warns about an invariant or step property that iterates over a field which is empty in every state, such as a role
- * without nodes. A few states show which fields are suspect. A suspect is then read with every value that its component
- * has taken, so the warning is never wrong. It is missing if the field depends on several components, whose values
- * could be combined into a state that the view cannot handle.
+ * Warns about a property that iterates over a field which is empty in every state, such as a role without nodes, or
+ * reads one that never exists. A few states show which fields are suspect. A suspect is then read with every value that
+ * its component has taken, so the warning is never wrong. It is missing if the field depends on several components,
+ * whose values could be combined into a state that the view cannot handle.
  */
 import { type Property, type Viewed, viewedBy } from "../define/property.ts";
 import { elsewhere } from "../define/purity/audit.ts";
 import { callUserCode } from "../define/purity/call.ts";
+import { isOwnDefinition } from "../define/site.ts";
 import type { Read, System, ValuesOf } from "../define/system.ts";
 import type { Value } from "../define/value.ts";
 import { EACH, type Path, RecordedReads, sizeOf } from "./recorded-reads.ts";
 
 /** How often one field may be read. */
 const MOST_READS = 10_000;
+
+const UNSPLIT = { each: undefined, parts: undefined };
 
 /** What is known about the states that were checked. */
 export interface Checked<State> {
@@ -28,8 +31,9 @@ export function emptyFieldsIn<State>(properties: readonly Property<State>[], che
 }
 
 function warningsFor<State>(property: Property<State>, checked: Checked<State>): string[] {
-  if (property.kind !== "always" && property.kind !== "step") return [];
-  const { name, check, each, parts, isAdded, mayBeEmpty = [] } = property;
+  if (property.kind === "sometimes") return [];
+  const { name, mayBeEmpty = [] } = property;
+  const { check, each, parts } = "goal" in property ? { ...property, ...UNSPLIT, check: property.goal } : property;
   if (parts !== undefined) return emptyFieldsIn(parts, checked);
   const viewed = viewedBy(property) ?? ({ view: (state) => state, check } as Viewed);
   const { collections, missing } = new RecordedReads(name, viewed, checked.sample);
@@ -41,13 +45,14 @@ function warningsFor<State>(property: Property<State>, checked: Checked<State>):
     const known = isIterated || each !== undefined ? checked : { ...checked, valuesHad: undefined };
     return !hasMembers && !mayBeEmpty.includes(field) && isAlways(isEmpty, path, known);
   });
-  // A model's own properties often read optional fields, but the author of an added one may have guessed a name.
-  const absent = [...(isAdded ? missing : [])].filter(
+  const absent = [...missing].filter(
     ([field, path]) => !mayBeEmpty.includes(field) && isAlways((value) => value === undefined, path),
   );
+  // The properties of a library read optional fields on purpose, and a goal often waits for a collection to be empty.
+  const isGuessed = absent.length > 0 && (property.isAdded || isOwnDefinition(property.definedAt));
   return [
-    ...sentences(`property ${name} iterates over`, empty, "empty"),
-    ...sentences(`property ${name} reads`, absent, "undefined"),
+    ...sentences(`property ${name} iterates over`, "goal" in property ? [] : empty, "empty"),
+    ...sentences(`property ${name} reads`, isGuessed ? absent : [], "undefined"),
   ];
 }
 

@@ -1,11 +1,11 @@
 /** Collects the findings of a search, from which the result of a check is built. */
 import { roleOf } from "../define/event.ts";
-import { losesEvidence } from "../define/evidence.ts";
+import { withheldWarnings } from "../define/evidence.ts";
 import type { Ending } from "../define/liveness.ts";
 import { nearest } from "../define/names.ts";
 import type { Property } from "../define/property.ts";
 import { isRefinement } from "../define/property-list.ts";
-import { located } from "../define/site.ts";
+import { isOwnDefinition, located } from "../define/site.ts";
 import { fieldsAmong } from "../define/value.ts";
 import type { CoveredStep } from "../engine/covered.ts";
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";
@@ -15,7 +15,7 @@ import type { Search } from "../engine/search.ts";
 import type { Space } from "../engine/space.ts";
 import { SynodError } from "../errors.ts";
 import { counterexampleOf, endlessCounterexampleOf, type Found, stepsTo } from "./counterexample.ts";
-import { emptyFieldsIn } from "./empty-fields.ts";
+import { doubtsAbout } from "./doubts.ts";
 import { boundsOf, withoutFalsePasses } from "./gaps.ts";
 import { exploredBy, growthIn } from "./growth.ts";
 import type { ProgressCheck } from "./liveness/liveness.ts";
@@ -46,6 +46,9 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
   const properties = withoutFalsePasses(results, [...search.liveness, ...search.endings], space.system, evaluator);
   const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   const isFine = search.isComplete && !search.isPart && properties.every(({ status }) => status === "held");
+  const isUnviolated = ({ name }: Property<State>) =>
+    results.some((each) => each.name === name && !each.counterexample);
+  const progressing = [...search.goals, ...search.liveness, ...search.endings].filter(isUnviolated);
   const undecided = evaluator.properties.filter(({ decidedAt }) => decidedAt < 0).map(({ property }) => property);
   return {
     coverage,
@@ -63,7 +66,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete ? uselessBounds(space, [...search.liveness, ...search.endings], open) : []),
       ...(isFine ? mistakesInViews(evaluator, (most) => sampleOf(search, most)) : []),
-      ...emptyFieldsIn(undecided, {
+      ...doubtsAbout([...undecided, ...progressing], {
         system: space.system,
         sample: sampleOf(search, EXAMINED),
         valuesHad: isFine ? space.valuesHad : undefined,
@@ -199,8 +202,10 @@ export function warningsOn<State>(
     ...(space.system.oversights ?? []),
     ...(space.system.warnings?.(space.valuesHad, hasSeenAll) ?? []),
     ...absentFields(space, hasSeenAll),
-    ...withheldEvidence(evaluator),
-    ...(hasSeenAll ? [...unchangedFields(space, evaluator), ...unchangedVariables(evaluator)] : []),
+    ...withheldWarnings(evaluator.properties.filter(({ decidedAt }) => decidedAt < 0)),
+    ...(hasSeenAll
+      ? [...unchangedFields(space, evaluator), ...unchangedVariables(evaluator), ...withoutMembers(evaluator)]
+      : []),
   ];
 }
 
@@ -247,11 +252,15 @@ function absentFields<State>({ projections, domains, system }: Space<State>, has
   return [...new Set(sentences)];
 }
 
-/** Warns about invariants that created evidence but never returned it, which suggests a missing `return`. */
-function withheldEvidence<State>({ properties }: Evaluator<State>): string[] {
+/** Warns about a property that had nothing to check. If all properties are like that, the result is vacuous anyway. */
+function withoutMembers<State>({ properties }: Evaluator<State>): string[] {
   return properties
-    .filter((tracked) => tracked.decidedAt < 0 && losesEvidence(tracked))
-    .map(({ property: { name } }) => `property ${name} calls violation(…), but never returns the result`);
+    .filter(({ property, isEmpty }) => isEmpty && !property.mayBeEmpty?.includes("members"))
+    .filter(({ property }) => isOwnDefinition(property.definedAt))
+    .map(
+      ({ property }) =>
+        `property ${property.name} never has a member to check; if that is intended, pass { mayBeEmpty: ["members"] }`,
+    );
 }
 
 /** Warns about the variables that a mapping keeps constant, since the refinement says nothing about them. */

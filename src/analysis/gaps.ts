@@ -18,7 +18,10 @@ export function boundsOf(system: System<unknown>, valuesHad: ValuesOf): BoundRes
 }
 
 /** Returns the bounds that have stopped time, although neither the system nor a property lists them in `upTo`. */
-export function unacceptedStops({ stoppingTime, assumptions }: System<unknown>, property?: object): string[] {
+export function unacceptedStops(
+  { stoppingTime, assumptions }: System<unknown>,
+  property: object | undefined,
+): string[] {
   const accepted = [...(assumptions?.upTo ?? []), ...((property && Reflect.get(property, "upTo")) ?? [])];
   return [...(stoppingTime?.() ?? [])].filter((bound) => !accepted.includes(bound)).sort();
 }
@@ -31,9 +34,10 @@ export function withoutFalsePasses<State>(
   evaluator: Evaluator<State>,
 ): PropertyResult[] {
   return results.map((result) => {
-    if (result.status !== "held") return result;
+    if (result.status === "violated") return result;
     const tracked = evaluator.properties.find(({ property }) => property.name === result.name);
     if (tracked && losesEvidence(tracked)) return revised(result, { status: "unknown", saysNothing: LOST_EVIDENCE });
+    if (result.status !== "held") return result;
     const timeStoppedAt = unacceptedStops(
       system,
       properties.find(({ name }) => name === result.name),

@@ -126,7 +126,9 @@ export class RecordedReads {
     const target = Array.isArray(collection) ? collection.map((each) => this.recording(each, inner)) : collection;
     const get = (_: object, key: PropertyKey) => {
       const found = Reflect.get(target, key);
-      if ((key === "length" || key === "size") && found === undefined) this.noteMissing(target, [...path, key]);
+      // Reading beyond the end of an array is normal, but a name is that of another type, or of a member's field.
+      const isName = typeof key === "string" && Number.isNaN(Number(key)) && key !== "undefined";
+      if (isName && found === undefined) this.noteMissing(target, [...path, key]);
       const isMethod = typeof found === "function";
       if (isMethod ? !LOOKUPS.includes(key) : key === "length" || key === "size") {
         const use = memoised(this.uses, pathText(path), (): Use => ({ path, isIterated: false, hasMembers: false }));

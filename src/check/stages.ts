@@ -7,6 +7,7 @@
 import { never, reproduced } from "../analysis/counterexample.ts";
 import type { Findings } from "../analysis/findings.ts";
 import type { Counterexample, PropertyResult } from "../analysis/result.ts";
+import { revised } from "../analysis/revised.ts";
 import { isReached } from "../define/evaluate.ts";
 import { type BuiltStage, type Checkable, propertyNamed } from "../define/model.ts";
 import type { Property } from "../define/property.ts";
@@ -115,7 +116,7 @@ export async function searchInStages<State>(
     });
     const found = passed === undefined ? own : joined(passed, own);
     const arrival = own.properties.find((each) => each.name === end)?.counterexample;
-    const others = own.properties.filter((each) => each.name !== end);
+    const others = found.properties.filter((each) => each.name !== end);
     // A violation may end the check even though the next stage could start.
     const isOver = others.some((each) => each.status === "violated" && each.name === (expect?.violates ?? each.name));
     if (arrival === undefined || isOver) {
@@ -179,8 +180,15 @@ function joined({ found: before, steps: { length } }: Passed, found: Findings): 
   const counts = { distinct: sum("distinct"), generated: sum("generated"), terminal: sum("terminal") };
   const { exactDistinct: exact, zones } = found.coverage;
   const earlier = BigInt(before.coverage.distinct);
+  const withEarlierGap = (property: PropertyResult) => {
+    const { saysNothing } = before.properties.find(({ name }) => name === property.name) ?? {};
+    const isFine = saysNothing === undefined || property.status === "violated";
+    return isFine ? property : revised(property, { status: "unknown", saysNothing });
+  };
   return {
     ...found,
+    properties: found.properties.map(withEarlierGap),
+    warnings: [...new Set([...before.warnings, ...found.warnings])],
     coverage: {
       ...found.coverage,
       ...counts,

@@ -1,13 +1,13 @@
 /** `--with FILE`: adds the properties that a file exports to the selected models, and refuses to leave any out. */
-import { realpathSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { resolve } from "node:path";
-import { isDeepStrictEqual, types } from "node:util";
-import { creating, creatingAsync, itemsIn, unusedAmong } from "../define/created.ts";
+import { composes, creatingAsync, itemsIn, unusedAmong } from "../define/created.ts";
 import type { Named } from "../define/evidence.ts";
+import { emitWarnings } from "../define/fields.ts";
+import { createsProperties } from "../define/habits.ts";
 import { isProperty } from "../define/misplaced.ts";
 import { type Addition, isModel, type Model } from "../define/model.ts";
 import { type Parameters, resolveParameters, type Settings } from "../define/parameters.ts";
-import { isAuthored } from "../define/site.ts";
 import { SynodError } from "../errors.ts";
 import { moduleExports } from "./modules.ts";
 
@@ -20,11 +20,34 @@ export interface Additions {
 
 /** Returns the properties that the files export. Throws SYN005 if a file has none, or has one that cannot be used. */
 export async function additionsIn(folder: string, files: readonly string[]): Promise<Additions> {
-  const all: Additions[] = [];
-  for (const file of files) all.push(await exportedBy(folder, file));
-  // One file may export a property both alone and in an array, or re-export those of another file.
-  const additions = [...new Set(all.flatMap((each) => each.additions))];
-  return { additions, warnings: all.flatMap((each) => each.warnings), created: all.flatMap((each) => each.created) };
+  // One file may import another, which then creates its properties while the first is loading.
+  const { result: loaded, created } = await creatingAsync(async () => {
+    const all: Loaded[] = [];
+    for (const file of files) all.push(await load(folder, file));
+    return all;
+  });
+  const text = loaded.map(({ path }) => readFileSync(path, "utf8")).join("\n");
+  const all = loaded.map((each) => exportedBy(each, text));
+  const createdIn = (path: string) =>
+    created.filter(({ definedAt }) => definedAt?.().some(({ file }) => file === path));
+  return {
+    // One file may export a property both alone and in an array, or re-export those of another file.
+    additions: [...new Set(all.flatMap((each) => each.additions))],
+    warnings: all.flatMap((each) => each.warnings),
+    created: loaded.map(({ file, path }) => ({ file, properties: createdIn(path) })),
+  };
+}
+
+interface Loaded {
+  readonly file: string;
+  readonly path: string;
+  readonly exports: Readonly<Record<string, unknown>>;
+}
+
+async function load(folder: string, file: string): Promise<Loaded> {
+  const path = resolve(folder, file);
+  const exports = await moduleExports(path, file, ", named by --with");
+  return { file, path: realpathSync(path), exports };
 }
 
 /** Throws SYN005 if a file has created a property that is added to none of the model's configurations. */
@@ -34,11 +57,13 @@ export function withAdditions(model: Model, { additions, created }: Additions, s
   const exported = additions.filter(isProperty) as Named[];
   for (const { file, properties } of created) {
     if (unusedAmong(properties, exported).length === 0) continue;
-    const lost = unusedAmong(properties, [...exported, ...returnedFor(model, additions, set)]);
-    if (lost.length > 0)
-      throw new SynodError("noModels", `${file} creates ${lost.join(", ")}, which --with cannot check`, {
-        hint: `Export each property, as in: export const mine = always(${JSON.stringify(lost[0])}, …)`,
-      });
+    const used = [...exported, ...returnedFor(model, additions, set)];
+    const lost = unusedAmong(properties, used);
+    if (lost.length === 0) continue;
+    const problem = `${file} creates ${lost.join(", ")}, which --with cannot check`;
+    const hint = `Export each property, as in: export const mine = always(${JSON.stringify(lost[0])}, …)`;
+    if (used.some(composes)) emitWarnings([problem]);
+    else throw new SynodError("noModels", problem, { hint });
   }
   return extended;
 }
@@ -59,29 +84,27 @@ export const nothingAdded = (): SynodError =>
 
 const RULE = "only the default export may be a function that returns properties";
 
-/** Only the default export can be a function of the parameters, since any other function may be a helper. */
-async function exportedBy(folder: string, file: string): Promise<Additions> {
-  const path = resolve(folder, file);
-  const { result: exports, created } = await creatingAsync(() => moduleExports(path, file, ", named by --with"));
+/**
+ * Only the default export can be a function of the parameters, since any other function may be a helper. One that
+ * creates properties is no helper if `text`, the source of all files, mentions it only once.
+ */
+function exportedBy({ file, exports }: Loaded, text: string): Omit<Additions, "created"> {
   // The fields of a default export appear as exports too, and a property has functions.
   const isField = (name: string) => isProperty(exports.default) && name in (exports.default as object);
   const factory = isFunction(exports.default) ? [exports.default] : [];
   const others = Object.entries(exports).filter(([name, value]) => !isField(name) && !factory.includes(value as never));
-  const uncalled = others.filter(([, value]) => itemsIn(value).some((each) => makesOtherProperties(each, created)));
+  const namesWith = (isSo: (item: unknown) => boolean) =>
+    others.filter(([, value]) => itemsIn(value).some(isSo)).map(([name]) => name);
+  const isUnused = (name: string) => text.match(/[\w$]+/g)?.filter((word) => word === name).length === 1;
+  const uncalled = namesWith((item) => isFunction(item) && createsProperties(item)).filter(isUnused);
   if (uncalled.length > 0)
-    throw new SynodError(
-      "noModels",
-      `--with cannot use ${uncalled.map(([name]) => name).join(", ")} in ${file}: ${RULE}`,
-      {
-        hint: `Export its result, as in: export const mine = ${uncalled[0]?.[0]}(…)`,
-      },
-    );
+    throw new SynodError("noModels", `--with cannot use ${uncalled.join(", ")} in ${file}: ${RULE}`, {
+      hint: "Call the function and export its result, or write: export default (parameters) => [first, second]",
+    });
   const additions = [...others.flatMap(([, value]) => propertiesIn(value)), ...factory] as Additions["additions"];
-  const ignored = others.filter(([, value]) => isFunction(value)).map(([name]) => name);
+  const ignored = namesWith(isFunction);
   const warnings = ignored.length === 0 ? [] : [`--with ignores ${ignored.join(", ")} in ${file}: ${RULE}`];
-  const realPath = realpathSync(path);
-  const own = created.filter(({ definedAt }) => definedAt?.().some((site) => site.file === realPath));
-  if (additions.length > 0) return { additions, warnings, created: [{ file, properties: own }] };
+  if (additions.length > 0) return { additions, warnings };
   throw new SynodError("noModels", `${file} exports no properties`, {
     hint: warnings[0] ?? 'Export each one, as in: export const mine = always("mine", …).',
   });
@@ -89,25 +112,6 @@ async function exportedBy(folder: string, file: string): Promise<Additions> {
 
 const isFunction = (value: unknown): value is (values: object) => unknown =>
   typeof value === "function" && !isModel(value);
-
-/** Returns whether a value is a function that creates properties, but has not been called for the known ones. */
-function makesOtherProperties(value: unknown, known: readonly Named[]): boolean {
-  if (!isFunction(value) || types.isAsyncFunction(value)) return false;
-  const { created } = creating(() => {
-    try {
-      value({});
-    } catch {
-      // It is a helper that needs other arguments.
-    }
-  });
-  const isKnown = ({ definedAt }: Named) => {
-    const sites = definedAt?.() ?? [];
-    // The frames of this call end with the function's own. An earlier call has the same ones, and then its caller's.
-    const inside = sites.slice(0, sites.findLastIndex(({ file }) => isAuthored(file)) + 1);
-    return known.some((each) => isDeepStrictEqual(each.definedAt?.().slice(0, inside.length), inside));
-  };
-  return !created.every(isKnown);
-}
 
 /** Returns the items of a group that has any property, so that `withProperties` refuses whatever else it holds. */
 function propertiesIn(exported: unknown): unknown[] {

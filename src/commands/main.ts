@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { limitMemory, lookingAt } from "../base/running.ts";
-import { requireNoWarnings } from "../define/fields.ts";
+import { forgetWarnings, requireNoWarnings } from "../define/fields.ts";
 import { SynodError } from "../errors.ts";
 import { documentText } from "../report/json.ts";
 import { errorData, TOOL, verdictOn } from "../report/run.ts";
@@ -54,6 +54,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
       hint: "Example: synod check two-phase-commit --set rms=5",
     });
   const command = commandNamed(first);
+  forgetWarnings();
   const warnings: string[] = [];
   const given = readOptions(rest, command.name, (sentence) => {
     warnings.push(sentence);

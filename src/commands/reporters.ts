@@ -61,8 +61,8 @@ export async function reportersFor(command: "check" | "simulate", folder: string
     const report = KNOWN.get(name)?.report ?? (await reporterIn(folder, name));
     found.push({ name, report: report as Reporter<CommandRun> });
   }
-  // These show the exit code, which depends on whether the other reports could be written. Printing comes last, since
-  // it cannot be taken back.
+  // These show the exit code, which depends on whether the other reports could be written. Those that may print come
+  // last, since that cannot be taken back.
   const rankOf = ({ name }: NamedReporter) => WITH_VERDICT.indexOf(name);
   return found.sort((a, b) => rankOf(a) - rankOf(b));
 }

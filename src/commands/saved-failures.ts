@@ -42,12 +42,15 @@ export function replaysFor(
     const isOwner = ({ model, file }: Entry) =>
       model.modelName === baseOf(trace.model) && savedOf([saved], folder, { file }).length > 0;
     const owner = models.find(isOwner);
-    if (owner === undefined || isReplayedBy(chosen, saved, folder)) return [];
+    if (owner === undefined) return [];
     const { model, file } = owner;
+    // A parameter that is newer than the trace has its default, so a seeded bug does not stand in for the real one.
+    const completed = { ...saved, trace: { ...trace, parameters: { ...defaultsOf(model), ...trace.parameters } } };
+    if (isReplayedBy(chosen, completed, folder)) return [];
     const name = `${model.modelName}/${path.replaceAll("\\", "/")}`;
     const about = [model.about, "a saved failure"] as const;
     const added = options.with.length > 0 && { with: options.with };
-    return [{ name, file, ...added, about, replays: saved, build: () => ({ ...builtFor(model, saved), name }) }];
+    return [{ name, file, ...added, about, replays: saved, build: () => ({ ...builtFor(model, completed), name }) }];
   });
 }
 

@@ -227,7 +227,7 @@ class Session {
 }
 
 /** Returns the saved failures that match the command line, and prints the notes that precede the results. */
-function savedFailures({ terminal, options, all }: Job, fail: (thrown: unknown) => void) {
+function savedFailures({ command, terminal, options, all }: Job, fail: (thrown: unknown) => void) {
   const { folder } = terminal;
   const { words, set, shard } = options;
   const { width } = layoutOf(terminal, options);
@@ -250,7 +250,9 @@ function savedFailures({ terminal, options, all }: Job, fail: (thrown: unknown) 
   // A failure whose model no longer exists must not be mistaken for fixed.
   for (const { path, trace } of asked.filter((each) => !isReplayedBy(all, each, folder))) {
     const why = `${printable(path)} was not replayed: no configuration matches its model and parameters`;
-    if (options.strict) fail(new SynodError("strict", why, { hint: "Delete it, or check its model too." }));
+    // A simulation leaves to `synod check` the failures that have parameters of their own.
+    if (options.strict && command === "check")
+      fail(new SynodError("strict", why, { hint: "Delete it, or check its model too." }));
     else note([`${why}.`], `  replay: ${replayLine(terminal.replay, path, trace)}`);
   }
   return saved;

@@ -12,15 +12,15 @@ export function noteCreated<Property extends Named>(property: Property): Propert
   return property;
 }
 
-/** Starts a new list, and returns a function that ends it. An enclosing list does not receive its properties. */
-function beginList(): () => Named[] {
+/** Starts a new list. Until it ends, an enclosing list receives no properties. */
+function beginList() {
   const outer = shared[CREATED];
   const created: Named[] = [];
   shared[CREATED] = created;
-  return () => {
+  const end = () => {
     shared[CREATED] = outer;
-    return created;
   };
+  return { created, end };
 }
 
 export interface Creation<Result> {
@@ -29,9 +29,9 @@ export interface Creation<Result> {
 }
 
 export function creating<Result>(run: () => Result): Creation<Result> {
-  const end = beginList();
+  const { created, end } = beginList();
   try {
-    return { result: run(), created: end() };
+    return { result: run(), created };
   } finally {
     end();
   }
@@ -39,9 +39,9 @@ export function creating<Result>(run: () => Result): Creation<Result> {
 
 /** Like `creating`, for loading a module. Nothing else may create properties meanwhile. */
 export async function creatingAsync<Result>(run: () => Promise<Result>): Promise<Creation<Result>> {
-  const end = beginList();
+  const { created, end } = beginList();
   try {
-    return { result: await run(), created: end() };
+    return { result: await run(), created };
   } finally {
     end();
   }
@@ -53,6 +53,9 @@ export function unusedAmong(created: readonly Named[], used: readonly Named[]): 
     used.some((each) => each.name === name || each.definedAt === definedAt);
   return [...new Set(created.filter((each) => !isUsed(each)).map(({ name }) => name))];
 }
+
+/** Returns whether a property seems to evaluate another, which may then be unused on purpose. */
+export const composes = ({ habits }: Named): boolean => habits?.composes === true;
 
 /** Returns whether a value is an array, a Set, a Map or an object in which properties may be grouped. */
 function isGroup(value: unknown): value is object {

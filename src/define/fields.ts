@@ -92,7 +92,7 @@ function misplaced(name: string, value: unknown, known: readonly string[]): stri
   // A near miss of one of the object's own fields is not the option of another.
   const isOwn = nearest(name, known, 1) !== undefined;
   const option = OPTION_NAMES.includes(name) ? name : !isOwn && name.length > 4 && nearest(name, OPTION_NAMES, 1);
-  return (option ? placeOf(option, value) : undefined) ?? placeOfValue(name, value);
+  return (option ? placeOf(option, value, known) : undefined) ?? placeOfValue(name, value);
 }
 
 const emitted = new Set<string>();
@@ -108,6 +108,9 @@ export function emitWarnings(warnings: readonly string[]): void {
   }
 }
 
+/** Begins a new command, which emits its own warnings. */
+export const forgetWarnings = (): void => emitted.clear();
+
 /** Returns the warnings that this thread has emitted. */
 export const emittedWarnings = (): readonly string[] => [...emitted];
 
@@ -122,4 +125,12 @@ export function requireNoWarnings(warnings: readonly string[]): void {
 /** Warnings include names from user data, so control characters are removed before they reach a terminal. */
 function printableWarning(warning: string): string {
   return warning.replaceAll(/\p{Cc}/gu, " ");
+}
+
+/**
+ * Throws SYN006 for an argument too many, which would be ignored. A number is harmless, since `map` and `forEach` pass
+ * an index.
+ */
+export function refuseExtra(problem: string, extra: unknown, hint: string): void {
+  if (Object(extra) === extra) throw new SynodError("badDefinition", problem, { hint });
 }

@@ -7,7 +7,7 @@ import { SynodError } from "../errors.ts";
 import { noteCreated } from "./created.ts";
 import { type About, evidenceMade, type Finding, type Named, optionWarnings } from "./evidence.ts";
 import { callersOf } from "./site.ts";
-import { requireKind } from "./value.ts";
+import { requireKind, whatIs } from "./value.ts";
 
 /** A property that has a goal predicate. */
 export interface Aimed<View> extends Named {
@@ -161,16 +161,25 @@ function aimed<View>(name: string, goal: (view: View) => boolean, options: About
     throw new SynodError("badDefinition", `property ${name} has \`from\` among its options`, {
       hint: "Write it as in: leadsTo(name, from, to)",
     });
-  const warned = optionWarnings(name, options, ["unless", "missing"]);
-  return { name, about, source, ...warned, goal: refusingEvidence(name, goal), unless, missing };
+  const warned = optionWarnings(name, options, ["unless", "missing", "upTo"]);
+  requireKind(`property ${name}: unless`, unless, "a function");
+  const { mayBeEmpty } = options;
+  const noticed = new Set<string>();
+  const described = { name, about, source, ...(mayBeEmpty && { mayBeEmpty }), ...warned, noticed };
+  return { ...described, goal: validated(name, goal, noticed), unless, missing };
 }
 
-/** Wraps a goal to throw SYN017 if it returns a violation like an invariant, since that object would be truthy. */
-function refusingEvidence<View>(name: string, goal: (view: View) => boolean): (view: View) => boolean {
+/**
+ * Wraps a goal to throw SYN017 if it returns a violation like an invariant, since that object would be truthy. Any
+ * other truthy value may be a message or an index of -1, and is noted as a warning.
+ */
+function validated<View>(name: string, goal: (view: View) => boolean, noticed: Set<string>): (view: View) => boolean {
   return (view) => {
     const made = evidenceMade();
-    const answer = goal(view);
-    if (typeof answer !== "object" || answer === null || evidenceMade() === made) return answer;
+    const answer: unknown = goal(view);
+    if (answer && answer !== true)
+      noticed.add(`property ${name} returns ${whatIs(answer)}, which counts as true; return true or false`);
+    if (typeof answer !== "object" || answer === null || evidenceMade() === made) return answer as boolean;
     throw new SynodError("badReturn", `property ${name} returns a violation, which counts as true`, {
       hint: "Return true or false, and supply the evidence through `missing`.",
     });

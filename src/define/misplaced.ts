@@ -48,8 +48,11 @@ const BUDGETS = ["loss", "duplication", "restart", "destroy", "timeout", "pause"
 
 export const OPTION_NAMES = [...Object.keys(PLACES), ...BUDGETS];
 
-/** Returns the line in which an option with this name and value belongs, if there is one. */
-export function placeOf(name: string, value: unknown): string | undefined {
+/** Returns the line in which an option belongs, if there is one. `known` are the fields of the object that has it. */
+export function placeOf(name: string, value: unknown, known: readonly string[]): string | undefined {
+  // Elsewhere, `timeout` is probably meant as a time limit, and an ignored `upTo` only makes a property stricter.
+  if ((name === "timeout" || name === "upTo") && !known.includes("faults")) return undefined;
+  if (name === "enabled" && known.includes("next")) return "next: (state) => (isEnabled(state) ? { … } : undefined)";
   const isBudget = typeof value === "number" || (isObject(value) && "times" in value);
   if (BUDGETS.includes(name) && isBudget) return `actorSystem({ nodes, network, faults: { ${name}: … } })`;
   const [kind, line] = (Object.hasOwn(PLACES, name) && PLACES[name]) || [];

@@ -4,7 +4,7 @@
  */
 import { reasonOf, SynodError } from "../errors.ts";
 import { type CostTable, requireCosts } from "./costs.ts";
-import { creating, itemsIn, unusedAmong } from "./created.ts";
+import { composes, creating, itemsIn, unusedAmong } from "./created.ts";
 import { isProperty } from "./misplaced.ts";
 import { validateBuilt, validateModel } from "./model-validation.ts";
 import { nameGivenTwice, requireKnown, suggestion } from "./names.ts";
@@ -239,24 +239,17 @@ function addedBy<P extends Parameters, View>(
   allValues: () => readonly Values<P>[],
 ): Property<View>[] {
   if (typeof addition !== "function") return propertiesIn(model, addition);
-  const calledWith = (each: Values<P>) =>
-    creating(() =>
-      propertiesIn<View>(
-        model,
-        defining(model, () => addition(each)),
-      ),
-    );
+  const returnedFor = (each: Values<P>) => defining(model, () => addition(each));
+  const calledWith = (each: Values<P>) => creating(() => propertiesIn<View>(model, returnedFor(each)));
   const { result, created } = calledWith(values);
   if (unusedAmong(created, result).length === 0) return result;
   const lost = unusedAmong(created, [...result, ...allValues().flatMap((each) => calledWith(each).result)]);
   if (lost.length === 0) return result;
-  throw new SynodError(
-    "badDefinition",
-    `a function that adds properties to ${model} does not return ${lost.join(", ")}`,
-    {
-      hint: "Return every property that it creates, as in: return [first, second]",
-    },
-  );
+  const problem = `a function that adds properties to ${model} does not return ${lost.join(", ")}`;
+  if (result.some(composes)) return result.map((each) => ({ ...each, warnings: [...(each.warnings ?? []), problem] }));
+  throw new SynodError("badDefinition", problem, {
+    hint: "Return every property that it creates, as in: return [first, second]",
+  });
 }
 
 /** Returns the properties that `withProperties` has added to a model. */

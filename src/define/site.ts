@@ -83,6 +83,14 @@ export const isAuthored = (file: string): boolean =>
   file.startsWith(EXAMPLES) ||
   (!file.split(sep).includes("node_modules") && !OWN.some((folder) => file.startsWith(folder)));
 
+const LIBRARY = ["models", "properties"].map((folder) => join(PACKAGE, folder) + sep);
+
+/** Returns whether the user has written a definition, as opposed to importing it from Synod or another package. */
+export function isOwnDefinition(sites: Sites | undefined): boolean {
+  const file = sites?.()[0]?.file;
+  return file !== undefined && isAuthored(file) && !LIBRARY.some((folder) => file.startsWith(folder));
+}
+
 /** Returns the first user-code location in a stack trace. It avoids loading the source maps of other code. */
 export function authorIn(stack: unknown): Site | undefined {
   const isUsers = ({ file }: Site) => isAuthored(file);

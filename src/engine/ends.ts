@@ -31,9 +31,11 @@ export class TrackedEnding<State> {
 
   /** Checks a state whose steps may all be idle, and returns whether it is the first violation. */
   evaluateIfEnd(state: number, rows: Int32Array, base: number): boolean {
-    const { space } = this;
-    if (this.decidedAt >= 0 || !this.ends.isEnd(space.valuesOf(space.layout.unpack(rows, base)))) return false;
-    return this.evaluateEnd(state, rows, base);
+    const { space, evaluator } = this;
+    // Following the idle steps costs far more than the goal does.
+    if (this.decidedAt >= 0 || (this.hasEnds && evaluator.fails(evaluator.properties[0]!, rows, base))) return false;
+    const isEnd = this.ends.isEnd(space.valuesOf(space.layout.unpack(rows, base)));
+    return isEnd && this.evaluateEnd(state, rows, base);
   }
 
   /** Checks a terminal state, and returns whether it is the first violation. */

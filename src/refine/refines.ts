@@ -37,8 +37,10 @@ export function refines<View, Abstract extends object>(
   name: string,
   specification: System<Abstract> | { readonly system: System<Abstract> },
   mapping: (view: View) => NoInfer<Abstract>,
-  { constant = [], ...about }: AboutRefinement = {},
+  options: AboutRefinement = {},
 ): Step<View> {
+  // A string in place of the options is a harmless description.
+  const { constant = [], ...about }: AboutRefinement = typeof options === "string" ? {} : options;
   requireKind("refines: the name", name, "a string");
   const abstract = new Specification(name, specification);
   requireKind(`the mapping of ${name}`, mapping, "a function");

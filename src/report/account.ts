@@ -205,7 +205,7 @@ function whyOpen(result: Result, kind: keyof typeof OPEN): string {
   const stops = isOfRuns(result) ? [] : [...new Set(result.properties.flatMap((each) => each.timeStoppedAt ?? []))];
   if (stops.length > 0)
     return printable(
-      `the bound ${stops.join(" and ")} cuts off a step that has a deadline, so time stops there for all nodes; let the node give up instead, as with \`enabled\` on its timer, or accept this with time: { upTo: ${JSON.stringify(stops)} }`,
+      `the bound ${stops.join(" and ")} cuts off a step that has a deadline, which can stop time for all nodes; let the node give up instead, as with \`enabled\` on its timer, or accept this with time: { upTo: ${JSON.stringify(stops)} }`,
       600,
     );
   if (kind !== "unjudged" || isOfRuns(result) || result.stages.length > 0 || result.engine.levels === undefined)

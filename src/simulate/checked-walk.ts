@@ -1,7 +1,8 @@
 /** A walk on which every state, step and run is checked. Strategies and guided runs only choose its steps. */
 
-import { emptyFieldsIn } from "../analysis/empty-fields.ts";
+import { doubtsAbout } from "../analysis/doubts.ts";
 import { unacceptedStops } from "../analysis/gaps.ts";
+import { withheldWarnings } from "../define/evidence.ts";
 import type { Checkable } from "../define/model.ts";
 import { type Evaluable, isEvaluable } from "../define/property.ts";
 import { stateOf } from "../trace/interpret.ts";
@@ -119,11 +120,16 @@ export class CheckedWalk<State> {
     const { audit, walk, evaluator } = this;
     if (audit === undefined) return [];
     const { system } = walk;
-    const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided).map(({ property }) => property);
-    const empty = emptyFieldsIn(undecided, { system, sample: [stateOf(system, valuesOf(walk.cells))] });
-    const stops = unacceptedStops(system).map((bound) => `the bound ${bound} stops time for all nodes in some runs`);
-    return [
-      ...new Set([...audit.warnings(), ...(system.warnings?.(audit.valuesHad, false) ?? []), ...empty, ...stops]),
+    const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided);
+    const properties = [...undecided, ...this.progress.monitors].map(({ property }) => property);
+    const stops = properties.flatMap((property) => unacceptedStops(system, property));
+    const all = [
+      ...audit.warnings(),
+      ...(system.warnings?.(audit.valuesHad, false) ?? []),
+      ...doubtsAbout(properties, { system, sample: [stateOf(system, valuesOf(walk.cells))] }),
+      ...withheldWarnings(undecided),
+      ...stops.map((bound) => `the bound ${bound} can stop time for all nodes`),
     ];
+    return [...new Set(all)];
   }
 }

@@ -114,7 +114,8 @@ export class RunProgress<State> {
   private isWaiting(monitor: Monitor<State>): boolean {
     const { property, evaluator } = monitor;
     const { depth } = this.walk;
-    if (!isLiveness<State>(property)) return this.isAtEnd() && !evaluator.decides(GOAL) && !evaluator.decides(EXEMPT);
+    if (!isLiveness<State>(property))
+      return this.mayBeAtEnd() && !evaluator.decides(GOAL) && !evaluator.decides(EXEMPT) && this.isAtEnd();
     const begun = () => ({ since: depth, visits: new Map<number, number>() });
     if (depth === 0) {
       monitor.met = [];
@@ -130,12 +131,15 @@ export class RunProgress<State> {
   }
 
   /** A run that is stuck among idle steps soon takes one of them, so only then are they examined. */
-  private isAtEnd(): boolean {
+  private mayBeAtEnd(): boolean {
     const { walk, ends } = this;
     if (walk.isTerminal()) return true;
     if (ends === undefined) return false;
-    const wasIdle = walk.changed.every((component) => isBookkeeping(walk.system.components[component]!));
-    return (wasIdle || !walk.canChange()) && ends.isEnd(valuesOf(walk.cells));
+    return walk.changed.every((component) => isBookkeeping(walk.system.components[component]!)) || !walk.canChange();
+  }
+
+  private isAtEnd(): boolean {
+    return this.walk.isTerminal() || this.ends?.isEnd(valuesOf(this.walk.cells)) === true;
   }
 
   /** Returns the violation of a property whose goal is unmet, or undefined if the goal may still be reached. */

@@ -2,21 +2,28 @@
 import {
   actorSystem,
   always,
+  alwaysEach,
   bag,
+  type Change,
   check,
+  defineModel,
   defineNode,
   endsOnlyWhen,
+  extendNode,
   type Finding,
   fifo,
   leadsTo,
+  over,
   type Property,
   refines,
   type System,
+  set,
   simulate,
   sometimes,
   step,
   type Time,
   transitionSystem,
+  update,
   violation,
 } from "synod";
 import "synod/vitest";
@@ -76,21 +83,108 @@ describe("a violation that is created and not returned", () => {
       return n > 3 ? tooLarge : undefined;
     };
   }
+  test("is harmless if it is made once", async () => {
+    for (const engine of ENGINES)
+      expect(await check(modelOf(counter, always("small", lazily())), { engine })).toMatchObject({
+        verdict: "held",
+        warnings: [],
+      });
+    expect((await simulate(modelOf(counter, always("small", lazily())), RUNS)).verdict).toBe("no-failure");
+  });
+
+  const ensure = (isFine: boolean, evidence: Finding) => (isFine ? undefined : evidence);
+  const ensured = ({ n }: Counter) => ensure(n <= 3, violation("too large"));
   const prepared = ({ n }: Counter) => {
+    if (n === 0) return undefined;
     const tooLarge = violation("too large");
     return n > 3 ? tooLarge : undefined;
   };
 
   test.each([
-    ["is made once", lazily],
-    ["is prepared in every state", () => prepared],
-  ])("is harmless if it %s", async (_, made) => {
-    for (const engine of ENGINES)
-      expect(await check(modelOf(counter, always("small", made())), { engine })).toMatchObject({
-        verdict: "held",
-        warnings: [],
-      });
-    expect((await simulate(modelOf(counter, always("small", made())), RUNS)).verdict).toBe("no-failure");
+    ["kept in a variable", prepared],
+    ["passed to a helper", ensured],
+    ["passed on in another function", (state: Counter) => ensured(state)],
+  ])("causes only a warning if it is %s", async (_, invariant) => {
+    const model = modelOf(counter, always("small", invariant));
+    const warnings = [expect.stringContaining("property small creates a violation that it does not return")];
+    for (const engine of ENGINES) expect(await check(model, { engine })).toMatchObject({ verdict: "held", warnings });
+    expect(await simulate(model, RUNS)).toMatchObject({ verdict: "no-failure", warnings });
+  });
+
+  test("makes a check vacuous if only an earlier stage drops it", async () => {
+    const properties = [
+      always<Counter>("small", (state) => (state.n === 1 ? dropsFrom(1)(state) : undefined)),
+      sometimes<Counter>("two", ({ n }) => n === 2),
+    ];
+    const configurations = [{ name: "", about: "", stages: [{ reach: "two" }, {}] }];
+    const model = defineModel({
+      name: "staged",
+      about: "",
+      configurations,
+      build: () => ({ system: counter.fresh(), properties }),
+    });
+    expect((await check(model.configured(""))).inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["small"] });
+  });
+});
+
+describe("an ordinary mistake causes a warning", () => {
+  const counting = (next: (state: Counter) => Change<Counter>, reads: "n"[] = ["n"]) =>
+    transitionSystem<Counter>({ initial: { n: 0 }, actions: [{ name: "add", reads, next }] });
+  const untyped = (state: Counter) => state as unknown as Record<string, number>;
+  const clamped = counting(({ n }) => ({ n: Math.min(n + 1, 3) }));
+  const erasing = counting(() => ({ n: update<number>(["add"], () => undefined as never) }), []);
+
+  describe.each<[string, System<Counter>, Property<Counter>]>([
+    [
+      "reads count, which is undefined",
+      counter,
+      always("p", (state) => (Number(untyped(state).count) > 2 ? violation("") : undefined)),
+    ],
+    ["reads pending, which is undefined", counter, endsOnlyWhen("p", (state) => !untyped(state).pending)],
+    [
+      "property p gets only one state",
+      counter,
+      always("p", (_, after?: Counter) => (after ? violation("") : undefined)),
+    ],
+    ["returns a string, which counts as true", counter, endsOnlyWhen("p", ({ n }) => (n === 4 || "stuck") as boolean)],
+    ["action add can change nothing, which hides a deadlock from p", clamped, endsOnlyWhen("p", ({ n }) => n === 4)],
+    ["returns undefined, which erases the value", erasing, always("p", ({ n }) => (n > 2 ? violation("") : undefined))],
+  ])("%s", (warning, system, property) => {
+    test.each(ENGINES)("in a search (%s)", async (engine) => {
+      expect((await check(modelOf(system, property), { engine })).warnings).toContainEqual(
+        expect.stringContaining(warning),
+      );
+    });
+  });
+
+  test("`unsynced` without a restart budget", () => {
+    const node = defineNode({ name: "node", initial: () => ({ n: 0 }), durable: ["n"], unsynced: "prefix", on: {} });
+    const warningsWith = (faults: object) =>
+      actorSystem({ nodes: { node: [node] }, network: fifo(), faults }).oversights;
+    expect(warningsWith({})).toEqual([expect.stringContaining("`unsynced` has no effect")]);
+    expect(warningsWith({ restart: 0 })).toEqual([]);
+  });
+
+  test("unless the property says that it may have no members", async () => {
+    const empty = (about = {}) =>
+      alwaysEach<Counter, number>(
+        "p",
+        () => [],
+        () => violation(""),
+        about,
+      );
+    const warningsOn = async (about?: object) =>
+      (
+        await check(
+          modelOf(
+            counter,
+            empty(about),
+            always("fine", () => undefined),
+          ),
+        )
+      ).warnings;
+    expect(await warningsOn()).toEqual([expect.stringContaining("property p never has a member to check")]);
+    expect(await warningsOn({ mayBeEmpty: ["members"] })).toEqual([]);
   });
 });
 
@@ -200,6 +294,28 @@ describe("endsOnlyWhen", () => {
     });
   });
 
+  test.each(ENGINES)("finds a deadlock behind a timer that repeats an ignored message (%s)", async (engine) => {
+    const asker = defineNode<object, never>({
+      name: "asker",
+      initial: () => ({}),
+      on: {},
+      timers: { resends: { after: 100, run: (_, { send }) => send("deaf 0", { type: "ask" } as never) } },
+    });
+    const deaf = defineNode<object, Ask>({ name: "deaf", initial: () => ({}), on: { ask() {} } });
+    const system = actorSystem({ nodes: { asker: [asker], deaf: [deaf] }, network: set(), time: {} });
+    expect(
+      (
+        await check(
+          modelOf(
+            system,
+            endsOnlyWhen("answered", () => false),
+          ),
+          { engine },
+        )
+      ).verdict,
+    ).toBe("violated");
+  });
+
   test.each(ENGINES)("says so if it has examined no state (%s)", async (engine) => {
     const endless = transitionSystem<Counter>({
       initial: { n: 0 },
@@ -248,18 +364,38 @@ describe("a refinement", () => {
   });
 });
 
-test("sync refuses an argument, which it would ignore", async () => {
-  const node = defineNode<Counter, never>({
-    name: "node",
-    initial: () => ({ n: 0 }),
-    durable: ["n"],
-    unsynced: "prefix",
-    on: {},
-    actions: { syncs: { run: (_, { sync }) => (sync as (file: string) => void)("log") } },
+describe("an argument that would be ignored is an error", () => {
+  const nodeThat = (run: (context: Record<string, (...args: unknown[]) => void>) => void) =>
+    defineNode<Counter, never>({
+      name: "node",
+      initial: () => ({ n: 0 }),
+      durable: ["n"],
+      unsynced: "prefix",
+      on: {},
+      actions: { acts: { run: (_, context) => run(context as never) } },
+    });
+  const refused = (hint: string) => expect.objectContaining({ code: "SYN006", hint: expect.stringContaining(hint) });
+
+  test.each([
+    ["sync", ["log"], "Write sync()"],
+    ["resetTimer", ["retry", 100], 'Write resetTimer("retry")'],
+    ["send", ["node 0", { type: "a" }, { type: "b" }], "Call send once for each message"],
+    ["choose", [[1], [2]], "choose([first, second])"],
+  ])("in %s", async (name, args, hint) => {
+    const system = actorSystem({ nodes: { node: [nodeThat((context) => context[name]?.(...args))] }, network: fifo() });
+    await expect(check(modelOf(system))).rejects.toThrow(refused(hint));
   });
-  await expect(check(modelOf(actorSystem({ nodes: { node: [node] }, network: fifo() })))).rejects.toThrow(
-    expect.objectContaining({ code: "SYN006", hint: expect.stringContaining("Write sync()") }),
-  );
+
+  test("in over and extendNode", () => {
+    expect(() => over((state) => state, [], [] as never)).toThrow(refused("over(view, [first, second])"));
+    expect(() =>
+      extendNode(
+        nodeThat(() => {}),
+        {},
+        {},
+      ),
+    ).toThrow(refused("extendNode(extendNode("));
+  });
 });
 
 describe("strict mode", () => {

@@ -111,7 +111,7 @@ describe("--strict", () => {
   test.each(["check", "simulate --seed 1 --runs 5"])("makes %s fail on a warning", async (command) => {
     const synod = projectWith(configurations);
     expect((await synod(command)).code).toBe(0);
-    expect((await synod(`${command} counter/ --strict`)).code).toBe(0);
+    expect(await synod(`${command} counter/ --strict`)).toMatchObject({ code: 0, stderr: "" });
     const { code, stderr } = await synod(`${command} --strict`);
     expect(code).toBe(2);
     expect(stderr).toContain("SYN007 in counter/warns: transition system has the unknown field comment");
@@ -168,7 +168,17 @@ describe.each([
     const { code, stdout } = await synod("check --strict");
     expect([code, existsSync(join(synod.folder, path))]).toEqual([0, true]);
     expect(stdout).toContain(`${path} no longer violates small`);
+    expect((await synod("simulate counter --strict --seed 1 --runs 5")).code).toBe(0);
   });
+});
+
+test("a seeded bug does not stand in for a saved failure that is older than its parameter", async () => {
+  const seeded = { name: "seeded", set: { most: 6, flaw: "warns" }, expect: { violates: "small" } };
+  const synod = projectWith([{ name: "" }, seeded]);
+  await synod("check counter/ --set most=6 --save");
+  const path = `traces/${readdirSync(join(synod.folder, "traces"))[0]}`;
+  writeFileSync(join(synod.folder, path), JSON.stringify({ ...JSON.parse(synod.read(path)), parameters: { most: 6 } }));
+  expect((await synod("check")).code).toBe(1);
 });
 
 describe("--with", () => {
@@ -199,8 +209,21 @@ describe("--with", () => {
     expect(await checkedWith(text)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
   });
 
-  test("accepts a helper whose properties are all exported", async () => {
-    const text = "export const make = (name) => always(name, () => undefined); export const mine = make('mine');";
+  test.each([
+    "export const make = (name) => always(name, () => undefined); export const mine = make('mine');",
+    "export const make = (name) => always(name, () => undefined); export default () => [make('mine')];",
+    "const part = always('part', () => undefined); export const both = always('both', (state) => part.check(state));",
+    "export const helper = () => process.exit(9);",
+  ])("accepts %s", async (text) => {
     expect((await checkedWith(text)).code).toBe(0);
+  });
+
+  test("notices a lost property in a file that another one has already imported", async () => {
+    const start = 'import { always, violation } from "synod";';
+    const synod = projectWith([{ name: "" }], {
+      "first.ts": `${start} export * from "./second.ts";`,
+      "second.ts": `${start} export const fine = always("fine", () => undefined); ${BROKEN};`,
+    });
+    expect((await synod("check counter --with first.ts --with second.ts")).stderr).toContain("creates broken");
   });
 });

@@ -69,12 +69,12 @@ describe.each(Object.entries(evaluators))("%s rejects an invariant that returns"
 });
 
 test.each(["check", "simulate"] as const)(
-  "%s warns if an invariant creates a violation but does not return it",
+  "%s does not pass if an invariant creates a violation but does not return it",
   async (name) => {
-    const warned = async (property: Property<Counter>) => {
+    const verdictOn = async (property: Property<Counter>) => {
       const model = modelOf(counter, property);
-      const { warnings } = name === "check" ? await check(model) : await simulate(model, { runs: 2, seed: 1 });
-      return warnings;
+      const { verdict } = name === "check" ? await check(model) : await simulate(model, { runs: 2, seed: 1 });
+      return verdict === "no-failure" ? "held" : verdict;
     };
     const forgets = (n: number) => {
       if (n > 0) violation("n is too large");
@@ -85,22 +85,21 @@ test.each(["check", "simulate"] as const)(
       step<Counter>("odd", (_, { n }) => forgets(n)),
       alwaysEach<Counter, number>("odd", ({ n }) => [n], forgets),
     ];
-    for (const property of properties)
-      expect(await warned(property)).toEqual(["property odd calls violation(…), but never returns the result"]);
+    for (const property of properties) expect(await verdictOn(property)).toBe("inconclusive");
     // The result is ignored for steps that change nothing, but the violation is still returned.
     const atRest = stepEach<Counter, number>(
       "at-rest",
       ({ n }) => [n],
       (was, is) => (was === is && is > 0 ? violation("stays") : undefined),
     );
-    expect(await warned(atRest)).toEqual([]);
+    expect(await verdictOn(atRest)).toBe("held");
     const inAdvance = always<Counter>("in-advance", ({ n }) => {
       const tooLarge = violation(`n is ${n}`);
       return n > 99 ? tooLarge : undefined;
     });
     const small = always<Counter>("small", ({ n }) => (n < 1 ? undefined : violation(`n is ${n}`)));
     const asks = always<Counter>("asks", (state) => (small.check(state) && state.n > 99 ? violation("no") : undefined));
-    for (const property of [inAdvance, asks]) expect(await warned(property)).toEqual([]);
+    for (const property of [inAdvance, asks]) expect(await verdictOn(property)).toBe("held");
   },
 );
 

@@ -138,10 +138,18 @@ test("warns if a property reads a field that no node ever has", async () => {
   const misspelt = await check({ name: "node", parameters: {}, system, properties: [below("m")] });
   expect(misspelt).toMatchObject({
     verdict: "held",
-    warnings: ["a property reads m, which no node ever has (did you mean n?)"],
+    warnings: expect.arrayContaining(["a property reads m, which no node ever has (did you mean n?)"]),
   });
   const other = await check({ name: "node", parameters: {}, system, properties: [below("optional")] });
-  expect(other.warnings).toEqual([]);
+  expect(other.warnings).toEqual(["property below-9 reads nodes.node[].optional, which is undefined in every state"]);
+  const optional = { ...below("optional"), mayBeEmpty: ["nodes.node[].optional"] };
+  expect((await check({ name: "node", parameters: {}, system, properties: [optional] })).warnings).toEqual([]);
+  const ofRole = always<{ nodes: object }>("of-role", ({ nodes }) =>
+    Reflect.get(Object(nodes).node, "n") ? violation("") : undefined,
+  );
+  expect((await check({ name: "node", parameters: {}, system, properties: [ofRole as never] })).warnings).toEqual([
+    "property of-role reads nodes.node.n, which is undefined in every state",
+  ]);
 });
 
 test("warns if a property reads a field that no handler changes", async () => {

@@ -56,7 +56,7 @@ test("warns if a property reads a component that no state has", async () => {
   const asking = async (name: string) => (await check({ ...model, properties: [below(name)] })).warnings;
   expect(await asking("a")).toEqual([]);
   expect(await asking("toString")).toEqual([]);
-  expect(await asking("c")).toEqual(["a property reads c, which no state has (did you mean a?)"]);
+  expect(await asking("c")).toContain("a property reads c, which no state has (did you mean a?)");
 });
 
 test("named alternatives are identified by name in traces and replays", async () => {

@@ -124,7 +124,10 @@ export class Recorder implements Environment {
     }
   }
 
-  readonly choose = <T>(given: Iterable<T>): T => this.guarded(() => this.chosenFrom(given));
+  readonly choose = <T>(given: Iterable<T>, ...extra: readonly unknown[]): T => {
+    if (Array.isArray(extra[0])) this.refuse("calls choose with two arrays", "Write it as in: choose([first, second])");
+    return this.guarded(() => this.chosenFrom(given));
+  };
 
   private chosenFrom<T>(given: Iterable<T>): T {
     const options = sortedOptions(this.what, given);

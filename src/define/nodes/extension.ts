@@ -2,9 +2,11 @@
  * Node extensions add fields to a node and wrap its handlers. All layers share one `self`, so when a layer returns a
  * new state, that state is copied into `self` before the next layer continues.
  */
+
 import { type Draft, isDraft } from "immer";
 import { SynodError } from "../../errors.ts";
 import type { Message, OfType } from "../event.ts";
+import { refuseExtra } from "../fields.ts";
 import { wasExchanged } from "../purity/returned.ts";
 import { isObject } from "../value.ts";
 import type { AnyNode } from "./actors.ts";
@@ -70,7 +72,13 @@ export function extendNode<
 >(
   node: NodeDefinition<Local, M, Recorded>,
   more: NodeExtension<NoInfer<Local>, More, Also, Recorded, Environment>,
+  ...extra: readonly unknown[]
 ): NodeDefinition<Local & More, M | Also, Recorded> {
+  refuseExtra(
+    "extendNode takes one extension",
+    extra[0],
+    "Write it as in: extendNode(extendNode(node, first), second)",
+  );
   const initial = (index: number) => ({
     ...node.initial(index),
     ...(more.initial?.(index, () => node.initial(index)) as More),

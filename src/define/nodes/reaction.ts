@@ -1,7 +1,9 @@
 /** Runs reducers on frozen states. This is the only place where model code modifies a state. */
+
 import { type Draft, enableMapSet, Immer } from "immer";
 import { SynodError } from "../../errors.ts";
 import { type Address, type Answer, type Message, roleOf } from "../event.ts";
+import { refuseExtra } from "../fields.ts";
 import { audited } from "../purity/audit.ts";
 import { callUserCode } from "../purity/call.ts";
 import { freeze } from "../purity/freeze.ts";
@@ -243,7 +245,10 @@ function recorderOf(
     from: from ?? address,
     self: address,
     index,
-    send: (to, message) => void sent.push({ to, message: given(message) }),
+    send(to, message, ...extra: unknown[]) {
+      refuseExtra(`${what} calls send with more than one message`, extra[0], "Call send once for each message.");
+      sent.push({ to, message: given(message) });
+    },
     broadcast: (role, message) => {
       const copy = given(message);
       for (const to of addressesOf(role)) if (to !== address) sent.push({ to, message: copy });

@@ -77,6 +77,10 @@ export function validateActorSystem(definition: ActorSystem<Roles, Observers>): 
       if (members.indexOf(node) === index) warnings.push(...validateNode(`${role} ${index}`, node));
   }
   if (Object.values(nodes).every((members) => members.length === 0)) warnings.push("the actor system has no nodes");
+  const isUnsynced = ({ unsynced }: AnyNode) => unsynced !== undefined;
+  // A budget of 0 is taken as a choice, since it usually comes from a parameter.
+  if (!Object.hasOwn(faults || {}, "restart") && Object.values(nodes).flat().some(isUnsynced))
+    warnings.push("`unsynced` has no effect without a budget, as in faults: { restart: 1 }");
   const addresses = Object.entries(nodes).flatMap(([role, members]) => members.map((_, index) => `${role} ${index}`));
   for (const [name, observer] of Object.entries(observers ?? {})) {
     warnings.push(...validateFields(`observer ${name}`, observer, OBSERVER));

@@ -1,6 +1,6 @@
 /** Sets of states of one system: the store, the levels and the steps, with the operations that need all three. */
 import { type Effect, zoneComponentOf } from "../../define/system.ts";
-import { hasIdleSteps, isIdle } from "../../trace/ends.ts";
+import { hasIdleSteps, mayBeIdle } from "../../trace/ends.ts";
 import { enabledIn } from "../../trace/interpret.ts";
 import { Layout, MAX_WIDTH } from "../layout.ts";
 import type { Learned, Space } from "../space.ts";
@@ -158,14 +158,14 @@ export class Sets<State = unknown> {
     return completed(new Image(this.store, this.relation, labelling).of(new Sweep(this.store, set)));
   }
 
-  /** Returns the states of a set that have no step or, in a system with time or disks, only idle ones. */
+  /** Returns the states of a set that have no step or, in a system with time or disks, perhaps only idle ones. */
   quietIn(set: number): number {
     const { system } = this.space;
     if (!hasIdleSteps(system)) return this.store.minus(set, this.image(set, SOURCES));
     const expand: Expand = (group, values) => {
       this.checkLimits();
       const { reads, expand: effectsIn } = system.groups[group]!;
-      return effectsIn(values).filter((effect) => !isIdle(system, effect, (read) => values[reads.indexOf(read)]));
+      return effectsIn(values).filter((effect) => !mayBeIdle(system, effect, (read) => values[reads.indexOf(read)]));
     };
     const relation = new Relation(new Changes(this.levels, expand, this.checkLimits));
     return this.store.minus(set, completed(new Image(this.store, relation, SOURCES).of(new Sweep(this.store, set))));
