@@ -23,15 +23,10 @@ type Recipe = { readonly command: string } | { readonly title: string; readonly 
 
 const RANDOM_RUNS: readonly Section[] = [
   {
-    title: "Published bugs, with `synod check`",
-    about:
-      "The CPU time of the whole command with `--workers 1`, including start-up and shrinking. Its seed is fixed, so it\n" +
-      "runs once. A miss means that the bug was not found in 60 seconds.",
-    command: `${FROM_SOURCE} bench/random-runs.ts published --by check --seeds 1 --seconds 60`,
-  },
-  {
     title: "Published bugs, with `synod simulate`",
-    about: "The same for `synod simulate`, as medians over three seeds.",
+    about:
+      "The CPU time of the whole command with `--workers 1`, including start-up and shrinking, as medians over three seeds.\n" +
+      "A miss means that the bug was not found in 60 seconds. [Another report](answers.md#failures) covers `synod check`.",
     command: `${FROM_SOURCE} bench/random-runs.ts published --by simulate --seeds 3 --seconds 60`,
   },
   {
@@ -67,9 +62,9 @@ const ANSWERS: readonly Section[] = [
   {
     title: "Failures",
     about:
-      "CPU time of the whole command with `--workers 1` until it shows a trace, as medians of interleaved runs. `simulate`\n" +
-      "has seed 1, does not shrink, and gets 30 seconds. `check` gets 60.",
-    command: `${FROM_SOURCE} bench/answers.ts failures`,
+      "CPU time of the whole command with `--workers 1` until it shows a trace, in one run each. `simulate` has seed 1,\n" +
+      "does not shrink, and gets 30 seconds. `check` gets 60.",
+    command: `${FROM_SOURCE} bench/answers.ts failures --runs 1`,
   },
 ];
 
@@ -135,7 +130,8 @@ function problemWith(names: readonly string[]): string | undefined {
   const unknown = names.find((name) => !Object.hasOwn(RECIPES, name));
   if (unknown !== undefined) return `there is no report ${unknown}; use ${Object.keys(RECIPES).join(", ")}`;
   // The benchmark would skip a missing checker.
-  const missing = [SPIN, RUMUR, GCC, TIME].find((tool) => !isInstalled(tool));
+  const needed = names.includes("bench") ? [SPIN, RUMUR, GCC, TIME] : [TIME];
+  const missing = needed.find((tool) => !isInstalled(tool));
   return missing && howToInstall(missing);
 }
 
