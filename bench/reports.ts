@@ -68,6 +68,28 @@ const ANSWERS: readonly Section[] = [
   },
 ];
 
+const GUARANTEES: readonly Section[] = [
+  {
+    title: "Seeded bugs",
+    about:
+      "Each seeded bug of `replicated-log` and `raft` with `facts=true`, which leaves only the five guarantees. The bounds of\n" +
+      "a bug were chosen for the model's own properties. If they hide it, it gets 30 seconds of random runs.",
+    command: `${FROM_SOURCE} bench/guarantees.ts bugs --seconds 30`,
+  },
+  {
+    title: "Sound configurations",
+    about: "All other configurations of the two models with `facts=true`, for at most 5 seconds each.",
+    command: `${FROM_SOURCE} bench/guarantees.ts sound --seconds 5`,
+  },
+  {
+    title: "The cost of the history",
+    about:
+      "States and CPU time of the explicit search of the starter, as medians of five interleaved runs. Both sides check its\n" +
+      "liveness property.",
+    command: `${FROM_SOURCE} bench/guarantees.ts cost`,
+  },
+];
+
 const LOG: readonly Section[] = [
   {
     title: "Throughput and latency beside etcd",
@@ -93,6 +115,7 @@ const LOG: readonly Section[] = [
 const RECIPES: Readonly<Record<string, Recipe>> = {
   bench: { command: `${FROM_SOURCE} bench/bench.ts --runs 3` },
   answers: { title: "How soon a check answers", sections: ANSWERS },
+  guarantees: { title: "What the five guarantees catch alone", sections: GUARANTEES },
   "random-runs": { title: "Finding bugs with random runs", sections: RANDOM_RUNS },
   mutants: { command: "node dist/cli.cjs mutants --only seeded" },
   shrinking: { command: `${FROM_SOURCE} bench/shrinking.ts` },

@@ -60,6 +60,7 @@ export * from "./slot-witnesses.ts";
 export * from "./snapshot-witnesses.ts";
 export * from "./snapshots-follow-from-log.ts";
 export * from "./state-follows-from-log.ts";
+export * from "./state-machine/index.ts";
 export * from "./stays-in-window.ts";
 export * from "./timed-operation.ts";
 export * from "./truncates-behind-snapshot.ts";

@@ -1,6 +1,7 @@
 /** Raft leader election and log replication. Read server.ts first, alongside Figure 2 of the paper. */
-import { type Address, actorSystem, bag, choice, defineModel, integer, over } from "synod";
+import { type Address, actorSystem, bag, choice, defineModel, flag, integer, over } from "synod";
 import { type Bug, type BugName, bugs } from "./bugs.ts";
+import { guarantees, observersWithFacts, withFacts } from "./facts.ts";
 import { isMajorityOf, soundMembership, withChangingMembers } from "./membership.ts";
 import { landmarks, propertiesIn } from "./properties.ts";
 import { server, soundRules } from "./server.ts";
@@ -23,6 +24,7 @@ export const raft = defineModel({
     commandsPerTerm: integer({ default: 1, min: 1, max: MOST, about: "number of commands per leader" }),
     restarts: integer({ default: 0, min: 0, max: MOST, about: "maximum number of server restarts" }),
     members: choice({ default: "fixed", of: ["fixed", "change"], about: "whether leaders may remove servers" }),
+    facts: flag({ default: false, about: "whether to check only the guarantees of replicatedStateMachine" }),
     bug: choice({ default: "none", of: ["none", ...(Object.keys(bugs) as BugName[])], about: "a seeded bug" }),
   },
   configurations: [
@@ -92,6 +94,12 @@ export const raft = defineModel({
       set: { timeouts: 2, members: "change" },
     },
     {
+      name: "five-guarantees",
+      about: "Two leaders each write a command, and one server crashes, checked only by replicatedStateMachine.",
+      set: { facts: true, timeouts: 2, commands: 2, restarts: 1 },
+      full: true,
+    },
+    {
       name: "large",
       about: "Five servers, four terms, two commands for each leader, and two crashes.",
       set: { servers: 5, terms: 4, timeouts: 9, commands: 4, commandsPerTerm: 2, restarts: 2 },
@@ -106,22 +114,29 @@ export const raft = defineModel({
     })),
   ],
   build(bounds) {
-    const { servers, terms, timeouts, commands, commandsPerTerm, restarts, members, bug } = bounds;
+    const { servers, terms, timeouts, commands, commandsPerTerm, restarts, members, facts, bug } = bounds;
     const all = Array.from({ length: servers }, (_, index): Address => `server ${index}`);
     const rules = { ...soundRules, ...soundMembership, ...(bug !== "none" && bugs[bug].breaks) };
     const plain = server({ terms, commands, commandsPerTerm, rules, isMajority: isMajorityOf(all) });
-    const one = members === "change" ? withChangingMembers(plain, all, rules) : plain;
+    const changing = members === "change" ? withChangingMembers(plain, all, rules) : plain;
+    const one = facts ? withFacts(changing) : changing;
+    const own = over<RaftState, RaftView>(viewOf, propertiesIn(bounds));
     return {
       system: actorSystem({
         nodes: { server: all.map(() => one) },
         network: bag({ noop: "leave" }),
         faults: { timeout: timeouts, restart: restarts },
-        observers: { committed },
+        observers: facts ? observersWithFacts : { committed },
         bounds: { terms, commands, commandsPerTerm },
       }),
       view: viewOf,
-      properties: over<RaftState, RaftView>(viewOf, propertiesIn(bounds)),
-      landmarks: over<RaftState, RaftView>(viewOf, landmarks),
+      // The state has the observer of the guarantees only with `facts`.
+      properties: facts ? (guarantees.properties as never) : own,
+      landmarks: [
+        ...over<RaftState, RaftView>(viewOf, landmarks),
+        // A stage may end at one of the model's own witnesses.
+        ...(facts ? own.filter(({ kind }) => kind === "sometimes") : []),
+      ],
       idle: [...(commands === 0 ? ["server: command"] : []), ...(timeouts === 1 ? ["server: heartbeat"] : [])],
     };
   },

@@ -350,6 +350,18 @@ const sound: readonly Configuration<typeof parameters>[] = [
     simulateOnly: true,
   },
   {
+    name: "five-guarantees",
+    about: "Two requests, a retry, snapshots and a crash, checked only by replicatedStateMachine.",
+    set: { facts: true, servers: 2, requests: 2, retries: 1, extension: "snapshots", restarts: 1 },
+    full: true,
+  },
+  {
+    name: "five-guarantees-takeover",
+    about: "Server 1 takes over while two requests are in flight, checked only by replicatedStateMachine.",
+    set: { ...takeover, facts: true, clients: 2, late: "learn and request" },
+    full: true,
+  },
+  {
     name: "large",
     about: "Five servers with snapshots, nine pipelined requests, timeouts, crashes, and lost and duplicated messages.",
     set: {

@@ -7,6 +7,7 @@
 import { defineModel, over } from "synod";
 import { configurations } from "./configurations.ts";
 import { emptyIn } from "./empty.ts";
+import { guaranteesIn } from "./facts.ts";
 import { idleIn } from "./idle.ts";
 import { livenessIn } from "./liveness.ts";
 import { parameters } from "./parameters.ts";
@@ -28,16 +29,23 @@ export const replicatedLog = defineModel({
   build(options) {
     const view = viewOf(options);
     const mayBeEmpty = emptyIn(options);
-    return {
-      system: systemOf(options),
-      view,
-      properties: [
+    const own = () =>
+      [
         ...over<LogState, LogView>(view, propertiesIn(options)),
         ...over<LogState, LogView>(view, options.refinement ? [refinesStateMachine(options)] : []),
         ...livenessIn(options),
         ...stabilityIn(options),
-      ].map((property) => ({ ...property, mayBeEmpty })),
-      landmarks: over<LogState, LogView>(view, landmarksIn(options)),
+      ].map((property) => ({ ...property, mayBeEmpty }));
+    return {
+      system: systemOf(options),
+      view,
+      // The state has the observer of the guarantees only with `facts`.
+      properties: options.facts ? (guaranteesIn(options).properties as never) : own(),
+      landmarks: [
+        ...over<LogState, LogView>(view, landmarksIn(options)),
+        // A stage may end at one of the model's own witnesses.
+        ...(options.facts ? own().filter(({ kind }) => kind === "sometimes") : []),
+      ],
       idle: idleIn(options),
     };
   },

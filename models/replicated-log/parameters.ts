@@ -60,6 +60,10 @@ export const parameters = {
     default: false,
     about: "whether to check that the log implements one sequential state machine",
   }),
+  facts: flag({
+    default: false,
+    about: "whether to check only the five guarantees of replicatedStateMachine, on facts that the nodes record",
+  }),
   bug: choice({ default: "none", of: ["none", ...(Object.keys(bugs) as BugName[])], about: "a seeded bug" }),
 } as const;
 

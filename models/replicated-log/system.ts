@@ -3,6 +3,7 @@ import { type Address, actorSystem, bag, extendNode, type NodeExtension } from "
 import { type Application, addressesOf, assemble } from "./assembly.ts";
 import { bugs } from "./bugs.ts";
 import { type Answered, type Client, client } from "./client.ts";
+import { clientWithFacts, guaranteesIn, serverWithFacts } from "./facts.ts";
 import type { Message } from "./messages.ts";
 import { CHANGE, featuresOf, has, isCutOff, losesVotes, nextMembersOf, type Options, sizesOf } from "./parameters.ts";
 import type { Refused } from "./refusals.ts";
@@ -23,8 +24,9 @@ export function systemOf(options: Options, stopped: readonly string[] = stoppedI
   const all = addressesOf(options.servers);
   const server = serverIn(options);
   const timers = Object.keys(server.timers ?? {}).filter((name) => stopped.includes(name));
-  const one = extendNode(server, bounded(options, timers));
-  const retrying = withRetries(clientIn(options), options.retries);
+  // The facts come first, so that a message which `bounded` suppresses is not recorded.
+  const one = extendNode(options.facts ? serverWithFacts(server, options) : server, bounded(options, timers));
+  const retrying = withRetries(options.facts ? clientWithFacts(clientIn(options)) : clientIn(options), options.retries);
   const asking = isCutOff(options) ? extendNode(retrying, deafToServer0) : retrying;
   const impatientNodes = {
     "server 0": all.slice(0, 1),
@@ -42,7 +44,7 @@ export function systemOf(options: Options, stopped: readonly string[] = stoppedI
       loss: losses,
       duplication: duplications,
     },
-    observers: { votes, replies },
+    observers: { votes, replies, ...(options.facts && guaranteesIn(options).observers) },
     show: shown,
   });
 }

@@ -12,6 +12,7 @@ import type { Search } from "../engine/search.ts";
 import { sameIds } from "../engine/single-steps.ts";
 import type { Space } from "../engine/space.ts";
 import { IMPURE, reasonOf, SynodError } from "../errors.ts";
+import { withEarlierSteps } from "../trace/earlier-steps.ts";
 import { ThrownAfter } from "../trace/exception.ts";
 import { withHistory } from "../trace/history.ts";
 import { enabledIn, stateOf, stepAt } from "../trace/interpret.ts";
@@ -81,10 +82,11 @@ export function reproduced<State>(
     const evidence = evidenceOf(system, property, run);
     if (evidence !== undefined) {
       const known = { property: property.name, initial, start: run.start };
+      const { steps: described } = withHistory(system, property, run);
       return {
         ...known,
-        steps: withHistory(system, property, run).steps,
-        evidence,
+        steps: described,
+        evidence: withEarlierSteps(evidence, described),
         ...(loop !== undefined && { loop }),
       };
     }

@@ -55,13 +55,36 @@ const SERVICE = {
   next: "node_modules/synod/docs/extras/services.md explains how to read the trace and fix the bug.",
 };
 
-export async function initCommand({ folder, stdout }: Terminal, { words, services }: Options): Promise<number> {
-  const { files, models, searched, next } = services ? SERVICE : PROTOCOL;
+const REPLICATION = {
+  models: "./replication/log.ts",
+  files: {
+    "replication/messages.ts": "the messages of a replicated log",
+    "replication/client.ts": "a client that retries",
+    "replication/leader.ts": "a leader that takes over and orders requests",
+    "replication/replica.ts": "a replica that votes, executes and takes snapshots",
+    "replication/log.ts": "the model, with the five guarantees",
+    "replication/log.test.ts": "a smaller check as a Vitest test",
+    ...SETTINGS,
+  },
+  searched: "check the five guarantees in every state",
+  next: 'Then change a line that is marked "To break" and run the check again to see a counterexample.',
+};
+
+function starterFor({ services, replication }: Options) {
+  if (services && replication)
+    throw new SynodError("unknownOption", "init creates one starter at a time", { hint: "Run it once for each." });
+  if (replication) return REPLICATION;
+  return services ? SERVICE : PROTOCOL;
+}
+
+export async function initCommand({ folder, stdout }: Terminal, options: Options): Promise<number> {
+  const { words } = options;
+  const { files, models, searched, next } = starterFor(options);
   if (words.length > 0)
     throw new SynodError("unknownOption", "init takes no arguments: it writes to the current folder", {
       hint: "Example: cd my-protocol && npx synod init",
     });
-  // A project may use both starters, which share the same workflow.
+  // A project may use several starters, which share the same workflow.
   const isKept = (path: string) =>
     path in SETTINGS &&
     existsSync(join(folder, path)) &&

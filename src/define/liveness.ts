@@ -3,9 +3,11 @@
  * `alwaysEventually` are liveness properties, which require every fair run to reach the goal. `endsOnlyWhen` specifies
  * which terminal states are allowed.
  */
+
 import { SynodError } from "../errors.ts";
 import { noteCreated } from "./created.ts";
 import { type About, evidenceMade, type Finding, type Named, optionWarnings } from "./evidence.ts";
+import { requireForm } from "./form.ts";
 import { callersOf } from "./site.ts";
 import { requireKind, whatIs } from "./value.ts";
 
@@ -85,6 +87,7 @@ export function possible<View>(
   goal: (view: View) => boolean,
   about: AboutPossible<View> = {},
 ): Possible<View> {
+  requireForm("possible(name, (state) => boolean)", [name, goal], ["a string", "a function"]);
   return noteCreated({ ...aimed(name, goal, about), kind: "possible", definedAt: callersOf(possible) });
 }
 
@@ -94,6 +97,7 @@ export function eventually<View>(
   goal: (view: View) => boolean,
   about: AboutEventual<View> = {},
 ): Eventual<View> {
+  requireForm("eventually(name, (state) => boolean)", [name, goal], ["a string", "a function"]);
   return noteCreated({ ...livenessProperty(name, goal, about), definedAt: callersOf(eventually) });
 }
 
@@ -107,6 +111,11 @@ export function leadsTo<View>(
   to: (view: View) => boolean,
   about: AboutEventual<View> = {},
 ): Eventual<View> {
+  requireForm(
+    "leadsTo(name, (state) => boolean, (state) => boolean)",
+    [name, from, to],
+    ["a string", "a function", "a function"],
+  );
   // Without `from`, the property would silently weaken to `eventually`.
   requireKind(`property ${name}: from`, from, "a function");
   return noteCreated({ ...livenessProperty(name, to, about), from, definedAt: callersOf(leadsTo) });
@@ -118,6 +127,7 @@ export function alwaysEventually<View>(
   goal: (view: View) => boolean,
   about: AboutEventual<View> = {},
 ): Eventual<View> {
+  requireForm("alwaysEventually(name, (state) => boolean)", [name, goal], ["a string", "a function"]);
   return noteCreated({
     ...livenessProperty(name, goal, about),
     from: () => true,
@@ -134,6 +144,7 @@ export function endsOnlyWhen<View>(
   isFine: (view: View) => boolean,
   about: AboutEnding<View> = {},
 ): Ending<View> {
+  requireForm("endsOnlyWhen(name, (state) => boolean)", [name, isFine], ["a string", "a function"]);
   const { upTo = [] } = about;
   requireKind(`property ${name}: upTo`, upTo, "a list");
   return noteCreated({

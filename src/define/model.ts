@@ -2,9 +2,11 @@
  * A model consists of a parameterised protocol, the properties it must satisfy, and the named configurations to check.
  * Calling it with parameter values, as in `twoPhaseCommit({ rms: 5 })`, returns a `Checkable`.
  */
+
 import { reasonOf, SynodError } from "../errors.ts";
 import { type CostTable, requireCosts } from "./costs.ts";
 import { composes, creating, itemsIn, unusedAmong } from "./created.ts";
+import { requireForm } from "./form.ts";
 import { isProperty } from "./misplaced.ts";
 import { validateBuilt, validateModel } from "./model-validation.ts";
 import { nameGivenTwice, requireKnown, suggestion } from "./names.ts";
@@ -138,6 +140,7 @@ export interface Model<P extends Parameters = Parameters, State = any, View = an
 export function defineModel<const P extends Parameters = Record<never, never>, State = unknown, View = State>(
   definition: Given<P, State, View>,
 ): Model<P, State, View> {
+  requireForm("defineModel({ name, about, build })", [definition], ["an object"]);
   return modelFrom(definition, validateModel(definition), { definedAt: callersOf(defineModel) }, []);
 }
 

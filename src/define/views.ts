@@ -5,6 +5,7 @@
 
 import { types } from "node:util";
 import { SynodError } from "../errors.ts";
+import { requireForm } from "./form.ts";
 import { memoised } from "./memo.ts";
 import { requireKnown } from "./names.ts";
 import { freeze } from "./purity/freeze.ts";
@@ -20,6 +21,7 @@ let isConstructing = false;
  * because a step property alternates between two states.
  */
 export function sharedBy<State extends object, View>(view: (state: State) => View): (state: State) => View {
+  requireForm("sharedBy((state) => view)", [view], ["a function"]);
   let last: { readonly state: State; readonly view: View } | undefined;
   let former: typeof last;
   return (state) => {

@@ -3,8 +3,10 @@
  * state of a specification. Every initial state must become an initial state, and every step must become either a step
  * of the specification or no change at all.
  */
+
 import { unchangedVariables } from "../define/evaluate.ts";
 import type { About, Finding } from "../define/evidence.ts";
+import { requireForm } from "../define/form.ts";
 import { always, type Property, type Start, type Step, sometimes, step, violation } from "../define/property.ts";
 import { requireFinished } from "../define/purity/call.ts";
 import { callersOf } from "../define/site.ts";
@@ -39,6 +41,7 @@ export function refines<View, Abstract extends object>(
   mapping: (view: View) => NoInfer<Abstract>,
   options: AboutRefinement = {},
 ): Step<View> {
+  requireForm("refines(name, specification, (state) => abstractState)", [name], ["a string"]);
   // A string in place of the options is a harmless description.
   const { constant = [], ...about }: AboutRefinement = typeof options === "string" ? {} : options;
   requireKind("refines: the name", name, "a string");

@@ -46,11 +46,13 @@ export class History<State> {
   readonly observersRead: readonly number[];
   private readonly observers: readonly number[];
   private readonly system: System<State>;
+  private readonly shows: readonly string[] | undefined;
   private readonly mapping: ((state: State) => unknown) | undefined;
   private readonly abstractions = new Map<Values, Variables | undefined>();
 
   constructor(system: System<State>, property: Property<State> | undefined, states: readonly Values[]) {
     this.system = system;
+    this.shows = property?.shows;
     this.mapping = property !== undefined && "abstractionOf" in property ? property.abstractionOf : undefined;
     this.observers = observersIn(system);
     const places = this.observers.length === 0 || this.mapping ? [] : placesRead(system, property, states);
@@ -69,7 +71,7 @@ export class History<State> {
     const all = [...changes.values()].flat();
     const read = this.observersRead.flatMap((at) => changes.get(at) ?? []);
     // If only other observers change, the events are meant for them.
-    const isForOthers = read.length === 0 && all.length > 0;
+    const isForOthers = read.length === 0 && all.length > 0 && !this.observersRead.some(this.isHidden);
     const history = {
       recorded: recorded.map((each) => this.recordText(event, each)),
       observed: all,
@@ -104,7 +106,8 @@ export class History<State> {
   unstoredTexts(recorded: readonly Recorded[], before: Values, step: Enabled): string[] {
     const isUnstored = ({ event, observers }: Recorded) => {
       const read = observers.filter((at) => this.observersRead.includes(at));
-      return read.length > 0 && read.every((at) => copiesGained(event, before[at], step.after[at]) <= 0);
+      const isShown = (at: number) => !this.isHidden(at) && copiesGained(event, before[at], step.after[at]) > 0;
+      return read.length > 0 && !read.some(isShown) && (this.shows?.includes(Object(event).type) ?? true);
     };
     return recorded.filter(isUnstored).map((each) => this.recordText(step.event, each));
   }
@@ -115,6 +118,7 @@ export class History<State> {
   }
 
   private changesTo(observer: number, before: Value, after: Value): Change[] {
+    if (this.isHidden(observer)) return [];
     const component = { name: `observed ${this.system.components[observer]?.name}`, show: this.shown };
     return differences([component], [before], [after]);
   }
@@ -148,6 +152,8 @@ export class History<State> {
     this.abstractions.set(values, variables);
     return variables;
   }
+
+  private readonly isHidden = (observer: number): boolean => this.system.components[observer]?.isHidden === true;
 
   readonly shown = (value: Value): Value => shownIfPossible(value, this.system.show);
 

@@ -10,6 +10,7 @@ import { isEvaluable, type Property } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { canonicalText } from "../define/value.ts";
 import { SynodError } from "../errors.ts";
+import { withEarlierSteps } from "./earlier-steps.ts";
 import { withHistory } from "./history.ts";
 import { startOf, stepsWith, type Values } from "./interpret.ts";
 import { evidenceAtEnd, type Replay, replay, type TraceStep } from "./replay.ts";
@@ -48,7 +49,9 @@ export function retrace<State>(
     for (const { initial, steps, states } of waysInto(system, events, way)) {
       if (steps.length < events.steps.length && !isEvaluable(property)) continue;
       const evidence = evidenceAtEnd(system, property, { states, steps, loop: events.loop }, mostStates);
-      if (evidence !== undefined) return { initial, run: replayed(initial, steps), evidence };
+      if (evidence === undefined) continue;
+      const run = replayed(initial, steps);
+      return { initial, run, evidence: withEarlierSteps(evidence, run.steps) };
     }
   const { initial, steps } = events;
   return { initial, run: replayed(initial, steps), evidence: undefined };

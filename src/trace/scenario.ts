@@ -5,8 +5,10 @@
 
 import { printable } from "../base/printable.ts";
 import { type Event, sameEvent } from "../define/event.ts";
-import type { Checkable } from "../define/model.ts";
+import { requireForm } from "../define/form.ts";
+import type { Built, Checkable } from "../define/model.ts";
 import type { ParameterValue } from "../define/parameters.ts";
+import type { Property } from "../define/property.ts";
 import { shownEvent } from "../define/shown.ts";
 import { begunAt, type System } from "../define/system.ts";
 import { sameValue } from "../define/value.ts";
@@ -15,7 +17,7 @@ import { changesBy } from "./change-text.ts";
 import { DELAYED, describeEvent, detailsOf, eventWords } from "./describe.ts";
 import { differences } from "./difference.ts";
 import { choicesIn, type Enabled, startOf, stateOf, stepsWith, type Values } from "./interpret.ts";
-import { type ReplayedStep, replay, type TraceStep } from "./replay.ts";
+import { evidenceAtEnd, type ReplayedStep, replay, type TraceStep } from "./replay.ts";
 import { lanesOfLast } from "./requests.ts";
 import { textOfEvents } from "./retrace.ts";
 import { baseOf } from "./saved.ts";
@@ -41,11 +43,27 @@ export interface Scenario<State> {
  * Any field may be omitted. If an event has several outcomes, add its changes to select one, as in
  * `toss side: none → heads`. A lane, as in `api 0·b`, selects one of a node's requests. `initial` is the index of
  * the initial state. Throws SYN022 if a step is not enabled or is ambiguous.
+ *
+ * Given a model instead of its system, the result also has the names of the properties that the run violates at its
+ * end: invariants in the last state, step properties in the last step, and `endsOnlyWhen`.
  */
-export function scenario<State>(system: System<State>, text: string, initial = 0): Scenario<State> {
-  const { states, steps } = replay(system.fresh(), initial, stepsIn(system, text, initial));
+export function scenario<State>(
+  model: Built<State>,
+  text: string,
+  initial?: number,
+): Scenario<State> & { readonly violated: readonly string[] };
+export function scenario<State>(system: System<State>, text: string, initial?: number): Scenario<State>;
+export function scenario<State>(given: Built<State> | System<State>, text: string, initial = 0): Scenario<State> {
+  requireForm("scenario(model(), text)", [given, text], ["an object", "a string"]);
+  const system = "system" in given ? given.system : given;
+  const run = replay(system.fresh(), initial, stepsIn(system, text, initial));
+  const { states, steps } = run;
   const seen = states.map((values) => stateOf(system, values));
-  return { steps, states: seen, end: seen.at(-1) as State, onwards: begunAt(system, states.at(-1) ?? []) };
+  const played = { steps, states: seen, end: seen.at(-1) as State, onwards: begunAt(system, states.at(-1) ?? []) };
+  if (!("system" in given)) return played;
+  const isViolated = (property: Property<State>) =>
+    ["always", "step", "ending"].includes(property.kind) && evidenceAtEnd(system, property, run) !== undefined;
+  return Object.assign(played, { violated: [...new Set(given.properties.filter(isViolated).map(({ name }) => name))] });
 }
 
 /** Matches the end of an address with a lane, as in `api 0·a` or `api 0··b`. */

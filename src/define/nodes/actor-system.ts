@@ -6,8 +6,10 @@
  * - Each kind of fault has one component, which holds its remaining budget.
  * - Disks, pauses, links and clocks have further components, if the system has them (layers.ts).
  */
+
 import { SynodError } from "../../errors.ts";
 import type { Address, Event } from "../event.ts";
+import { requireForm } from "../form.ts";
 import { type Fairness, fairnessOf } from "../liveness.ts";
 import { shownWith } from "../shown.ts";
 import type { AuditMode, Group, MessageFaults, Splitting, System, ValuesOf } from "../system.ts";
@@ -41,6 +43,7 @@ import { validateActorSystem } from "./validation.ts";
 export function actorSystem<const R extends Roles, O extends Observers = Record<never, never>>(
   definition: ActorSystem<R, O> & Hearing<R, O>,
 ): System<ActorState<R, O>> {
+  requireForm("actorSystem({ nodes, network })", [definition], ["an object"]);
   return compiled<R, O>(definition, "checked", validateActorSystem(definition));
 }
 
@@ -93,10 +96,11 @@ function compiled<R extends Roles, O extends Observers>(
         withMessage: network.with,
         show: () => undefined,
       })),
-      ...observers.map(({ name, definition: { of } }) => ({
+      ...observers.map(({ name, definition: { of, hidden } }) => ({
         name,
         show: () => undefined,
         ...(of && { seesOnly: of }),
+        ...(hidden && { isHidden: true }),
       })),
       ...budgets.map(({ name }) => ({ name, show: () => undefined, isBudget: true })),
       ...layers.components,

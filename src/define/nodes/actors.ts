@@ -17,6 +17,8 @@ export interface Observer<Seen, Recorded = never> {
   readonly initial: Seen;
   /** Restricts the observer to one node's events, so that other events cost nothing. Defaults to all nodes. */
   readonly of?: Address;
+  /** Makes traces show the events that it receives, and not its value, which is only bookkeeping. */
+  readonly hidden?: boolean;
   /** Returns the new observation. To ignore the event, return the old observation or undefined. */
   observe(seen: Seen, event: Recorded, node: Address): Seen;
 }

@@ -7,10 +7,21 @@ import { type Draft, isDraft } from "immer";
 import { SynodError } from "../../errors.ts";
 import type { Message, OfType } from "../event.ts";
 import { refuseExtra } from "../fields.ts";
+import { requireForm } from "../form.ts";
 import { wasExchanged } from "../purity/returned.ts";
 import { isObject } from "../value.ts";
 import type { AnyNode } from "./actors.ts";
-import type { Context, Delivery, Done, Environment, NodeDefinition, Spontaneous, Timer } from "./node.ts";
+import type {
+  Context,
+  Delivery,
+  Done,
+  Environment,
+  NodeDefinition,
+  Peers,
+  Spontaneous,
+  Storable,
+  Timer,
+} from "./node.ts";
 import { isOtherVariant } from "./variants.ts";
 
 /** Calls the overridden function of the base node, if there is one, and applies its changes to `self`. */
@@ -35,7 +46,7 @@ export interface NodeExtension<
   readonly on?: {
     readonly [T in M["type"]]?: (
       self: Draft<Local & More>,
-      message: OfType<M, T>,
+      message: Storable<OfType<M, T>, Further>,
       context: Delivery<M, Recorded> & Further,
       plain: Plain,
     ) => Done;
@@ -71,9 +82,10 @@ export function extendNode<
   Also extends Message = M,
 >(
   node: NodeDefinition<Local, M, Recorded>,
-  more: NodeExtension<NoInfer<Local>, More, Also, Recorded, Environment>,
+  more: NodeExtension<NoInfer<Local>, More, Also, Recorded, Environment & Peers<Also>>,
   ...extra: readonly unknown[]
 ): NodeDefinition<Local & More, M | Also, Recorded> {
+  requireForm("extendNode(node, { on, timers })", [node, more], ["an object", "an object"]);
   refuseExtra(
     "extendNode takes one extension",
     extra[0],

@@ -9,7 +9,7 @@ import { EXCHANGED, type Exchanging } from "../purity/returned.ts";
 import type { InPlace, MutableState, Reacted } from "../system.ts";
 import type { Value } from "../value.ts";
 import type { Sent } from "./environment.ts";
-import type { Delivery, Environment } from "./node.ts";
+import type { Delivery, Environment, Peers } from "./node.ts";
 import type { NodeSteps, Surroundings } from "./node-steps.ts";
 import { handlesAtOnce, MOST_AT_ONCE } from "./reaction.ts";
 
@@ -36,18 +36,23 @@ export function inPlace(steps: NodeSteps, kinds: readonly Event["kind"][], share
     };
     const heard = event.kind === "deliver" ? event.message : undefined;
     const exchanged = () => [heard, ...toSelf, ...sent.map(({ message }) => message), ...recorded];
-    const contextFor = (from: Address): Delivery & Environment & Exchanging => ({
+    const send = (to: Address, message: Message) => {
+      if (to === address && handlesAtOnce(definition, message)) toSelf.push(keep(message));
+      else sent.push({ to, message: keep(message) });
+    };
+    const contextFor = (from: Address): Delivery & Environment & Peers & Exchanging => ({
       [EXCHANGED]: exchanged,
       from,
       self: address,
       index,
-      send(to, message) {
-        if (to === address && handlesAtOnce(definition, message)) toSelf.push(keep(message));
-        else sent.push({ to, message: keep(message) });
-      },
+      send,
       broadcast(role, given) {
         const message = keep(given);
         for (const to of addressesOf(role)) if (to !== address) sent.push({ to, message });
+      },
+      peers: (role) => addressesOf(role).filter((each) => each !== address),
+      multicast(addresses, message) {
+        for (const to of addresses) send(to, message);
       },
       record: (event) => void recorded.push(keep(event)),
       reached() {

@@ -4,6 +4,7 @@
  */
 import type { Draft } from "immer";
 import type { Address, Answer, Message, OfType } from "../event.ts";
+import { requireForm } from "../form.ts";
 import type { Fair } from "../liveness.ts";
 
 /** Gives a handler access to its node's identity and to side effects such as sending messages. */
@@ -38,6 +39,20 @@ export interface Environment {
   /** Reads the node's clock. Returns whether a timer's deadline has passed, or the timer is not running. */
   expired(name: string): boolean;
 }
+
+/** How a handler addresses groups of nodes. Like `Environment`, this is added by `defineNode` and `extendNode`. */
+export interface Peers<M extends Message = Message> {
+  /** Returns the addresses of the nodes of a role, except this node's own. These are whom `broadcast` reaches. */
+  peers(role: string): readonly Address[];
+  /** Sends a message to each of the addresses. */
+  multicast(to: Iterable<Address>, message: M): void;
+}
+
+/**
+ * A message as the handlers of `defineNode` and `extendNode` see it. It is frozen, but typed like the draft of the
+ * state, since a readonly array could otherwise not be stored there.
+ */
+export type Storable<Received, More> = More extends Environment ? Received & Draft<Received> : Received;
 
 /** The context of a message handler, which also identifies the sender. */
 export interface Delivery<M extends Message = Message, Recorded = unknown> extends Context<M, Recorded> {
@@ -184,7 +199,7 @@ export interface NodeDefinition<Local, M extends Message, Recorded = unknown, Mo
   /** Runs before the first step, typically to send the initial messages. */
   start?(self: Draft<Local>, context: Context<M, Recorded> & More): Done;
   /** The handler for each message type. A message that has no handler is never delivered. */
-  readonly on: { readonly [T in M["type"]]?: Handler<Local, M, OfType<M, T>, Recorded, More> };
+  readonly on: { readonly [T in M["type"]]?: Handler<Local, M, Storable<OfType<M, T>, More>, Recorded, More> };
   /** Messages, timers and actions that may stay disabled, for nodes that are reused in several systems. */
   readonly optional?: readonly string[];
   /** Fields to omit from reports, both in the node's state and in messages sent to it. */
@@ -227,7 +242,8 @@ export interface NodeDefinition<Local, M extends Message, Recorded = unknown, Mo
  * system must observe each of those events.
  */
 export function defineNode<Local extends object, M extends Message, Recorded = unknown>(
-  definition: NodeDefinition<Local, M, Recorded, Environment>,
+  definition: NodeDefinition<Local, M, Recorded, Environment & Peers<M>>,
 ): NodeDefinition<Local, M, Recorded> {
+  requireForm("defineNode({ name, initial, on })", [definition], ["an object"]);
   return definition as NodeDefinition<Local, M, Recorded>;
 }

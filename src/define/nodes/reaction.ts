@@ -34,7 +34,7 @@ import {
   type Sent,
 } from "./environment.ts";
 import type { Envelope } from "./network.ts";
-import type { Delivery, Environment } from "./node.ts";
+import type { Delivery, Environment, Peers } from "./node.ts";
 import { doubtAbout, isOtherVariant, requireDiscriminant } from "./variants.ts";
 
 enableMapSet();
@@ -240,7 +240,7 @@ function recorderOf(
   const exchanged = () => [heard, ...sent.map(({ message }) => message), ...recorded];
   const soFar = () => ({ local: given(self()), sent: [...sent], recorded: [...recorded], reached: [...reached] });
   const environment = new Recorder(what, answers, soFar);
-  const context: Delivery & Environment & Exchanging = {
+  const context: Delivery & Environment & Peers & Exchanging = {
     [EXCHANGED]: exchanged,
     from: from ?? address,
     self: address,
@@ -249,9 +249,11 @@ function recorderOf(
       refuseExtra(`${what} calls send with more than one message`, extra[0], "Call send once for each message.");
       sent.push({ to, message: given(message) });
     },
-    broadcast: (role, message) => {
+    broadcast: (role, message) => context.multicast(context.peers(role), message),
+    peers: (role) => addressesOf(role).filter((each) => each !== address),
+    multicast(addresses, message) {
       const copy = given(message);
-      for (const to of addressesOf(role)) if (to !== address) sent.push({ to, message: copy });
+      for (const to of addresses) sent.push({ to, message: copy });
     },
     record: (event) => void recorded.push(given(event)),
     reached: (bound) => void reached.push(bound),

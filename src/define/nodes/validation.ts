@@ -50,6 +50,7 @@ const OBSERVER: Fields = {
   refuses: "misplaced",
   required: { observe: "a function" },
   optional: { initial: "a value", of: "a string" },
+  harmless: ["hidden"],
 };
 
 const BUDGET: Fields = {

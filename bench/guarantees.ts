@@ -1,0 +1,84 @@
+/**
+ * Measures `replicatedStateMachine`. `bugs` and `sound` check the configurations of replicated-log and raft with the
+ * five guarantees alone, and `cost` compares the starter with and without its history.
+ */
+import { parseArgs } from "node:util";
+import { actorSystem, type CheckResult, check, type Model, simulate } from "synod";
+import { raft } from "../models/raft/index.ts";
+import { replicatedLog } from "../models/replicated-log/index.ts";
+import { log, nodesAndFaults } from "../starter/replication/log.ts";
+import { columnsOf, table } from "./markdown.ts";
+import { median } from "./random/seeds.ts";
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { seconds: { type: "string", default: "10" }, row: { type: "string", default: "" } },
+});
+const time = Number(values.seconds);
+
+const violatedIn = ({ properties }: CheckResult) =>
+  properties.filter(({ status }) => status === "violated").map(({ name }) => name);
+
+function configurationsOf(isSeeded: boolean) {
+  const models: readonly Model[] = [replicatedLog as Model, raft as Model];
+  return models
+    .flatMap((model) =>
+      model.configurations.map((each) => ({ ...each, model, label: `${model.modelName}/${each.name}` })),
+    )
+    .filter(({ expect, label }) => (expect !== undefined) === isSeeded && new RegExp(values.row).test(label));
+}
+
+/** A bug whose own bounds end before it has changed a decision is also looked for in the large configuration. */
+async function bugs(): Promise<string> {
+  const rows: string[][] = [];
+  for (const { model, name, label, set = {} } of configurationsOf(true)) {
+    const result = await check(model.configured(name, { facts: true }), { time, statistics: false });
+    const found = violatedIn(result);
+    const within = found.length > 0 ? found.join(", ") : result.inconclusive?.kind === "limit" ? "undecided" : "none";
+    const { bug, extension, members, syncs } = set as Record<string, string | undefined>;
+    const kept = Object.entries({ bug, extension, members, syncs }).filter(([, value]) => value !== undefined);
+    const large = model.configured("large", { ...Object.fromEntries(kept), servers: 3, facts: true });
+    const { failures } = found.length > 0 ? { failures: [] } : await simulate(large, { seed: 1, runs: 1e6, time });
+    rows.push([`\`${label}\``, within, found.length > 0 ? "" : (failures[0]?.counterexample.property ?? "none")]);
+    console.error(rows.at(-1)?.join("  "));
+  }
+  return table(columnsOf("seeded bug", "within its bounds", "in random runs of `large` with 3 servers"), rows);
+}
+
+async function sound(): Promise<string> {
+  const counts = { "searched completely": 0, "stopped by the limit": 0, violated: 0 };
+  for (const { model, name, label } of configurationsOf(false)) {
+    const result = await check(model.configured(name, { facts: true }), { time, statistics: false });
+    const isStopped = result.inconclusive?.kind === "limit";
+    counts[result.verdict === "violated" ? "violated" : isStopped ? "stopped by the limit" : "searched completely"]++;
+    for (const { counterexample } of result.properties)
+      if (counterexample) console.error(label, counterexample.evidence.message);
+  }
+  return table(columnsOf(...Object.keys(counts)), [Object.values(counts).map(String)]);
+}
+
+async function cost(): Promise<string> {
+  const rows: string[][] = [];
+  for (const restarts of [0, 1]) {
+    const full = log({ restarts });
+    const liveness = full.properties.filter(({ name }) => name === "every-request-is-answered");
+    const bare = { ...full, system: actorSystem(nodesAndFaults(full.parameters as never)), properties: liveness };
+    const sides = [full, bare].map((model) => ({ model, states: 0, seconds: [] as number[] }));
+    for (let run = 0; run < 5; run++)
+      for (const side of sides) {
+        const before = process.cpuUsage();
+        side.states = (await check(side.model, { engine: "explicit" })).distinct;
+        const { user, system } = process.cpuUsage(before);
+        side.seconds.push((user + system) / 1e6);
+      }
+    const [a, b] = sides.map(({ states, seconds }) => [states, median(seconds)] as const);
+    if (a === undefined || b === undefined) continue;
+    const both = ([states, seconds]: typeof a) => `${states.toLocaleString("en")} in ${seconds.toFixed(2)} s`;
+    rows.push([`restarts=${restarts}`, both(a), both(b), (a[0] / b[0]).toFixed(2), (a[1] / b[1]).toFixed(2)]);
+  }
+  return table(columnsOf("starter", "with the history", "without", "states", "CPU time"), rows);
+}
+
+const part = { bugs, sound, cost }[positionals[0] ?? ""];
+if (part === undefined) throw new Error("usage: guarantees.ts bugs|sound|cost [--seconds N] [--row PATTERN]");
+console.log(await part());

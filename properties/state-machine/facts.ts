@@ -1,0 +1,132 @@
+/** The facts that the nodes of a replicated state machine record, and their validation. */
+import { SynodError } from "synod";
+
+/** What a slot holds: the id of a request, the ids of a batch in their order, or null for a no-op. */
+export type SlotContent = string | readonly string[] | null;
+
+/** A client has made a request. Recording a retry again is harmless. The program gets `command`, or else the id. */
+export interface Submitted {
+  readonly type: "submitted";
+  readonly id: string;
+  readonly command?: unknown;
+}
+
+/** A node has learned what a slot holds. Any number of nodes may record this. */
+export interface Decided {
+  readonly type: "decided";
+  readonly slot: number;
+  readonly id: SlotContent;
+}
+
+/** A replica has executed a slot, even one that held a no-op or a duplicate, and now has this state. */
+export interface Executed {
+  readonly type: "executed";
+  readonly slot: number;
+  readonly state: unknown;
+  /** What the replica took the slot to hold. This counts as its decision. */
+  readonly id?: SlotContent;
+  /** The first of several consecutive slots that it has executed at once. */
+  readonly first?: number;
+}
+
+/** A client has accepted a reply. */
+export interface Answered {
+  readonly type: "answered";
+  readonly id: string;
+  readonly reply: unknown;
+}
+
+/** A replica has saved its state before slot `next`, or continues from such a state after a restart or a transfer. */
+export interface Snapshot {
+  readonly type: "snapshotted" | "restored";
+  readonly next: number;
+  readonly state: unknown;
+}
+
+/** A node has deleted what it knew about the slots before one. */
+export interface Discarded {
+  readonly type: "discarded";
+  readonly before: number;
+}
+
+/** A node has lost its disk, and starts again from the first slot without a snapshot. */
+export interface Replaced {
+  readonly type: "replaced";
+}
+
+/** What a node records for `replicatedStateMachine`. */
+export type Fact = Submitted | Decided | Executed | Answered | Snapshot | Discarded | Replaced;
+
+type Kind = "a string" | "a slot" | "a string, an array of strings or null" | "a value";
+
+const CONTENT = "a string, an array of strings or null";
+
+/** The fields of each fact. The name of an optional one ends with a question mark. */
+const FIELDS: Readonly<Record<Fact["type"], Readonly<Record<string, Kind>>>> = {
+  submitted: { id: "a string", "command?": "a value" },
+  decided: { slot: "a slot", id: CONTENT },
+  executed: { slot: "a slot", state: "a value", "id?": CONTENT, "first?": "a slot" },
+  answered: { id: "a string", reply: "a value" },
+  snapshotted: { next: "a slot", state: "a value" },
+  restored: { next: "a slot", state: "a value" },
+  discarded: { before: "a slot" },
+  replaced: {},
+};
+
+const isString = (value: unknown) => typeof value === "string";
+
+function hasKind(value: unknown, kind: Kind, firstSlot: number): boolean {
+  if (kind === "a value") return value !== undefined;
+  if (kind === "a string") return isString(value);
+  if (kind === "a slot") return Number.isInteger(value) && (value as number) >= firstSlot;
+  return value === null || isString(value) || (Array.isArray(value) && value.every(isString));
+}
+
+/**
+ * Returns an event as a fact, or undefined if it is meant for another observer. Throws SYN006 if it is a fact with a
+ * wrong field, or has the fields of a fact and nearly its type, as `{ type: "decide", slot, id }` does.
+ */
+export function factIn(event: unknown, node: string, firstSlot: number): Fact | undefined {
+  const { type, ...given } = Object(event) as Readonly<Record<string, unknown>>;
+  const refuse = (problem: string, meant: Fact["type"]) =>
+    new SynodError("badDefinition", `${node} records ${problem}`, {
+      hint: `Write it as in: record({ ${[`type: "${meant}"`, ...requiredIn(meant)].join(", ")} })`,
+    });
+  if (typeof type !== "string") return undefined;
+  if (!isType(type)) {
+    const resembles = (each: Fact["type"]) =>
+      each.slice(0, 5) === type.slice(0, 5).toLowerCase() && requiredIn(each).every((name) => name in given);
+    const meant = Object.keys(FIELDS).filter(isType).find(resembles);
+    if (meant !== undefined) throw refuse(`${type}, which is not a fact`, meant);
+    return undefined;
+  }
+  const fields = Object.entries(FIELDS[type]);
+  const unknown = Object.keys(given).find((name) => fields.every(([field]) => field.replace("?", "") !== name));
+  if (unknown !== undefined) throw refuse(`${type} with the unknown field ${unknown}`, type);
+  for (const [field, kind] of fields) {
+    const name = field.replace("?", "");
+    if (hasKind(given[name], kind, firstSlot) || (name !== field && given[name] === undefined)) continue;
+    if (given[name] === undefined) throw refuse(`${type} without ${name}`, type);
+    const expected = kind === "a slot" ? `a whole number from ${firstSlot}, which is \`firstSlot\`` : kind;
+    throw refuse(`${type} with ${name} ${textOf(given[name])}, which must be ${expected}`, type);
+  }
+  if (type === "executed" && Number(given.first) > Number(given.slot))
+    throw refuse("executed with `first` after `slot`", type);
+  return event as Fact;
+}
+
+const isType = (type: string): type is Fact["type"] => Object.hasOwn(FIELDS, type);
+
+const requiredIn = (type: Fact["type"]) => Object.keys(FIELDS[type]).filter((field) => !field.endsWith("?"));
+
+/** Formats a state or a reply. Keys are sorted, because equal values must give the same text. */
+export function textOf(value: unknown): string {
+  if (typeof value !== "object" || value === null) return isString(value) ? JSON.stringify(value) : String(value);
+  if (Array.isArray(value)) return `[${value.map(textOf).join(", ")}]`;
+  const entries = value instanceof Map ? [...value] : Object.entries(value);
+  const items =
+    value instanceof Set
+      ? [...value].map(textOf)
+      : entries.map(([key, item]) => `${isString(key) ? key : textOf(key)}: ${textOf(item)}`);
+  return `{${items.sort().join(", ")}}`;
+}

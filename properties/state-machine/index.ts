@@ -1,0 +1,116 @@
+/** The five guarantees of any replicated state machine, checked on the facts that its nodes record. */
+import { always, type Observer, type Property, SynodError, sometimes, violation } from "synod";
+import { type Fact, factIn } from "./facts.ts";
+import { type MachineHistory, NO_FACTS, Rules } from "./history.ts";
+import { GUARANTEES, type Guarantee, type StateMachineOptions, settingsFrom } from "./options.ts";
+
+export type { Fact, SlotContent } from "./facts.ts";
+export type { Guarantee, StateMachineOptions } from "./options.ts";
+export { requestList, type SequentialProgram } from "./sequential.ts";
+
+interface Observed {
+  readonly observed: { readonly stateMachine: MachineHistory };
+}
+
+/** What `replicatedStateMachine` adds to a model. */
+export interface StateMachineChecks {
+  /** For `actorSystem`. */
+  readonly observers: { readonly stateMachine: Observer<MachineHistory, Fact> };
+  /** The guarantees, and a witness for each. */
+  readonly properties: readonly Property<Observed>[];
+}
+
+interface Description {
+  readonly about: string;
+  /** The facts that a trace shows. */
+  readonly shows: readonly Fact["type"][];
+  readonly witness: string;
+  /** The fact without which the witness cannot be reached. */
+  readonly needs: Fact["type"];
+  isReached(history: MachineHistory): boolean;
+}
+
+const DESCRIPTIONS: Readonly<Record<Guarantee, Description>> = {
+  agreement: {
+    about: "All nodes decide the same in each slot, and no decision changes.",
+    shows: ["decided", "executed"],
+    witness: "a-slot-is-decided",
+    needs: "decided",
+    isReached: ({ decided }) => decided.size > 0,
+  },
+  integrity: {
+    about: "Only submitted requests and no-ops are decided.",
+    shows: ["submitted", "decided", "executed"],
+    witness: "a-request-is-decided",
+    needs: "decided",
+    isReached: ({ decided }) => [...decided.values()].some((ids) => ids.length > 0),
+  },
+  "in-order-execution": {
+    about: "A replica executes decided slots only, one after another.",
+    shows: ["decided", "executed", "restored", "replaced"],
+    witness: "two-slots-are-executed",
+    needs: "executed",
+    isReached: ({ hasExecutedTwo }) => hasExecutedTwo,
+  },
+  "exactly-once": {
+    about: "States and replies are those of one machine that executes each decided request once.",
+    shows: ["decided", "executed", "answered", "restored"],
+    witness: "a-request-is-answered",
+    needs: "answered",
+    isReached: ({ hasAnswered }) => hasAnswered,
+  },
+  "gc-safety": {
+    about: "A snapshot holds the state after the slots that it covers, and only such slots are discarded.",
+    shows: ["executed", "snapshotted", "restored", "discarded", "replaced"],
+    witness: "a-slot-is-discarded",
+    needs: "discarded",
+    isReached: ({ kept }) => kept.size > 0,
+  },
+};
+
+/**
+ * Returns an observer and the properties that check agreement, integrity, in-order execution, exactly-once replies and
+ * GC safety. The nodes record a `Fact` whenever a request or a slot makes progress.
+ *
+ * @example
+ * const { observers, properties } = replicatedStateMachine({ without: ["gc-safety"] });
+ * return { system: actorSystem({ nodes, network, observers }), properties };
+ */
+export function replicatedStateMachine<State, Command = string>(
+  options: StateMachineOptions<State, Command> = {},
+  ...others: readonly never[]
+): StateMachineChecks {
+  const settings = settingsFrom(options, others);
+  const rules = new Rules(settings);
+  const observe = (history: MachineHistory, event: unknown, node: string) => {
+    const fact = factIn(event, node, settings.firstSlot);
+    return fact === undefined ? history : rules.after(history, fact, node);
+  };
+  const checked = GUARANTEES.filter((name) => !settings.without.includes(name));
+  return {
+    observers: { stateMachine: { initial: NO_FACTS, observe, hidden: true } },
+    properties: [...checked.map((name) => invariantFor(name, rules)), ...checked.map(witnessFor)],
+  };
+}
+
+function invariantFor(guarantee: Guarantee, rules: Rules): Property<Observed> {
+  const { about, shows } = DESCRIPTIONS[guarantee];
+  const check = (state: Observed) => {
+    const breach = rules.breachOf(historyIn(state), guarantee);
+    return breach && violation(breach.message, breach.earlier && { recordedEarlier: breach.earlier });
+  };
+  return { ...always(guarantee, check, { about, mayBeEmpty: ["observed.stateMachine.waiting"] }), shows };
+}
+
+function witnessFor(guarantee: Guarantee): Property<Observed> {
+  const { witness, needs, isReached } = DESCRIPTIONS[guarantee];
+  const about = `Otherwise ${guarantee} is vacuous: record \`${needs}\`, or pass without: ["${guarantee}"].`;
+  return sometimes(witness, (state) => isReached(historyIn(state)), { about });
+}
+
+function historyIn({ observed }: Observed): MachineHistory {
+  if (observed?.stateMachine !== undefined) return observed.stateMachine;
+  throw new SynodError("badDefinition", "the system lacks the observers of replicatedStateMachine", {
+    hint: "Write it as in: actorSystem({ nodes, network, observers })",
+  });
+}

@@ -1,0 +1,60 @@
+/** The options of `replicatedStateMachine`, and their validation. */
+import { SynodError } from "synod";
+import { requestList, type SequentialProgram } from "./sequential.ts";
+
+export const GUARANTEES = ["agreement", "integrity", "in-order-execution", "exactly-once", "gc-safety"] as const;
+
+export type Guarantee = (typeof GUARANTEES)[number];
+
+export interface StateMachineOptions<State = unknown, Command = never> {
+  /** What the replicas execute. The default is `requestList`. */
+  readonly program?: SequentialProgram<State, Command>;
+  /** The number of the first slot. The default is 0. */
+  readonly firstSlot?: 0 | 1;
+  /** Whose snapshots must cover a slot before a node may discard it. The default is `"own"`. */
+  readonly snapshots?: "own" | "any" | "majority";
+  /** The number of nodes that take snapshots. It is needed for `snapshots: "majority"`. */
+  readonly replicas?: number;
+  /** Lets a slot be executed in an earlier step than its decision is recorded in. It is then checked at that step. */
+  readonly lateDecisions?: boolean;
+  /** The guarantees that do not apply, such as `gc-safety` in a protocol without snapshots. */
+  readonly without?: readonly Guarantee[];
+}
+
+export type Settings = Required<StateMachineOptions>;
+
+const DEFAULTS: Settings = {
+  program: requestList,
+  firstSlot: 0,
+  snapshots: "own",
+  replicas: 1,
+  lateDecisions: false,
+  without: [],
+};
+
+const FORM = 'replicatedStateMachine({ program: { initial, apply }, firstSlot: 1, without: ["gc-safety"] })';
+
+/** Fills in the defaults. Throws SYN006 for an unknown option or a wrong value. */
+export function settingsFrom(options: StateMachineOptions, others: readonly unknown[]): Settings {
+  const refuse = (problem: string, hint = `Write it as in: ${FORM}`) =>
+    new SynodError("badDefinition", `replicatedStateMachine ${problem}`, { hint });
+  if (typeof options !== "object" || options === null || Array.isArray(options) || others.length > 0)
+    throw refuse("takes one object of options");
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  const [unknown] = given.find(([name]) => !Object.hasOwn(DEFAULTS, name)) ?? [];
+  if (unknown !== undefined)
+    throw refuse(`has no option ${unknown}`, `It has ${Object.keys(DEFAULTS).join(", ")}. Write it as in: ${FORM}`);
+  const settings: Settings = { ...DEFAULTS, ...Object.fromEntries(given) };
+  const { program, firstSlot, snapshots, replicas, lateDecisions, without } = settings;
+  if (typeof program?.apply !== "function" || program.initial === undefined)
+    throw refuse("needs a program with `initial` and `apply`");
+  if (firstSlot !== 0 && firstSlot !== 1) throw refuse("needs a `firstSlot` of 0 or 1");
+  if (!["own", "any", "majority"].includes(snapshots)) throw refuse('needs "own", "any" or "majority" as `snapshots`');
+  if (!Number.isInteger(replicas) || replicas < 1 || (snapshots === "majority" && options.replicas === undefined))
+    throw refuse("needs the number of `replicas`", 'Write it as in: { snapshots: "majority", replicas: 3 }');
+  if (typeof lateDecisions !== "boolean") throw refuse("needs true or false as `lateDecisions`");
+  if (!Array.isArray(without) || !without.every((name) => GUARANTEES.includes(name)))
+    throw refuse("needs an array of guarantees as `without`", `Choose from ${GUARANTEES.join(", ")}.`);
+  if (GUARANTEES.every((name) => without.includes(name))) throw refuse("leaves out every guarantee");
+  return settings;
+}

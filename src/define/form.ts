@@ -1,0 +1,25 @@
+/** Checks the arguments of the functions that define something, since Synod loads models without type-checking them. */
+import { basename } from "node:path";
+import { SynodError } from "../errors.ts";
+import { authorIn } from "./site.ts";
+import { isKind, type Kind, whatIs } from "./value.ts";
+
+/**
+ * Throws SYN006 unless the first arguments of a call have these kinds. `form` is a right call, which begins with the
+ * name of the function.
+ */
+export function requireForm(form: string, given: readonly unknown[], kinds: readonly Kind[]): void {
+  const at = kinds.findIndex((kind, position) => !isKind(given[position], kind));
+  if (at < 0) return;
+  const which = kinds.length === 1 ? "its argument" : `argument ${at + 1}`;
+  const expected = kinds[at] === "a list" ? "an array" : kinds[at];
+  throw wrongForm(form, `needs ${expected} as ${which}, but got ${whatIs(given[at])}`);
+}
+
+/** Returns the error for a call of a function. It names the line, since the call may be one of many in a file. */
+export function wrongForm(form: string, problem: string): SynodError {
+  const [name] = form.split("(");
+  const site = authorIn(new Error().stack);
+  const where = site === undefined ? "" : ` at ${basename(site.file)}:${site.line}`;
+  return new SynodError("badDefinition", `${name}${where} ${problem}`, { hint: `Write it as in: ${form}` });
+}

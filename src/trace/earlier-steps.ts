@@ -1,0 +1,26 @@
+/** Lets evidence refer to earlier steps. A property sees only a state, so it names events, and not step numbers. */
+import type { Evidence } from "../define/evidence.ts";
+import { sameValue } from "../define/value.ts";
+import type { ReplayedStep } from "./replay.ts";
+
+/**
+ * Completes the message of evidence whose details have `recordedEarlier`. That is an array of objects, each with some
+ * fields of a recorded event, and with the recording node as `by`. The message names the first step that matches each.
+ */
+export function withEarlierSteps(evidence: Evidence, steps: readonly ReplayedStep[]): Evidence {
+  const { recordedEarlier, ...details } = evidence.details;
+  if (!Array.isArray(recordedEarlier)) return evidence;
+  const numbers = recordedEarlier.map((wanted) => {
+    const isMatch = (fields: object) =>
+      Object.entries(wanted).every(([name, value]) => sameValue(Reflect.get(fields, name), value));
+    return (
+      1 +
+      steps.findIndex(({ recorded }) => recorded?.some(({ node, event }) => isMatch({ by: node, ...Object(event) })))
+    );
+  });
+  const earlier = [...new Set(numbers)].filter((number) => number > 0 && number < steps.length);
+  if (earlier.length === 0) return { message: evidence.message, details };
+  const reference = ` (see ${earlier.map((number) => `step ${number}`).join(" and ")})`;
+  // Advice may follow the first clause.
+  return { message: evidence.message.replace(/; |$/, `${reference}$&`), details };
+}

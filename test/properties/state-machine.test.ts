@@ -1,0 +1,288 @@
+// Each rule of the history of `replicatedStateMachine`, on a script of facts. A step is a node and what it records.
+import { actorSystem, check, defineNode, fifo } from "synod";
+import { type Fact, replicatedStateMachine, type StateMachineOptions } from "synod/properties";
+import { describe, expect, test } from "vitest";
+
+type Step = readonly [node: number, ...facts: Fact[]];
+
+/** Returns a model in which nodes pass a token, and so take the steps in their order. */
+function playing(script: readonly Step[], options: StateMachineOptions = {}) {
+  type Token = { readonly type: "turn"; readonly at: number };
+  const handOver = (at: number, send: (to: `node ${number}`, message: Token) => void) => {
+    if (at < script.length) send(`node ${script[at]?.[0] ?? 0}`, { type: "turn", at });
+  };
+  const node = defineNode<object, Token, Fact>({
+    name: "node",
+    initial: () => ({}),
+    start: (_, { index, send }) => index === 0 && handOver(0, send),
+    on: {
+      turn(_, { at }, { record, send }) {
+        for (const fact of script[at]?.slice(1) ?? []) record(fact as Fact);
+        handOver(at + 1, send);
+      },
+    },
+  });
+  const { observers, properties } = replicatedStateMachine(options);
+  const system = actorSystem({ nodes: { node: [node, node, node] }, network: fifo(), observers });
+  return { name: "script", parameters: {}, system, properties };
+}
+
+/** Returns the first violation, or else the witnesses that were not reached. */
+async function outcomeOf(script: readonly Step[], options?: StateMachineOptions): Promise<string> {
+  const { properties, witnesses } = await check(playing(script, options));
+  const violations = properties.flatMap(({ name, counterexample }) =>
+    counterexample ? [`${name}: ${counterexample.evidence.message}`] : [],
+  );
+  const missing = witnesses.filter(({ reached }) => !reached).map(({ name }) => name);
+  return violations.join("\n") || (missing.length === 0 ? "held" : `lacks ${missing.join(", ")}`);
+}
+
+const submitted = (id: string, command?: unknown): Fact => ({ type: "submitted", id, command });
+const decided = (slot: number, id: string | string[] | null): Fact => ({ type: "decided", slot, id });
+const executed = (slot: number, state: string, more = {}): Fact => ({
+  type: "executed",
+  slot,
+  state: [...state],
+  ...more,
+});
+const answered = (id: string, reply: string): Fact => ({ type: "answered", id, reply: [...reply] });
+const snapshotted = (next: number, state: string): Fact => ({ type: "snapshotted", next, state: [...state] });
+const restored = (next: number, state: string): Fact => ({ type: "restored", next, state: [...state] });
+const discarded = (before: number): Fact => ({ type: "discarded", before });
+
+const SUBMITTED: Step = [0, submitted("a"), submitted("b")];
+const DECIDED: Step[] = [SUBMITTED, [0, decided(0, "a"), decided(1, "b")]];
+const EXECUTED: Step[] = [...DECIDED, [1, executed(0, "a")], [1, executed(1, "ab")]];
+const COMPLETE: Step[] = [...EXECUTED, [0, answered("b", "ab")], [1, snapshotted(2, "ab"), discarded(2)]];
+
+describe("a violation names its guarantee", () => {
+  test.each<[string, Step[], StateMachineOptions?]>([
+    [
+      "agreement: node 2 decided request b in slot 0, which already holds request a (see step 2)",
+      [...DECIDED, [2, decided(0, "b")]],
+    ],
+    ["agreement: node 0 decided a no-op in slot 0, which already holds request a", [...DECIDED, [0, decided(0, null)]]],
+    [
+      "agreement: node 1 decided the batch b, a in slot 0, which already holds the batch a, b",
+      [SUBMITTED, [0, decided(0, ["a", "b"])], [1, decided(0, ["b", "a"])]],
+    ],
+    ["agreement: node 1 decided request b in slot 0", [...DECIDED, [1, executed(0, "a", { id: "b" })]]],
+    [
+      "integrity: node 0 decided request c in slot 0, but no client has submitted it",
+      [SUBMITTED, [0, decided(0, ["a", "c"])]],
+    ],
+    ["in-order-execution: node 1 executed slot 1, but its next slot was 0", [...DECIDED, [1, executed(1, "b")]]],
+    [
+      "in-order-execution: node 1 executed slot 1, but its next slot was 0",
+      [...DECIDED, [1, executed(1, "ab", { first: 1 })]],
+    ],
+    [
+      "in-order-execution: node 1 executed slot 0, which is not decided; if a node records the decision in a later step",
+      [SUBMITTED, [1, executed(0, "a")]],
+    ],
+    [
+      'exactly-once: request a was executed in slots 0 and 2, so node 1 has ["a", "b", "a"] instead of ["a", "b"] (see step 3)',
+      [...EXECUTED, [1, decided(2, "a"), executed(2, "aba")]],
+    ],
+    ["exactly-once: request b was not executed in slot 1", [...DECIDED, [1, executed(0, "a"), executed(1, "a")]]],
+    ['exactly-once: after slot 0, node 1 has ["x"] instead of ["a"]', [...DECIDED, [1, executed(0, "x")]]],
+    [
+      'exactly-once: node 0 got the reply ["a", "b"] to request a, whose execution in slot 0 returns ["a"] (see step 3)',
+      [...EXECUTED, [0, answered("a", "ab")]],
+    ],
+    [
+      "exactly-once: node 0 got a reply to request b, which cannot have been executed: slot 0 is not decided",
+      [SUBMITTED, [0, decided(1, "b"), answered("b", "b")]],
+    ],
+    [
+      "exactly-once: request a was not executed",
+      [SUBMITTED, [1, executed(0, "")], [0, decided(0, "a")]],
+      { lateDecisions: true },
+    ],
+    ["gc-safety: node 1 snapshotted a wrong state for the slots before 2", [...EXECUTED, [1, snapshotted(2, "a")]]],
+    ["gc-safety: node 2 restored a wrong state for the slots before 1", [...EXECUTED, [2, restored(1, "ab")]]],
+    [
+      "gc-safety: node 1 snapshotted a state that covers slot 2, which is not decided",
+      [...EXECUTED, [1, snapshotted(3, "ab")]],
+    ],
+    [
+      "gc-safety: node 1 discarded slot 1, which its own snapshot does not cover",
+      [...EXECUTED, [1, snapshotted(1, "a"), discarded(2)]],
+    ],
+    ["gc-safety: node 2 discarded slot 1, which its own snapshot does not cover", [...COMPLETE, [2, discarded(2)]]],
+    [
+      "gc-safety: node 2 discarded slot 0, which no snapshot covers",
+      [...EXECUTED, [2, discarded(1)]],
+      { snapshots: "any" },
+    ],
+    [
+      "gc-safety: node 2 discarded slot 1, which no snapshot covers",
+      [...COMPLETE, [1, { type: "replaced" }], [2, discarded(2)]],
+      { snapshots: "any" },
+    ],
+    [
+      "gc-safety: node 1 discarded slot 1, which the snapshots of only 1 of 2 replicas cover",
+      COMPLETE,
+      { snapshots: "majority", replicas: 2 },
+    ],
+    [
+      "gc-safety: node 1 restored the state before slot 0, but has already discarded that slot (see step 6); if it has lost its disk",
+      [...COMPLETE, [1, restored(0, "")]],
+    ],
+  ])("%s", async (message, script, options) => {
+    const outcome = await outcomeOf(script, options);
+    expect(outcome.slice(0, message.length)).toBe(message);
+    expect(outcome).not.toContain("\n");
+  });
+
+  test.each<[string, Step[]]>([
+    ['if it has restarted, it must record({ type: "restored", next: 0, state })', [...EXECUTED, [1, executed(0, "a")]]],
+    ["if it has installed a snapshot, it must record", [...EXECUTED, [1, snapshotted(1, "a")], [2, executed(1, "ab")]]],
+    ["a no-op must be recorded as executed too", [SUBMITTED, [0, decided(0, null), decided(1, "a"), executed(1, "a")]]],
+    ["if slots begin with 1, pass firstSlot: 1", [SUBMITTED, [0, decided(1, "a"), executed(1, "a")]]],
+  ])("and hints: %s", async (hint, script) => {
+    expect(await outcomeOf(script)).toContain(hint);
+  });
+
+  test("even if another one has been violated before", async () => {
+    const model = playing([...DECIDED, [2, decided(0, "b")], [2, discarded(1)]]);
+    expect((await check(model, { until: ["gc-safety"] })).properties.at(-1)?.status).toBe("violated");
+  });
+});
+
+describe("the guarantees hold with", () => {
+  test.each<[string, Step[], StateMachineOptions?]>([
+    ["a complete run", COMPLETE],
+    ["a repeated submission and decision", [...COMPLETE, SUBMITTED, [2, decided(0, "a")]]],
+    [
+      "a no-op and a duplicate",
+      [...COMPLETE, [1, decided(2, null), decided(3, "a"), executed(2, "ab"), executed(3, "ab")]],
+    ],
+    ["a batch", [...COMPLETE, [1, submitted("c"), submitted("d"), decided(2, ["d", "a", "c"]), executed(2, "abdc")]]],
+    ["several slots that are executed at once", [...COMPLETE, [2, executed(1, "ab", { first: 0 })]]],
+    ["an execution that is its own decision", [...COMPLETE, [1, submitted("c"), executed(2, "abc", { id: "c" })]]],
+    ["a decision later in the same step", [...COMPLETE, [1, executed(2, "ab"), decided(2, null)]]],
+    [
+      "a decision in a later step",
+      [...COMPLETE, [1, executed(2, "ab")], [0, decided(2, null)]],
+      { lateDecisions: true },
+    ],
+    ["a restart without a snapshot", [...COMPLETE, [2, executed(0, "a")], [2, restored(0, ""), executed(0, "a")]]],
+    ["an installed snapshot", [...COMPLETE, [2, restored(1, "a"), discarded(1), executed(1, "ab")]]],
+    ["a replaced disk", [...COMPLETE, [1, { type: "replaced" }, executed(0, "a"), restored(1, "a")]]],
+    [
+      "an acceptor that relies on a learner",
+      [...COMPLETE, [2, discarded(2)], [2, restored(0, "")]],
+      { snapshots: "any" },
+    ],
+    [
+      "a majority of snapshots",
+      [...EXECUTED, [2, snapshotted(2, "ab")], ...COMPLETE.slice(-2)],
+      { snapshots: "majority", replicas: 3 },
+    ],
+    ["the events of another observer", [...COMPLETE, [0, { type: "voted" } as never, "plain" as never]]],
+    [
+      "slots from 1",
+      [
+        SUBMITTED,
+        [
+          0,
+          decided(1, "a"),
+          decided(2, "b"),
+          executed(2, "ab", { first: 1 }),
+          answered("a", "a"),
+          snapshotted(2, "a"),
+          discarded(2),
+        ],
+      ],
+      { firstSlot: 1 },
+    ],
+    [
+      "duplicates that are executed, without exactly-once",
+      [...COMPLETE, [1, decided(2, "a"), executed(2, "aba"), snapshotted(3, "aba")]],
+      { without: ["exactly-once"] },
+    ],
+    [
+      "no clients",
+      [[0, decided(0, "a"), decided(1, "b"), executed(1, "ab", { first: 0 })]],
+      { without: ["integrity", "exactly-once", "gc-safety"] },
+    ],
+  ])("%s", async (_, script, options) => {
+    expect(await outcomeOf(script, options)).toBe("held");
+  });
+
+  test("a program that gets the commands", async () => {
+    const program = { initial: 1, apply: (state: number, factor: number) => ({ state: state * factor, reply: state }) };
+    const script = (reply: number): Step[] => [
+      [0, submitted("a", 3), submitted("b", 5), decided(0, "a"), decided(1, "b")],
+      [0, { type: "executed", first: 0, slot: 1, state: 15 }, { type: "answered", id: "b", reply }],
+    ];
+    expect(await outcomeOf(script(3), { program, without: ["gc-safety"] })).toBe("held");
+    expect(await outcomeOf(script(15), { program })).toContain("exactly-once");
+  });
+});
+
+test.each<[string, Step[], StateMachineOptions?]>([
+  [
+    "a-slot-is-decided, a-request-is-decided, two-slots-are-executed, a-request-is-answered, a-slot-is-discarded",
+    [SUBMITTED],
+  ],
+  [
+    "a-request-is-decided, two-slots-are-executed",
+    [[0, decided(0, null), executed(0, "")]],
+    { without: ["exactly-once", "gc-safety"] },
+  ],
+  ["a-request-is-answered, a-slot-is-discarded", [...EXECUTED, [1, snapshotted(2, "ab"), discarded(0)]]],
+  [
+    "two-slots-are-executed, a-request-is-answered",
+    [SUBMITTED, [1, decided(0, "b"), executed(0, "b"), executed(1, "ba"), answered("a", "ba")]],
+    { lateDecisions: true, without: ["gc-safety"] },
+  ],
+])("no guarantee holds vacuously: %s", async (witnesses, script, options) => {
+  expect(await outcomeOf(script, options)).toBe(`lacks ${witnesses}`);
+});
+
+test.each<[string, object, StateMachineOptions?]>([
+  ["records decided without id", { type: "decided", slot: 0 }],
+  ["records decided with the unknown field value", { type: "decided", slot: 0, value: "a" }],
+  ["records decided with id 7, which must be a string", { type: "decided", slot: 0, id: 7 }],
+  ['records decided with slot "0", which must be a whole number', { type: "decided", slot: "0", id: "a" }],
+  ["records decided with slot 0, which must be a whole number from 1", decided(0, "a"), { firstSlot: 1 }],
+  ["records decide, which is not a fact", { type: "decide", slot: 0, id: "a" }],
+  ["records executed with `first` after `slot`", executed(0, "", { first: 1 })],
+  ["records submitted with the id a, which another command has", submitted("a", "other")],
+  ["returns no state or no reply", executed(0, "a", { id: "a" }), { program: { initial: 0, apply: () => 1 as never } }],
+])("a malformed fact is an error: %s", async (message, fact, options) => {
+  await expect(outcomeOf([SUBMITTED, [0, fact as Fact]], options)).rejects.toThrow(message);
+});
+
+test.each<[string, unknown]>([
+  ["has no option initial", { initial: 0, apply() {} }],
+  ["takes one object of options", ["agreement"]],
+  ["needs a program", { program: {} }],
+  ["needs a `firstSlot`", { firstSlot: 2 }],
+  ['needs "own", "any" or "majority"', { snapshots: "all" }],
+  ["needs the number of `replicas`", { snapshots: "majority" }],
+  ["needs true or false", { lateDecisions: "no" }],
+  ["needs an array of guarantees", { without: ["snapshots"] }],
+  [
+    "leaves out every guarantee",
+    { without: ["agreement", "integrity", "in-order-execution", "exactly-once", "gc-safety"] },
+  ],
+])("wrong options are an error: %s", (message, options) => {
+  expect(() => replicatedStateMachine(options as never)).toThrow(message);
+});
+
+test("a system without the observer is an error", async () => {
+  const system = actorSystem({ nodes: {}, network: fifo() });
+  await expect(check({ ...playing([]), system } as never)).rejects.toThrow("lacks the observers");
+});
+
+test("a trace shows the facts of the violated guarantee, and not the history", async () => {
+  const { properties } = await check(playing([SUBMITTED, [0, submitted("c"), decided(0, "a")], [1, decided(0, "b")]]));
+  expect(properties[0]?.counterexample?.steps.map(({ history }) => [history?.read, history?.observed])).toEqual([
+    [[], []],
+    [["records decided slot 0, id a"], []],
+    [["records decided slot 0, id b"], []],
+  ]);
+});
