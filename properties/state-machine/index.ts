@@ -5,10 +5,12 @@ import { type MachineHistory, NO_FACTS, Rules } from "./history.ts";
 import { GUARANTEES, type Guarantee, type StateMachineOptions, settingsFrom } from "./options.ts";
 
 export type { Fact, SlotContent } from "./facts.ts";
+export type { MachineHistory } from "./history.ts";
 export type { Guarantee, StateMachineOptions } from "./options.ts";
 export { requestList, type SequentialProgram } from "./sequential.ts";
 
-interface Observed {
+/** The part of a state that the guarantees read. */
+export interface ObservedMachine {
   readonly observed: { readonly stateMachine: MachineHistory };
 }
 
@@ -17,7 +19,7 @@ export interface StateMachineChecks {
   /** For `actorSystem`. */
   readonly observers: { readonly stateMachine: Observer<MachineHistory, Fact> };
   /** The guarantees, and a witness for each. */
-  readonly properties: readonly Property<Observed>[];
+  readonly properties: readonly Property<ObservedMachine>[];
 }
 
 interface Description {
@@ -93,22 +95,22 @@ export function replicatedStateMachine<State, Command = string>(
   };
 }
 
-function invariantFor(guarantee: Guarantee, rules: Rules): Property<Observed> {
+function invariantFor(guarantee: Guarantee, rules: Rules): Property<ObservedMachine> {
   const { about, shows } = DESCRIPTIONS[guarantee];
-  const check = (state: Observed) => {
+  const check = (state: ObservedMachine) => {
     const breach = rules.breachOf(historyIn(state), guarantee);
     return breach && violation(breach.message, breach.earlier && { recordedEarlier: breach.earlier });
   };
   return { ...always(guarantee, check, { about, mayBeEmpty: ["observed.stateMachine.waiting"] }), shows };
 }
 
-function witnessFor(guarantee: Guarantee): Property<Observed> {
+function witnessFor(guarantee: Guarantee): Property<ObservedMachine> {
   const { witness, needs, isReached } = DESCRIPTIONS[guarantee];
   const about = `Otherwise ${guarantee} is vacuous: record \`${needs}\`, or pass without: ["${guarantee}"].`;
   return sometimes(witness, (state) => isReached(historyIn(state)), { about });
 }
 
-function historyIn({ observed }: Observed): MachineHistory {
+function historyIn({ observed }: ObservedMachine): MachineHistory {
   if (observed?.stateMachine !== undefined) return observed.stateMachine;
   throw new SynodError("badDefinition", "the system lacks the observers of replicatedStateMachine", {
     hint: "Write it as in: actorSystem({ nodes, network, observers })",
