@@ -51,7 +51,15 @@ function handle(node: AnyNode, self: object, event: Event, refuse: () => never):
   const ignore = () => undefined;
   const index = Number(event.node.split(" ").at(-1));
   const from = event.kind === "deliver" ? event.from : event.node;
-  const effects = { send: ignore, broadcast: ignore, record: ignore, reached: ignore, warn: ignore };
+  const effects = {
+    send: ignore,
+    broadcast: ignore,
+    multicast: ignore,
+    peers: refuse,
+    record: ignore,
+    reached: ignore,
+    warn: ignore,
+  };
   const environment: Environment = { choose: refuse, expired: refuse, sync: ignore, resetTimer: ignore };
   const context = { ...effects, ...environment, self: event.node, index, from };
   if (event.kind === "deliver") return void node.on[event.message.type]?.(self, event.message, context);

@@ -27,8 +27,11 @@ function applying(self: Server, _: Message, { record }: Recording, plain: () => 
   const first = self.commitIndex + 1;
   plain();
   const commands = self.log.map(({ command }) => command);
-  for (let slot = first; slot <= self.commitIndex; slot++)
-    record({ type: "executed", slot, id: commands[slot - 1] ?? null, state: commands.slice(0, slot) });
+  for (let slot = first; slot <= self.commitIndex; slot++) {
+    const id = commands[slot - 1] ?? null;
+    record({ type: "decided", slot, id });
+    record({ type: "executed", slot, id, state: commands.slice(0, slot) });
+  }
 }
 
 function submitting(self: Server, { record }: Recording, plain: () => void): void {

@@ -23,7 +23,7 @@ export interface Executed {
   readonly type: "executed";
   readonly slot: number;
   readonly state: unknown;
-  /** What the replica took the slot to hold. This counts as its decision. */
+  /** What the replica took the slot to hold, which must agree with the decision. */
   readonly id?: SlotContent;
   /** The first of several consecutive slots that it has executed at once. */
   readonly first?: number;
@@ -95,7 +95,7 @@ export function factIn(event: unknown, node: string, firstSlot: number): Fact | 
   if (typeof type !== "string") return undefined;
   if (!isType(type)) {
     const resembles = (each: Fact["type"]) =>
-      each.slice(0, 5) === type.slice(0, 5).toLowerCase() && requiredIn(each).every((name) => name in given);
+      each.slice(0, 6) === type.slice(0, 6).toLowerCase() && requiredIn(each).every((name) => name in given);
     const meant = Object.keys(FIELDS).filter(isType).find(resembles);
     if (meant !== undefined) throw refuse(`${type}, which is not a fact`, meant);
     return undefined;
@@ -110,8 +110,9 @@ export function factIn(event: unknown, node: string, firstSlot: number): Fact | 
     const expected = kind === "a slot" ? `a whole number from ${firstSlot}, which is \`firstSlot\`` : kind;
     throw refuse(`${type} with ${name} ${textOf(given[name])}, which must be ${expected}`, type);
   }
-  if (type === "executed" && Number(given.first) > Number(given.slot))
-    throw refuse("executed with `first` after `slot`", type);
+  if (Number(given.first) > Number(given.slot)) throw refuse("executed with `first` after `slot`", type);
+  if (Number(given.first) < Number(given.slot) && given.id !== undefined)
+    throw refuse("executed with one `id` for several slots", type);
   return event as Fact;
 }
 

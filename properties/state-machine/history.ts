@@ -1,11 +1,11 @@
 /**
  * The rules of the five guarantees, as a fold over the recorded facts. The history keeps nothing about the order of the
- * facts or about who recorded a decision first, because that would split one state of the protocol into many.
+ * facts or about who recorded a decision first, because that would split one state of the protocol into many. Rules
+ * that relate different kinds of facts are evaluated at the end of a step, so their order within it does not matter.
  */
 import { SynodError, sameValue } from "synod";
 import {
   type Answered,
-  type Discarded,
   type Executed,
   type Fact,
   type SlotContent,
@@ -14,7 +14,7 @@ import {
   textOf,
 } from "./facts.ts";
 import type { Guarantee, Settings } from "./options.ts";
-import { type Log, SequentialMachine } from "./sequential.ts";
+import { type Log, requestList, SequentialMachine } from "./sequential.ts";
 
 /** A violation. `earlier` describes the facts, by some of their fields, whose steps the report refers to. */
 export interface Breach {
@@ -33,12 +33,14 @@ export interface MachineHistory extends Log {
   readonly next: ReadonlyMap<string, number>;
   readonly covered: ReadonlyMap<string, number>;
   readonly kept: ReadonlyMap<string, number>;
+  /** The first slot that the snapshots of a majority have never covered. A replaced disk does not lower it. */
+  readonly released: number;
   /** The claims that depend on a slot whose decision has not been recorded yet. */
   readonly waiting: readonly Claim[];
   /** For the witnesses: whether a claim about a second slot, and one about a reply, have been confirmed. */
   readonly hasExecutedTwo: boolean;
   readonly hasAnswered: boolean;
-  /** The first violation of each guarantee. */
+  /** The first violation of each guarantee that a fact has shown at once. */
   readonly broken: Readonly<Partial<Record<Guarantee, Breach>>>;
 }
 
@@ -48,24 +50,31 @@ export const NO_FACTS: MachineHistory = {
   next: new Map(),
   covered: new Map(),
   kept: new Map(),
+  released: 0,
   waiting: [],
   hasExecutedTwo: false,
   hasAnswered: false,
   broken: {},
 };
 
-const GUARANTEE_OF = {
-  executed: "in-order-execution",
-  answered: "exactly-once",
-  snapshotted: "gc-safety",
-  restored: "gc-safety",
-} as const;
-
 const idsIn = (content: SlotContent): readonly string[] => (content === null ? [] : [content].flat());
 
 function contentText(ids: readonly string[]): string {
   if (ids.length === 0) return "a no-op";
   return ids.length === 1 ? `request ${ids[0]}` : `the batch ${ids.join(", ")}`;
+}
+
+const ON_MISSING_SNAPSHOTS =
+  'record `restored` for one that it has installed, or `replaced` if it has lost its disk, or pass snapshots: "any" if it relies on others';
+
+function inventedIn({ decided, submitted }: Log): Breach | undefined {
+  for (const [slot, ids] of [...decided].sort(([a], [b]) => a - b)) {
+    const id = ids.find((each) => !submitted.has(each));
+    const hint = submitted.size === 0 ? "; no node has recorded `submitted` so far" : "";
+    if (id !== undefined)
+      return { message: `request ${id} was decided in slot ${slot}, but no client has submitted it${hint}` };
+  }
+  return undefined;
 }
 
 export class Rules {
@@ -91,7 +100,8 @@ export class Rules {
       case "restored":
         return this.claimed(this.saved(history, fact, node), { node, fact });
       case "discarded":
-        return this.discarded(history, fact, node);
+        if (fact.before <= this.slotOf(history.kept, node)) return history;
+        return { ...history, kept: this.withSlot(history.kept, node, fact.before) };
       case "replaced": {
         const forgotten = (slots: MachineHistory["next"]) => this.withSlot(slots, node, this.settings.firstSlot);
         const { next, covered, kept } = history;
@@ -100,18 +110,51 @@ export class Rules {
     }
   }
 
-  /** Returns the violation of a guarantee at the end of a step, by when every claim needs its decisions. */
+  /** Returns the violation of a guarantee at the end of a step. */
   breachOf(history: MachineHistory, guarantee: Guarantee): Breach | undefined {
-    const early = history.waiting.find(({ fact }) => GUARANTEE_OF[fact.type] === guarantee);
-    if (early === undefined || this.settings.lateDecisions) return history.broken[guarantee];
-    const { node, fact } = early;
-    const open = this.machine.endOf(history);
-    const problem =
-      fact.type === "answered"
-        ? `${node} got a reply to request ${fact.id}, which cannot have been executed: slot ${open} is not decided`
-        : `${node} ${fact.type === "executed" ? "executed" : `${fact.type} a state that covers`} slot ${open}, which is not decided`;
-    const hint = "if a node records the decision in a later step, pass lateDecisions: true";
-    return history.broken[guarantee] ?? { message: `${problem}; ${hint}` };
+    if (guarantee === "integrity") return inventedIn(history);
+    const uncovered = guarantee === "gc-safety" ? this.uncoveredIn(history) : undefined;
+    const early = history.waiting.find(({ fact }) => this.guaranteeOf(fact) === guarantee);
+    return history.broken[guarantee] ?? uncovered ?? (early && this.tooEarly(history, early));
+  }
+
+  /** A state must follow from the log even in a protocol that leaves out the guarantee that would say so. */
+  private guaranteeOf({ type }: Claim["fact"], isOfState = false): Guarantee {
+    if (type === "answered") return "exactly-once";
+    const own = type !== "executed" ? "gc-safety" : isOfState ? "exactly-once" : "in-order-execution";
+    return this.settings.without.includes(own) ? "in-order-execution" : own;
+  }
+
+  private tooEarly(history: MachineHistory, { node, fact }: Claim): Breach | undefined {
+    const { lateDecisions, without } = this.settings;
+    if (fact.type === "answered" && !history.submitted.has(fact.id) && !without.includes("integrity"))
+      return { message: `${node} got a reply to request ${fact.id}, which no client has submitted` };
+    if (lateDecisions || this.lacksCommand(history)) return undefined;
+    const open = `slot ${this.machine.endOf(history)}`;
+    const problems = {
+      answered: `got a reply to request ${"id" in fact && fact.id}, which cannot have been executed: ${open} is`,
+      executed: `executed ${open}, which is`,
+      snapshotted: `snapshotted a state that covers ${open}, which is`,
+      restored: `restored a state that covers ${open}, which is`,
+    };
+    const hint = "if a node records `decided` in a later step, pass lateDecisions: true";
+    return { message: `${node} ${problems[fact.type]} not decided; ${hint}` };
+  }
+
+  private uncoveredIn({ kept, covered, released }: MachineHistory): Breach | undefined {
+    const { snapshots } = this.settings;
+    const lackAt = (node: string, before: number) => {
+      if (snapshots === "own" && !covered.has(node)) return `but has no snapshot; ${ON_MISSING_SNAPSHOTS}`;
+      if (snapshots === "own") return before > this.slotOf(covered, node) && "which its own snapshot does not cover";
+      if ([...covered.values()].every((next) => next < before)) return "which no snapshot covers";
+      return snapshots === "majority" && before > released && "which the snapshots of no majority have covered";
+    };
+    for (const [node, before] of [...kept].sort()) {
+      const lack = lackAt(node, before);
+      const earlier = [{ type: "discarded", before, by: node }];
+      if (lack) return { message: `${node} has discarded slot ${before - 1}, ${lack}`, earlier };
+    }
+    return undefined;
   }
 
   private submitted(history: MachineHistory, { id, command = id }: Submitted, node: string): MachineHistory {
@@ -119,35 +162,41 @@ export class Rules {
       throw new SynodError("badDefinition", `${node} records submitted with the id ${id}, which another command has`, {
         hint: "Give each request an id of its own, such as the client's address and a number.",
       });
-    return { ...history, submitted: new Map(history.submitted).set(id, command) };
+    return this.resumed({ ...history, submitted: new Map(history.submitted).set(id, command) });
   }
 
   private decided(history: MachineHistory, slot: number, content: SlotContent, node: string): MachineHistory {
     const ids = idsIn(content);
-    const invented = ids.find((id) => !history.submitted.has(id));
-    const checked =
-      invented === undefined
-        ? history
-        : this.breaking(history, "integrity", {
-            message: `${node} decided request ${invented} in slot ${slot}, but no client has submitted it`,
-          });
     const earlier = history.decided.get(slot);
-    if (earlier === undefined) {
-      const extended = { ...checked, decided: new Map(history.decided).set(slot, ids), waiting: [] };
-      return history.waiting.reduce((each: MachineHistory, claim) => this.claimed(each, claim), extended);
-    }
-    if (sameValue(earlier, ids)) return checked;
-    return this.breaking(checked, "agreement", {
-      message: `${node} decided ${contentText(ids)} in slot ${slot}, which already holds ${contentText(earlier)}`,
-      earlier: [{ slot }],
+    if (earlier !== undefined)
+      return sameValue(earlier, ids) ? history : this.disputed(history, slot, ids, `${node} decided`);
+    return this.resumed({ ...history, decided: new Map(history.decided).set(slot, ids) });
+  }
+
+  /** Tries the waiting claims again. */
+  private resumed(history: MachineHistory): MachineHistory {
+    const emptied: MachineHistory = { ...history, waiting: [] };
+    return history.waiting.reduce((each, claim) => this.claimed(each, claim), emptied);
+  }
+
+  /** The user's program cannot run a request that nobody has submitted, which violates integrity anyway. */
+  private lacksCommand(log: Log): boolean {
+    const { program, without } = this.settings;
+    return program !== requestList && !without.includes("integrity") && inventedIn(log) !== undefined;
+  }
+
+  private disputed(history: MachineHistory, slot: number, ids: readonly string[], deed: string): MachineHistory {
+    const held = contentText(history.decided.get(slot) ?? []);
+    return this.breaking(history, "agreement", {
+      message: `${deed} ${contentText(ids)} in slot ${slot}, which already holds ${held}`,
+      earlier: [{ type: "decided", slot }],
     });
   }
 
   private executed(before: MachineHistory, fact: Executed, node: string): MachineHistory {
-    const { slot, id, first = slot } = fact;
-    const known = id === undefined ? before : this.decided(before, slot, id, node);
+    const { slot, first = slot } = fact;
     const expected = this.slotOf(before.next, node);
-    const history = { ...known, next: this.withSlot(before.next, node, slot + 1) };
+    const history = { ...before, next: this.withSlot(before.next, node, slot + 1) };
     if (first === expected) return this.claimed(history, { node, fact });
     return this.breaking(history, "in-order-execution", {
       message: [
@@ -159,40 +208,27 @@ export class Rules {
   }
 
   /** A replica that seems to be out of order may only have left out a fact. */
-  private hintsOnOrder({ covered, decided }: MachineHistory, first: number, expected: number): string[] {
+  private hintsOnOrder({ next, decided }: MachineHistory, first: number, expected: number): string[] {
     const restored = `record({ type: "restored", next: ${first}, state })`;
     if (first < expected) return [`if it has restarted, it must ${restored}`];
-    if ([...covered.values()].includes(first)) return [`if it has installed a snapshot, it must ${restored}`];
-    if (decided.get(expected)?.length === 0) return ["a no-op must be recorded as executed too"];
-    return first === 1 && !decided.has(0) ? ["if slots begin with 1, pass firstSlot: 1"] : [];
+    const before = [...decided].flatMap(([slot, ids]) => (slot < expected ? ids : []));
+    if (decided.get(expected)?.every((id) => before.includes(id)))
+      return ["a no-op or a duplicate must be recorded as executed too"];
+    if ([...next.values()].some((slot) => slot >= first))
+      return [`if it got its state from another node, it must ${restored}`];
+    return first === 1 && decided.has(1) && !decided.has(0) ? ["if slots begin with 1, pass firstSlot: 1"] : [];
   }
 
-  private saved(before: MachineHistory, { type, next }: Snapshot, node: string): MachineHistory {
-    const history = { ...before, covered: this.withSlot(before.covered, node, next) };
-    const restored = type === "restored" ? { ...history, next: this.withSlot(before.next, node, next) } : history;
-    if (this.settings.snapshots !== "own" || next >= this.slotOf(before.kept, node)) return restored;
-    const hint = type === "restored" ? '; if it has lost its disk, it must first record({ type: "replaced" })' : "";
-    return this.breaking(restored, "gc-safety", {
-      message: `${node} ${type} the state before slot ${next}, but has already discarded that slot${hint}`,
-      earlier: [{ type: "discarded", before: this.slotOf(before.kept, node), by: node }],
-    });
-  }
-
-  private discarded(history: MachineHistory, { before }: Discarded, node: string): MachineHistory {
-    if (before <= this.slotOf(history.kept, node)) return history;
+  private saved(history: MachineHistory, { type, next }: Snapshot, node: string): MachineHistory {
     const { snapshots, replicas } = this.settings;
-    const holders = [...history.covered].filter(([, next]) => next >= before).map(([holder]) => holder);
-    const [isCovered, lack] = {
-      own: [holders.includes(node), "its own snapshot does not cover"],
-      any: [holders.length > 0, "no snapshot covers"],
-      majority: [
-        2 * holders.length > replicas,
-        `the snapshots of only ${holders.length} of ${replicas} replicas cover`,
-      ],
-    }[snapshots];
-    const discarded = { ...history, kept: this.withSlot(history.kept, node, before) };
-    if (isCovered) return discarded;
-    return this.breaking(discarded, "gc-safety", { message: `${node} discarded slot ${before - 1}, which ${lack}` });
+    const covered = this.withSlot(history.covered, node, next);
+    const ofMajority = snapshots === "majority" ? [...covered.values()].sort((a, b) => b - a)[replicas >> 1] : 0;
+    return {
+      ...history,
+      covered,
+      released: Math.max(history.released, ofMajority ?? 0),
+      ...(type === "restored" && { next: this.withSlot(history.next, node, next) }),
+    };
   }
 
   /** Compares a claim with the sequential machine, or lets it wait for the decisions that this needs. */
@@ -201,6 +237,7 @@ export class Rules {
     const { waiting } = history;
     const end = this.machine.endOf(history);
     const postponed = () => (waiting.some((each) => sameValue(each, claim)) ? waiting : [...waiting, claim]);
+    if (this.lacksCommand(history)) return { ...history, waiting: postponed() };
     if (fact.type === "answered") {
       const execution = this.machine.run(history, end).executions.get(fact.id);
       if (execution === undefined) return { ...history, waiting: postponed() };
@@ -213,10 +250,13 @@ export class Rules {
     }
     const next = fact.type === "executed" ? fact.slot + 1 : fact.next;
     if (next > end) return { ...history, waiting: postponed() };
+    const isExecution = fact.type === "executed";
+    const confirmed =
+      isExecution && fact.slot > this.settings.firstSlot ? { ...history, hasExecutedTwo: true } : history;
+    if (isExecution && fact.id !== undefined && !sameValue(idsIn(fact.id), history.decided.get(fact.slot)))
+      return this.disputed(confirmed, fact.slot, idsIn(fact.id), `${node} executed`);
     const breach = this.differenceIn(history, next, fact, node);
-    if (fact.type !== "executed") return breach === undefined ? history : this.breaking(history, "gc-safety", breach);
-    const confirmed = fact.slot > this.settings.firstSlot ? { ...history, hasExecutedTwo: true } : history;
-    return breach === undefined ? confirmed : this.breaking(confirmed, "exactly-once", breach);
+    return breach === undefined ? confirmed : this.breaking(confirmed, this.guaranteeOf(fact, true), breach);
   }
 
   /** Explains why a state is not the one before slot `next`, if it is not. */

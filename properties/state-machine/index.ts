@@ -95,13 +95,16 @@ export function replicatedStateMachine<State, Command = string>(
   };
 }
 
+/** The witnesses tell better than a warning would whether one of these should have members. */
+const MAY_BE_EMPTY = Object.keys(NO_FACTS).map((field) => `observed.stateMachine.${field}`);
+
 function invariantFor(guarantee: Guarantee, rules: Rules): Property<ObservedMachine> {
   const { about, shows } = DESCRIPTIONS[guarantee];
   const check = (state: ObservedMachine) => {
     const breach = rules.breachOf(historyIn(state), guarantee);
     return breach && violation(breach.message, breach.earlier && { recordedEarlier: breach.earlier });
   };
-  return { ...always(guarantee, check, { about, mayBeEmpty: ["observed.stateMachine.waiting"] }), shows };
+  return { ...always(guarantee, check, { about, mayBeEmpty: MAY_BE_EMPTY }), shows };
 }
 
 function witnessFor(guarantee: Guarantee): Property<ObservedMachine> {

@@ -117,7 +117,6 @@ export function leadsTo<View>(
     ["a string", "a function", "a function"],
   );
   // Without `from`, the property would silently weaken to `eventually`.
-  requireKind(`property ${name}: from`, from, "a function");
   return noteCreated({ ...livenessProperty(name, to, about), from, definedAt: callersOf(leadsTo) });
 }
 

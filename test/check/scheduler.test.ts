@@ -71,7 +71,7 @@ describe("when the diagrams answer first", () => {
   test("a limit of the explicit search is the reason why liveness is undecided", async () => {
     const stop = new AbortController();
     // The diagrams have no frontier, so this is the first report after they have finished.
-    const onProgress = ({ frontier }: { frontier: number }) => frontier > 0 && stop.abort();
+    const onProgress = ({ frontier }: { frontier: number }) => frontier > 1 && stop.abort();
     const model = modelOf(DIGITS, inRange, eventually("full", isFull));
     const result = await withTurns(["diagrams"], () => check(model, { signal: stop.signal, onProgress }));
     expect(result).toMatchObject({ distinct: 100_000, inconclusive: { kind: "limit", limit: "interrupted" } });

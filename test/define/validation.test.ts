@@ -106,7 +106,7 @@ test.each<[message: string, run: () => unknown]>([
   ["simulateOnly is a string, not a boolean", () => configured({ simulateOnly: "false" })],
   ["the parameters argument is a number", () => model({})(untyped(5))],
   ["idle is a string, not an array", () => model({ build: () => ({ ...build(), idle: "count" }) })()],
-  ["from is undefined, not a function", () => leadsTo("served", untyped(undefined), () => true)],
+  ["needs a function as argument 2, but got undefined", () => leadsTo("served", untyped(undefined), () => true)],
   ["upTo is a string, not an array", () => eventually("done", () => true, untyped({ upTo: "epochs" }))],
   [
     "the view in `over` is async",

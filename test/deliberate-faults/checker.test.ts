@@ -2,5 +2,6 @@
 import { engineFaults } from "./engines.ts";
 import { regressions } from "./regressions.ts";
 import { testFaults } from "./runner.ts";
+import { stateMachineFaults } from "./state-machine.ts";
 
-testFaults([...regressions, ...engineFaults]);
+testFaults([...regressions, ...engineFaults, ...stateMachineFaults]);

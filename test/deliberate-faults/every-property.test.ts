@@ -44,6 +44,9 @@ test.runIf(process.env.SYNOD_FULL).for(alsoViolated)(
   },
 );
 
+/** test/commands/replication-starter.test.ts violates each of these. */
+const GUARANTEES = library.replicatedStateMachine().properties.map(({ name }) => name);
+
 test("every shipped property has a case in which it fails", () => {
   const shipped: readonly Model[] = [...models, lock];
   const inModels = shipped
@@ -55,13 +58,15 @@ test("every shipped property has a case in which it fails", () => {
     ...shipped.flatMap(({ configurations }) => configurations.flatMap((each) => each.expect?.violates ?? [])),
     ...alsoViolated.map(([property]) => property),
     ...protocolFaults.map(({ property }) => property),
+    ...GUARANTEES,
   ]);
   expect(names).toEqual(expect.arrayContaining(["log-matching", "validity", "mutual-exclusion"]));
   expect([...new Set(names)].filter((name) => !failing.has(name))).toEqual([]);
 });
 
 test("every property of the replicated log is violated by some edit", () => {
-  const all = replicatedLog.configurations.flatMap(({ name }) => replicatedLog.configured(name).properties);
+  const own = replicatedLog.configurations.filter(({ set }) => !set?.facts);
+  const all = own.flatMap(({ name }) => replicatedLog.configured(name).properties);
   const names = new Set(all.filter(({ kind }) => kind !== "sometimes").map(({ name }) => name));
   for (const { property } of [...logFaults, ...logExtensionFaults]) names.delete(property);
   expect([...names]).toEqual([]);

@@ -66,9 +66,9 @@ describe("a violation names its guarantee", () => {
       "agreement: node 1 decided the batch b, a in slot 0, which already holds the batch a, b",
       [SUBMITTED, [0, decided(0, ["a", "b"])], [1, decided(0, ["b", "a"])]],
     ],
-    ["agreement: node 1 decided request b in slot 0", [...DECIDED, [1, executed(0, "a", { id: "b" })]]],
+    ["agreement: node 1 executed request b in slot 0", [...DECIDED, [1, executed(0, "b", { id: "b" })]]],
     [
-      "integrity: node 0 decided request c in slot 0, but no client has submitted it",
+      "integrity: request c was decided in slot 0, but no client has submitted it",
       [SUBMITTED, [0, decided(0, ["a", "c"])]],
     ],
     ["in-order-execution: node 1 executed slot 1, but its next slot was 0", [...DECIDED, [1, executed(1, "b")]]],
@@ -77,7 +77,7 @@ describe("a violation names its guarantee", () => {
       [...DECIDED, [1, executed(1, "ab", { first: 1 })]],
     ],
     [
-      "in-order-execution: node 1 executed slot 0, which is not decided; if a node records the decision in a later step",
+      "in-order-execution: node 1 executed slot 0, which is not decided; if a node records `decided` in a later step",
       [SUBMITTED, [1, executed(0, "a")]],
     ],
     [
@@ -106,28 +106,63 @@ describe("a violation names its guarantee", () => {
       [...EXECUTED, [1, snapshotted(3, "ab")]],
     ],
     [
-      "gc-safety: node 1 discarded slot 1, which its own snapshot does not cover",
+      "gc-safety: node 1 has discarded slot 1, which its own snapshot does not cover",
       [...EXECUTED, [1, snapshotted(1, "a"), discarded(2)]],
     ],
-    ["gc-safety: node 2 discarded slot 1, which its own snapshot does not cover", [...COMPLETE, [2, discarded(2)]]],
     [
-      "gc-safety: node 2 discarded slot 0, which no snapshot covers",
+      "gc-safety: node 2 has discarded slot 1, but has no snapshot; record `restored`",
+      [...COMPLETE, [2, discarded(2)]],
+    ],
+    [
+      "gc-safety: node 2 has discarded slot 0, which no snapshot covers",
       [...EXECUTED, [2, discarded(1)]],
       { snapshots: "any" },
     ],
     [
-      "gc-safety: node 2 discarded slot 1, which no snapshot covers",
+      "gc-safety: node 2 has discarded slot 1, which no snapshot covers",
       [...COMPLETE, [1, { type: "replaced" }], [2, discarded(2)]],
       { snapshots: "any" },
     ],
     [
-      "gc-safety: node 1 discarded slot 1, which the snapshots of only 1 of 2 replicas cover",
+      "gc-safety: node 1 has discarded slot 1, which the snapshots of no majority have covered",
       COMPLETE,
       { snapshots: "majority", replicas: 2 },
     ],
     [
-      "gc-safety: node 1 restored the state before slot 0, but has already discarded that slot (see step 6); if it has lost its disk",
+      "gc-safety: node 1 has discarded slot 1, but has no snapshot (see step 6); record",
       [...COMPLETE, [1, restored(0, "")]],
+    ],
+    [
+      "gc-safety: node 1 has discarded slot 1, which no snapshot covers (see step 6)",
+      [...COMPLETE, [1, restored(0, "")]],
+      { snapshots: "any" },
+    ],
+    [
+      "in-order-execution: node 1 executed slot 0, which is not decided",
+      [SUBMITTED, [1, executed(0, "a", { id: "a" })]],
+    ],
+    [
+      "in-order-execution: after slot 0, node 1 has",
+      [...DECIDED, [1, executed(0, "z")]],
+      { without: ["exactly-once"] },
+    ],
+    [
+      "in-order-execution: node 1 restored a state that covers slot 2",
+      [...DECIDED, [1, restored(5, "z")]],
+      { without: ["gc-safety"] },
+    ],
+    [
+      "exactly-once: node 0 got a reply to request z, which no client has submitted",
+      [...EXECUTED, [0, answered("z", "z")]],
+      { lateDecisions: true },
+    ],
+    [
+      "integrity: request z was decided",
+      [
+        [0, submitted("a", { by: 1 })],
+        [0, decided(0, "z"), executed(0, "z")],
+      ],
+      { program: { initial: 0, apply: () => undefined as never } },
     ],
   ])("%s", async (message, script, options) => {
     const outcome = await outcomeOf(script, options);
@@ -137,8 +172,14 @@ describe("a violation names its guarantee", () => {
 
   test.each<[string, Step[]]>([
     ['if it has restarted, it must record({ type: "restored", next: 0, state })', [...EXECUTED, [1, executed(0, "a")]]],
-    ["if it has installed a snapshot, it must record", [...EXECUTED, [1, snapshotted(1, "a")], [2, executed(1, "ab")]]],
-    ["a no-op must be recorded as executed too", [SUBMITTED, [0, decided(0, null), decided(1, "a"), executed(1, "a")]]],
+    [
+      "if it got its state from another node, it must record",
+      [...EXECUTED, [1, snapshotted(1, "a")], [2, executed(1, "ab")]],
+    ],
+    [
+      "a no-op or a duplicate must be recorded as executed too",
+      [SUBMITTED, [0, decided(0, null), decided(1, "a"), executed(1, "a")]],
+    ],
     ["if slots begin with 1, pass firstSlot: 1", [SUBMITTED, [0, decided(1, "a"), executed(1, "a")]]],
   ])("and hints: %s", async (hint, script) => {
     expect(await outcomeOf(script)).toContain(hint);
@@ -160,7 +201,18 @@ describe("the guarantees hold with", () => {
     ],
     ["a batch", [...COMPLETE, [1, submitted("c"), submitted("d"), decided(2, ["d", "a", "c"]), executed(2, "abdc")]]],
     ["several slots that are executed at once", [...COMPLETE, [2, executed(1, "ab", { first: 0 })]]],
-    ["an execution that is its own decision", [...COMPLETE, [1, submitted("c"), executed(2, "abc", { id: "c" })]]],
+    [
+      "the facts of a step in any order",
+      [
+        ...COMPLETE,
+        [2, discarded(2), restored(2, "ab"), executed(2, "abc", { id: "c" }), decided(2, "c"), submitted("c")],
+      ],
+    ],
+    [
+      "a disk that is replaced after a majority had snapshots",
+      [...EXECUTED, [2, snapshotted(2, "ab")], ...COMPLETE.slice(-2), [2, { type: "replaced" }], [0, discarded(2)]],
+      { snapshots: "majority", replicas: 3 },
+    ],
     ["a decision later in the same step", [...COMPLETE, [1, executed(2, "ab"), decided(2, null)]]],
     [
       "a decision in a later step",
@@ -169,6 +221,10 @@ describe("the guarantees hold with", () => {
     ],
     ["a restart without a snapshot", [...COMPLETE, [2, executed(0, "a")], [2, restored(0, ""), executed(0, "a")]]],
     ["an installed snapshot", [...COMPLETE, [2, restored(1, "a"), discarded(1), executed(1, "ab")]]],
+    [
+      "a snapshot of an earlier state",
+      [...EXECUTED, [1, snapshotted(1, "a"), decided(2, null), executed(2, "ab")], ...COMPLETE.slice(-2)],
+    ],
     ["a replaced disk", [...COMPLETE, [1, { type: "replaced" }, executed(0, "a"), restored(1, "a")]]],
     [
       "an acceptor that relies on a learner",
@@ -180,7 +236,7 @@ describe("the guarantees hold with", () => {
       [...EXECUTED, [2, snapshotted(2, "ab")], ...COMPLETE.slice(-2)],
       { snapshots: "majority", replicas: 3 },
     ],
-    ["the events of another observer", [...COMPLETE, [0, { type: "voted" } as never, "plain" as never]]],
+    ["the events of another observer", [...COMPLETE, [0, { type: "replayed" } as never, "plain" as never]]],
     [
       "slots from 1",
       [
@@ -219,6 +275,8 @@ describe("the guarantees hold with", () => {
     ];
     expect(await outcomeOf(script(3), { program, without: ["gc-safety"] })).toBe("held");
     expect(await outcomeOf(script(15), { program })).toContain("exactly-once");
+    const submittedLast: Step = [0, decided(0, "a"), { type: "executed", slot: 0, state: 7 }, submitted("a", 3)];
+    expect(await outcomeOf([submittedLast], { program })).toContain("exactly-once");
   });
 });
 
@@ -250,10 +308,11 @@ test.each<[string, object, StateMachineOptions?]>([
   ["records decided with slot 0, which must be a whole number from 1", decided(0, "a"), { firstSlot: 1 }],
   ["records decide, which is not a fact", { type: "decide", slot: 0, id: "a" }],
   ["records executed with `first` after `slot`", executed(0, "", { first: 1 })],
+  ["records executed with one `id` for several slots", executed(1, "", { first: 0, id: ["a", "b"] })],
   ["records submitted with the id a, which another command has", submitted("a", "other")],
-  ["returns no state or no reply", executed(0, "a", { id: "a" }), { program: { initial: 0, apply: () => 1 as never } }],
+  ["returns no state or no reply", answered("a", "a"), { program: { initial: 0, apply: () => 1 as never } }],
 ])("a malformed fact is an error: %s", async (message, fact, options) => {
-  await expect(outcomeOf([SUBMITTED, [0, fact as Fact]], options)).rejects.toThrow(message);
+  await expect(outcomeOf([SUBMITTED, [0, fact as Fact, decided(0, "a")]], options)).rejects.toThrow(message);
 });
 
 test.each<[string, unknown]>([

@@ -100,7 +100,7 @@ function compiled<R extends Roles, O extends Observers>(
         name,
         show: () => undefined,
         ...(of && { seesOnly: of }),
-        ...(hidden && { isHidden: true }),
+        ...(hidden === true && { isHidden: true }),
       })),
       ...budgets.map(({ name }) => ({ name, show: () => undefined, isBudget: true })),
       ...layers.components,

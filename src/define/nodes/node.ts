@@ -52,7 +52,7 @@ export interface Peers<M extends Message = Message> {
  * A message as the handlers of `defineNode` and `extendNode` see it. It is frozen, but typed like the draft of the
  * state, since a readonly array could otherwise not be stored there.
  */
-export type Storable<Received, More> = More extends Environment ? Received & Draft<Received> : Received;
+export type Storable<Received, More> = More extends Environment ? Received & Readonly<Draft<Received>> : Received;
 
 /** The context of a message handler, which also identifies the sender. */
 export interface Delivery<M extends Message = Message, Recorded = unknown> extends Context<M, Recorded> {

@@ -4,6 +4,7 @@ import { type Draft, enableMapSet, Immer } from "immer";
 import { SynodError } from "../../errors.ts";
 import { type Address, type Answer, type Message, roleOf } from "../event.ts";
 import { refuseExtra } from "../fields.ts";
+import { wrongForm } from "../form.ts";
 import { audited } from "../purity/audit.ts";
 import { callUserCode } from "../purity/call.ts";
 import { freeze } from "../purity/freeze.ts";
@@ -252,6 +253,7 @@ function recorderOf(
     broadcast: (role, message) => context.multicast(context.peers(role), message),
     peers: (role) => addressesOf(role).filter((each) => each !== address),
     multicast(addresses, message) {
+      if (typeof addresses === "string") throw wrongForm("multicast([address], message)", "needs several addresses");
       const copy = given(message);
       for (const to of addresses) sent.push({ to, message: copy });
     },

@@ -19,6 +19,7 @@ const spaces: Readonly<Record<string, readonly [distinct: number, steps: number,
   "figure-8": [582_608, 1_842_263, 35],
   heartbeat: [340_331, 952_356, 24],
   "members-change": [354_784, 1_012_383, 24],
+  "five-guarantees": [148_109, 415_680, 22],
 };
 
 /**

@@ -103,6 +103,24 @@ test.each(Object.entries(spaces).filter(([, [distinct]]) => isFull || distinct <
   },
 );
 
+const WITH_FACTS = { "five-guarantees": 3_079, "five-guarantees-takeover": 410_568 };
+
+test.each(Object.entries(WITH_FACTS).filter(([, distinct]) => isFull || distinct < 5_000))(
+  "replicated-log/%s keeps the guarantees of replicatedStateMachine",
+  async (name, distinct) => {
+    expect(await check(replicatedLog.configured(name), { strict: true })).toMatchObject({ verdict: "held", distinct });
+  },
+);
+
+test.each([
+  ["executes-over-a-gap", "in-order-execution"],
+  ["executes-again", "exactly-once"],
+  ["half-is-enough", "agreement"],
+])("replicatedStateMachine alone catches %s as a violation of %s", async (bug, guarantee) => {
+  const { properties } = await check(replicatedLog.configured(bug, { facts: true }));
+  expect(properties.find(({ status }) => status === "violated")?.name).toBe(guarantee);
+});
+
 test.runIf(isFull)("replicated-log/served-three has the expected size and all properties hold", async () => {
   const result = await check(replicatedLog.configured("served-three"), { engine: "diagrams" });
   expect(result).toMatchObject({ verdict: "held", distinct: 46_270_329_206, notIdle: [] });
@@ -127,7 +145,7 @@ test("every configuration has an expected result, and every bug breaks one rule"
   // test/readme-guarantees.test.ts covers these.
   const inReadme = ["two-slots", "two-slots-retry", "two-slots-snapshots"];
   const searched = replicatedLog.configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name);
-  expect([...Object.keys(spaces), "served-three", ...Object.keys(lengths)]).toEqual(
+  expect([...Object.keys(spaces), "served-three", ...Object.keys(WITH_FACTS), ...Object.keys(lengths)]).toEqual(
     searched.filter((name) => !inReadme.includes(name)),
   );
   for (const { breaks } of Object.values(bugs)) expect(Object.keys(breaks)).toHaveLength(1);
