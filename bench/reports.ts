@@ -146,7 +146,10 @@ function regenerate(name: string, recipe: Recipe): void {
   const [title, ...rest] = paragraphsOf(recipe, path);
   const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   const origin = `Synod ${version}, ${new Date().toISOString().slice(0, 10)}, \`npm run reports ${name}\`.`;
-  writeFileSync(path, `${[title, `${origin}\n${machineText(thisMachine())}`, ...rest].join("\n\n")}\n`);
+  const machine = thisMachine();
+  // Only the benchmark runs other checkers.
+  const described = name === "bench" ? machine : { ...machine, versions: { node: process.versions.node } };
+  writeFileSync(path, `${[title, `${origin}\n${machineText(described)}`, ...rest].join("\n\n")}\n`);
 }
 
 function problemWith(names: readonly string[]): string | undefined {

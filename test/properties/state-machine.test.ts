@@ -164,8 +164,9 @@ describe("a violation names its guarantee", () => {
       ],
       { program: { initial: 0, apply: () => undefined as never } },
     ],
+    ["gc-safety: node 1 has discarded slot 1", [...COMPLETE, [1, discarded(1), snapshotted(1, "a")]]],
   ])("%s", async (message, script, options) => {
-    const outcome = await outcomeOf(script, options);
+    const outcome = await outcomeOf(script, options).catch(String);
     expect(outcome.slice(0, message.length)).toBe(message);
     expect(outcome).not.toContain("\n");
   });
