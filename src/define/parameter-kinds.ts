@@ -1,0 +1,37 @@
+/** The functions that declare a parameter of a model. */
+import { requireForm, wrongForm } from "./form.ts";
+import type { Parameter } from "./parameters.ts";
+
+interface About<T> {
+  default: T;
+  about: string;
+}
+
+/** Declares an integer parameter. The minimum defaults to 0. */
+export function integer(options: About<number> & { min?: number; max?: number }): Parameter<number> {
+  requireForm('integer({ default: 3, min: 1, max: 5, about: "…" })', [options], ["an object"]);
+  const { min = 0, max = Number.MAX_SAFE_INTEGER, ...about } = options;
+  return {
+    ...about,
+    accepts: max === Number.MAX_SAFE_INTEGER ? `a whole number from ${min}` : `a whole number from ${min} to ${max}`,
+    parse: (text) =>
+      /^(?:\d+|-[1-9]\d*)$/.test(text) && Number(text) >= min && Number(text) <= max ? Number(text) : undefined,
+  };
+}
+
+/** Declares a parameter whose value is one of a fixed set of strings. */
+export function choice<const T extends string>(options: About<NoInfer<T>> & { of: readonly T[] }): Parameter<T> {
+  const form = 'choice({ of: ["fast", "safe"], default: "safe", about: "…" })';
+  requireForm(form, [options], ["an object"]);
+  const { of, ...about } = options;
+  if (!Array.isArray(of)) throw wrongForm(form, "needs an array as `of`");
+  return { ...about, accepts: of.join(", "), parse: (text) => of.find((each) => each === text) };
+}
+
+/** Declares a boolean parameter. The command line accepts `on` and `off` as well as `true` and `false`. */
+export function flag(about: About<boolean>): Parameter<boolean> {
+  requireForm('flag({ default: false, about: "…" })', [about], ["an object"]);
+  const parse = (text: string) =>
+    text === "true" || text === "on" ? true : text === "false" || text === "off" ? false : undefined;
+  return { default: about.default, about: about.about, accepts: "true, false", parse };
+}
