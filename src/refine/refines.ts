@@ -41,15 +41,12 @@ export function refines<View, Abstract extends object>(
   mapping: (view: View) => NoInfer<Abstract>,
   options: AboutRefinement = {},
 ): Step<View> {
-  requireForm(
-    "refines(name, specification, (state) => abstractState)",
-    [name, specification, mapping],
-    ["a string", "a value", "a function"],
-  );
+  requireForm("refines(name, specification, (state) => abstractState)", [name], ["a string"]);
   // A string in place of the options is a harmless description.
   const { constant = [], ...about }: AboutRefinement = typeof options === "string" ? {} : options;
   requireKind("refines: the name", name, "a string");
   const abstract = new Specification(name, specification);
+  requireKind(`the mapping of ${name}`, mapping, "a function");
   requireKind(`property ${name}: constant`, constant, "a list");
   const imageOf = (view: View) => abstract.stateFrom(requireFinished(`the mapping of ${name}`, mapping(view)));
   const abstractionOf = (view: View) => abstract.fieldsOf(imageOf(view));
