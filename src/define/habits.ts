@@ -18,7 +18,7 @@ const sourceOf = (run: unknown) => String(run).replace(/\(0,\s*[\w$]+\.([\w$]+)\
 export function habitsOf(check: unknown): Habits {
   const source = sourceOf(check);
   return {
-    storesEvidence: /(?:=|,|\[|(?<!\.push)\()\s*(?:[\w$]+\.)?violation\(/.test(source),
+    storesEvidence: /(?:=|,|\[|\()\s*(?:[\w$]+\.)?violation\(/.test(source),
     delegates: !/\bviolation\(/.test(source),
     composes: /\.check\(/.test(source),
   };

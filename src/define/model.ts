@@ -4,6 +4,7 @@
  */
 
 import { reasonOf, SynodError } from "../errors.ts";
+import { requiringNodes } from "./absent-nodes.ts";
 import { type CostTable, requireCosts } from "./costs.ts";
 import { composes, creating, itemsIn, unusedAmong } from "./created.ts";
 import { requireForm } from "./form.ts";
@@ -165,7 +166,7 @@ function modelFrom<P extends Parameters, State, View>(
 
   const allValues = () => configurations.map(({ set = {} }) => resolveParameters(name, parameters, set as Settings));
   const builtWith = (values: Values<P>) => {
-    const built = builtFrom(definition, values);
+    const built = requiringNodes((each) => builtFrom(definition, each), values, allValues);
     if (additions.length === 0) return built;
     return withAdditions(
       name,

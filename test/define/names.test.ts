@@ -242,6 +242,30 @@ describe("a name that has no effect", () => {
     expect(() => paying(payer, faults)).toThrow(refused(message));
   });
 
+  test("is only a warning if it is the address of a node in another configuration", async () => {
+    const modelWith = (most: number) =>
+      defineModel({
+        name: "payers",
+        about: "",
+        parameters: { payers: integer({ default: 1, about: "" }) },
+        configurations: [
+          { name: "", about: "" },
+          { name: "more", about: "", set: { payers: most } },
+        ],
+        build: ({ payers }) => ({
+          system: actorSystem({
+            nodes: { payer: Array.from({ length: payers }, () => payer) },
+            network: bag({ noop: "leave" }),
+            faults: { loss: { times: 1, only: ["payer 0", "payer 2"] } },
+          }),
+          properties: [],
+        }),
+      });
+    const problem = "the loss budget names payer 2, which is not the address of a node";
+    expect((await check(modelWith(3)())).warnings).toContain(problem);
+    expect(() => modelWith(2)()).toThrow(refused(problem));
+  });
+
   test("causes a warning if it only limits timers that do not exist", async () => {
     expect(await warned(paying(payer, { timeout: 1 }))).toEqual([
       "the timeout budget has no effect: none of its nodes has `timers`",

@@ -159,8 +159,8 @@ export const regressions: readonly CaughtByTest[] = [
   {
     what: "a fault on a nonexistent node was silently ignored",
     file: "src/define/nodes/validation.ts",
-    right: "  if (addresses.includes(address)) return;",
-    wrong: "  if (addresses.length > 0) return;",
+    right: "  if (addresses.includes(address)) return [];",
+    wrong: "  if (addresses.length > 0) return [];",
     test: "test/define/names.test.ts",
     name: "the restart budget names payer 1",
   },

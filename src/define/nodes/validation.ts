@@ -1,5 +1,6 @@
 /** Validates an actor system definition, including its nodes, network, fault budgets and observers. */
 import { SynodError } from "../../errors.ts";
+import { deferred } from "../absent-nodes.ts";
 import { roleOf } from "../event.ts";
 import { type Fields, validateFields } from "../fields.ts";
 import { fairnessOf } from "../liveness.ts";
@@ -85,7 +86,7 @@ export function validateActorSystem(definition: ActorSystem<Roles, Observers>): 
   const addresses = Object.entries(nodes).flatMap(([role, members]) => members.map((_, index) => `${role} ${index}`));
   for (const [name, observer] of Object.entries(observers ?? {})) {
     warnings.push(...validateFields(`observer ${name}`, observer, OBSERVER));
-    if (typeof observer.of === "string") requireAddress(`observer ${name}`, observer.of, addresses);
+    if (typeof observer.of === "string") warnings.push(...validateAddress(`observer ${name}`, observer.of, addresses));
   }
   for (const [name, limit] of Object.entries(bounds || {}))
     if (Object(limit) === limit) validateFields("`bounds`", { [name]: limit }, { refuses: "any" });
@@ -94,13 +95,12 @@ export function validateActorSystem(definition: ActorSystem<Roles, Observers>): 
   return [...warnings, ...(network.warnings ?? []), ...ofBudgets, ...validateTime(definition)];
 }
 
-function requireAddress(what: string, address: string, addresses: readonly string[]): void {
-  if (addresses.includes(address)) return;
+function validateAddress(what: string, address: string, addresses: readonly string[]): string[] {
+  if (addresses.includes(address)) return [];
   const ofRole = addresses.filter((each) => roleOf(each) === roleOf(String(address)));
   const listed = (ofRole.length > 0 ? ofRole : addresses).map((each) => JSON.stringify(each));
-  throw new SynodError("badDefinition", `${what} names ${address}, which is not the address of a node`, {
-    hint: `Choose from ${listed.join(", ")}.`,
-  });
+  const problem = `${what} names ${address}, which is not the address of a node`;
+  return [deferred(new SynodError("badDefinition", problem, { hint: `Choose from ${listed.join(", ")}.` }))];
 }
 
 function validateNode(address: string, node: AnyNode): string[] {
@@ -135,7 +135,7 @@ function validateBudgets(faults: Faults, addresses: readonly string[], types: re
     const { shape } = budget as Pick<Budget, "shape">;
     if (typeof shape === "string") requireKnown(`the shape of ${what} is`, shape, ["split", "one-way", "link"]);
     if (budget.times === 0) return warnings;
-    for (const address of budget.only || []) requireAddress(what, address, addresses);
+    for (const address of budget.only || []) warnings.push(...validateAddress(what, address, addresses));
     const unhandled = (budget.messages || []).find((type) => !types.includes(type));
     if (unhandled !== undefined)
       throw new SynodError("badDefinition", `${what} names ${unhandled}, which no node handles`, {
