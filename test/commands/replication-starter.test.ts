@@ -7,6 +7,7 @@ import { schedules } from "synod/fast-check";
 import { describe, expect, test } from "vitest";
 import { log } from "../../starter/replication/log.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
+import { isFull } from "../full.ts";
 import { run } from "./run.ts";
 
 const parent = temporaryFolder("replication", IN_REPOSITORY);
@@ -34,7 +35,8 @@ test("init writes it, and its check passes without a warning", async () => {
   const folder = temporaryFolder("replication-init", IN_REPOSITORY);
   expect((await run(folder, ["init", "--replication"])).stdout).toContain("replication/replica.ts");
   expect(readFileSync(join(folder, "replication/log.ts"), "utf8")).toBe(readFileSync(join(STARTER, "log.ts"), "utf8"));
-  for (const name of ["", "crash"]) expect((await check(log.configured(name), { strict: true })).verdict).toBe("held");
+  for (const name of isFull ? ["", "crash"] : ["crash"])
+    expect((await check(log.configured(name), { strict: true })).verdict).toBe("held");
   expect((await simulate(log.configured("large"), { seed: 1, runs: 100, strict: true })).verdict).toBe("no-failure");
 });
 
@@ -46,7 +48,7 @@ test("it marks one line for each guarantee", () => {
 describe.each(marks)("the line for $guarantee", ({ guarantee, file, text }) => {
   const broken = copyWith(guarantee, file, text);
 
-  test.each([{}, { engine: "diagrams" }, { reduce: true }] as const)(
+  test.each(isFull ? ([{}, { engine: "diagrams" }, { reduce: true }] as const) : [{}])(
     "breaks it in a search with %j",
     async (options) => {
       const model = (await broken)();

@@ -23,7 +23,6 @@ export const engineFaults: readonly CaughtByTest[] = [
     wrong: "this.words[a + CLOSURE] === a || this.words[b + CLOSURE] === b",
     test: "test/engine/diagram-store.test.ts",
     name: "a union is closed only if",
-    cheap: true,
   },
   {
     what: "diagrams used cached results after garbage collection had moved the nodes",

@@ -17,8 +17,7 @@ interface Subject {
   readonly faults: readonly Event["kind"][];
   /** The properties that express each guarantee, and a seeded bug that they must catch. */
   readonly guarantees: readonly (readonly [guarantee: string, bug: string, properties: readonly string[]])[];
-  /** Whether the bugs take so many runs that only the full suite looks for them. */
-  readonly isSlowToFail?: boolean;
+  readonly isFullOnly?: boolean;
 }
 
 const faults = ["timeout", "restart", "lose", "duplicate"] as const;
@@ -44,6 +43,7 @@ const subjects: readonly Subject[] = [
       ["exactly-once replies", "learner-last-only", ["exactly-once", "clients-get-their-replies"]],
       ["GC safety", "gc-deletes-unexecuted", ["chosen-is-recoverable", "truncates-behind-snapshot"]],
     ],
+    isFullOnly: true,
   },
   {
     name: "replicated-log",
@@ -56,7 +56,7 @@ const subjects: readonly Subject[] = [
     build: (bug) => replicatedLog.configured("large", { extension: "all", bug }),
     faults: [...faults, "destroy"],
     guarantees: ofTheLog,
-    isSlowToFail: true,
+    isFullOnly: true,
   },
 ];
 
@@ -65,8 +65,10 @@ function labelOf(event: Event): string {
   return event.kind === "act" && event.action.endsWith("snapshot") ? "snapshot" : event.kind;
 }
 
-describe.each(subjects)("$name, with five servers and three clients", (subject) => {
-  const { build, faults, guarantees, isSlowToFail } = subject;
+const selected = subjects.filter(({ isFullOnly }) => isFull || !isFullOnly);
+
+describe.each(selected)("$name, with five servers and three clients", (subject) => {
+  const { build, faults, guarantees } = subject;
 
   test("keeps its guarantees on random schedules", () => {
     const model = build("none");
@@ -88,7 +90,7 @@ describe.each(subjects)("$name, with five servers and three clients", (subject) 
     expect(String(errorInstance)).toContain("returning false");
   });
 
-  test.runIf(isFull || !isSlowToFail).each(guarantees)("the properties for %s catch %s", (_, bug, names) => {
+  test.each(guarantees)("the properties for %s catch %s", (_, bug, names) => {
     const model = build(bug);
     const properties = model.properties.filter(({ name }) => names.includes(name));
     const allHold = fc.property(schedules({ ...model, properties }), ({ holds }) => holds);

@@ -71,7 +71,10 @@ const constants: Readonly<Record<string, readonly Constant[]>> = {
   raft: [["proposals", [], () => true]],
 };
 
-describe.each(models.map((model) => [model.modelName, model] as const))("the view of %s", (name, model) => {
+// The frozen catalogue is slow to sample.
+const viewed = models.filter((model) => isFull || model !== multiPaxos);
+
+describe.each(viewed.map((model) => [model.modelName, model] as const))("the view of %s", (name, model) => {
   let sampled: Sample[] | undefined;
   const samples = () => (sampled ??= samplesOf(model));
   const views = () => samples().map(({ view }) => view);

@@ -96,7 +96,7 @@ describe("a model with holes", { timeout }, () => {
     `);
   });
 
-  test("the command of a proven hole fails with the change, and passes without it", () => {
+  test.runIf(isFull)("the command of a proven hole fails with the change, and passes without it", () => {
     const hole = find("Math.max(self.highest, value)", "value");
     const command = hole?.command?.replace("synod ", "") ?? "";
     const changed = projectIn(parent, { "tally.ts": textWith(TALLY, hole as MutantResult) });

@@ -3,6 +3,7 @@
 import type { Address, Event } from "synod";
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
+import { isFull } from "../full.ts";
 import { type Evaluable, RandomWalks, Runs } from "./random-walk.ts";
 import { shrink } from "./unhurried.ts";
 
@@ -50,7 +51,7 @@ test("removes an unnecessary election", async () => {
   expect(shrunk?.steps).toHaveLength(6);
 });
 
-test("shrinks a long walk that delays its first violation to the minimal length", async () => {
+test.runIf(isFull)("shrinks a long walk that delays its first violation to the minimal length", async () => {
   const { failure } = new RandomWalks(model, target).untilFailure(1, { walks: 100, depth: 200, putOff: 40 });
   if (failure === undefined) throw new Error("no walk fails");
   expect(failure.steps.length).toBeGreaterThan(40);

@@ -65,7 +65,7 @@ test("at low coverage, the estimate lies between the visited and the reachable s
 });
 
 test("the curve rises from zero to the final state count", async () => {
-  const { coverage, runs } = await simulate(basicPaxos(), { seed: 1, runs: 1000 });
+  const { coverage, runs } = await simulate(basicPaxos(), { seed: 1, runs: isFull ? 1000 : 200 });
   const { curve } = coverage;
   expect(curve[0]).toEqual({ runs: 0, states: 0 });
   expect(curve.at(-1)).toEqual({ runs, states: coverage.states });

@@ -15,8 +15,9 @@ import { dice, earlyAck, heartbeats, lease, modelOf, numbered, takeover } from "
 const MODELS = [dice({ duplication: 1 }), earlyAck(), lease(), takeover(), numbered()];
 
 describe.each(MODELS)("$name", (model) => {
-  test("has the same runs with and without caches, and they replay", () => {
-    for (const { initial, steps } of sameInAllModes(model, isFull ? 3 : 1))
+  // The default suite makes this comparison on random systems, in differential/faulty.test.ts.
+  test.runIf(isFull).each([1, 3])("has the same runs with and without caches, and they replay: seed %i", (seed) => {
+    for (const { initial, steps } of sameInAllModes(model, seed))
       expect(replay(model.system.fresh(), initial, steps).steps).toHaveLength(steps.length);
   });
 

@@ -191,17 +191,19 @@ test.runIf(isFull).for([jraftLeaseRead, raftVoteInTwoWrites, ccfMatchOnNack])(
 );
 
 describe("schedules", () => {
-  const hard = ["adopts-any-vote", "decides-without-own-vote", "promises-before-sync", "votes-before-sync"];
   const all = replicatedLog.configurations.filter((each) => each.expect !== undefined).map(({ name }) => name);
 
-  test.each(isFull ? all : hard.slice(1))("finds %s for most seeds with its default settings", (name) => {
-    const seeds = isFull ? [21, 22, 23, 24, 25, 26, 27, 28, 29] : [21, 22, 23];
-    const found = seeds.filter((seed) => {
-      const holding = fc.property(schedules(replicatedLog.configured(name)), ({ holds }) => holds);
-      return fc.check(holding, { seed, endOnFailure: true }).counterexample?.[0].failure !== undefined;
-    });
-    expect(2 * found.length).toBeGreaterThan(seeds.length);
-  });
+  test.each(isFull ? all : ["decides-without-own-vote"])(
+    "finds %s for most seeds with its default settings",
+    (name) => {
+      const seeds = isFull ? [21, 22, 23, 24, 25, 26, 27, 28, 29] : [21, 22, 23];
+      const found = seeds.filter((seed) => {
+        const holding = fc.property(schedules(replicatedLog.configured(name)), ({ holds }) => holds);
+        return fc.check(holding, { seed, endOnFailure: true }).counterexample?.[0].failure !== undefined;
+      });
+      expect(2 * found.length).toBeGreaterThan(seeds.length);
+    },
+  );
 });
 
 test("random runs compute a derived number about once for each source", async () => {
