@@ -111,6 +111,23 @@ describe("a violation that the diagrams know", () => {
     expect(await byDiagrams(modelOf(DIGITS, neverFull), untilAnnounced())).toMatchObject(KNOWN);
   });
 
+  test("is reported before it is announced, even if the explicit search has checked more states", async () => {
+    shortenTurns();
+    tickingClock(0);
+    const stop = new AbortController();
+    // Pretends that the diagrams found the violation among their first states.
+    const { run } = DiagramSearch.prototype;
+    const spy = vi.spyOn(DiagramSearch.prototype, "run");
+    spy.mockImplementation(function (this: DiagramSearch<Components>, ...args) {
+      run.apply(this, args);
+      if (!this.knowsViolation) return;
+      this.checked = 1n;
+      stop.abort();
+    });
+    onTestFinished(() => spy.mockRestore());
+    expect(await byDiagrams(modelOf(DIGITS, neverFull), { signal: stop.signal })).toMatchObject(KNOWN);
+  });
+
   test("is reported if they are dropped for lack of memory, and the explicit search runs out of it too", async () => {
     shortenTurns();
     const rss = vi.spyOn(process.memoryUsage, "rss").mockReturnValue(0);

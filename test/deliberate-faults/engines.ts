@@ -71,7 +71,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     right: "diagrams.hasAnswer || diagrams.search.knowsViolation",
     wrong: "diagrams.hasAnswer",
     test: "test/check/scheduler.test.ts",
-    name: "is reported if the check is interrupted",
+    name: "is reported before it is announced",
   },
   {
     what: "an exception in a guided run was dropped if a property other than the expected one had failed",
