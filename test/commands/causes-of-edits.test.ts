@@ -48,7 +48,7 @@ async function outcomeOf(edit: Edit) {
   expect(code, `${edit.quote}\n${stdout}`).toBe(1);
   // Only the first failure counts.
   const [failure = "", path = ""] = /^✗.*? replay (\S+\.json)/ms.exec(stdout) ?? [];
-  const [, cause] = /Compared with HEAD .*\n +step (\d+):/.exec(failure) ?? [];
+  const [, cause] = /Compared with HEAD .*\n +step (\d+)(?: is the cause)?:/.exec(failure) ?? [];
   write({ [edit.file]: edited(edit, "globalThis.probe()") });
   const ran = await stepsThatProbe(folder, edit, path);
   const steps = readTrace(join(folder, path)).steps.length;
