@@ -255,9 +255,9 @@ export const choosingPlans: fc.Arbitrary<FaultyPlan> = plansOf(
 ).map((plan) => {
   const [first, twin] = plan.nodes as [NodePlan, NodePlan];
   const { restart, ...others } = plan.faults;
-  return {
+  return allowed({
     ...plan,
     nodes: plan.nodes.length === 2 ? [twin, twin] : [first, twin, twin],
     faults: { ...others, ...(restart && { restart: 1 }) },
-  };
+  });
 });

@@ -23,8 +23,9 @@ export function scheduledAlike(plan: Plan, pattern: readonly MethodName[], stati
     assert.equal(inTurns.verdict, alone.verdict);
     if (alone.verdict !== "violated") assert.deepEqual(summaryOf(inTurns), summaryOf(alone));
     if (statistics) assert.deepEqual([inTurns.generated, inTurns.depth], [alone.generated, alone.depth]);
-    for (const [at, { status, counterexample, isShortest }] of inTurns.properties.entries()) {
-      const expected = alone.properties[at];
+    for (const { name, status, counterexample, isShortest } of inTurns.properties) {
+      // The engines list `possible` properties at different places.
+      const expected = alone.properties.find((each) => each.name === name);
       if (status === "unknown" || expected?.status === "unknown") continue;
       assert.equal(status, expected?.status);
       if (isShortest !== false) assert.equal(counterexample?.steps.length, expected?.counterexample?.steps.length);
