@@ -40,7 +40,7 @@ export interface Subject<State extends object, View extends object> {
   stateOf(values: readonly Value[]): State;
 }
 
-/** Plans are readable data, so a failing one can be pasted into a test. */
+/** Plans are plain data, so a failing one can be stored as a fixed case. */
 export interface Plan {
   readonly of: ActorPlan | SystemPlan;
   readonly properties: readonly PropertyPlan[];
