@@ -2,10 +2,7 @@
  * Faults in the searches and in the semantics of time, disks and links. Most show that the random systems in
  * test/differential/ exercise those features, and that the comparisons notice mistakes.
  */
-import type { CaughtByTest } from "./fault.ts";
-
-const DIAGRAMS = "test/differential/diagrams.test.ts";
-const FAULTY = "test/differential/faulty.test.ts";
+import { byFixedCase, type CaughtByTest } from "./fault.ts";
 
 export const engineFaults: readonly CaughtByTest[] = [
   {
@@ -13,8 +10,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/actors/shortcuts.ts",
     right: 'network.kind === "fifo" ? "sender" : "message"',
     wrong: '"message"',
-    test: DIAGRAMS,
-    name: "diagrams of actors",
+    ...byFixedCase("ordered-inbox-in-diagrams"),
   },
   {
     what: "diagrams treated the union of a closed set and any other as closed",
@@ -37,8 +33,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/engine/diagrams/quotient.ts",
     right: "return moved === undefined || places.some((place) => hasType(moved, this.typeAt(place)));",
     wrong: "return false;",
-    test: DIAGRAMS,
-    name: "diagrams of actors",
+    ...byFixedCase("blind-write-in-diagrams"),
   },
   {
     what: "diagrams evaluated a property on a projection that lacked a place it read",
@@ -102,79 +97,69 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/actors/time/zone.ts",
     right: "Math.min(cells[i * stride + j]!, through + cells[j]!)",
     wrong: "cells[i * stride + j]!",
-    test: FAULTY,
-    name: "timed systems",
+    ...byFixedCase("timer-constrains-other-clocks"),
   },
   {
     what: "a zone is dropped because it contains a visited one",
     file: "src/engine/untimed.ts",
     right: "mayCover && zones.includes(other, zone)",
     wrong: "mayCover && zones.includes(zone, other)",
-    test: FAULTY,
-    name: "timed systems",
+    ...byFixedCase("zone-contains-a-visited-one"),
   },
   {
     what: "messages keep their deadlines during a pause",
     file: "src/define/clocks.ts",
     right: "isHeld ? UNBOUNDED : delay",
     wrong: "delay",
-    test: FAULTY,
-    name: "timed systems",
+    ...byFixedCase("deadlines-during-a-pause"),
   },
   {
     what: "drift never makes a timer early",
     file: "src/define/durations.ts",
     right: "least, SCALE - drift",
     wrong: "least, SCALE",
-    test: FAULTY,
-    name: "timed systems",
+    ...byFixedCase("drift-makes-a-timer-early"),
   },
   {
     what: "a timer keeps running through a crash",
     file: "src/actors/crashes.ts",
     right: 'steps.timers.changes(before, local, "all")',
     wrong: "steps.timers.changes(before, local, [])",
-    test: FAULTY,
-    name: "timed systems",
+    ...byFixedCase("timer-stops-in-a-crash"),
   },
   {
     what: "fairness forces a timer to fire although it is restarted forever",
     file: "src/actors/time/timed.ts",
     right: 'if (stopped.includes(name) && clock !== fired) operations.push(["turn", clock]);',
     wrong: "",
-    test: FAULTY,
-    name: "timed systems",
+    ...byFixedCase("timer-restarted-forever"),
   },
   {
     what: "a crash can lose only the latest of the unsynced writes",
     file: "src/actors/disk.ts",
     right: "[...(isSynced ? [] : (unsynced as Unsynced)), ...replaced]",
     wrong: "replaced",
-    test: FAULTY,
-    name: "disks, choices and partitions",
+    ...byFixedCase("several-unsynced-writes"),
   },
   {
     what: "a crash within a sync takes back the earlier sends",
     file: "src/actors/crashes.ts",
     right: "[...this.steps.sendsOf(sent), ...(recorded",
     wrong: "[...(recorded",
-    test: FAULTY,
-    name: "disks, choices and partitions",
+    ...byFixedCase("sends-before-a-sync"),
   },
   {
     what: "a one-way partition cuts both directions",
     file: "src/actors/partitions.ts",
     right: "isOneWay ? [forth] : [forth, [those, these]]",
     wrong: "[forth, [those, these]]",
-    test: FAULTY,
-    name: "disks, choices and partitions",
+    ...byFixedCase("one-way-partition"),
   },
   {
     what: "a reset also drops the messages of the new connection",
     file: "src/actors/connections.ts",
     right: "dropping([peer], count)",
     wrong: "dropping([peer])",
-    test: FAULTY,
-    name: "disks, choices and partitions",
+    ...byFixedCase("messages-after-a-reset"),
   },
 ];

@@ -37,3 +37,8 @@ export interface ModelSource {
 }
 
 export type Fault = CaughtByTest | CaughtByProperty;
+
+export const DIFFERENTIAL = "test/differential/differential.test.ts";
+
+/** Names a case in test/differential/cases/ as the test that must catch an edit. */
+export const byFixedCase = (name: string) => ({ test: DIFFERENTIAL, name });

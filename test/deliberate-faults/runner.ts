@@ -9,9 +9,17 @@ import { join } from "node:path";
 import { check, type Model } from "synod";
 import { expect, test } from "vitest";
 import { ended, root } from "../commands/started.ts";
+import { fixedCaseNames } from "../differential/fixed-cases.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 import { copyRepository } from "../repository.ts";
-import type { CaughtByProperty, CaughtByTest, Edit, Fault, ModelSource } from "./fault.ts";
+import {
+  type CaughtByProperty,
+  type CaughtByTest,
+  DIFFERENTIAL,
+  type Edit,
+  type Fault,
+  type ModelSource,
+} from "./fault.ts";
 import type { RunResult } from "./first-failure.config.ts";
 
 /** Defines the tests of a table. Call it once per test file, so that the entries share a copy of the repository. */
@@ -28,7 +36,7 @@ export function testFaults(faults: readonly Fault[]): void {
 
   test("every entry names an existing test, or a default configuration and one of its properties", async () => {
     for (const fault of faults) {
-      if ("test" in fault) expect(textOf(root, fault.test).includes(fault.name ?? ""), fault.what).toBe(true);
+      if ("test" in fault) expect(namesAnExistingTest(fault), fault.what).toBe(true);
       else expect(await propertiesOfDefault(fault), fault.what).toContain(fault.property);
     }
   });
@@ -50,6 +58,10 @@ export function testFaults(faults: readonly Fault[]): void {
 }
 
 const textOf = (directory: string, file: string) => readFileSync(join(directory, file), "utf8");
+
+function namesAnExistingTest({ test: file, name = "" }: CaughtByTest): boolean {
+  return file === DIFFERENTIAL ? fixedCaseNames().includes(name) : textOf(root, file).includes(name);
+}
 
 function applyEdit({ file, right, wrong }: Edit, directory: string): void {
   const parts = textOf(directory, file).split(right);

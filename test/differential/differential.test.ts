@@ -1,39 +1,55 @@
-// Differential tests: on random definitions, Synod must agree with a naive reference implementation.
+// On generated definitions, Synod must agree with a naive reference implementation, and its engines with each other.
 import fc from "fast-check";
-import { test, vi } from "vitest";
-import { isFull } from "../full.ts";
-import { kinds } from "./kinds.ts";
+import { test } from "vitest";
+import { fixedCaseNames, readFixedCase } from "./fixed-cases.ts";
+import { comparisonOf, type Kind } from "./kinds.ts";
 
-vi.setConfig({ testTimeout: isFull ? 3_600_000 : 1_000_000 });
+test.each(fixedCaseNames())("the fixed case %s", async (name) => {
+  const fixedCase = readFixedCase(name);
+  const failure = await comparisonOf(fixedCase.kind).run(fixedCase.arguments);
+  if (failure !== null && "error" in failure) throw failure.error;
+  // Not an assertion, because a case that is skipped has not caught a deliberate fault.
+  if (failure !== null) throw new Error("the case no longer meets the precondition of its comparison");
+});
 
-/** Paste printed counterexamples here to have them tried first. */
-const pasted: { readonly [kind in keyof typeof kinds]?: readonly (readonly unknown[])[] } = {};
+/** The number of random cases of each kind. Those that a precondition skips do not count. */
+const CASES: Readonly<Record<Kind, number>> = {
+  "searches of actors": 10,
+  "searches of transition systems": 6,
+  "searches in one order": 3,
+  "reduced searches": 2,
+  "reduced searches of nodes of one kind": 2,
+  "searches of extended nodes": 4,
+  "searches of equal requests": 3,
+  "reduced searches of equal requests": 3,
+  "reduced searches of repeated calls": 2,
+  "searches of unions": 5,
+  "reduced searches of unions": 2,
+  "random runs of unions": 1,
+  "guided runs of unions": 2,
+  "messages that are sent": 10,
+  "searches in stages": 10,
+  "liveness and terminal states": 2,
+  "replays and shrunk runs": 5,
+  "random runs": 3,
+  "guided runs": 4,
+  "checks and simulations": 4,
+  "checks in turns": 6,
+  "recorded histories": 100,
+  "diagrams of actors": 4,
+  "diagrams of transition systems": 4,
+  "diagrams of extended nodes": 5,
+  "diagrams of unions": 3,
+  "diagrams and terminal states": 3,
+  "derived values and exceptions": 2,
+  "timed systems": 4,
+  "disks, choices and partitions": 4,
+  "random runs with faults and time": 6,
+  "random runs that wait": 3,
+  "reduced searches with choices": 2,
+};
 
-/** The number of cases of each kind in the default suite and in the full suite. */
-test.each<[kind: keyof typeof kinds, cases: number, full: number]>([
-  ["searches of actors", 10, 2_000],
-  ["searches of transition systems", 6, 2_000],
-  ["searches in one order", 3, 2_000],
-  ["reduced searches", 2, 600],
-  ["reduced searches of nodes of one kind", 2, 600],
-  ["searches of extended nodes", 4, 1_000],
-  ["searches of equal requests", 3, 500],
-  ["reduced searches of equal requests", 3, 1_000],
-  ["reduced searches of repeated calls", 2, 200],
-  ["searches of unions", 5, 1_000],
-  ["reduced searches of unions", 2, 300],
-  ["random runs of unions", 1, 300],
-  ["guided runs of unions", 2, 300],
-  ["messages that are sent", 10, 2_000],
-  ["searches in stages", 10, 1_000],
-  ["liveness and terminal states", 2, 1_000],
-  ["replays and shrunk runs", 5, 1_000],
-  ["random runs", 3, 500],
-  ["guided runs", 4, 1_000],
-  ["checks and simulations", 4, 5_000],
-  ["checks in turns", 6, 1_000],
-  ["recorded histories", 100, 4_000],
-])("%s", async (kind, cases, full) => {
-  const numRuns = isFull ? full : cases;
-  await fc.assert<unknown>(kinds[kind], { numRuns, seed: 1, examples: [...(pasted[kind] ?? [])] });
+test.each(Object.entries(CASES))("%s", async (kind, numRuns) => {
+  // Shrinking takes minutes, so it is left to `npm run fuzz -- --seed 1 KIND`.
+  await fc.assert(comparisonOf(kind), { numRuns, seed: 1, endOnFailure: true });
 });
