@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import type { Sheet } from "../src/costs/costs.ts";
-import { run } from "./commands/run.ts";
+import { run } from "./run-cli.ts";
 import { temporaryFolder } from "./folder.ts";
 
 const page = readFileSync(join(import.meta.dirname, "../models/multi-paxos/README.md"), "utf8");

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { check } from "synod";
 import { expect, test } from "vitest";
 import { multiPaxos } from "../models/multi-paxos/index.ts";
-import { pictureOf } from "./models/multi-paxos/picture.ts";
+import { pictureOf } from "./e2e/models/multi-paxos/picture.ts";
 
 const page = readFileSync(new URL("../models/multi-paxos/README.md", import.meta.url), "utf8");
 

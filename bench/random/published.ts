@@ -1,7 +1,7 @@
 /** Measures how long `synod check`, `synod simulate` and a plain fast-check loop take to find the published bugs. */
 import { join } from "node:path";
 import type { Model } from "synod";
-import { shortestRuns } from "../../test/models/published/shortest-runs.ts";
+import { shortestRuns } from "../../test/e2e/models/published/shortest-runs.ts";
 import { columnsOf, table } from "../markdown.ts";
 import { run } from "../process.ts";
 import { ROOT } from "../root.ts";

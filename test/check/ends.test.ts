@@ -13,7 +13,7 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
-import { key } from "../commands/fixtures/key.ts";
+import { key } from "../fixtures/key.ts";
 
 interface Threads {
   /** The number of locks that each thread has taken, or 3 when it is done. */

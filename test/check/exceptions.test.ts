@@ -12,7 +12,7 @@ import {
   update,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { deep } from "../commands/fixtures/deep.ts";
+import { deep } from "../fixtures/deep.ts";
 
 const thrownBy = async (run: Promise<unknown>) =>
   await run.then(

@@ -89,7 +89,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/mutants/recording.ts",
     right: "if (!this.isInbox.includes(true)) return false;",
     wrong: "",
-    test: "test/mutants/claims.test.ts",
+    test: "test/e2e/mutants/claims.test.ts",
     name: "is not said of a durable field",
   },
   {

@@ -44,7 +44,7 @@ test.runIf(process.env.SYNOD_FULL).for(alsoViolated)(
   },
 );
 
-/** test/commands/replication-starter.test.ts violates each of these. */
+/** test/e2e/commands/replication-starter.test.ts violates each of these. */
 const GUARANTEES = library.replicatedStateMachine().properties.map(({ name }) => name);
 
 test("every shipped property has a case in which it fails", () => {

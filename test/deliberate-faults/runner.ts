@@ -8,7 +8,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { check, type Model } from "synod";
 import { expect, test } from "vitest";
-import { ended, root } from "../commands/started.ts";
+import { ended, root } from "../started.ts";
 import { fixedCaseNames } from "../differential/fixed-cases.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 import { copyRepository } from "../repository.ts";

@@ -4,7 +4,7 @@ import { type Checkable, check, refines, simulate } from "synod";
 import { type ReplicatedLogView, refinesStateMachine, replicatedLog, stateMachine } from "synod/models/replicated-log";
 import { expect, test } from "vitest";
 import { bugs } from "../../models/replicated-log/bugs.ts";
-import { run } from "../commands/run.ts";
+import { run } from "../run-cli.ts";
 import { temporaryFolder } from "../folder.ts";
 import { isFull } from "../full.ts";
 

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { keepFailure } from "../../src/shrink/keep.ts";
 import { retriedOn, savedIn } from "../../src/trace/saved.ts";
 import type { Trace } from "../../src/trace/trace-file.ts";
-import { lock } from "../commands/fixtures/lock.ts";
+import { lock } from "../fixtures/lock.ts";
 import type { TraceStep } from "../steps.ts";
 
 let folder: string;

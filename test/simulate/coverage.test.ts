@@ -9,7 +9,7 @@ import { phaseIn } from "../../src/engine/traits.ts";
 import { PAGE } from "../../src/report/parts/layout.ts";
 import { coverageLines, coverageSvg } from "../../src/report/runs-covered.ts";
 import { CoverageTally } from "../../src/simulate/coverage.ts";
-import { lock } from "../commands/fixtures/lock.ts";
+import { lock } from "../fixtures/lock.ts";
 import { isFull } from "../full.ts";
 import type { Value } from "../steps.ts";
 
@@ -51,7 +51,7 @@ test("counts local states for nodes only, regardless of how they are printed", a
   expect((await simulate(multiPaxos(), { seed: 1, runs: 10 })).coverage.localStates).toBeGreaterThan(6);
 });
 
-/** The count from the exhaustive search in test/models/basic-paxos/spaces.test.ts. */
+/** The count from the exhaustive search in test/e2e/models/basic-paxos/spaces.test.ts. */
 const STATES_OF_BASIC_PAXOS = 75_240;
 
 test("at low coverage, the estimate lies between the visited and the reachable state counts", async () => {

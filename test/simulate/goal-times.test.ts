@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { type Eventual, eventually, leadsTo, simulate, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { together, typicalOf } from "../../src/simulate/result.ts";
-import { key } from "../commands/fixtures/key.ts";
+import { key } from "../fixtures/key.ts";
 
 interface Place {
   readonly at: number;

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { Runner } from "../../src/simulate/runner.ts";
 import { type Arrow, FAIRNESS, type Graph, modelOf } from "../check/liveness/graphs.ts";
 import { knownGraphs } from "../check/liveness/known-graphs.ts";
-import { key } from "../commands/fixtures/key.ts";
+import { key } from "../fixtures/key.ts";
 import { isFull } from "../full.ts";
 import { isKept } from "../oracle/liveness.ts";
 

@@ -14,7 +14,7 @@ import {
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { merged } from "../../src/simulate/conclusion.ts";
-import { key } from "../commands/fixtures/key.ts";
+import { key } from "../fixtures/key.ts";
 import { isFull } from "../full.ts";
 
 /** Returns the part of a result that does not depend on the machine, on its memory or on the shards. */

@@ -1,7 +1,7 @@
 // In matchers, as elsewhere, a partial search cannot decide a liveness property.
 import { expect, test } from "vitest";
 import "synod/vitest";
-import { key } from "../commands/fixtures/key.ts";
+import { key } from "../fixtures/key.ts";
 
 const promise = "the-first-gets-in";
 

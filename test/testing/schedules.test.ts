@@ -5,8 +5,8 @@ import { canonicalText, type Run, schedules, sometimes } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
-import { deep } from "../commands/fixtures/deep.ts";
-import { run } from "../commands/run.ts";
+import { deep } from "../fixtures/deep.ts";
+import { run } from "../run-cli.ts";
 import { evidenceAtEnd, replay } from "../steps.ts";
 
 const root = join(import.meta.dirname, "../..");

@@ -4,7 +4,7 @@ import { always, type Checkable, canonicalText, type Run, schedules, violation }
 import { afterEach, expect, test, vi } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { leaderElection } from "../../models/leader-election/index.ts";
-import { type Tally, tally } from "../commands/fixtures/tally.ts";
+import { type Tally, tally } from "../fixtures/tally.ts";
 import { isFull } from "../full.ts";
 import { evidenceAtEnd, replay } from "../steps.ts";
 

@@ -10,7 +10,7 @@ import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
 import { itfOf } from "../../src/report/trace/itf.ts";
 import { mermaidOf } from "../../src/report/trace/mermaid.ts";
 import { shivizOf } from "../../src/report/trace/shiviz.ts";
-import { hostile } from "../commands/fixtures/hostile.ts";
+import { hostile } from "../fixtures/hostile.ts";
 import { replay } from "../steps.ts";
 import { readItf } from "./itf-reader.ts";
 import { drawn } from "./mermaid-reader.ts";

@@ -11,7 +11,7 @@ import { shivizOf } from "../../src/report/trace/shiviz.ts";
 import { traceOf } from "../../src/report/trace/trace-of.ts";
 import { traceIn, traceText } from "../../src/trace/trace-file.ts";
 import { sameValue } from "../../src/values/value.ts";
-import { run } from "../commands/run.ts";
+import { run } from "../run-cli.ts";
 import { replay } from "../steps.ts";
 import { disk, lease, links } from "./fixtures/faults.ts";
 import { readItf } from "./itf-reader.ts";

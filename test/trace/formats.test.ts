@@ -4,7 +4,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../commands/run.ts";
+import { run } from "../run-cli.ts";
 
 const fixtures = join(import.meta.dirname, "fixtures");
 const kept = [1, 2, 3, 4].flatMap((version) =>
@@ -14,7 +14,7 @@ const kept = [1, 2, 3, 4].flatMap((version) =>
 function modelOf(trace: string): string {
   const [model = ""] = trace.split(".");
   if (model === "lease" || model === "store") return `../../released/2b02b5a2/${model}.ts`;
-  return model === "lock" || model === "key" ? `../../commands/fixtures/${model}.ts` : "parcels.ts";
+  return model === "lock" || model === "key" ? `../../fixtures/${model}.ts` : "parcels.ts";
 }
 
 test.each(kept)("version %i: %s still fails", async (version, name) => {

@@ -1,0 +1,77 @@
+// A counterexample is shown when it is found, and the report that follows stays complete.
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { times, withTurns } from "../../check/turns.ts";
+import { temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
+
+const folder = temporaryFolder("previews");
+const OVERFLOW = join(import.meta.dirname, "../../check/overflow.ts");
+const LAST_STEP = /^ +25 +append/gm;
+const stepsIn = (text: string) => text.match(LAST_STEP)?.length ?? 0;
+
+const COMMANDS = { check: ["check", OVERFLOW], simulate: ["simulate", OVERFLOW, "--seed", "1"] };
+
+function ran(args: readonly string[], isTTY = false) {
+  const surroundings = { isTTY, env: { COLUMNS: "80", NO_COLOR: "1" } };
+  return withTurns([...times(3, "explicit"), "random"], () => run(folder, [...args, "--workers", "1"], surroundings));
+}
+
+test.each(Object.entries(COMMANDS))("%s previews a trace in a log, and reports it in full", async (_, args) => {
+  const { code, stdout, stderr, text } = await ran(args);
+  expect([code, stepsIn(stderr), stepsIn(stdout)]).toEqual([1, 1, 1]);
+  expect(text.indexOf("looking for a shorter trace")).toBeLessThan(text.indexOf("synod replay"));
+});
+
+test("a terminal does not show the same trace twice", async () => {
+  const { text, stdout } = await ran(COMMANDS.check, true);
+  expect(stepsIn(text)).toBe(1);
+  expect(stdout).toContain("the trace is shown above");
+  expect(stdout).toContain("synod replay");
+});
+
+test("JSON stays one final report", async () => {
+  const { stdout, stderr } = await ran([...COMMANDS.check, "--reporter", "json"]);
+  expect(JSON.parse(stdout).verdict).toBe("violated");
+  expect(stepsIn(stderr)).toBe(0);
+});
+
+test("a trace that is known to be shortest needs no preview", async () => {
+  const { code, stderr } = await ran([...COMMANDS.simulate, "--set", "room=2"]);
+  expect([code, stderr]).toEqual([1, ""]);
+});
+
+test("the preview of a staged search starts from the initial state", async () => {
+  const { code, stderr } = await ran(["check", `${OVERFLOW}/staged`]);
+  expect([code, stepsIn(stderr)]).toEqual([1, 1]);
+});
+
+test("an exception in a random run is shown while the search goes on", async () => {
+  const stop = new AbortController();
+  const onText = (text: string) => text.includes("looking for a shorter trace") && stop.abort();
+  const checking = () => run(folder, ["check", `${OVERFLOW}/throwing`], { signal: stop.signal, onText });
+  const { text } = await withTurns(["explicit", "random"], checking);
+  expect(text).toMatch(/out of room\n +looking for a shorter trace.*SYN016/s);
+});
+
+test("after a miss, the report says how to go on, and then mentions the growth", async () => {
+  const stop = new AbortController();
+  const checking = () => run(folder, ["check", OVERFLOW, "--set", "room=40"], { signal: stop.signal });
+  const { stdout } = await withTurns([...times(3, "explicit"), "random"], checking, (turn) => turn > 4 && stop.abort());
+  expect(stdout).toMatch(
+    /random\s+runs?\s.*with\s+seed\s+1.*synod simulate .*--set room=40 --seed 2.*--shard 1\/4.*fastest growing/s,
+  );
+});
+
+test.each([
+  ["text,junit,github,html", [], false],
+  ["text,json", [], true],
+  ["text,costs", [], true],
+  ["text", ["--shard", "1/1"], true],
+  ["text,json", ["--no-statistics"], false],
+])("with the reporters %s and %j, waiting for statistics is %s", async (reporters, more, waits) => {
+  const args = ["check", "two-phase-commit", "--set", "rms=4", "--reporter", reporters, ...more];
+  const { code, stdout } = await withTurns(["diagrams"], () => run(folder, args));
+  expect(code).toBe(0);
+  expect(stdout).toContain(waits ? "generated" : "decision diagrams");
+});

@@ -1,0 +1,306 @@
+// `--with FILE` adds properties to a model, and `synod.models` may list several files.
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
+import { isFull } from "../../full.ts";
+import { run } from "../../run-cli.ts";
+
+const parent = temporaryFolder("with", IN_REPOSITORY);
+const fixture = (name: string) => `export * from ${JSON.stringify(join(import.meta.dirname, "../../fixtures", name))};`;
+
+const IMPORTS = 'import { always, alwaysEach, leadsTo, sometimes, violation } from "synod";\n';
+const invariant = (name: string, isBad: string) =>
+  `always("${name}", ({ nodes }) => (${isBad} ? violation("${name} fails") : undefined))`;
+const IS_ACTIVE = '({ phase }) => phase === "waiting" || phase === "holding"';
+/** With the seeded bug, it fails as soon as the second request arrives: two steps before mutual exclusion does. */
+const EARLY = `always("one-grant", ({ nodes, network }) =>
+  network.ofType("grant").length + nodes.client.filter(({ phase }) => phase === "holding").length > 1
+    ? violation("two grants") : undefined)`;
+const WRONG = invariant("one-at-a-time", `nodes.client.filter(${IS_ACTIVE}).length > 1`);
+
+let projects = 0;
+
+/** Creates a project with the lock model and these files, and returns a function that runs a command in it. */
+function projectWith(files: Readonly<Record<string, string>>, models: unknown = "./lock.ts") {
+  const folder = join(parent, String(projects++));
+  mkdirSync(join(folder, "node_modules"), { recursive: true });
+  symlinkSync(join(import.meta.dirname, "../../.."), join(folder, "node_modules/synod"));
+  const all = { "lock.ts": fixture("lock.ts"), "package.json": JSON.stringify({ synod: { models } }) };
+  for (const [name, text] of Object.entries(all)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), IMPORTS + text);
+  const synod = (line: string, ...more: string[]) =>
+    run(folder, [...line.split(" "), ...more], { env: { COLUMNS: "200" } });
+  return Object.assign(synod, { folder });
+}
+
+const replayIn = (text: string) => /synod (replay \S+\.json.*)/.exec(text)?.[1] ?? "no command";
+
+describe("check", () => {
+  test.each(["explicit", "diagrams"])("keeps the configurations and their expectations (%s)", async (engine) => {
+    const synod = projectWith({ "mine.ts": `export const mine = ${EARLY};` });
+    const { code, stdout } = await synod(`check --with mine.ts --engine ${engine} --reporter json`);
+    const results = JSON.parse(stdout).models.map((each: { name: string; properties: Record<string, string>[] }) => [
+      each.name,
+      each.properties.find(({ name }) => name === "one-grant")?.status,
+    ]);
+    expect(results).toEqual([
+      ["lock", "held"],
+      ["lock/three", "held"],
+      ["lock/double-grant", "violated"],
+    ]);
+    expect(code).toBe(0);
+  });
+
+  test("takes arrays, a default function of the parameters and several files, and ignores other exports", async () => {
+    const synod = projectWith({
+      "a.ts": `export const a = ${invariant("a", "false")};
+        export const all = [a, ${invariant("b", "false")}];
+        export const helper = () => { throw new Error("called"); };`,
+      "b.ts": `export default ({ clients }) => clients > 2 ? ${invariant("c", "false")} : [];`,
+    });
+    const namesIn = async (name: string) => {
+      const { stdout } = await synod(`check ${name} --with a.ts --with b.ts --reporter json`);
+      return JSON.parse(stdout).models[0].properties.map((each: { name: string }) => each.name);
+    };
+    expect(await namesIn("lock/")).toEqual(["mutual-exclusion", "a", "b"]);
+    expect(await namesIn("lock/three")).toEqual(["mutual-exclusion", "a", "b", "c"]);
+  });
+
+  test.each([
+    ["const forgotten = 1; export const other = forgotten;", "SYN005: mine.ts exports no properties"],
+    [`export const all = [${WRONG}, undefined];`, "SYN006: undefined cannot be added to lock as a property"],
+    ["export default () => undefined;", "undefined cannot be added to lock as a property"],
+    [
+      `export const mine = ${invariant("mutual-exclusion", "false")};`,
+      "already has a property called mutual-exclusion",
+    ],
+    ["export default () => [];", "SYN005: --with adds no property to the selected configurations"],
+    ['throw new Error("broken");', "SYN005: cannot load mine.ts: broken"],
+  ])("refuses %s", async (text, message) => {
+    const { code, stderr } = await projectWith({ "mine.ts": text })("check lock/ --with mine.ts");
+    expect(stderr).toContain(message);
+    expect(code).toBe(2);
+  });
+
+  test("takes nested arrays and objects, and warns about a helper that it exports", async () => {
+    const synod = projectWith({
+      "mine.ts": `export const nested = [[${invariant("a", "false")}]];
+        export const named = { b: ${invariant("b", "false")} };
+        export default ${invariant("c", "false")};
+        export const forSize = (size) => 2 * size;`,
+    });
+    const [result] = JSON.parse((await synod("check lock/ --with mine.ts --reporter json")).stdout).models;
+    expect(result.properties.map(({ name }: { name: string }) => name).sort()).toEqual([
+      "a",
+      "b",
+      "c",
+      "mutual-exclusion",
+    ]);
+    expect(result.warnings).toEqual([expect.stringContaining("--with ignores forSize in mine.ts")]);
+  });
+
+  test("needs the name of a model if the project has several", async () => {
+    const synod = projectWith({ "mine.ts": `export const mine = ${EARLY};` }, ["./lock.ts", "synod/models/raft"]);
+    expect((await synod("check --with mine.ts")).stderr).toContain("--with needs the name of a model");
+  });
+
+  test("a command that cannot add properties refuses the option", async () => {
+    expect((await projectWith({})("merge a.json --with mine.ts")).stderr).toContain("has no option --with");
+  });
+});
+
+describe("traces", () => {
+  const files = { "my file.ts": `export const mine = ${WRONG};`, "mine.ts": `export const mine = ${WRONG};` };
+
+  test.each(["check lock/", "simulate lock/ --seed 1", "check lock.ts/three"])(
+    "of %s replay as printed",
+    async (line) => {
+      const synod = projectWith(files);
+      const command = replayIn((await synod(`${line} --with mine.ts`)).text);
+      for (const name of ["replay", "shrink", "explain"]) {
+        const { code, stdout } = await synod(command.replace("replay", name));
+        expect(stdout).toContain("one-at-a-time fails");
+        expect(code).toBe(name === "explain" ? 0 : 1);
+      }
+    },
+  );
+
+  test("quote the file, and name it if a replay lacks the option", async () => {
+    const synod = projectWith(files);
+    const command = replayIn((await synod("check lock/ --with", "my file.ts")).text);
+    expect(command).toMatch(/\.json --with 'my file\.ts'$/);
+    const { code, stderr } = await synod(command.replace(/ --with.*/, ""));
+    expect(stderr).toContain("The trace was saved with more properties. Add --with 'my file.ts'");
+    expect(code).toBe(2);
+  });
+
+  test("of merged shards replay as printed, and shards with other files are not merged", async () => {
+    const synod = projectWith(files);
+    const merge = "merge reports/shard-1-of-2.json reports/shard-2-of-2.json";
+    for (const part of [1, 2]) await synod(`check --with mine.ts --shard ${part}/2`);
+    expect((await synod(replayIn((await synod(merge)).text))).code).toBe(1);
+    await synod("check --shard 2/2");
+    expect((await synod(merge)).stderr).toContain("are not shards of the same check");
+  });
+
+  test("that are saved as regression tests keep the file's name", async () => {
+    const synod = projectWith(files);
+    await synod("check lock/ --with mine.ts --save");
+    const saved = await synod("check lock/ --with mine.ts --max-states 1");
+    expect(saved.code).toBe(1);
+    expect((await synod("check lock/")).text).toContain("it was saved using --with mine.ts");
+    const trace = readFileSync(join(synod.folder, "reports/traces/lock.one-at-a-time.json"), "utf8");
+    expect(JSON.parse(trace).with).toEqual(["mine.ts"]);
+  });
+});
+
+describe("mutants", () => {
+  const worthOf = (text: string, more = "") =>
+    projectWith({ "mine.ts": text })(`mutants lock --with mine.ts --workers 1${more}`);
+
+  test("says where an invariant holds, what it catches, and how much earlier", async () => {
+    const { code, text } = await worthOf(`export const mine = [${EARLY}, ${invariant("useless", "false")}];`);
+    expect(text).toMatchInlineSnapshot(`
+      "✓ one-grant  holds in 2 sound configurations
+          catches 1 of 1 seeded bug
+            lock/double-grant  4 steps, 2 earlier than mutual-exclusion
+
+      ✓ useless  holds in 2 sound configurations
+          catches 0 of 1 seeded bug
+      "
+    `);
+    expect(code).toBe(0);
+  });
+
+  test("gives no credit to an invariant that fails without a bug", async () => {
+    const { code, text } = await worthOf(`export const mine = ${WRONG};`);
+    expect(text).toMatchInlineSnapshot(`
+      "✗ one-at-a-time  fails without a bug
+          violated after 2 steps in lock
+          one-at-a-time fails
+          also violated in lock/three, lock/double-grant
+          trace: synod check lock/ --with mine.ts --property one-at-a-time
+      "
+    `);
+    expect(code).toBe(1);
+  });
+
+  test("notices that even if only a seeded bug is selected", async () => {
+    const synod = projectWith({ "mine.ts": `export const mine = ${WRONG};` });
+    const { code, text } = await synod("mutants lock/double-grant --with mine.ts");
+    expect(text).toContain("in lock/double-grant, also without its bug");
+    expect(code).toBe(1);
+  });
+
+  test.each([
+    [
+      "a witness that is missed",
+      'sometimes("third", ({ nodes }) => nodes.client[2]?.phase === "done")',
+      "",
+      "never reached in lock",
+    ],
+    ["an invariant without members", 'alwaysEach("none", () => [], () => undefined)', "", "holds in 0 of 2 sound"],
+    ["a trigger that never fires", 'leadsTo("idle", () => false, () => false)', "", "holds in 0 of 2 sound"],
+    [
+      "a witness beyond a limit",
+      'sometimes("late", () => false)',
+      " --max-states 5",
+      "no verdict for lock (state limit)",
+    ],
+    ["a state limit", EARLY, " --max-states 30", "no verdict for lock (state limit), lock/three"],
+  ])("is inconclusive with %s", async (_, property, more, message) => {
+    const { code, text } = await worthOf(`export const mine = ${property};`, more);
+    expect(text).toContain(message);
+    expect(code).toBe(3);
+  });
+
+  test("is inconclusive if no sound configuration is selected", async () => {
+    const synod = projectWith({ "mine.ts": `export const mine = ${EARLY};` });
+    const { code, text } = await synod("mutants lock/double-grant --with mine.ts");
+    expect(text).toContain("? one-grant  was not checked without a bug");
+    expect(code).toBe(3);
+  });
+
+  test("does not call a witness unreachable if a violation has ended the search", async () => {
+    const done = 'sometimes("done", ({ nodes }) => nodes.client[0].phase === "done")';
+    const { text } = await worthOf(`export const mine = [${WRONG}, ${done}];`);
+    expect(text).not.toContain("never reached");
+  });
+
+  test("skips the configurations to which nothing is added", async () => {
+    const some = await worthOf(`export default ({ clients }) => (clients > 2 ? ${EARLY} : []);`);
+    expect(some.text).toBe("✓ one-grant  holds in 1 sound configuration\n");
+    expect((await worthOf("export default () => [];")).stderr).toContain("--with adds no property");
+  });
+
+  test("gives the same summary for merged shards", async () => {
+    const synod = projectWith({ "mine.ts": `export const mine = ${EARLY};` });
+    const whole = await synod("mutants lock --with mine.ts");
+    for (const part of [1, 2]) await synod(`mutants lock --with mine.ts --shard ${part}/2`);
+    const merged = await synod("merge reports/mutants-shard-1-of-2.json reports/mutants-shard-2-of-2.json");
+    expect(merged.text).toBe(whole.text);
+  });
+
+  test.runIf(isFull)("checks source mutants with the added properties", async () => {
+    const counter = `import { defineModel, transitionSystem } from "synod";
+      const next = ({ count }) => (count < 2 ? { count: count + 1 } : undefined);
+      export const counter = defineModel({ name: "counter", about: "counts", build: () => ({
+        system: transitionSystem({ initial: { count: 0 }, actions: [{ name: "up", reads: ["count"], next }] }),
+        properties: [always("is-a-number", ({ count }) => (Number.isNaN(count) ? violation("NaN") : undefined))],
+      }) });`;
+    const mine = 'export const mine = always("small", ({ count }) => (count > 2 ? violation("large") : undefined));';
+    const synod = projectWith({ "counter.ts": counter, "mine.ts": mine });
+    const caughtBy = async (more: string) =>
+      (await synod(`mutants counter.ts --only source --reporter json${more}`)).stdout;
+    expect(await caughtBy("")).not.toContain('"small"');
+    expect(await caughtBy(" --with mine.ts")).toContain('"by": "small"');
+  });
+});
+
+test("source mutants leave the specification of a refinement alone", async () => {
+  const model = `import { defineModel, refines, transitionSystem } from "synod";
+    const specification = transitionSystem({
+      initial: { n: 0 },
+      actions: [{ name: "up", reads: ["n"], next: ({ n }) => (n < 9 ? { n: n + 1 } : undefined) }],
+    });
+    const system = transitionSystem({
+      initial: { count: 0 },
+      actions: [{ name: "up", reads: ["count"], next: ({ count }) => (count < 2 ? { count: count + 1 } : undefined) }],
+    });
+    const properties = [refines("counts", specification, ({ count }) => ({ n: count }))];
+    export const counter = defineModel({ name: "counter", about: "counts", build: () => ({ system, properties }) });`;
+  const { stdout } = await projectWith({ "counter.ts": model })("mutants counter.ts --reporter json");
+  const lines = JSON.parse(stdout).source.mutants.map(({ start }: { start: { line: number } }) => start.line);
+  expect([...new Set(lines)]).toEqual([9]);
+});
+
+describe("synod.models", () => {
+  test("may list several files and packages, which may export the same model", async () => {
+    const synod = projectWith({ "again.ts": fixture("lock.ts") }, ["./lock.ts", "synod/models/raft", "./again.ts"]);
+    const { models } = JSON.parse((await synod("list --reporter json")).stdout);
+    expect(models.map(({ name }: { name: string }) => name)).toEqual(["lock", "raft"]);
+    expect((await synod("check lock/three")).code).toBe(0);
+  });
+
+  test("source mutants are taken from the file that exports the model", async () => {
+    const synod = projectWith({}, ["synod/models/primary-backup", "./lock.ts", "synod/models/raft"]);
+    const { stdout } = await synod(
+      "mutants lock/ --only source --workers 1 --mutate",
+      `${join(import.meta.dirname, "../../fixtures/lock.ts")}:31`,
+    );
+    expect(stdout).toContain("1 mutant: 1 caught");
+  });
+
+  test.each([
+    [[], "does not name files"],
+    [["./lock.ts", 3], "does not name files"],
+    [["./lock.ts", "./missing.ts"], "missing.ts, named by"],
+    [["./lock.ts", "./other.ts"], "export two models called lock"],
+  ])("refuses %j", async (models, message) => {
+    const other = `import { lock } from "./lock.ts"; export const other = lock.withProperties(${WRONG});`;
+    const { code, stderr } = await projectWith({ "other.ts": other }, models)("list");
+    expect(stderr.replaceAll(/\s+/g, " ")).toContain(message);
+    expect(code).toBe(2);
+  });
+});

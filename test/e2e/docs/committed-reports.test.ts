@@ -1,0 +1,34 @@
+// The committed reports are complete and current. `npm run reports` regenerates them.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { ROWS } from "../../../bench/suite.ts";
+import { models } from "../../../models/index.ts";
+import * as published from "../../../models/published/index.ts";
+import { mutantsOf } from "../../../src/mutants/seeded/seeded.ts";
+
+const read = (path: string) => readFileSync(join(import.meta.dirname, "../../..", path), "utf8");
+
+test("reports/mutants.md has every seeded bug and control", () => {
+  const report = read("reports/mutants.md");
+  const names = models.flatMap(mutantsOf).map(({ name }) => name);
+  expect(names.length).toBeGreaterThan(100);
+  expect(names.filter((name) => !report.includes(`\n| \`${name}\` |`))).toEqual([]);
+});
+
+test("reports/random-runs.md has every published bug", () => {
+  const report = read("reports/random-runs.md");
+  const names = Object.values(published).map(({ modelName }) => modelName);
+  expect(names.length).toBeGreaterThan(10);
+  expect(names.filter((name) => !report.includes(`\n| \`${name}\` `))).toEqual([]);
+});
+
+test("reports/bench.md has every benchmark", () => {
+  const report = read("reports/bench.md");
+  expect(ROWS.map(({ name }) => name).filter((name) => !report.includes(`\n## ${name}: `))).toEqual([]);
+});
+
+test.each(["bench", "log", "mutants", "random-runs", "shrinking"])("reports/%s.md is of the latest release", (name) => {
+  const [, release] = /^## \[(\d.+)\]/m.exec(read("CHANGELOG.md")) ?? [];
+  expect(read(`reports/${name}.md`)).toContain(`\nSynod ${release}, `);
+});

@@ -1,0 +1,72 @@
+// Each published bug is reachable within its natural bounds, and its fix removes it.
+import { readFileSync } from "node:fs";
+import { type Checkable, check, type Model, scenario, shrink, simulate } from "synod";
+import { models } from "synod/models";
+import * as published from "synod/models/published";
+import { describe, expect, test } from "vitest";
+import { isFull } from "../../../full.ts";
+import { shortestRuns } from "./shortest-runs.ts";
+
+const readme = readFileSync(new URL("../../../../models/published/README.md", import.meta.url), "utf8");
+
+const violatedIn = ({ properties }: Checkable<unknown>, state: unknown) =>
+  properties.filter((each) => each.kind === "always" && each.check(state) !== undefined).map(({ name }) => name);
+
+/** No finite run shows a livelock. test/faults/acceptance.test.ts finds its loop. */
+const livelocks = [published.raftPartialPartition];
+
+test("every published bug other than a livelock has a shortest known run", () => {
+  expect(new Set([...shortestRuns.map(({ model }) => model), ...livelocks])).toEqual(new Set(Object.values(published)));
+});
+
+const withFixed = Object.values<Model>(published).filter((model) =>
+  model.configurations.some(({ name }) => name === "fixed"),
+);
+
+test.runIf(isFull).for(withFixed)("$modelName/fixed holds", async (model) => {
+  expect(await check(model.configured("fixed"))).toMatchObject({ verdict: "held", warnings: [] });
+});
+
+test("no published bug is among the models that are checked by default", () => {
+  expect(Object.values(published).filter((model) => models.includes(model))).toEqual([]);
+});
+
+const sizes = isFull ? ["natural", "large"] : ["natural"];
+
+describe.for(shortestRuns.map((run) => [run.model.modelName, run] as const))("%s", ([name, run]) => {
+  const { model, violates, script } = run;
+  const faulty = () => model.configured("natural");
+  const fixed = (configuration: string) => model.configured(configuration, { bug: false });
+  const play = () => scenario(faulty().system, script);
+
+  test("the shortest known run violates the invariant in its last step", () => {
+    const { states, end } = play();
+    expect(states.slice(0, -1).flatMap((state) => violatedIn(faulty(), state))).toEqual([]);
+    expect(violatedIn(faulty(), end)).toEqual([violates]);
+  });
+
+  // A fix may disable some of the steps. `scenario` would stop at the first of them, whereas `shrink` skips them.
+  test("the same run does not violate it with the fix", async () => {
+    const failure = { property: violates, initial: 0, steps: play().steps };
+    expect(await shrink(faulty(), failure, { time: 0.01, maxStates: 1 })).toBeDefined();
+    expect(await shrink(fixed("natural"), failure)).toBeUndefined();
+  });
+
+  test.for(sizes)("random runs of %s find no violation with the fix", async (configuration) => {
+    const { failures } = await simulate(fixed(configuration), { seed: 1, runs: isFull ? 10 : 2, depth: 100 });
+    expect(failures).toEqual([]);
+  });
+
+  test("no configuration expects the violation, so a check that finds it fails", () => {
+    const faulty = model.configurations.filter(({ name }) => name !== "fixed");
+    expect(faulty.map(({ name, expect }) => [name, expect])).toEqual([
+      ["natural", undefined],
+      ["large", undefined],
+    ]);
+  });
+
+  test("the README gives the length of the run", () => {
+    const row = readme.split("\n").find((line) => line.startsWith(`| [\`${name}\`](${name}.ts) |`));
+    expect(row).toMatch(new RegExp(`\\| ${play().steps.length} steps \\|`));
+  });
+});

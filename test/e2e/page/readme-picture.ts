@@ -1,0 +1,17 @@
+// Regenerates the screenshot in the README: npm run picture
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { raft } from "../../../models/raft/index.ts";
+import { Screen } from "./browser.ts";
+import { brokenBy } from "./runs.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "synod-picture-"));
+const file = join(directory, "run.html");
+writeFileSync(file, await brokenBy(raft.configured("vote-not-durable"), "one-leader-per-epoch"));
+const screen = await Screen.start();
+const { page } = await screen.visit(pathToFileURL(file).href, { width: 1100, height: 590 });
+await page.screenshot({ path: join(import.meta.dirname, "../../../docs/run.png") });
+await screen.close();
+rmSync(directory, { recursive: true });

@@ -1,0 +1,24 @@
+// The verdict and the trace of `synod check` do not depend on the number of threads that do guided runs.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { synod } from "../../started.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
+
+const folder = temporaryFolder("hunt-threads", IN_REPOSITORY);
+const isFull = process.env.SYNOD_FULL !== undefined;
+
+async function traceWith(workers: number, target: string): Promise<string> {
+  const out = join(folder, `${workers}`);
+  const { code, stdout } = await synod("check", target, "--workers", `${workers}`, "--reporter", "json", "--out", out);
+  expect(code).toBe(1);
+  const { trace, isShortest } = JSON.parse(stdout).models[0].properties.find((each: object) => "trace" in each);
+  expect(isShortest).toBe(false);
+  return readFileSync(trace, "utf8");
+}
+
+// Workers start only in a long check.
+test.runIf(isFull).each(["lwt-serial-read", "zab-epoch-before-history"])("%s", { timeout: 600_000 }, async (name) => {
+  const target = `models/published/${name}.ts/natural`;
+  expect(await traceWith(3, target)).toBe(await traceWith(1, target));
+});

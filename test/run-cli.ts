@@ -1,0 +1,49 @@
+// Runs the CLI inside the test process, in a given directory.
+import type { Readable } from "node:stream";
+import { main } from "../src/commands/main.ts";
+
+export interface Ran {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+  /** stdout and stderr interleaved, as in a terminal. */
+  readonly text: string;
+}
+
+interface Surroundings {
+  readonly env?: Readonly<Record<string, string>>;
+  /** Whether both streams are a terminal. */
+  readonly isTTY?: boolean;
+  /** Interrupts the command. */
+  readonly signal?: AbortSignal;
+  /** Called with all the output so far after each write. */
+  readonly onText?: (text: string) => void;
+  readonly stdin?: () => Readable;
+  /** The lines that the user types. */
+  readonly lines?: () => AsyncIterable<string>;
+}
+
+export async function run(
+  folder: string,
+  args: readonly string[],
+  {
+    env = {},
+    isTTY = false,
+    signal = new AbortController().signal,
+    onText = () => undefined,
+    ...input
+  }: Surroundings = {},
+): Promise<Ran> {
+  const printed = { stdout: "", stderr: "", text: "" };
+  const into = (stream: "stdout" | "stderr") => ({
+    isTTY,
+    write(more: string) {
+      printed[stream] += more;
+      printed.text += more;
+      onText(printed.text);
+    },
+  });
+  const streams = { stdout: into("stdout"), stderr: into("stderr") };
+  const terminal = { ...streams, env, folder, replay: "synod replay", signal, ...input };
+  return { code: await main(args, terminal), ...printed };
+}
