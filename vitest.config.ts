@@ -1,13 +1,10 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { defaultExclude, defineConfig, type Plugin } from "vitest/config";
-import { alone, apart, starting } from "./test/apart.ts";
-import { fullOnly } from "./test/full-only.ts";
-import { LongestFirst } from "./test/longest-first.ts";
+import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from "vitest/config";
+import { LongestFirst } from "./test/durations/longest-first.ts";
 
 /**
- * In the default suite, most code runs too briefly for optimization to pay off. Later Node versions lack the second
- * flag.
+ * Outside test/full/, most code runs too briefly for optimization to pay off. Later Node versions lack the second flag.
  */
 const briefRuns = [
   "--no-turbo-inlining",
@@ -33,13 +30,31 @@ const cacheKeys: Plugin = {
   },
 };
 
-/** Each project evaluates this file again without the mode, so the mode is kept in the environment. */
-function isFull(mode: string): boolean {
-  if (mode === "full") process.env.SYNOD_FULL = "1";
-  return process.env.SYNOD_FULL !== undefined;
+type Settings = NonNullable<TestProjectInlineConfiguration["test"]>;
+
+const quick: Settings = { execArgv: briefRuns, testTimeout: 60_000, hookTimeout: 60_000 };
+
+/**
+ * Defines the two projects of a suite. Its files share processes, because loading the sources takes longer than most
+ * tests. A file that mocks a module, or changes its process for good, is named `*.isolated.test.ts` and gets its own.
+ */
+function suite(name: string, directory: string, { exclude = [], ...settings }: Settings) {
+  const isolated = `${directory}/**/*.isolated.test.ts`;
+  const all = `${directory}/**/*.test.ts`;
+  return [
+    { ...settings, name: `${name}-isolated`, include: [isolated], exclude },
+    { ...settings, name, include: [all], exclude: [...exclude, isolated], isolate: false },
+  ];
 }
 
-export default defineConfig(({ mode }) => ({
+const projects: readonly Settings[] = [
+  // A long search may have to share its core with two others, and leaves a large heap behind.
+  { name: "full", include: ["test/full/**/*.test.ts"], testTimeout: 3_600_000, hookTimeout: 600_000 },
+  ...suite("e2e", "test/e2e", quick),
+  ...suite("core", "test", { ...quick, exclude: ["test/e2e/**", "test/full/**"] }),
+];
+
+export default defineConfig({
   // Inside this repository, `import "synod"` resolves to src/ rather than a build (see "exports" in package.json). This
   // option replaces Vite's default server conditions, so they are repeated here. Vitest passes them to its workers.
   ssr: { resolve: { conditions: ["synod-source", "module", "node", "development|production"] } },
@@ -48,36 +63,18 @@ export default defineConfig(({ mode }) => ({
     // Sources are transformed once for all projects, and again only when they change.
     experimental: { fsModuleCache: true },
     globalSetup: "test/built.ts",
-    // Each project adds its own exclusions to these.
-    exclude: [...defaultExclude, ...(isFull(mode) ? [] : fullOnly)],
-    projects: [
-      { extends: true, test: { name: "starting", include: starting, isolate: false } },
-      { extends: true, test: { name: "alone", include: alone } },
-      {
-        extends: true,
-        test: {
-          name: "together",
-          include: ["test/**/*.test.ts"],
-          exclude: apart,
-          isolate: false,
-        },
-      },
-    ],
+    projects: projects.map((test) => ({ extends: true, test })),
     sequence: { sequencer: LongestFirst },
     reporters: ["default"],
     env: {
-      // The long searches run only if SYNOD_FULL is set, either directly or by `npm run test:full`.
-      ...(mode === "full" && { SYNOD_FULL: "1" }),
       // Failures are compared with HEAD. Hide this repository, so that no test depends on uncommitted changes.
       GIT_CEILING_DIRECTORIES: import.meta.dirname,
     },
     // Server and browser tests mostly wait, so one worker per core would leave some cores idle.
     maxWorkers: availableParallelism() + 1,
-    execArgv: isFull(mode) ? execArgv : [...briefRuns, ...execArgv],
-    // A long search may have to share its core with two others.
-    testTimeout: isFull(mode) ? 3_600_000 : 60_000,
-    hookTimeout: isFull(mode) ? 600_000 : 60_000,
+    // The projects add their own flags to these.
+    execArgv,
     // The default of one second is too short for a browser on a busy machine.
     expect: { poll: { timeout: 30_000 } },
   },
-}));
+});

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import type { Sheet } from "../src/costs/costs.ts";
-import { run } from "./run-cli.ts";
 import { temporaryFolder } from "./folder.ts";
+import { run } from "./run-cli.ts";
 
 const page = readFileSync(join(import.meta.dirname, "../models/multi-paxos/README.md"), "utf8");
 const folder = temporaryFolder("costs");

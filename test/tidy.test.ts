@@ -1,9 +1,7 @@
 // Enforces the conventions in CONTRIBUTING.md that no linter covers.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join, sep } from "node:path";
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { apart } from "./apart.ts";
-import { fullOnly } from "./full-only.ts";
 
 const root = join(import.meta.dirname, "..");
 
@@ -44,29 +42,14 @@ test("no type is imported with an inline import()", () => {
   expect(pathsWhere(({ text }) => /(?<!await )\bimport\(["']/.test(text))).toEqual([]);
 });
 
-/** Whether a file in `test/`, or one that it imports from there, can spawn a process. Sources are not read. */
-function canSpawn(path: string, visited = new Set<string>()): boolean {
-  // A file may not exist, because some tests quote the source of a project that they generate.
-  if (visited.has(path) || !path.startsWith(import.meta.dirname + sep) || !existsSync(path)) return false;
-  visited.add(path);
-  const text = readFileSync(path, "utf8");
-  // Threads that load TypeScript spawn a compiler process.
-  if (/^import .* from "node:child_process"|new URL\("\.\/.*\.mjs"/m.test(text)) return true;
-  const imports = [...text.matchAll(/ from "(\.[^"]+\.ts)"/g)].map(([, name = ""]) => join(dirname(path), name));
-  return imports.some((imported) => canSpawn(imported, visited));
-}
+/** The files of `npm test` and the files that support them. */
+const coreTests = readdirSync(import.meta.dirname, { recursive: true, encoding: "utf8" })
+  .filter((path) => path.endsWith(".ts") && !/^(e2e|full)[\\/]/.test(path))
+  .map((path) => ({ path, text: readFileSync(join(import.meta.dirname, path), "utf8") }));
 
-test("tests that spawn processes run separately, since spawning is slow in a large process", () => {
-  const tests = readdirSync(import.meta.dirname, { recursive: true, encoding: "utf8" })
-    .map((path) => `test/${path.replaceAll("\\", "/")}`)
-    .filter((path) => path.endsWith(".test.ts"));
-  const starting = tests.filter((path) => canSpawn(join(root, path)));
-  expect(starting.length).toBeGreaterThan(0);
-  expect(starting.filter((path) => !apart.includes(path))).toEqual([]);
-});
-
-test("every test file that is reserved for the full suite exists", () => {
-  expect(fullOnly.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+test("`npm test` skips nothing", () => {
+  const skipping = coreTests.filter(({ text }) => /\b(test|describe)\s*\.(runIf|skipIf|skip|todo)\b/.test(text));
+  expect(skipping.map(({ path }) => path)).toEqual([]);
 });
 
 const pages = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SKILL.md"]

@@ -13,7 +13,6 @@ import {
 } from "synod";
 import { multiPaxos } from "synod/models/multi-paxos";
 import { describe, expect, test } from "vitest";
-import { isFull } from "../full.ts";
 
 interface State {
   readonly count: number;
@@ -109,7 +108,7 @@ test("a view is never evaluated on a combination of values that no state has", a
 
 describe("a role without nodes", () => {
   type Nodes = { readonly nodes: { readonly server: readonly { readonly promised: number }[] } };
-  const model = multiPaxos.configured(isFull ? "accept-no-bump" : "count-promises-not-senders");
+  const model = multiPaxos.configured("count-promises-not-senders");
   const inLoop = always<Nodes>("mine", ({ nodes }) => {
     for (let at = 0; at < nodes.server.length; at++) if (nodes.server[at]?.promised === -2) return violation("x");
     return undefined;

@@ -1,16 +1,14 @@
 // `check` runs guided runs beside a search that is no longer small. They can add a violation, and nothing else.
 import { always, type Checkable, type CheckOptions, check, ModelError, type Property, violation } from "synod";
 import { expect, test } from "vitest";
-import { PAGE } from "../../src/report/parts/layout.ts";
-import { resultText } from "../../src/report/text.ts";
-import { isFull } from "../full.ts";
 import { fitsIn, type Log, logOf, overflow } from "./overflow.ts";
+import { textOf } from "./result-text.ts";
 import { times, withTurns } from "./turns.ts";
 
 const timeout = 120_000;
 
 /** By this number of states, the random runs have found what they will find. */
-const ENOUGH = isFull ? 50_000 : 5_000;
+const ENOUGH = 5_000;
 
 const modelOf = (system = logOf(), ...properties: Property<Log>[]): Checkable<Log> => ({
   name: "log",
@@ -24,31 +22,14 @@ function checkedUntil(model: Checkable<Log>, isEnough: (...progress: Progress) =
   const stop = new AbortController();
   const onProgress = (...progress: Progress) => isEnough(...progress) && stop.abort();
   const checking = () => check(model, { ...options, signal: stop.signal, onProgress });
-  // In the default suite, the random runs need not wait until the search has proved long.
-  return isFull ? checking() : withTurns([...times(20, "explicit", "random"), "explicit"], checking);
+  // With these turns, the random runs need not wait until the search has proved long.
+  return withTurns([...times(20, "explicit", "random"), "explicit"], checking);
 }
 type Progress = Parameters<NonNullable<CheckOptions["onProgress"]>>;
 
-const textOf = (result: Awaited<ReturnType<typeof check>>) =>
-  resultText({ result, replays: new Map() }, { ...PAGE, width: 80, verbose: false }).replace(/\s+/g, " ");
-
-test.runIf(isFull)(
-  "reports a violation that is too deep to search for, and says how to get a shortest trace",
-  {
-    timeout,
-  },
-  async () => {
-    const result = await check(overflow());
-    expect(result).toMatchObject({ verdict: "violated", guided: { seed: 1 } });
-    expect(result.properties).toMatchObject([{ status: "violated", isShortest: false }]);
-    expect(result.properties[0]?.counterexample?.steps).toHaveLength(25);
-    expect(textOf(result)).toContain("a shorter trace may exist; to wait for one, use --engine explicit");
-  },
-);
-
 test("a violation that the search reaches soon afterwards is reported as if it were alone", { timeout }, async () => {
   let wasAhead = false;
-  const model = () => overflow({ room: isFull ? 10 : 7 });
+  const model = () => overflow({ room: 7 });
   const beside = await checkedUntil(model(), ({ guided }) => {
     wasAhead ||= guided?.hasFound === true;
   });

@@ -6,7 +6,6 @@ import {
   type Counterexample,
   check,
   eventually,
-  type Property,
   possible,
   sometimes,
   violation,
@@ -14,23 +13,11 @@ import {
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { tickingClock } from "../clock.ts";
-import { counters } from "../engine/counters.ts";
 import type { Components } from "../engine/random-systems.ts";
 import { overflow } from "./overflow.ts";
+import { allAtNine, DIGITS, inRange, MODELS, modelOf, neverFull, testStoppingPoints } from "./stopping-points.ts";
 import { times, withTurns } from "./turns.ts";
 
-const modelOf = (ends: readonly number[], ...properties: Property<Components>[]): Checkable<Components> => ({
-  name: "counters",
-  parameters: {},
-  system: counters(ends),
-  properties,
-});
-
-/** The explicit search needs several turns for these 100,000 states. */
-const DIGITS = [9, 9, 9, 9, 9];
-const isFull = (state: Components) => DIGITS.every((_, at) => state[`counter ${at}`] === 9);
-const inRange = always<Components>("in range", (state) => (state["counter 0"] === 10 ? violation("10") : undefined));
-const neverFull = always<Components>("never full", (state) => (isFull(state) ? violation("full") : undefined));
 const byDiagrams = (model: Checkable<Components>, options: CheckOptions) =>
   withTurns(["explicit", "diagrams"], () => check(model, options));
 
@@ -43,7 +30,7 @@ function untilAnnounced(): CheckOptions {
 describe("when the diagrams answer first", () => {
   test("they end a check that needs no statistics, which keeps the known distances of witnesses", async () => {
     const near = sometimes<Components>("near", (state) => state["counter 1"] === 2);
-    const result = await byDiagrams(modelOf(DIGITS, inRange, near, sometimes("far", isFull)), { statistics: false });
+    const result = await byDiagrams(modelOf(DIGITS, inRange, near, sometimes("far", allAtNine)), { statistics: false });
     expect(result).toMatchObject({ verdict: "held", distinct: 100_000, generated: Number.NaN });
     expect(result.witnesses.map(({ reached, steps }) => [reached, steps])).toEqual([
       [true, 2],
@@ -72,7 +59,7 @@ describe("when the diagrams answer first", () => {
     const stop = new AbortController();
     // The diagrams have no frontier, so this is the first report after they have finished.
     const onProgress = ({ frontier }: { frontier: number }) => frontier > 1 && stop.abort();
-    const model = modelOf(DIGITS, inRange, eventually("full", isFull));
+    const model = modelOf(DIGITS, inRange, eventually("full", allAtNine));
     const result = await withTurns(["diagrams"], () => check(model, { signal: stop.signal, onProgress }));
     expect(result).toMatchObject({ distinct: 100_000, inconclusive: { kind: "limit", limit: "interrupted" } });
     expect(result.properties.map(({ status }) => status)).toEqual(["held", "unknown"]);
@@ -189,38 +176,6 @@ describe("a violation that random runs find", () => {
   });
 });
 
-describe.each([
-  ["a sound model", inRange, "held"],
-  ["a deep violation", neverFull, "violated"],
-])("with all methods taking turns on %s", (_, property, verdict) => {
-  const POINTS = process.env.SYNOD_FULL === undefined ? 4 : 60;
-  const MAX_MEMORY = 2 ** 40;
-  const checked = (options: CheckOptions) =>
-    withTurns([...times(3, "explicit", "diagrams", "random"), "diagrams"], () =>
-      check(modelOf(DIGITS, property), options),
-    );
-
-  test.each(["time", "memory", "interrupted"])("a limit on %s never changes the answer", async (limit) => {
-    const readings = tickingClock(0.1);
-    expect((await checked({})).verdict).toBe(verdict);
-    const ticks = readings();
-    const verdicts = new Set<string>();
-    for (let point = 0; point < POINTS; point++) {
-      vi.restoreAllMocks();
-      const stop = new AbortController();
-      const at = (ticks * point) / POINTS;
-      const now = tickingClock(0.1, (tick) => limit === "interrupted" && tick > at && stop.abort());
-      vi.spyOn(process.memoryUsage, "rss").mockImplementation(() => (limit === "memory" && now() > at ? 2 ** 41 : 0));
-      const onViolation = vi.fn();
-      const time = limit === "time" ? at / 10_000 : Number.POSITIVE_INFINITY;
-      const result = await checked({ time, maxMemory: MAX_MEMORY, signal: stop.signal, onViolation });
-      verdicts.add(result.verdict);
-      if (onViolation.mock.calls.length > 0) expect(result.verdict).toBe("violated");
-      if (result.verdict === "held") expect(result.distinct).toBe(100_000);
-      if (result.verdict === "inconclusive") expect(result.inconclusive).toEqual({ kind: "limit", limit });
-      else expect(result.verdict).toBe(verdict);
-    }
-    vi.restoreAllMocks();
-    expect(verdicts).toContain("inconclusive");
-  });
+describe.each(MODELS)("with all methods taking turns on %s", (_, property, verdict) => {
+  testStoppingPoints(4, property, verdict);
 });

@@ -17,7 +17,6 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { grown, largestGrowth } from "../../src/engine/memory.ts";
 import { counters } from "../engine/counters.ts";
 import type { Components } from "../engine/random-systems.ts";
-import { isFull } from "../full.ts";
 import { limitsFrom, Search } from "../search.ts";
 
 /** 10,000 states, 37 deep. */
@@ -151,7 +150,7 @@ function runningOut(system: System<Components>, properties: readonly Property<Co
     }
     if (result.verdict === "inconclusive") expect(result.inconclusive).toEqual({ kind: "limit", limit: "memory" });
   });
-  return fc.assert(cut, { numRuns: isFull ? 20 : 2, seed: 11 });
+  return fc.assert(cut, { numRuns: 2, seed: 11 });
 }
 
 test("handles running out of memory at any point", async () => {

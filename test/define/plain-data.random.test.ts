@@ -5,7 +5,6 @@ import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { actorSystem, always, bag, canonicalText, check, defineNode, SynodError } from "synod";
 import { expect, test } from "vitest";
-import { isFull } from "../full.ts";
 
 const IDLE = Object.freeze({ id: 0, tries: 0 });
 
@@ -127,7 +126,7 @@ async function throughSynod(program: Program): Promise<string | undefined> {
 }
 
 test("random handlers behave as on plain data, or Synod reports why not", { timeout: 600_000 }, async () => {
-  const numRuns = isFull ? 3_000 : 60;
+  const numRuns = 60;
   let equal = 0;
   const property = fc.asyncProperty(programs, async (program) => {
     const found = await throughSynod(program);

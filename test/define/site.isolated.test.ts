@@ -9,7 +9,7 @@ import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 
 const folder = temporaryFolder("site", IN_REPOSITORY);
 
-const here = () => Number(/site\.test\.ts:(\d+):/.exec(new Error().stack?.split("\n")[2] ?? "")?.[1]);
+const here = () => Number(/site\.isolated\.test\.ts:(\d+):/.exec(new Error().stack?.split("\n")[2] ?? "")?.[1]);
 const placeOf = ({ definedAt }: { readonly definedAt?: (() => readonly unknown[]) | undefined }) => definedAt?.()[0];
 const fine = () => undefined;
 

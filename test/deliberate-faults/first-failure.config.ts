@@ -1,6 +1,6 @@
 /** The Vitest configuration for an edited copy. It stops at the first failure and records its kind. */
 import { writeFileSync } from "node:fs";
-import { defineConfig, mergeConfig } from "vitest/config";
+import { mergeConfig } from "vitest/config";
 import type { Reporter, SerializedError } from "vitest/node";
 import projectConfig from "../../vitest.config.ts";
 
@@ -36,14 +36,12 @@ const reporter: Reporter = {
   },
 };
 
-export default defineConfig((env) =>
-  mergeConfig(projectConfig(env), {
-    test: {
-      bail: 1,
-      reporters: [reporter],
-      setupFiles: ["test/deliberate-faults/no-shrinking.ts"],
-      // The default is in node_modules, which the copy shares with the repository.
-      experimental: { fsModuleCachePath: "reports/module-cache" },
-    },
-  }),
-);
+export default mergeConfig(projectConfig, {
+  test: {
+    bail: 1,
+    reporters: [reporter],
+    setupFiles: ["test/deliberate-faults/no-shrinking.ts"],
+    // The default is in node_modules, which the copy shares with the repository.
+    experimental: { fsModuleCachePath: "reports/module-cache" },
+  },
+});

@@ -8,10 +8,10 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { check, type Model } from "synod";
 import { expect, test } from "vitest";
-import { ended, root } from "../started.ts";
 import { fixedCaseNames } from "../differential/fixed-cases.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 import { copyRepository } from "../repository.ts";
+import { ended, root } from "../started.ts";
 import {
   type CaughtByProperty,
   type CaughtByTest,
@@ -22,13 +22,8 @@ import {
 } from "./fault.ts";
 import type { RunResult } from "./first-failure.config.ts";
 
-/** Defines the tests of a table. Call it once per test file, so that the entries share a copy of the repository. */
-export function testFaults(faults: readonly Fault[]): void {
-  const forTests = temporaryFolder("faults");
-  const forModels = temporaryFolder("faults", IN_REPOSITORY);
-  /** The tests that are known to pass in the unchanged copy. */
-  const passing = new Set<string>();
-
+/** Defines the tests that keep a table in step with the code, without applying any edit. */
+export function testEntries(faults: readonly Fault[]): void {
   test("every quoted text occurs exactly once", () => {
     const stale = faults.filter(({ file, right }) => textOf(root, file).split(right).length !== 2);
     expect(stale.map(({ file, right }) => `${file}: ${right}`)).toEqual([]);
@@ -40,18 +35,25 @@ export function testFaults(faults: readonly Fault[]): void {
       else expect(await propertiesOfDefault(fault), fault.what).toContain(fault.property);
     }
   });
+}
+
+/** Defines a test for each entry. Call it once per test file, so that the entries share a copy of the repository. */
+export function testFaults(faults: readonly Fault[]): void {
+  const forTests = temporaryFolder("faults");
+  const forModels = temporaryFolder("faults", IN_REPOSITORY);
+  /** The tests that are known to pass in the unchanged copy. */
+  const passing = new Set<string>();
 
   // Vitest would truncate a name that it reads from an object.
-  const selected = faults.filter(({ cheap }) => cheap || process.env.SYNOD_FULL);
-  for (const fault of selected)
+  for (const fault of faults)
     test(`${fault.file}: ${fault.what}`, { timeout: 600_000 }, async ({ signal }) => {
       if (!("test" in fault)) return expectCaughtByProperty(fault, forModels);
       if (!existsSync(join(forTests, "test"))) copyRepository(forTests, { withTests: true });
       await expectCaughtByTest(fault, forTests, signal);
       // A test that always failed in the copy would seem to catch every fault.
       const title = `${fault.test} ${fault.name}`;
-      if (!process.env.SYNOD_FULL || passing.has(title)) return;
-      const { kind, detail } = await runTest(fault, forTests, "test", signal);
+      if (passing.has(title)) return;
+      const { kind, detail } = await runTest(fault, forTests, signal);
       expect(kind, `without the fault: ${detail}`).toBe("no failure");
       passing.add(title);
     });
@@ -74,21 +76,14 @@ export async function expectCaughtByTest(fault: CaughtByTest, copy: string, sign
   const original = textOf(copy, fault.file);
   applyEdit(fault, copy);
   try {
-    // The short series usually suffice, and the long ones can take minutes to reach the test that fails.
-    const quick = await runTest(fault, copy, "test", signal);
-    const { kind, detail } = quick.kind === "no failure" ? await runTest(fault, copy, "full", signal) : quick;
+    const { kind, detail } = await runTest(fault, copy, signal);
     expect(kind, detail).toBe("failed assertion");
   } finally {
     writeFileSync(join(copy, fault.file), original);
   }
 }
 
-async function runTest(
-  { test: file, name }: CaughtByTest,
-  copy: string,
-  mode: "test" | "full",
-  signal: AbortSignal,
-): Promise<RunResult> {
+async function runTest({ test: file, name }: CaughtByTest, copy: string, signal: AbortSignal): Promise<RunResult> {
   const resultFile = join(copy, "first-failure.json");
   rmSync(resultFile, { force: true });
   const args = [
@@ -96,7 +91,6 @@ async function runTest(
     "run",
     file,
     "--config=test/deliberate-faults/first-failure.config.ts",
-    `--mode=${mode}`,
   ];
   if (name) args.push(`--testNamePattern=${name.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&")}`);
   const env = { PATH: process.env.PATH, NO_COLOR: "1", RESULT_FILE: resultFile };

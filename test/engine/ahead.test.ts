@@ -8,7 +8,6 @@ import { primaryBackup } from "../../models/primary-backup/index.ts";
 import { DistanceMap, NEVER } from "../../src/analysis/distances.ts";
 import { findingOf, isExempt, isGoal, isReached, WHOLE } from "../../src/define/evaluate.ts";
 import { isEvaluable } from "../../src/define/property.ts";
-import { isFull } from "../full.ts";
 import { limitsFrom, Search } from "../search.ts";
 import { enabledIn, type Value, viewsOf } from "../steps.ts";
 
@@ -72,7 +71,7 @@ function distancesTo(model: Checkable, graph: Graph, property: Property<unknown>
 
 const models: readonly (readonly [string, Checkable])[] = [
   ["primary-backup", primaryBackup({ backups: 1 })],
-  ["basic Paxos with a bug", basicPaxos({ acceptors: isFull ? 2 : 1, learners: 0, bug: "accept-no-bump" })],
+  ["basic Paxos with a bug", basicPaxos({ acceptors: 1, learners: 0, bug: "accept-no-bump" })],
   ["an election that gets stuck", leaderElection.configured("round-robin-stuck")],
 ];
 

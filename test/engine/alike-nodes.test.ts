@@ -24,15 +24,15 @@ import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
 
 const reduce: CheckOptions = { reduce: true };
 
-test.each([[3, 80, 288], [5, 314, 8_832], ...(process.env.SYNOD_FULL ? [[7, 920, 296_448]] : [])])(
-  "two-phase commit with %i resource managers has %i states up to symmetry",
-  async (rms, distinct, standsFor) => {
-    const { reduction, ...result } = await check(twoPhaseCommit({ rms }), reduce);
-    expect(result).toMatchObject({ verdict: "held", distinct });
-    expect(reduction?.standsFor).toBe(standsFor);
-    expect(reduction?.alike).toEqual([Array.from({ length: rms }, (_, rm) => `rm ${rm}`)]);
-  },
-);
+test.each([
+  [3, 80, 288],
+  [5, 314, 8_832],
+])("two-phase commit with %i resource managers has %i states up to symmetry", async (rms, distinct, standsFor) => {
+  const { reduction, ...result } = await check(twoPhaseCommit({ rms }), reduce);
+  expect(result).toMatchObject({ verdict: "held", distinct });
+  expect(reduction?.standsFor).toBe(standsFor);
+  expect(reduction?.alike).toEqual([Array.from({ length: rms }, (_, rm) => `rm ${rm}`)]);
+});
 
 test("detects symmetric acceptors in a transition system", async () => {
   const { distinct, reduction } = await check(lamportPaxos(), reduce);

@@ -8,7 +8,7 @@ import { REVERSED, reordered } from "../../src/values/purity/orders.ts";
 import type { Value } from "../steps.ts";
 import { randomValue, shuffled } from "./random-values.ts";
 
-const parameters = { numRuns: process.env.SYNOD_FULL ? 1000 : 300, seed: 5 };
+const parameters = { numRuns: 300, seed: 5 };
 
 /**
  * Whether an interner that already holds other values treats the two as equal. Either way, it must store both

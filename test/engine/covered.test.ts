@@ -6,7 +6,6 @@ import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
 import { raft } from "../../models/raft/index.ts";
 import { phaseIn, phaseName, sortOf } from "../../src/engine/traits.ts";
-import { isFull } from "../full.ts";
 import { enabledIn, roleOf, type Value } from "../steps.ts";
 
 function seenByLooking({ system }: Checkable): string[] {
@@ -30,7 +29,7 @@ function seenByLooking({ system }: Checkable): string[] {
 test.each<[string, Checkable]>([
   ["primary-backup", primaryBackup({ backups: 1 })],
   ["basic-paxos", basicPaxos({ restarts: 1, epochs: 1 })],
-  ["raft", raft({ terms: 1, timeouts: isFull ? 2 : 1, restarts: isFull ? 1 : 0 })],
+  ["raft", raft({ terms: 1, timeouts: 1, restarts: 0 })],
 ])("reports the coverage of %s", async (_, model) => {
   const { covered = [], distinct } = await check(model);
   expect(distinct).toBeGreaterThan(10);

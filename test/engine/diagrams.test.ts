@@ -4,15 +4,12 @@ import {
   actorSystem,
   always,
   bag,
-  type Checkable,
   check,
   defineNode,
   endsOnlyWhen,
   eventually,
   ModelError,
-  type Property,
   possible,
-  type System,
   sometimes,
   step,
   transitionSystem,
@@ -21,36 +18,25 @@ import {
 import "synod/vitest";
 import { describe, expect, test } from "vitest";
 import { leaderElection } from "../../models/leader-election/index.ts";
-import { raft } from "../../models/raft/index.ts";
 import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import { withTurns } from "../check/turns.ts";
 import { summaryOf } from "../differential/diagrams.ts";
-import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
+import { below, expectExplicitFigures, wide } from "./wide-models.ts";
+import { modelOf } from "../model-of.ts";
 
 const diagrams = { engine: "diagrams" } as const;
 
-function modelOf<State>(system: System<State>, ...properties: Property<State>[]): Checkable<State> {
-  return { name: "model", parameters: {}, system, properties };
-}
-
 const digits = (count: number) => counters(Array.from({ length: count }, () => 9));
-const below = (name: string, limit: number) =>
-  always<Components>(`${name} is small`, (state) => (Number(state[name]) < limit ? undefined : violation("too large")));
+
 const endless = () => counters([Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]);
 
 test("counts are exact above 2^53", async () => {
   const system = counters(Array.from({ length: 40 }, () => 2));
   const result = await check(modelOf(system, below("counter 7", 3)), diagrams);
   expect(result).toMatchObject({ verdict: "held", exactDistinct: String(3n ** 40n), distinct: 3 ** 40, frontier: 0 });
-});
-
-test.runIf(isFull)("a count beyond the range of numbers stays finite", async () => {
-  const result = await check(modelOf(digits(310), below("counter 7", 10)), diagrams);
-  expect(result).toMatchObject({ exactDistinct: String(10n ** 310n), distinct: Number.MAX_VALUE });
-  expect(result.rate).toSatisfy(Number.isFinite);
 });
 
 test("a counterexample is shortest, although saturation meets longer ones first", async () => {
@@ -176,11 +162,11 @@ test("a property sees the real value of a component that it reads only in some s
 });
 
 test("the condition of endsOnlyWhen sees only terminal states", async () => {
-  const isFull = endsOnlyWhen<Components>("full", (state) => {
+  const full = endsOnlyWhen<Components>("full", (state) => {
     if (state["counter 0"] !== 9) throw new Error("not terminal");
     return true;
   });
-  expect(await check(modelOf(digits(3), isFull), diagrams)).toMatchObject({ verdict: "held" });
+  expect(await check(modelOf(digits(3), full), diagrams)).toMatchObject({ verdict: "held" });
 });
 
 test("a witness that no state satisfies makes the check vacuous", async () => {
@@ -202,10 +188,9 @@ test("an action that reads nothing is enabled although a budget is spent", async
 });
 
 test("inboxes stay whole on a network that a model defines", async () => {
-  const [name, distinct] = isFull ? ["", 8_798] : ["next-is-gone", 303];
-  const result = await check(leaderElection.configured(name), diagrams);
-  expect(result.distinct).toBe(distinct);
-  expect(summaryOf(result)).toEqual(summaryOf(await check(leaderElection.configured(name))));
+  const result = await check(leaderElection.configured("next-is-gone"), diagrams);
+  expect(result.distinct).toBe(303);
+  expect(summaryOf(result)).toEqual(summaryOf(await check(leaderElection.configured("next-is-gone"))));
 });
 
 test("a set that lacks states is not reported as complete", () => {
@@ -222,14 +207,6 @@ test("a set that lacks states is not reported as complete", () => {
   expect(search.isComplete).toBe(false);
 });
 
-test.runIf(isFull)("the last stage of a staged search uses diagrams", async () => {
-  const model = () => raft.configured("commits-by-counting");
-  const result = await check(model(), diagrams);
-  expect(result).toMatchObject({ asExpected: true, stages: (await check(model())).stages });
-  expect(result.stages).not.toEqual([]);
-  expect(result.engine.levels).toBeGreaterThan(0);
-});
-
 test("toHaveStates rejects a count that diagrams do not know", async () => {
   await expect(digits(3)).toHaveStates(1000, diagrams);
   await expect(expect(digits(3)).not.toHaveStates({ depth: 1 }, diagrams)).rejects.toThrow("cannot count `depth`");
@@ -240,31 +217,17 @@ test("an unknown engine is rejected", async () => {
 });
 
 describe("by default", () => {
-  /** With 60 counters, the sixth level has 5 million states and is far wider than the fifth. */
-  const wide = (count: number, end: number) => counters(Array.from({ length: count }, () => end));
-  const [steps, beyondStart] = isFull ? [5, 4_000_000] : [3, 10_000];
-
   test("diagrams take over if the states are too many to store", async () => {
     const checking = () => check(modelOf(wide(60, 1), below("counter 0", 2)));
-    const result = await (isFull ? checking() : withTurns(["explicit", "diagrams"], checking));
+    const result = await withTurns(["explicit", "diagrams"], checking);
     expect(result).toMatchObject({ verdict: "held", exactDistinct: String(2n ** 60n), generated: Number.NaN });
   });
 
-  test("the explicit search reports a violation that it can reach, with all figures", async () => {
-    const names = Array.from({ length: steps }, (_, at) => `counter ${11 + at}`);
-    const late = always<Components>("late", (state) =>
-      names.every((name) => state[name] === 1) ? violation("all are set") : undefined,
-    );
-    const figuresOf = async (engine?: "explicit") => {
-      const { distinct, generated, depth, properties } = await check(modelOf(wide(60, 1), late), { engine });
-      expect(distinct).toBeGreaterThan(beyondStart);
-      return { distinct, generated, depth, steps: properties[0]?.counterexample?.steps };
-    };
-    expect(await figuresOf()).toEqual(await figuresOf("explicit"));
-  });
+  test("the explicit search reports a violation that it can reach, with all figures", () =>
+    expectExplicitFigures(3, 10_000));
 
   test("a limit on states keeps the search explicit", async () => {
-    const result = await check(modelOf(wide(60, 1), below("counter 0", 2)), { maxStates: beyondStart });
-    expect(result).toMatchObject({ inconclusive: { kind: "limit", limit: "states" }, distinct: beyondStart });
+    const result = await check(modelOf(wide(60, 1), below("counter 0", 2)), { maxStates: 10_000 });
+    expect(result).toMatchObject({ inconclusive: { kind: "limit", limit: "states" }, distinct: 10_000 });
   });
 });

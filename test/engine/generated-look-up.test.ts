@@ -6,7 +6,6 @@ import type { Property, System } from "synod";
 import { expect, test } from "vitest";
 import lamportPaxos from "../../models/lamport-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
 import { run } from "./runs.ts";
 
@@ -15,7 +14,7 @@ function expectAlike<State>(system: () => System<State>, properties: readonly Pr
   expect(run(system(), properties, { long })).toEqual(never);
 }
 
-test.runIf(isFull)("generated lookup gives the same results for Lamport's Paxos and Multi-Paxos", () => {
+test("generated lookup gives the same results for Lamport's Paxos and Multi-Paxos", () => {
   expectAlike(() => lamportPaxos({ ballots: 2 }).system, lamportPaxos({ ballots: 2 }).properties, 50);
   const duel = multiPaxos.configured("one-request");
   expectAlike(() => duel.system.fresh(), duel.properties, 50);

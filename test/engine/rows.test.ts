@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { bitsFor, Layout, MAX_WIDTH, Translation } from "../../src/engine/layout.ts";
 import { pack, unpack } from "./packing.ts";
 
-const parameters = { numRuns: process.env.SYNOD_FULL ? 1000 : 300, seed: 6 };
+const parameters = { numRuns: 300, seed: 6 };
 
 const size = fc.oneof(
   fc.integer({ min: 1, max: 40 }),

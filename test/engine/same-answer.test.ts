@@ -1,33 +1,11 @@
 // An engine, a cache or a derived value may change how long an answer takes, but never the answer.
-import {
-  type Action,
-  actorSystem,
-  always,
-  bag,
-  type Checkable,
-  check,
-  defineNode,
-  derived,
-  eventually,
-  type Property,
-  possible,
-  type System,
-  simulate,
-  sometimes,
-  step,
-  transitionSystem,
-  violation,
-} from "synod";
+import { type Action, actorSystem, always, bag, check, defineNode, derived, eventually, possible, simulate, sometimes, step, transitionSystem, violation } from "synod";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
-import { isFull } from "../full.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
-
-function modelOf<State>(system: System<State>, ...properties: Property<State>[]): Checkable<State> {
-  return { name: "model", parameters: {}, system, properties };
-}
+import { modelOf } from "../model-of.ts";
 
 function boom(): never {
   throw new Error("boom");
@@ -163,21 +141,12 @@ test("a derived part of the state keeps its identity in long random runs", async
   const isFirst = always<Log>("newest is first", (state) =>
     state.log.indexOf(newestIn(state, "log")) === 0 ? undefined : violation("it is not"),
   );
-  expect(await simulate(modelOf(system, isFirst), { runs: isFull ? 100 : 10, seed: 1 })).toMatchObject({
+  expect(await simulate(modelOf(system, isFirst), { runs: 10, seed: 1 })).toMatchObject({
     failures: [],
   });
 });
 
-// The value reaches four million parts before it is refused.
-test.runIf(isFull)("a value that doubles in every step is refused with a trace of bounded size", async () => {
-  const system = transitionSystem<{ x: unknown }>({
-    initial: { x: null },
-    actions: [{ name: "double", reads: ["x"], next: ({ x }) => ({ x: { left: x, right: x } }) }],
-  });
-  const { code, run } = await check(modelOf(system)).catch((thrown) => thrown);
-  expect(code).toBe("SYN015");
-  expect(run.steps.at(-2).changes).toHaveLength(1);
-});
+
 
 test("a limit does not turn a violation into an exception that comes after it", async () => {
   const system = transitionSystem<{ x: number; y: number }>({
@@ -203,16 +172,13 @@ describe("decision diagrams", () => {
   }
 
   // The smaller model overflows the stack, and the larger one is refused beforehand.
-  test.each(isFull ? [9_500, 12_000] : [12_000])(
-    "refuse a model with %d levels, which the stack cannot hold",
-    async (levels) => {
-      const message = expect.stringContaining(`${levels.toLocaleString("en")} levels`);
-      await expect(check(modelOf(wide(levels)), { engine: "diagrams" })).rejects.toMatchObject({
-        code: "SYN015",
-        message,
-      });
-    },
-  );
+  test.each([9_500, 12_000])("refuse a model with %d levels, which the stack cannot hold", async (levels) => {
+    const message = expect.stringContaining(`${levels.toLocaleString("en")} levels`);
+    await expect(check(modelOf(wide(levels)), { engine: "diagrams" })).rejects.toMatchObject({
+      code: "SYN015",
+      message,
+    });
+  });
 
   test("report a shallow violation in a model with too many levels", async () => {
     const zero = always<Record<string, number>>("zero", ({ c0 }) => (c0 === 0 ? undefined : violation("it is set")));
@@ -255,20 +221,7 @@ describe("decision diagrams", () => {
     await expect(checking).rejects.toMatchObject({ code: "SYN016" });
   });
 
-  test.runIf(isFull)("name a violated property if the grace period ends before they have a trace", async () => {
-    let time = performance.now();
-    const deep = always<Components>("deep", (state) => {
-      if (Object.values(state).reduce((sum: number, value) => sum + Number(value), 0) < 60) return undefined;
-      performance.now = () => (time += 1e6);
-      return violation("the sum is 60");
-    });
-    onTestFinished(() => void Reflect.deleteProperty(performance, "now"));
-    const result = await check(modelOf(counters([30, 30, 30, 30]), deep), { engine: "diagrams", time: 500 });
-    expect(result).toMatchObject({
-      inconclusive: { kind: "limit", limit: "time" },
-      warnings: ["deep fails in some state, but the search stopped before it had a trace"],
-    });
-  });
+  
 
   test("check the time limit before each evaluation of a property", async () => {
     let now = performance.now();

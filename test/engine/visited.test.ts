@@ -6,37 +6,11 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
 import { Layout } from "../../src/engine/layout.ts";
 import { Batch, hashRow, Visited } from "../../src/engine/visited.ts";
-import { isFull } from "../full.ts";
 import { explored } from "./fast.ts";
 import { pack, unpack } from "./packing.ts";
+import { expectToKeepRows, taken } from "./visited-rows.ts";
 
 const MEMORY = 2 ** 24;
-
-/**
- * Inserts rows in batches and returns the indexes of the new ones. The very first row must be 0, like that of the first
- * state.
- */
-function taken(visited: Visited, rows: readonly Int32Array[], words: number, size = 512): number[] {
-  const found: number[] = [];
-  const batch = new Batch(size, words);
-  for (let start = 0; start < rows.length; start += size) {
-    const part = rows.slice(start, start + size);
-    batch.reserve(part.length);
-    part.forEach((row, at) => {
-      batch.rows.set(row, batch.size * words);
-      batch.affected[batch.size] = start + at;
-      batch.parents[batch.size++] = start + at - 1;
-    });
-    const before = visited.size;
-    expect(visited.makeRoomFor(batch.size)).toBe(true);
-    visited.take(batch);
-    const newcomers = Array.from(batch.affected.subarray(0, visited.size - before));
-    expect(newcomers).toEqual(Array.from(visited.parents.subarray(before, visited.size), (parent) => parent + 1));
-    for (let state = before; state < visited.size; state++) found.push(state);
-    batch.size = 0;
-  }
-  return found;
-}
 
 function rowsOf({ rows, size }: Visited, words: number): string[] {
   return Array.from({ length: size }, (_, state) => rows.slice(state * words, (state + 1) * words).join());
@@ -66,7 +40,7 @@ test("stores random rows once each, in order", () => {
     const stranger = new Int32Array(words).fill(99);
     expect(visited.find(stranger, 0)).toBe(-1);
   });
-  fc.assert(exact, { numRuns: isFull ? 200 : 10, seed: 8 });
+  fc.assert(exact, { numRuns: 10, seed: 8 });
 });
 
 /** Returns a two-word row with the same hash as (0, 0). The second word cancels the contribution of the first. */
@@ -87,17 +61,7 @@ test("distinguishes rows with the same hash", () => {
   expect(rowsOf(visited, 2)).toEqual(rows.map((row) => row.join()));
 });
 
-// With this many rows, some share a bucket and a tag and differ only in the last word.
-test.each([1, 2, 3])("keeps all rows of %i words when the table grows", (words) => {
-  const count = isFull ? 2_000_000 : 30_000;
-  const row = (value: number) =>
-    Int32Array.from({ length: words }, (_, word) => (word === words - 1 ? Math.imul(value, 0x01000193) : 0));
-  const rows = Array.from({ length: count }, (_, value) => row(value));
-  const visited = new Visited(words, 2 ** 27);
-  expect(taken(visited, rows, words).length).toBe(count);
-  expect(taken(visited, rows, words)).toEqual([]);
-  expect(rows.every((each, state) => visited.find(each, 0) === state)).toBe(true);
-});
+test.each([1, 2, 3])("keeps all rows of %i words when the table grows", (words) => expectToKeepRows(30_000, words));
 
 test("keeps all rows across layout changes", () => {
   const states = fc.array(fc.array(fc.nat({ max: 30 }), { minLength: 9, maxLength: 9 }), {
@@ -136,7 +100,7 @@ test("keeps all rows across layout changes", () => {
       ).toEqual([]);
     }
   });
-  fc.assert(same, { numRuns: isFull ? 100 : 30, seed: 9 });
+  fc.assert(same, { numRuns: 30, seed: 9 });
 });
 
 test.each([1, 2, 5])("a small set with rows of %i words reports that it is full before it overflows", (words) => {

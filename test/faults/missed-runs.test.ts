@@ -1,33 +1,8 @@
 // Runs with choices, disks and connections that are easy to leave out, and without which a property would wrongly hold.
-import {
-  type ActorState,
-  actorSystem,
-  always,
-  bag,
-  type Context,
-  check,
-  defineNode,
-  type Environment,
-  eventually,
-  fifo,
-  type Message,
-  type NodeDefinition,
-  type Property,
-  type System,
-  simulate,
-  step,
-  violation,
-} from "synod";
+import { type ActorState, actorSystem, always, bag, type Context, check, defineNode, type Environment, eventually, fifo, type Message, type NodeDefinition, simulate, step, violation } from "synod";
 import { describe, expect, test } from "vitest";
 import { replay } from "../../src/trace/replay.ts";
-import { isFull } from "../full.ts";
-
-const modelOf = <State>(system: System<State>, property: Property<NoInfer<State>>) => ({
-  name: "model",
-  parameters: {},
-  system,
-  properties: [property],
-});
+import { modelOf } from "../model-of.ts";
 
 describe("a handler may choose an option that changes nothing forever", () => {
   type Coin = { isDone: boolean };
@@ -116,25 +91,7 @@ describe("a crash strikes in the sync of a handler that has replied too early", 
   });
 });
 
-test.runIf(isFull)("a crash within a restart has a limit on its outcomes", async () => {
-  const node = defineNode<{ epoch: number }, Message>({
-    name: "node",
-    initial: () => ({ epoch: 0 }),
-    durable: ["epoch"],
-    unsynced: "prefix",
-    restart(self, { sync }) {
-      self.epoch++;
-      sync();
-    },
-    on: {},
-  });
-  const system = actorSystem({ nodes: { node: [node] }, network: fifo(), faults: { restart: 12 } });
-  const model = modelOf(
-    system.fresh("trusting"),
-    always("any", () => undefined),
-  );
-  await expect(check(model)).rejects.toThrow("the crash of node 0 has more than 10,000 outcomes");
-});
+
 
 test("each of two ended connections delivers a prefix of its messages", async () => {
   type Numbered = { type: "item"; number: number };

@@ -26,12 +26,12 @@ async function fuzzed(kinds: Readonly<Record<string, Kind>>, seed: number, secon
 test("without a time limit, each kind runs one batch", async () => {
   expect(await fuzzed({ one: [1], two: [1] }, 7)).toEqual({
     code: 0,
-    lines: ['npm run fuzz -- --seed 7 "one"', 'npm run fuzz -- --seed 7 "two"', "100 cases passed"],
+    lines: ['npm run fuzz -- --seed 7 "one"', 'npm run fuzz -- --seed 7 "two"', "200 cases passed"],
   });
 });
 
 test("the kinds share the time equally, and no batch repeats a seed", async () => {
-  const { code, lines } = await fuzzed({ slow: [4], quick: [1] }, 1, 800);
+  const { code, lines } = await fuzzed({ slow: [4], quick: [1] }, 1, 1600);
   const seedsOf = (kind: string) => lines.filter((line) => line.includes(kind)).map((line) => /\d+/.exec(line)?.[0]);
   expect([code, seedsOf("slow").join(), seedsOf("quick").join()]).toEqual([0, "1,2", "1,2,3,4,5,6,7,8"]);
 });
@@ -42,12 +42,12 @@ test("a time limit that leaves out a kind is not a pass", async () => {
 });
 
 test("a failure in a later batch is shrunk and stored, and the printed command repeats it", async () => {
-  const rare: Kind = [1, (number) => number < 998];
+  const rare: Kind = [1, (number) => number < 999];
   const { code, lines } = await fuzzed({ sound: [1], "rare bug": rare }, 2, 1e6);
   const seed = Number(/^To repeat this failure: npm run fuzz -- --seed (\d+) "rare bug"$/.exec(`${lines.at(-1)}`)?.[1]);
   expect(code).toBe(1);
   expect(seed).toBeGreaterThan(2);
-  expect(readFixedCase(`rare-bug-${seed}`, directory)).toEqual({ kind: "rare bug", arguments: [998] });
+  expect(readFixedCase(`rare-bug-${seed}`, directory)).toEqual({ kind: "rare bug", arguments: [999] });
 
   const repeated = await fuzzed({ "rare bug": rare }, seed);
   expect([repeated.code, repeated.lines.at(-1)]).toEqual([1, lines.at(-1)]);

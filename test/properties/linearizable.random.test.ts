@@ -17,7 +17,6 @@ import {
   type SequentialObject,
   type TimedOperation,
 } from "../../properties/index.ts";
-import { isFull } from "../full.ts";
 import { endOf, isExplained, logCall, moments, recorded, registerCall, storeCall, withLie } from "./recorded.ts";
 
 function agreesWithBruteForce<State, Call, Result>(
@@ -39,7 +38,7 @@ function agreesWithBruteForce<State, Call, Result>(
       else expectRightOrder(object, history, order);
       verdicts[expected ? "explained" : "unexplained"]++;
     }),
-    { numRuns: isFull ? 1000 : 600, seed: 1 },
+    { numRuns: 600, seed: 1 },
   );
   return verdicts;
 }

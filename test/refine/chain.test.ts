@@ -8,18 +8,7 @@ import { transactionCommit } from "synod/models/transaction-commit";
 import { type TwoPhaseCommitView, twoPhaseCommit } from "synod/models/two-phase-commit";
 import { type VotingView, voting } from "synod/models/voting";
 import { describe, expect, test } from "vitest";
-import { isFull } from "../full.ts";
-
-const engines = ["explicit", "diagrams"] as const;
-
-type Sound = readonly [name: string, states: number, model: () => Checkable];
-
-const large: readonly Sound[] = [
-  ["voting", 6752, () => voting()],
-  ["paxos-refinement", 3921, () => paxosRefinement()],
-  ["commit-refinement/six", 50_816, () => commitRefinement.configured("six")],
-  ["lamport-paxos with the refinement", 3921, () => lamportPaxos.withProperties(refinesVoting)()],
-];
+import { engines, type Sound, testSound } from "./sound-refinements.ts";
 
 const sound: readonly Sound[] = [
   ["consensus", 4, () => consensus()],
@@ -28,15 +17,8 @@ const sound: readonly Sound[] = [
   ["two-phase-commit with the refinement", 288, () => twoPhaseCommit.withProperties(refinesTransactionCommit)()],
 ];
 
-describe.each(isFull ? [...sound, ...large] : sound)("%s", (_, distinct, model) => {
-  test.each(engines)(`holds in ${distinct} states with the engine %s`, async (engine) => {
-    expect(await check(model(), { engine })).toMatchObject({ verdict: "held", distinct, warnings: [] });
-  });
-
-  // Few random runs let six managers all prepare, and without a commit the simulation is vacuous.
-  test.skipIf(distinct === 50_816)("passes random runs", async () => {
-    expect(await simulate(model(), { seed: 1, runs: isFull ? 200 : 40 })).toMatchObject({ verdict: "no-failure" });
-  });
+describe("a small refinement", () => {
+  for (const each of sound) testSound(each, 40);
 });
 
 test("a function may add a refinement of a model whose own properties it does not return", () => {
@@ -58,7 +40,7 @@ const allCommitAtOnce = refines("wrong", transactionCommit(), ({ participants, t
   rmState: participants.map(({ state }) => (tm.state === "committed" ? "committed" : state)),
 }));
 
-const ballots = isFull ? 3 : 2;
+const ballots = 2;
 
 const broken: readonly (readonly [name: string, property: string, steps: number, model: () => Checkable])[] = [
   ["voting with its bug", "refines-consensus", 4, () => voting({ ballots, bug: "votes-for-any-value" })],

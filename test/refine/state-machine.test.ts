@@ -1,20 +1,11 @@
 // The replicated log implements one state machine, and that property catches most of its seeded bugs.
-import { join } from "node:path";
-import { type Checkable, check, refines, simulate } from "synod";
-import { type ReplicatedLogView, refinesStateMachine, replicatedLog, stateMachine } from "synod/models/replicated-log";
+import { check, refines } from "synod";
+import { type ReplicatedLogView, replicatedLog, stateMachine } from "synod/models/replicated-log";
 import { expect, test } from "vitest";
-import { bugs } from "../../models/replicated-log/bugs.ts";
-import { run } from "../run-cli.ts";
 import { temporaryFolder } from "../folder.ts";
-import { isFull } from "../full.ts";
+import { alone, expectExitCode, expectToHoldIn, expectToHoldInRuns, quickBugs } from "./log-refinement.ts";
 
-const root = join(import.meta.dirname, "../..");
 const out = temporaryFolder("state-machine");
-
-const alone = (model: Checkable): Checkable => ({
-  ...model,
-  properties: model.properties.filter(({ name }) => name.startsWith("refines-state-machine")),
-});
 
 test.each(["explicit", "diagrams"] as const)("the refinement holds with the engine %s", async (engine) => {
   const result = await check(alone(replicatedLog.configured("state-machine")), { engine });
@@ -22,30 +13,13 @@ test.each(["explicit", "diagrams"] as const)("the refinement holds with the engi
 });
 
 const small = ["reordering", "snapshots-restart", "sessions-retry"];
-const large = [
-  "members-loss",
-  "served-pipelining",
-  "restart",
-  "gap",
-  "snapshots",
-  "too-many-sessions",
-  "members",
-  "served",
-];
 
-test.each(isFull ? [...small, ...large] : small)("the refinement holds in replicated-log/%s", async (name) => {
-  expect(await check(alone(replicatedLog.configured(name, { refinement: true })))).toMatchObject({ verdict: "held" });
-});
+test.each(small)("the refinement holds in replicated-log/%s", expectToHoldIn);
 
 test.each([
-  ["large", { clients: 2, outstanding: isFull ? 2 : 1 }],
-  ["served-large", { diskLosses: 0, outstanding: isFull ? 2 : 1 }],
-])("the refinement holds in random runs of replicated-log/%s", async (name, set) => {
-  const model = alone(replicatedLog.configured(name, { ...set, refinement: true }));
-  const { failures, witnesses } = await simulate(model, { seed: 1, runs: isFull ? 100 : 2 });
-  expect(failures).toEqual([]);
-  expect(witnesses).toMatchObject([{ name: "refines-state-machine-advances", run: expect.any(Number) }]);
-});
+  ["large", { clients: 2, outstanding: 1 }],
+  ["served-large", { diskLosses: 0, outstanding: 1 }],
+])("the refinement holds in random runs of replicated-log/%s", (name, set) => expectToHoldInRuns(name, set, 2));
 
 test("a mapping that takes server 1 for the machine is wrong", async () => {
   const wrong = refines(
@@ -73,30 +47,4 @@ test("too many outstanding requests are refused", () => {
   expect(() => replicatedLog.configured("large", { refinement: true })).toThrow("allows 4 outstanding requests");
 });
 
-test.runIf(isFull)("lost disks are refused because the mapping would blame the sound protocol", async () => {
-  const unaware = replicatedLog.withProperties((values) => refinesStateMachine({ ...values, diskLosses: 0 }));
-  expect(await check(alone(unaware.configured("recovery", { clients: 2 })))).toMatchObject({ verdict: "violated" });
-});
-
-const missed = ["forgets-replies", "discards-later-votes"];
-/** These need a lost disk, with which the property is refused. */
-const refused = ["recovers-from-one", "decides-without-own-vote", "leads-while-recovering"];
-
-function exitCodeOf(bug: string): number {
-  if (refused.includes(bug)) return 2;
-  return missed.includes(bug) ? 0 : 1;
-}
-
-const exitCodes = Object.keys(bugs).map((bug) => [bug, exitCodeOf(bug)] as const);
-
-const quick = ["half-is-enough", "executes-over-a-gap", "numbers-begin-again", "forgets-replies", "recovers-from-one"];
-
-test.each(exitCodes.filter(([bug]) => isFull || quick.includes(bug)))(
-  "for %s, the refinement alone exits with %i",
-  async (bug, expected) => {
-    const command = `check replicated-log/${bug} --set refinement=true --property refines-state-machine`;
-    const { code, stdout, stderr } = await run(root, [...command.split(" "), "--workers", "1", "--out", out]);
-    expect(code).toBe(expected);
-    expect(stdout + stderr).toContain("refines-state-machine");
-  },
-);
+test.each(quickBugs)("for %s, the refinement alone gives the expected exit code", (bug) => expectExitCode(bug, out));

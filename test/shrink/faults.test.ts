@@ -1,29 +1,17 @@
 // Failures with choices, crashes within a sync, pauses, partitions and resets shrink to short runs that replay.
 import * as fc from "fast-check";
-import { always, type Checkable, check, type Event, simulate, violation } from "synod";
+import { always, type Checkable, type Event, violation } from "synod";
 import { schedules } from "synod/fast-check";
 import { describe, expect, test } from "vitest";
 import { withLowerNumbers } from "../../src/shrink/lower-numbers.ts";
 import { Runs, type Shrinkable } from "../../src/shrink/runs.ts";
-import { replay } from "../../src/trace/replay.ts";
-import { isFull } from "../full.ts";
 import { dice, earlyAck, lease, numbered, takeover } from "../simulate/faulty-models.ts";
+import { expectNearlyShortest, failureOf } from "./faulty-runs.ts";
 import { shrink } from "./unhurried.ts";
 
-async function failureOf(model: Checkable, seed: number) {
-  const [failure] = (await simulate(model, { seed, strategy: "uniform", runs: 100_000, depth: 60 })).failures;
-  if (failure === undefined) throw new Error("no run fails");
-  return failure.counterexample;
-}
-
-test.each([earlyAck(), numbered(), ...(isFull ? [dice(), lease(), takeover()] : [])])(
+test.each([earlyAck(), numbered()])(
   "a random failure of $name shrinks to within a step of the shortest, even without a search",
-  async (model) => {
-    const shortest = (await check(model, { engine: "explicit" })).properties[0]?.counterexample?.steps.length;
-    const shrunk = await shrink(model, await failureOf(model, 2), { maxStates: 1 });
-    expect(shrunk?.steps.length).toBeLessThanOrEqual((shortest ?? 0) + 1);
-    expect(replay(model.system.fresh(), shrunk?.initial ?? 0, shrunk?.steps ?? []).retimed).toBeUndefined();
-  },
+  expectNearlyShortest,
 );
 
 test.each([1, 2, 3])("choices shrink to low numbers (seed %i)", async (seed) => {

@@ -2,20 +2,12 @@
 
 import type { Address, Event } from "synod";
 import { expect, test } from "vitest";
-import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import { isFull } from "../full.ts";
-import { type Evaluable, RandomWalks, Runs } from "./random-walk.ts";
 import { shrink } from "./unhurried.ts";
+import { model } from "./long-walk.ts";
 
-const model = multiPaxos.configured("vote-below-base", {
-  slots: 3,
-  requests: 3,
-  epochs: 6,
-  late: "consumed",
-  restarts: 1,
-});
+
 const property = "keeps-no-old-votes";
-const target = model.properties.find(({ name }) => name === property) as Evaluable<unknown>;
+
 
 const [first, second, third] = ["server 0", "server 1", "server 2"] as const;
 const value = { client: 0, seq: 1, op: "append a1", ack: 0 };
@@ -51,12 +43,4 @@ test("removes an unnecessary election", async () => {
   expect(shrunk?.steps).toHaveLength(6);
 });
 
-test.runIf(isFull)("shrinks a long walk that delays its first violation to the minimal length", async () => {
-  const { failure } = new RandomWalks(model, target).untilFailure(1, { walks: 100, depth: 200, putOff: 40 });
-  if (failure === undefined) throw new Error("no walk fails");
-  expect(failure.steps.length).toBeGreaterThan(40);
-  const runner = new Runs(model.system, [target], 0);
-  expect(runner.run(runner.stepsOf(failure.steps))?.steps).toHaveLength(failure.steps.length);
-  const shrunk = await shrink(model, failure);
-  expect(shrunk?.steps.length).toBeLessThanOrEqual(9);
-});
+

@@ -23,7 +23,6 @@ import type { Evaluable } from "../../src/define/property.ts";
 import { inCausalOrder } from "../../src/shrink/causal-order.ts";
 import { withLowerNumbers } from "../../src/shrink/lower-numbers.ts";
 import { Runs } from "../../src/shrink/runs.ts";
-import { isFull } from "../full.ts";
 import type { TraceStep } from "../steps.ts";
 import { RandomWalks } from "./random-walk.ts";
 import { shrink } from "./unhurried.ts";
@@ -90,7 +89,7 @@ describe.each([
   });
 
   // Without a search, the shrinker spends its whole allowance on looking for other routes.
-  test.runIf(isFull || property === "each-low")("shrinks without a search but is not marked as shortest", async () => {
+  test("shrinks without a search but is not marked as shortest", async () => {
     const shrunk = await shrink(model, { property, initial: 0, steps: run }, { maxStates: 1 });
     expect(shrunk?.isShortest).toBe(false);
     expect(shrunk?.steps.length).toBeLessThan(run.length / 2);

@@ -10,7 +10,6 @@ import { PAGE } from "../../src/report/parts/layout.ts";
 import { coverageLines, coverageSvg } from "../../src/report/runs-covered.ts";
 import { CoverageTally } from "../../src/simulate/coverage.ts";
 import { lock } from "../fixtures/lock.ts";
-import { isFull } from "../full.ts";
 import type { Value } from "../steps.ts";
 
 test("counts distinct states and the runs that visited them exactly", () => {
@@ -34,7 +33,7 @@ test("counts distinct states and the runs that visited them exactly", () => {
 
 test("enough runs cover exactly the reachable states", async () => {
   const { distinct } = await check(lock());
-  const { coverage } = await simulate(lock(), { seed: 1, runs: isFull ? 3000 : 1000 });
+  const { coverage } = await simulate(lock(), { seed: 1, runs: 1000 });
   expect(coverage.states).toBe(distinct);
   expect(coverage).toMatchObject({ newShare: 0, newPerThousandRuns: 0, estimatedStates: distinct });
 });
@@ -65,7 +64,7 @@ test("at low coverage, the estimate lies between the visited and the reachable s
 });
 
 test("the curve rises from zero to the final state count", async () => {
-  const { coverage, runs } = await simulate(basicPaxos(), { seed: 1, runs: isFull ? 1000 : 200 });
+  const { coverage, runs } = await simulate(basicPaxos(), { seed: 1, runs: 200 });
   const { curve } = coverage;
   expect(curve[0]).toEqual({ runs: 0, states: 0 });
   expect(curve.at(-1)).toEqual({ runs, states: coverage.states });

@@ -13,64 +13,21 @@ import {
 import { describe, expect, test } from "vitest";
 import type { AnyServerState as ServerState } from "../../models/multi-paxos/every-layer.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import { isFull } from "../full.ts";
 import { enabledIn, stateOf } from "../steps.ts";
+import { server, systemOf, initial } from "./talking-servers.ts";
 
-type Word = { readonly type: "ping"; readonly left: number };
-interface Local {
-  heard: number;
-  ticks: number;
-  rested: boolean;
-  rests: number;
-}
 
-const FOR_EVER = -1;
 
-/** Each server asks the other to count down, and they exchange messages until the count is exhausted. */
-const server = (perTick: number) =>
-  defineNode<Local, Word>({
-    name: "server",
-    initial: () => ({ heard: 0, ticks: 0, rested: false, rests: 0 }),
-    on: {
-      ping(self, { left }, { from, send, record }) {
-        record({ type: "heard" });
-        self.heard += 1;
-        self.rested = false;
-        if (left !== 0) send(from, { type: "ping", left: Math.max(left - 1, FOR_EVER) });
-      },
-    },
-    timers: {
-      tick: {
-        enabled: ({ ticks }) => ticks < 2,
-        run(self, { broadcast }) {
-          self.ticks += 1;
-          broadcast("server", { type: "ping", left: perTick });
-        },
-      },
-    },
-    actions: {
-      rest: {
-        run(self) {
-          if (self.rested) return;
-          self.rested = true;
-          self.rests += 1;
-        },
-      },
-    },
-    durable: ["ticks"],
-  });
 
-const systemOf = (perTick = 2, restarts = 1) =>
-  actorSystem({
-    nodes: { server: [server(perTick), server(perTick)] },
-    network: bag({ noop: "leave" }),
-    faults: { restart: restarts },
-    observers: { heard: { initial: 0, observe: (times: number) => times + 1 } },
-  });
+
+
+
+
+
 
 type State = ActorState<{ readonly server: readonly ReturnType<typeof server>[] }, Record<"heard", Observer<number>>>;
 const counted = ({ nodes }: State) => nodes.server.map(({ heard, ticks }) => ({ heard, ticks }));
-const initial = (system: ReturnType<typeof systemOf>) => stateOf(system, system.initial[0] ?? []);
+
 
 describe("a fault-free run", () => {
   const quietStates = (timeouts: number, without: Address[] = []) => {
@@ -194,15 +151,7 @@ describe("a fault-free run", () => {
     expect(run(initial(systemOf(2, 1)))).toBe(1);
   });
 
-  test.runIf(isFull)("throws if nodes exchange messages forever", () => {
-    const run = calmRuns(systemOf(FOR_EVER), { timeouts: 1, until: () => undefined });
-    expect(() => run(initial(systemOf()))).toThrow(
-      expect.objectContaining({
-        code: "SYN006",
-        message: "a fault-free run does not become quiescent within 10000 steps",
-      }),
-    );
-  });
+  
 
   test("rejects an unknown stopped node", () => {
     const run = calmRuns(systemOf(), { timeouts: 0, until: () => undefined });

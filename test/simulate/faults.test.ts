@@ -7,23 +7,14 @@ import { Random } from "../../src/simulate/random.ts";
 import { Runner } from "../../src/simulate/runner.ts";
 import { GUIDED, STRATEGIES } from "../../src/simulate/strategies.ts";
 import { scheduleOf } from "../../src/simulate/walk/walk.ts";
-import { replay } from "../../src/trace/replay.ts";
 import { sameInAllModes } from "../differential/random-runs.ts";
-import { isFull } from "../full.ts";
 import { dice, earlyAck, heartbeats, lease, modelOf, numbered, takeover } from "./faulty-models.ts";
 
 const MODELS = [dice({ duplication: 1 }), earlyAck(), lease(), takeover(), numbered()];
 
 describe.each(MODELS)("$name", (model) => {
-  // The default suite makes this comparison on random systems, in differential/faulty.test.ts.
-  test.runIf(isFull).each([1, 3])("has the same runs with and without caches, and they replay: seed %i", (seed) => {
-    for (const { initial, steps } of sameInAllModes(model, seed))
-      expect(replay(model.system.fresh(), initial, steps).steps).toHaveLength(steps.length);
-  });
-
-  test("has a bug that guided runs find with every seed", async () => {
-    for (const seed of isFull ? [1, 2, 3, 4, 5] : [1])
-      expect((await simulate(model, { seed, strategy: GUIDED, runs: 256 })).verdict).toBe("violated");
+  test("has a bug that guided runs find", async () => {
+    expect((await simulate(model, { seed: 1, strategy: GUIDED, runs: 256 })).verdict).toBe("violated");
   });
 });
 
@@ -95,7 +86,7 @@ describe("liveness in random runs", () => {
   ] as const)("%s", async (_, faults, property, violations) => {
     const { failures } = await simulate(modelOf("beats", heartbeats(faults), property), {
       seed: 1,
-      runs: isFull ? 100 : 20,
+      runs: 20,
       depth: 60,
     });
     expect(failures).toHaveLength(violations);

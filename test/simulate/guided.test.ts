@@ -1,10 +1,7 @@
 // Guided runs continue from unusual states. They reach what independent runs do not, in every kind of model.
 import fc from "fast-check";
-import { always, type Checkable, type Failure, schedules, simulate, transitionSystem, violation } from "synod";
+import { always, type Checkable, schedules, simulate, transitionSystem, violation } from "synod";
 import { describe, expect, test } from "vitest";
-import { kafkaEpochTruncation, raftSingleServerChange } from "../../models/published/index.ts";
-import { isFull } from "../full.ts";
-import { shrink } from "../shrink/unhurried.ts";
 
 type Lock = { readonly opened: number };
 
@@ -38,16 +35,6 @@ describe("guided runs find", { timeout: 120_000 }, () => {
     const low = always<{ count: number }>("low", ({ count }) => (count === 200 ? violation("too high") : undefined));
     const model = { name: "counter", parameters: {}, system, properties: [low] };
     expect(await verdictOf(model as Checkable, "guided", 1)).toBe("violated");
-  });
-
-  test.runIf(isFull).each([
-    [kafkaEpochTruncation.modelName, kafkaEpochTruncation, 16],
-    [raftSingleServerChange.modelName, raftSingleServerChange, 24],
-  ] as const)("the published bug %s, whose trace then shrinks", async (_, model, shortest) => {
-    const natural = model.configured("natural") as Checkable;
-    const { failures } = await simulate(natural, { seed: 1, runs: 1000 });
-    const shrunk = await shrink(natural, failures[0]?.counterexample as Failure, { maxStates: 100 });
-    expect(shrunk?.steps.length).toBeLessThanOrEqual(1.25 * shortest);
   });
 });
 

@@ -14,15 +14,11 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { ccfMatchOnNack, jraftLeaseRead, raftVoteInTwoWrites } from "../../models/published/index.ts";
-import { replicatedLog } from "../../models/replicated-log/index.ts";
 import { Runner, resolved } from "../../src/simulate/runner.ts";
 import { valuesOf } from "../../src/simulate/walk/step.ts";
 import { replay } from "../../src/trace/replay.ts";
-import { isFull } from "../full.ts";
+import { expectSchedulesToFind } from "./default-schedules.ts";
 import { modelOf } from "./faulty-models.ts";
-
-const SEEDS = isFull ? [1, 2, 3, 4, 5] : [1];
 
 /** A backup takes over after so many heartbeats of silence, but the primary never steps down. */
 function failover(beats: number, faults: object): Checkable {
@@ -57,8 +53,7 @@ function failover(beats: number, faults: object): Checkable {
 
 describe("a partition outlasts a timeout", () => {
   test.each([3, 20, 200])("of %i heartbeats within 50 runs", async (beats) => {
-    for (const seed of SEEDS)
-      expect((await simulate(failover(beats, { partition: 1 }), { seed, runs: 50 })).verdict).toBe("violated");
+    expect((await simulate(failover(beats, { partition: 1 }), { seed: 1, runs: 50 })).verdict).toBe("violated");
   });
 
   test("in runs that are not guided", async () => {
@@ -180,31 +175,8 @@ test("some runs save their only crash for a rare step with several syncs", async
   expect(verdict).toBe("violated");
 });
 
-test.runIf(isFull).for([jraftLeaseRead, raftVoteInTwoWrites, ccfMatchOnNack])(
-  "random runs find the bug of $modelName",
-  { timeout: 300_000 },
-  async (model) => {
-    expect((await simulate(model.configured("natural") as Checkable, { seed: 1, runs: 2000 })).verdict).toBe(
-      "violated",
-    );
-  },
-);
-
-describe("schedules", () => {
-  const all = replicatedLog.configurations.filter((each) => each.expect !== undefined).map(({ name }) => name);
-
-  test.each(isFull ? all : ["decides-without-own-vote"])(
-    "finds %s for most seeds with its default settings",
-    (name) => {
-      const seeds = isFull ? [21, 22, 23, 24, 25, 26, 27, 28, 29] : [21, 22, 23];
-      const found = seeds.filter((seed) => {
-        const holding = fc.property(schedules(replicatedLog.configured(name)), ({ holds }) => holds);
-        return fc.check(holding, { seed, endOnFailure: true }).counterexample?.[0].failure !== undefined;
-      });
-      expect(2 * found.length).toBeGreaterThan(seeds.length);
-    },
-  );
-});
+test("schedules finds decides-without-own-vote for most seeds with its default settings", () =>
+  expectSchedulesToFind("decides-without-own-vote", [21, 22, 23]));
 
 test("random runs compute a derived number about once for each source", async () => {
   const sources: string[] = [];

@@ -7,7 +7,6 @@ import { Runner } from "../../src/simulate/runner.ts";
 import { type Arrow, FAIRNESS, type Graph, modelOf } from "../check/liveness/graphs.ts";
 import { knownGraphs } from "../check/liveness/known-graphs.ts";
 import { key } from "../fixtures/key.ts";
-import { isFull } from "../full.ts";
 import { isKept } from "../oracle/liveness.ts";
 
 const broken = async (settings: Parameters<typeof key>[0]) => {
@@ -45,7 +44,7 @@ test("on small graphs, random runs violate exactly the properties that do not ho
   const wrong: string[] = [];
   for (const graph of knownGraphs as readonly Graph[])
     for (const fairness of FAIRNESS) {
-      const { failures } = await simulate(modelOf(graph, fairness), { seed: 1, runs: isFull ? 40 : 12, depth: 100 });
+      const { failures } = await simulate(modelOf(graph, fairness), { seed: 1, runs: 12, depth: 100 });
       if ((failures.length === 0) !== isKept(graph, fairness)) wrong.push(`${fairness} ${JSON.stringify(graph)}`);
     }
   expect(wrong).toEqual([]);

@@ -15,7 +15,6 @@ import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { merged } from "../../src/simulate/conclusion.ts";
 import { key } from "../fixtures/key.ts";
-import { isFull } from "../full.ts";
 
 /** Returns the part of a result that does not depend on the machine, on its memory or on the shards. */
 function figuresOf(result: SimulationResult) {
@@ -59,7 +58,7 @@ interface State {
 }
 
 const alone = { strategy: "uniform" };
-const brief = isFull ? {} : { depth: 4, ...alone };
+const brief = { depth: 4, ...alone };
 const cases: readonly (readonly [what: string, model: Checkable, options: SimulateOptions])[] = [
   ["a simulation with no failure", basicPaxos.configured("alone"), { runs: 1500, ...brief }],
   ["a simulation in which one shard stops at a failure", rarely() as Checkable, { runs: 3000, ...alone }],
@@ -76,17 +75,14 @@ const cases: readonly (readonly [what: string, model: Checkable, options: Simula
   ["a simulation of a seeded bug", basicPaxos.configured("lose-vote"), { runs: 1000 }],
   ["a simulation that misses its expected violation", basicPaxos.configured("reuse-epoch"), { runs: 600, ...brief }],
   ["a simulation with very short runs", basicPaxos(), { runs: 700, depth: 3 }],
-  ["a simulation with no liveness violation", key({}), { runs: isFull ? 700 : 270, depth: 60 }],
+  ["a simulation with no liveness violation", key({}), { runs: 270, depth: 60 }],
   ["a simulation with a liveness violation", key({ serves: "last" }), { runs: 700, depth: 20 }],
   ["a simulation with fewer rounds than shards", basicPaxos.configured("alone"), { runs: 300, ...brief }],
 ];
 
 test.each(cases)("merging the shards of %s gives the unsharded result", async (_, model, options) => {
-  for (const seed of isFull ? [1, 2] : [1]) {
-    const whole = await simulate(model, { seed, ...options });
-    for (const shards of isFull ? [1, 4] : [4])
-      expect(figuresOf(await inShards(model, shards, { seed, ...options }))).toEqual(figuresOf(whole));
-  }
+  const whole = await simulate(model, { seed: 1, ...options });
+  expect(figuresOf(await inShards(model, 4, { seed: 1, ...options }))).toEqual(figuresOf(whole));
 });
 
 test("the cases include a failure in a later round that shards run past", async () => {

@@ -2,12 +2,12 @@
 // commands/simulate-workers.test.ts checks from the command line that the runs are identical.
 
 import { pathToFileURL } from "node:url";
-import { type SimulateOptions, type SimulationResult, simulate } from "synod";
+import type { SimulateOptions } from "synod";
+import { type SimulationResult, simulate } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { bundled } from "../bundled.ts";
 import { temporaryFolder } from "../folder.ts";
-import { isFull } from "../full.ts";
 
 const entry = pathToFileURL(await bundled(new URL("./member.ts", import.meta.url), temporaryFolder("crew")));
 
@@ -20,7 +20,7 @@ function found({ seconds: _, rate: __, memory: ___, engine: ____, properties, ..
   return { ...result, properties: properties.map(({ evaluations: _____, ...property }) => property) };
 }
 
-const options = { seed: 1, runs: 1000, ...(!isFull && { depth: 8 }) };
+const options = { seed: 1, runs: 1000, depth: 8 };
 const alone = await simulate(basicPaxos(), options);
 
 test("another thread takes over the unfinished runs of a crashed thread", async () => {
@@ -50,10 +50,4 @@ test("an interrupt stops all threads and counts their completed runs", async () 
   expect(result).toMatchObject({ inconclusive: { kind: "limit", limit: "interrupted" }, engine: { threads: 2 } });
   expect(result.steps).toBeGreaterThan(result.runs);
   expect(result.coverage.curve.at(-1)?.runs).toBe(result.runs);
-});
-
-test.runIf(isFull)("the time limit stops all threads", async () => {
-  const result = await simulate(basicPaxos(), { seed: 1, time: 2, crew: crewOf(1) });
-  // Without a number of runs, only the time limit can end the simulation.
-  expect(result.seconds).toBeGreaterThan(1.9);
 });

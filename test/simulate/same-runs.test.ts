@@ -4,16 +4,13 @@ import { action, always, type Checkable, canonicalText, simulate, transitionSyst
 import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import { raft } from "../../models/raft/index.ts";
-import { replicatedLog } from "../../models/replicated-log/index.ts";
 import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
 import { ROUND, Runner } from "../../src/simulate/runner.ts";
-import { GUIDED, PORTFOLIO } from "../../src/simulate/strategies.ts";
-import { sameInAllModes } from "../differential/random-runs.ts";
-import { isFull } from "../full.ts";
+import { PORTFOLIO } from "../../src/simulate/strategies.ts";
+import { expectSameRuns } from "./same-runs.ts";
 
 const DEPTH = 40;
-const RUNS_PER_ROUND = isFull ? 64 : 12;
+const RUNS_PER_ROUND = 12;
 
 function runnerOf(model: Checkable, strategy: string, seed: number) {
   return new Runner(model, { seed, strategy, depth: DEPTH });
@@ -23,19 +20,8 @@ const models: readonly Checkable[] = [
   basicPaxos({ restarts: 1, losses: 1, duplications: 1 }),
   twoPhaseCommit({ rms: 3 }),
 ];
-const larger: readonly Checkable[] = [
-  multiPaxos.configured("dedupe-election"),
-  replicatedLog({ servers: 5, clients: 2, timeouts: 3, restarts: 1, losses: 1, duplications: 1, extension: "all" }),
-  raft(),
-];
 
-test.each(isFull ? [...models, ...larger] : models)(
-  "every strategy produces the same runs of $name with and without caches",
-  (model) => {
-    const runs = sameInAllModes(model, 11).filter(({ strategy }) => strategy !== GUIDED);
-    expect(Math.min(...runs.map(({ steps }) => steps.length))).toBeGreaterThan(1);
-  },
-);
+test.each(models)("every strategy produces the same runs of $name with and without caches", expectSameRuns);
 
 /** Returns the serialized schedules of the given rounds. */
 function roundsOf(runner: Runner<unknown>, rounds: readonly number[], runs: number): Map<number, string> {
@@ -63,7 +49,7 @@ test("a round does not depend on when or where other rounds run", () => {
 test("runs do not depend on the contents of the caches", () => {
   const fresh = roundsOf(runnerOf(multiPaxos.configured("duel"), PORTFOLIO, 5), [0], RUNS_PER_ROUND);
   const other = runnerOf(multiPaxos.configured("duel"), PORTFOLIO, 5);
-  for (let seed = 0; seed < (isFull ? 500 : 50); seed++) other.playAlone(seed);
+  for (let seed = 0; seed < 50; seed++) other.playAlone(seed);
   expect(roundsOf(other, [0], RUNS_PER_ROUND)).toEqual(fresh);
 });
 
@@ -74,7 +60,7 @@ test("the same seed gives a byte-identical result, and a different seed does not
       rate: __,
       memory: ___,
       ...result
-    } = await simulate(basicPaxos.configured("lose-vote"), { seed, runs: isFull ? 300 : 60 });
+    } = await simulate(basicPaxos.configured("lose-vote"), { seed, runs: 60 });
     return JSON.stringify(result);
   };
   const first = await once(3);
@@ -84,10 +70,9 @@ test("the same seed gives a byte-identical result, and a different seed does not
 
 test("shards partition the runs of a simulation", async () => {
   const model = basicPaxos.configured("alone");
-  const of = (part: number) =>
-    simulate(model, { seed: 1, depth: isFull ? 300 : 5, runs: 1000, shard: { part, of: 3 } });
+  const of = (part: number) => simulate(model, { seed: 1, depth: 5, runs: 1000, shard: { part, of: 3 } });
   const shards = await Promise.all([1, 2, 3].map(of));
-  const whole = await simulate(model, { seed: 1, depth: isFull ? 300 : 5, runs: 1000 });
+  const whole = await simulate(model, { seed: 1, depth: 5, runs: 1000 });
   expect(shards.map(({ runs }) => runs)).toEqual([488, 256, 256]);
   expect(shards.reduce((sum, { steps }) => sum + steps, 0)).toBe(whole.steps);
 });

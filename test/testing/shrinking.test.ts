@@ -5,7 +5,6 @@ import { afterEach, expect, test, vi } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { leaderElection } from "../../models/leader-election/index.ts";
 import { type Tally, tally } from "../fixtures/tally.ts";
-import { isFull } from "../full.ts";
 import { evidenceAtEnd, replay } from "../steps.ts";
 
 afterEach(() => void vi.restoreAllMocks());
@@ -46,7 +45,7 @@ test("a candidate stops at the first violation of any property", () => {
   expect(shrunk(uniform(model), holds).value.failure).toMatchObject({ property: "early", steps: { length: 2 } });
 });
 
-test.runIf(isFull)("every candidate is a run of the model with the right verdict", () => {
+test("every candidate is a run of the model with the right verdict", () => {
   const model: Checkable = basicPaxos.configured("promise-reports-nothing");
   const invariants = model.properties.filter(({ kind }) => kind === "always" || kind === "step");
   const seen: Run<unknown>[] = [];
@@ -67,7 +66,7 @@ test("a lasso shrinks to a lasso", () => {
   expect(report()).toContain("repeats forever from step");
 });
 
-test.runIf(isFull)("skips candidates in which the model throws", () => {
+test("skips candidates in which the model throws", () => {
   const { value } = shrunk(uniform(tally({ fragile: true })), holds);
   expect(value.states.at(-1)).toMatchObject({ a: 3, b: 1 });
 });
@@ -89,7 +88,7 @@ test("shrinks for an asynchronous property", async () => {
   await expect(fc.assert(property, { seed: 1 })).rejects.toThrow(/violated after 3 steps.*Shrunk 1 time/s);
 });
 
-test.runIf(isFull)("the seed and path reproduce a shrunk run with a fresh arbitrary and a clock that races", () => {
+test("the seed and path reproduce a shrunk run with a fresh arbitrary and a clock that races", () => {
   const isShort = ({ events }: Run<unknown>) => events.filter(({ kind }) => kind === "deliver").length < 7;
   for (const predicate of [holds, isShort]) {
     const runs = () => schedules(basicPaxos.configured("promise-reports-nothing"));

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { beforeAll, describe, expect, test } from "vitest";
 import { StatusLine } from "../../src/commands/status-line.ts";
-import { run } from "../run-cli.ts";
 import { temporaryFolder } from "../folder.ts";
+import { run } from "../run-cli.ts";
 
 const folder = temporaryFolder("times");
 const FILE = join(import.meta.dirname, "fixtures/faults.ts");

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { isFull } from "../../full.ts";
 import { run } from "../../run-cli.ts";
 
 const lock = join(import.meta.dirname, "../../fixtures/lock.ts");
@@ -21,20 +20,17 @@ async function beginningOf(...args: string[]): Promise<string> {
 
 const FIRST = /^This project has no models yet: run `npx synod init` to create one\.\nUsing the \d+ conf.*\n\n/;
 
-test.each(isFull ? ["check", "check --quiet --shard 1/2", "simulate"] : ["check"])(
+test.each(["check", "check --quiet --shard 1/2", "simulate"])(
   "`synod %s` first reports that the project has no models and explains how to add one",
   async (command) => expect(await beginningOf(...command.split(" "))).toMatch(FIRST),
 );
 
-test.runIf(isFull)(
-  "omits the notice for machine-readable output, explicitly named models and projects with models",
-  async () => {
-    expect(JSON.parse(await beginningOf("check", "--reporter", "json"))).toMatchObject({ command: "check" });
-    expect(await beginningOf("check", lock)).toMatch(/^3 not checked /);
-    writeFileSync(join(folder, "package.json"), JSON.stringify({ synod: { models: lock } }));
-    expect(await beginningOf("check")).toMatch(/^3 not checked /);
-  },
-);
+test("omits the notice for machine-readable output, explicitly named models and projects with models", async () => {
+  expect(JSON.parse(await beginningOf("check", "--reporter", "json"))).toMatchObject({ command: "check" });
+  expect(await beginningOf("check", lock)).toMatch(/^3 not checked /);
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ synod: { models: lock } }));
+  expect(await beginningOf("check")).toMatch(/^3 not checked /);
+});
 
 test("shows the file of a built-in model in a project that has its own models", async () => {
   writeFileSync(join(folder, "package.json"), JSON.stringify({ synod: { models: lock } }));

@@ -1,13 +1,9 @@
 // A counter whose third step has a bug, for the tests of comparisons with a git revision.
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
-import { isFull } from "../../full.ts";
-import { type Files, gitProject } from "./git-project.ts";
+import { expect } from "vitest";
 import type { ended } from "../../started.ts";
-
-/** Each command starts several processes, so the default suite has only the main cases. */
-export const fullTest = test.runIf(isFull);
+import { type Files, gitProject } from "./git-project.ts";
 
 export const modelWith = (imports: string, more = "") => `
 import { always, defineModel, integer, transitionSystem, violation } from "synod";

@@ -4,7 +4,6 @@ import { dirname, join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { run } from "../../run-cli.ts";
 
 const parent = temporaryFolder("exit-codes", IN_REPOSITORY);
@@ -100,7 +99,7 @@ describe("the reports", () => {
     const examples = Object.keys(CIRCUMSTANCES).map((circumstance): [never] => [
       { command: "check", outcomes: [["holds", "warns"], []], circumstance } as never,
     ]);
-    await fc.assert(agrees, { seed: 1, numRuns: isFull ? 1_000 : 60, examples });
+    await fc.assert(agrees, { seed: 1, numRuns: 60, examples });
     expect([...codes].sort()).toEqual([0, 1, 2, 3]);
   }, 600_000);
 });

@@ -9,7 +9,6 @@ import { Explorer } from "../../../src/commands/explore/explorer.ts";
 import type { Here } from "../../../src/report/page/exploring.ts";
 import type { Picture } from "../../../src/report/page/picture.ts";
 import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { type Ran, run } from "../../run-cli.ts";
 
 const folder = temporaryFolder("explore");
@@ -149,7 +148,7 @@ test("never reports a saved run without a violation as fixed", async () => {
   expect(checked).not.toContain("calm.json");
 });
 
-test.runIf(isFull)("searches from the current state when the state space is too large", async () => {
+test("searches from the current state when the state space is too large", async () => {
   const address = await explored("basic-paxos", "--max-states", "100");
   const { outlook, choices } = await knownIn(address, "0");
   expect([outlook, ...choices.map((choice) => choice.outlook)].map(({ extent }) => extent)).toEqual([
@@ -279,7 +278,7 @@ test("in a terminal, a number takes a step and commands go back, go forward and 
   expect((await run(folder, ["replay", "typed.json"])).code).toBe(1);
 });
 
-test.runIf(isFull)("reports that liveness properties are not evaluated", async () => {
+test("reports that liveness properties are not evaluated", async () => {
   const lines = async function* () {
     yield "q";
   };

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { columnsOf } from "../../../src/report/parts/layout.ts";
-import { temporaryFolder } from "../../folder.ts";
 import { hostile } from "../../fixtures/hostile.ts";
+import { temporaryFolder } from "../../folder.ts";
 import { type Ran, run } from "../../run-cli.ts";
 
 const file = join(import.meta.dirname, "../../fixtures/hostile.ts");

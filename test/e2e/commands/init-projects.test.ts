@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { starterWorkflow } from "../ci/recipes.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
+import { starterWorkflow } from "../ci/recipes.ts";
 
 const temp = temporaryFolder("init-projects");
 const WORKFLOW = ".github/workflows/synod.yml";

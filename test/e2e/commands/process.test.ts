@@ -4,7 +4,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { isFull } from "../../full.ts";
 import { copyRepository } from "../../repository.ts";
 import { type Ended, ended, root, start, synod } from "../../started.ts";
 
@@ -26,7 +25,7 @@ test("writes results to stdout and exits with 0 when all properties hold", async
   });
 });
 
-test.runIf(isFull)("loads only the built-in models that are named", async () => {
+test("loads only the built-in models that are named", async () => {
   const scripts = join(folder, "scripts");
   // The coverage data lists every script that was loaded.
   const { code } = await ended(start(["check", "basic-paxos/alone"], { NODE_V8_COVERAGE: scripts }));
@@ -35,7 +34,7 @@ test.runIf(isFull)("loads only the built-in models that are named", async () => 
   expect([code, isLoaded("basic-paxos"), isLoaded("raft")]).toEqual([0, true, false]);
 });
 
-test.runIf(isFull)("the command printed after a failure works when pasted", async () => {
+test("the command printed after a failure works when pasted", async () => {
   const { code, stdout } = await synod("check", ...broken, "--out", folder);
   expect(code).toBe(1);
   const line = /replay:\s+(.*)/.exec(stdout)?.[1] ?? "";
@@ -43,46 +42,6 @@ test.runIf(isFull)("the command printed after a failure works when pasted", asyn
   // The command is an npm script, which builds first.
   const replayed = await ended(spawn("sh", ["-c", line], { cwd: copyRepository(join(folder, "repository")) }));
   expect(replayed).toMatchObject({ code: 1, stdout: expect.stringContaining(violation) });
-});
-
-test.runIf(isFull)(
-  "an interrupt prints the coverage so far, lists what was not checked, and exits with 130",
-  async () => {
-    const out = join(folder, "interrupted");
-    const child = start([
-      "check",
-      "primary-backup",
-      "two-phase-commit/nine",
-      "register-paxos/one-client",
-      "--reporter",
-      "text,json",
-      "--out",
-      out,
-    ]);
-    // By this point the check has moved on to the large configuration.
-    const hasGoneOn = (text: unknown) => String(text).includes("primary-backup/one-primary");
-    child.stdout?.on("data", (text) => hasGoneOn(text) && setTimeout(() => child.kill("SIGINT"), 500));
-    const { code, stdout, stderr } = await ended(child);
-    expect(code).toBe(130);
-    expect(stderr).toBe("");
-    expect(stdout).toMatch(/\n\n\? two-phase-commit\/nine {2}inconclusive {2}with rms=9\n {4}[\d,]+ states? · /);
-    expect(stdout).toContain("    interrupted: the remaining states were not checked\n");
-    expect(stdout).toMatch(/\n1 held, 2 bugs caught, 1 not checked .*\n1 inconclusive: two-phase-commit\/nine\n$/);
-    const report = JSON.parse(readFileSync(join(out, "check.json"), "utf8"));
-    expect(report).toMatchObject({ verdict: "inconclusive", exitCode: 130, notChecked: ["register-paxos/one-client"] });
-    expect(report.models.at(-1)).toMatchObject({ inconclusive: { kind: "limit", limit: "interrupted" } });
-  },
-);
-
-test.runIf(isFull)("an interrupt stops a simulation and prints its coverage", async () => {
-  const names = ["basic-paxos/proposes-anything", "basic-paxos/two-leaders"];
-  const child = start(["simulate", ...names, "--seed", "1", "--runs", "1G", "--out", folder]);
-  // The bug is found quickly, and then the endless runs start.
-  child.stdout?.once("data", () => setTimeout(() => child.kill("SIGINT"), 500));
-  const { code, stdout, stderr } = await ended(child);
-  expect({ code, stderr }).toEqual({ code: 130, stderr: "" });
-  expect(stdout).toMatch(/\n\? basic-paxos\/two-leaders {2}inconclusive: no failure in [\d,]+ runs/);
-  expect(stdout).toContain("    interrupted: not all runs were completed\n");
 });
 
 test("a closed pipe is not an error", async () => {
@@ -121,7 +80,7 @@ function chattyAs(name: string, prints: string): string {
   return path;
 }
 
-test.runIf(isFull)("keeps a model's console output out of machine-readable output, on every thread", async () => {
+test("keeps a model's console output out of machine-readable output, on every thread", async () => {
   const chatty = chattyAs("chatty.mjs", 'console.log("3 nodes");\nprocess.stdout.write("by hand\\n");\n');
   const out = join(folder, "chatty");
   await synod("check", ...broken, "--out", out);
@@ -140,7 +99,7 @@ test.runIf(isFull)("keeps a model's console output out of machine-readable outpu
   expect((await synod("list", chatty)).stdout).toContain("by hand\n");
 });
 
-test.runIf(isFull)("a reporter can print directly, without a model's output being mixed in", async () => {
+test("a reporter can print directly, without a model's output being mixed in", async () => {
   const chatty = chattyAs("reported.mjs", 'console.log("3 nodes");\n');
   const reporter = join(folder, "reporter.mjs");
   writeFileSync(reporter, "export default ({ outcomes }) => { console.log(outcomes.length); return {}; };\n");
@@ -148,7 +107,7 @@ test.runIf(isFull)("a reporter can print directly, without a model's output bein
   expect(reported).toMatchObject({ code: 0, stdout: "3\n", stderr: "3 nodes\n" });
 });
 
-test.runIf(isFull)("leaves no files behind when the output path is not writable", async () => {
+test("leaves no files behind when the output path is not writable", async () => {
   const occupied = join(folder, "occupied");
   writeFileSync(occupied, "");
   const { code, stdout, stderr } = await synod("check", ...broken, "--out", occupied);
@@ -195,23 +154,20 @@ const runsOf = (out: string, ...more: string[]) => [
 
 const oneComplaint = /^error SYN030: cannot write [^\n]+\n {6}Choose another folder with --out\.\n$/;
 
-test.runIf(isFull)(
-  "simulate and merge still print results they cannot write, report one error and leave no files",
-  async () => {
-    const out = join(folder, "runs");
-    expect((await synod(...runsOf(out))).code).toBe(1);
-    const shard = join(out, "simulate-shard-1-of-1.json");
-    const occupied = join(folder, "occupied by runs");
-    writeFileSync(occupied, "");
-    const merge = ["merge", shard, "--reporter", "text,json,junit,github", "--out"];
-    const full = join(folder, "full of runs");
-    const all = [await synod(...merge, occupied), await onFullDisk(runsOf(full))];
-    for (const { code, stdout, stderr } of all) {
-      expect(code).toBe(2);
-      expect(stdout).toContain(violation);
-      expect(stdout).not.toContain("for synod merge in");
-      expect(stderr).toMatch(oneComplaint);
-    }
-    expect(readdirSync(full, { recursive: true })).toEqual(["traces"]);
-  },
-);
+test("simulate and merge still print results they cannot write, report one error and leave no files", async () => {
+  const out = join(folder, "runs");
+  expect((await synod(...runsOf(out))).code).toBe(1);
+  const shard = join(out, "simulate-shard-1-of-1.json");
+  const occupied = join(folder, "occupied by runs");
+  writeFileSync(occupied, "");
+  const merge = ["merge", shard, "--reporter", "text,json,junit,github", "--out"];
+  const full = join(folder, "full of runs");
+  const all = [await synod(...merge, occupied), await onFullDisk(runsOf(full))];
+  for (const { code, stdout, stderr } of all) {
+    expect(code).toBe(2);
+    expect(stdout).toContain(violation);
+    expect(stdout).not.toContain("for synod merge in");
+    expect(stderr).toMatch(oneComplaint);
+  }
+  expect(readdirSync(full, { recursive: true })).toEqual(["traces"]);
+});

@@ -3,7 +3,6 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { type Ran, run } from "../../run-cli.ts";
 import { settled } from "../../settled.ts";
 
@@ -62,7 +61,7 @@ function tracesIn(out: string): Record<string, string> {
 /** The unsharded simulation. */
 let whole: Ran | undefined;
 
-test.runIf(isFull).each([1, 4])(
+test.each([1, 4])(
   "merging %s shards gives the same verdict, counts, output and traces as an unsharded simulation",
   async (of) => {
     whole ??= await run(temp, ["simulate", ...ASKED, "--reporter", "text,json", "--out", "whole"]);

@@ -6,7 +6,6 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { shareOf } from "../../../src/commands/shards.ts";
 import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { type Ran, run } from "../../run-cli.ts";
 import { settled } from "../../settled.ts";
 
@@ -49,9 +48,7 @@ async function shards(of: number, args: readonly string[], out = `of-${of}`): Pr
 /** The unsharded check. */
 let whole: Ran | undefined;
 
-const NUMBERS = isFull ? [1, 2, 4, 30] : [4];
-
-test.each(NUMBERS)(
+test.each([1, 2, 4, 30])(
   "merging %s shards gives the same verdict, counts, output, reports and traces as an unsharded check",
   async (of) => {
     whole ??= await run(temp, ["check", ...MODELS, ...REPORTERS, "--out", "whole"]);
@@ -104,7 +101,7 @@ function* damaged(data: unknown): Generator<unknown> {
   }
 }
 
-test.runIf(isFull)("rejects results with any field modified", async () => {
+test("rejects results with any field modified", async () => {
   await shards(1, [fixture("lock.ts"), "--set", "bug=double-grant"], "damaged");
   const path = join(temp, "damaged/shard-1-of-1.json");
   const codes = new Set<string>();

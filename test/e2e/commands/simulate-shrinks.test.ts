@@ -3,11 +3,17 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { run } from "../../run-cli.ts";
 
 const temp = temporaryFolder("simulate-shrinks");
-const SIMULATE = ["simulate", join(import.meta.dirname, "../../fixtures/tally.ts"), "--seed", "1", "--strategy", "uniform"];
+const SIMULATE = [
+  "simulate",
+  join(import.meta.dirname, "../../fixtures/tally.ts"),
+  "--seed",
+  "1",
+  "--strategy",
+  "uniform",
+];
 const ORIGINAL = "reports/traces/tally.low.random.json";
 const SHRUNK = "reports/traces/tally.low.random.shrunk.json";
 
@@ -66,7 +72,7 @@ test("reports the violation if interrupted after the original is saved", async (
   expect(stdout).toMatch(/✗ low .*shrinking was interrupted/s);
 });
 
-test.runIf(isFull)("an exception in a shorter run is mentioned, but does not replace the violation", async () => {
+test("an exception in a shorter run is mentioned, but does not replace the violation", async () => {
   const { code, stdout, failure } = await simulated("--set", "fragile=true");
   expect(code).toBe(1);
   expect(stdout).toMatch(/error while shrinking: .*b is missing/);

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { bundled } from "../../bundled.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { synod } from "../../started.ts";
 
 const folder = temporaryFolder("simulate-workers", IN_REPOSITORY);
@@ -28,7 +27,7 @@ async function simulated(workers: number, ...words: string[]) {
 /** Use enough runs of the correct model for every thread to get some. */
 const RUNS = 1500;
 
-test.runIf(isFull)("produces the same runs and stops at the same failure with one or several threads", async () => {
+test("produces the same runs and stops at the same failure with one or several threads", async () => {
   const words = [
     "basic-paxos/adopt-lowest",
     "two-phase-commit/",

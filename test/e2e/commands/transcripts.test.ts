@@ -3,14 +3,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { isFull } from "../../full.ts";
 import { rerun } from "./transcript.ts";
 
-const SLOW = ["cause.md", "diagrams.md", "eventually.md", "shards.md"];
-
-const transcripts = readdirSync(import.meta.dirname).filter(
-  (name) => name.endsWith(".md") && (isFull || !SLOW.includes(name)),
-);
+const transcripts = readdirSync(import.meta.dirname).filter((name) => name.endsWith(".md"));
 
 test.each(transcripts)("%s matches the CLI output", async (name) => {
   const path = join(import.meta.dirname, name);

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { root, watching } from "../../started.ts";
 import { projectsIn } from "./watched-project.ts";
 
@@ -56,31 +55,28 @@ const watchProject = projectsIn(temporaryFolder("watch"));
 const importing = (name: string, specifier: string) => modelCalled(name).replace(`./${name}-most.ts`, specifier);
 const aliasTo = (file: string) => JSON.stringify({ compilerOptions: { paths: { "@lib/most": [file] } } });
 
-test.runIf(isFull).each(["module", "commonjs"])(
-  "follows subpath imports and tsconfig paths in a %s project",
-  async (type) => {
-    const { write, nextRound } = watchProject(type, "ts", {
-      "tsconfig.json": aliasTo("./most.ts"),
-      "models.ts": ["alias", "other", "relative", "subpath"].map((name) => `export * from "./${name}.ts";`).join("\n"),
-      "relative.ts": importing("relative", "./most.ts"),
-      "subpath.ts": importing("subpath", "#most"),
-      "alias.ts": importing("alias", "@lib/most"),
-      "other.ts": modelCalled("other"),
-      "most.ts": "export const most = 2;",
-      "other-most.ts": "export const most = 2;",
-    });
-    expect(await nextRound()).toContain("4 held");
-    write("most.ts", "export const most = 5;");
-    const second = await nextRound();
-    expect(second).toContain("3 failed: alias, relative, subpath");
-    // In CommonJS the requiring file is among the callers of a definition, so all its imports count.
-    if (type === "module") expect(second).not.toContain("✓ other ");
-    write("tsconfig.json", aliasTo("./other-most.ts"));
-    expect(await nextRound()).toContain("2 failed: relative, subpath");
-  },
-);
+test.each(["module", "commonjs"])("follows subpath imports and tsconfig paths in a %s project", async (type) => {
+  const { write, nextRound } = watchProject(type, "ts", {
+    "tsconfig.json": aliasTo("./most.ts"),
+    "models.ts": ["alias", "other", "relative", "subpath"].map((name) => `export * from "./${name}.ts";`).join("\n"),
+    "relative.ts": importing("relative", "./most.ts"),
+    "subpath.ts": importing("subpath", "#most"),
+    "alias.ts": importing("alias", "@lib/most"),
+    "other.ts": modelCalled("other"),
+    "most.ts": "export const most = 2;",
+    "other-most.ts": "export const most = 2;",
+  });
+  expect(await nextRound()).toContain("4 held");
+  write("most.ts", "export const most = 5;");
+  const second = await nextRound();
+  expect(second).toContain("3 failed: alias, relative, subpath");
+  // In CommonJS the requiring file is among the callers of a definition, so all its imports count.
+  if (type === "module") expect(second).not.toContain("✓ other ");
+  write("tsconfig.json", aliasTo("./other-most.ts"));
+  expect(await nextRound()).toContain("2 failed: relative, subpath");
+});
 
-test.runIf(isFull)("follows createRequire, and the imports of a required ES module, in plain JavaScript", async () => {
+test("follows createRequire, and the imports of a required ES module, in plain JavaScript", async () => {
   const requiring = (name: string, specifier: string) =>
     modelCalled(name).replace(
       /^import \{ most.*$/m,

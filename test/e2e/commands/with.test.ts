@@ -3,7 +3,6 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { run } from "../../run-cli.ts";
 
 const parent = temporaryFolder("with", IN_REPOSITORY);
@@ -242,7 +241,7 @@ describe("mutants", () => {
     expect(merged.text).toBe(whole.text);
   });
 
-  test.runIf(isFull)("checks source mutants with the added properties", async () => {
+  test("checks source mutants with the added properties", async () => {
     const counter = `import { defineModel, transitionSystem } from "synod";
       const next = ({ count }) => (count < 2 ? { count: count + 1 } : undefined);
       export const counter = defineModel({ name: "counter", about: "counts", build: () => ({

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { synod } from "../../started.ts";
 
 const folder = temporaryFolder("workers");
@@ -17,7 +16,7 @@ async function checked(workers: number, ...words: string[]): Promise<{ document:
   return { document, threads };
 }
 
-test.runIf(isFull)("gives the same results with one or several threads", { timeout: 120_000 }, async () => {
+test("gives the same results with one or several threads", { timeout: 120_000 }, async () => {
   const { document, threads } = await checked(1, "lamport-paxos/three-ballots");
   expect(JSON.stringify(document)).toContain('"distinct":185369');
   expect(threads).toEqual([1]);

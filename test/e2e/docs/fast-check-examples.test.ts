@@ -3,9 +3,8 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { examples, sources } from "./fast-check-examples.ts";
 import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
+import { examples, sources } from "./fast-check-examples.ts";
 
 const root = join(import.meta.dirname, "../../..");
 
@@ -28,7 +27,7 @@ test.each([
   expect(wrong.map(({ page }) => page)).toEqual([]);
 });
 
-describe.runIf(isFull)("in a project", () => {
+describe("in a project", () => {
   const temp = temporaryFolder("fast-check-examples");
   /** The `node` package would fetch this one in an install script, which npm may not run. */
   const NODE = `node-${process.platform}-${process.arch}`;

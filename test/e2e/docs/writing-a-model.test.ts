@@ -15,7 +15,10 @@ test.each(["writing-a-model", "faults-and-time"])(
   "the examples in docs/guides/%s.md produce the output shown, and have no type errors",
   async (name) => {
     const folder = installedIn(projects, name);
-    await expectAsShown(join(import.meta.dirname, `../../../docs/guides/${name}.md`), { folder, programOf: programOfNpx });
+    await expectAsShown(join(import.meta.dirname, `../../../docs/guides/${name}.md`), {
+      folder,
+      programOf: programOfNpx,
+    });
     expect(typeErrorsIn(folder, { module: "esnext", moduleResolution: "bundler" }, ["protocols"])).toBe("");
   },
   A_PROCESS_EACH,

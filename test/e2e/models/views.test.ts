@@ -9,7 +9,6 @@ import type { ChordSmallRingView, KafkaEpochTruncationView } from "synod/models/
 import { type RaftView, raft } from "synod/models/raft";
 import { type ReplicatedLogView, replicatedLog } from "synod/models/replicated-log";
 import { describe, expect, expectTypeOf, test } from "vitest";
-import { isFull } from "../../full.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -22,9 +21,9 @@ interface Sample {
 
 /** Returns the views at the start, in the middle and at the end of some random runs of each configuration. */
 function samplesOf({ configurations: all, configured }: Model): Sample[] {
-  // The default suite takes at most 12 configurations, evenly spaced.
-  const configurations = all.filter((_, at) => isFull || at % Math.ceil(all.length / 12) === 0);
-  const numRuns = Math.ceil((isFull ? 40 : 6) / configurations.length);
+  // At most 12 configurations, evenly spaced.
+  const configurations = all.filter((_, at) => at % Math.ceil(all.length / 12) === 0);
+  const numRuns = Math.ceil(6 / configurations.length);
   return configurations.flatMap(({ name }) => {
     const { system, view, parameters } = configured(name);
     return fc
@@ -71,10 +70,7 @@ const constants: Readonly<Record<string, readonly Constant[]>> = {
   raft: [["proposals", [], () => true]],
 };
 
-// The frozen catalogue is slow to sample.
-const viewed = models.filter((model) => isFull || model !== multiPaxos);
-
-describe.each(viewed.map((model) => [model.modelName, model] as const))("the view of %s", (name, model) => {
+describe.each(models.map((model) => [model.modelName, model] as const))("the view of %s", (name, model) => {
   let sampled: Sample[] | undefined;
   const samples = () => (sampled ??= samplesOf(model));
   const views = () => samples().map(({ view }) => view);

@@ -1,13 +1,9 @@
 // The edits that the mutation operators propose, and the comments that dismiss them.
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { type ParserOptions, parse } from "@babel/parser";
 import { expect, test } from "vitest";
 import { dismissalsIn } from "../../../src/mutants/source/dismissals.ts";
-import { instrumented } from "../../../src/mutants/source/instrument.ts";
 import { edited, editsOf } from "../../../src/mutants/source/mutators.ts";
-import { isFunction, parsed, type SyntaxNode, within } from "../../../src/mutants/source/syntax.ts";
-import { isFull } from "../../full.ts";
+import { parsed } from "../../../src/mutants/source/syntax.ts";
+import { expectValidEditsIn } from "./valid-edits.ts";
 
 function mutantsOf(code: string): string[] {
   const source = parsed("/model.ts", code);
@@ -55,22 +51,7 @@ test.each<[code: string, mutants: string[]]>([
   expect(mutantsOf(code)).toEqual(mutants);
 });
 
-test("the project's own files stay valid with probes, and with any one edit", { timeout: 600_000 }, () => {
-  const folders = isFull ? ["models", "properties", "extras", "src"] : ["starter"];
-  const paths = folders
-    .map((folder) => join(import.meta.dirname, "../../..", folder))
-    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)));
-  for (const path of paths.filter((each) => each.endsWith(".ts"))) {
-    const source = parsed(path, readFileSync(path, "utf8"));
-    const edits = editsOf(source);
-    const placed = new Map([...within(source.root)].filter(isFunction).map((each) => [each as SyntaxNode, { ran: 0 }]));
-    for (const { probe } of edits) placed.set(probe.syntax, { ...placed.get(probe.syntax), [probe.kind]: 0 } as never);
-    const options = { sourceType: "module", plugins: ["typescript"] } satisfies ParserOptions;
-    expect(() => parse(instrumented(source, placed), options), path).not.toThrow();
-    for (const edit of edits)
-      expect(() => parse(edited(source, edit), options), `${path}:${edit.syntax.line}`).not.toThrow();
-  }
-});
+test("the starter stays valid with probes, and with any one edit", () => expectValidEditsIn("starter"));
 
 test.each<[what: string, code: string, covered: [reason: string, from: number, to: number]]>([
   ["the next statement", "// synod-dismiss: why\nf(\n1);\ng();", ["why", 2, 3]],

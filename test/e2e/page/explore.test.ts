@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../run-cli.ts";
-import { isFull } from "../../full.ts";
 import { executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn, workOf } from "./browser.ts";
 
 /** Serves a model until stopped. */
@@ -67,7 +66,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test.runIf(isFull)("navigates to a requested state, or explains why it cannot", async () => {
+  test("navigates to a requested state, or explains why it cannot", async () => {
     const { page, complaints, has, box, says } = await opened();
     await box.fill("backup 0.value = z");
     await page.keyboard.press("Enter");
@@ -91,7 +90,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test.runIf(isFull)("autocompletes a condition and exports it as a property", async () => {
+  test("autocompletes a condition and exports it as a property", async () => {
     const { page, complaints, box } = await opened();
     expect(await page.locator("header").innerText()).toContain("backups=1");
     await box.fill("any primary.ph");
@@ -103,7 +102,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test.runIf(isFull)("opens a saved run and branches off at any step", async () => {
+  test("opens a saved run and branches off at any step", async () => {
     const first = await opened({ at: "#run=0.0.1.0.0.0" });
     await first.has("5 steps");
     await first.unfold();
@@ -125,7 +124,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test.runIf(isFull)("exports the run as a scenario", async () => {
+  test("exports the run as a scenario", async () => {
     const { page, complaints, has, unfold } = await opened({ at: "#run=0.0.1" });
     await has("2 steps");
     await unfold();
@@ -135,7 +134,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(complaints).toEqual([]);
   });
 
-  test.runIf(isFull).each([
+  test.each([
     ["light", 1440],
     // Half the width simulates 200% zoom.
     ["dark", 720],
@@ -147,27 +146,24 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
   });
 
-  test.runIf(isFull).each(["markup", "right-to-left"] as const)(
-    "renders a name with %s as plain text",
-    async (name) => {
-      const { address, end } = await served("../../fixtures/hostile.ts", "--set", `name=${name}`);
-      const { page, requests, complaints } = await screen.visit(address);
-      await page.getByText("Searched the full state space").waitFor();
-      await page.locator(".ways button").first().click();
-      await expect.poll(() => page.locator(".how p").first().innerText()).toBe("1 step");
-      await page.getByText("Save the run up to this step").click();
-      await page.getByRole("button", { name: "export as a scenario" }).click();
-      // The page shows either the source or the reason why it cannot be generated.
-      await page.locator(".source pre, .keep .throws").first().waitFor();
-      expect(await page.locator("script, img").count()).toBe(2);
-      expect(await textOn(page)).not.toMatch(HIDDEN);
-      expect(requests.every((url) => url.startsWith(address))).toBe(true);
-      expect(complaints).toEqual([]);
-      await end();
-    },
-  );
+  test.each(["markup", "right-to-left"] as const)("renders a name with %s as plain text", async (name) => {
+    const { address, end } = await served("../../fixtures/hostile.ts", "--set", `name=${name}`);
+    const { page, requests, complaints } = await screen.visit(address);
+    await page.getByText("Searched the full state space").waitFor();
+    await page.locator(".ways button").first().click();
+    await expect.poll(() => page.locator(".how p").first().innerText()).toBe("1 step");
+    await page.getByText("Save the run up to this step").click();
+    await page.getByRole("button", { name: "export as a scenario" }).click();
+    // The page shows either the source or the reason why it cannot be generated.
+    await page.locator(".source pre, .keep .throws").first().waitFor();
+    expect(await page.locator("script, img").count()).toBe(2);
+    expect(await textOn(page)).not.toMatch(HIDDEN);
+    expect(requests.every((url) => url.startsWith(address))).toBe(true);
+    expect(complaints).toEqual([]);
+    await end();
+  });
 
-  test.runIf(isFull)("responds to a click within 50 ms", async () => {
+  test("responds to a click within 50 ms", async () => {
     const { page } = await opened({ at: "#run=0.0" });
     await page.getByText("Searched the full state space").waitFor();
     const worked = await workOf(page);
@@ -184,7 +180,7 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     expect(Math.min(...took)).toBeLessThan(50);
   });
 
-  test.runIf(isFull)("offers the initial states, and the crashes within a step", async () => {
+  test("offers the initial states, and the crashes within a step", async () => {
     const other = await served("../../trace/fixtures/faults.ts/early-ack");
     try {
       const { page, complaints } = await screen.visit(other.address);

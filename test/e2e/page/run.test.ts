@@ -8,9 +8,8 @@ import { pageOf } from "../../../src/report/page/page.ts";
 import { adders } from "../../fixtures/adders.ts";
 import { hostile } from "../../fixtures/hostile.ts";
 import { reads, till } from "../../fixtures/stale.ts";
-import { run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
+import { run } from "../../run-cli.ts";
 import { disk, lease, links } from "../../trace/fixtures/faults.ts";
 import { walk } from "../../trace/walk.ts";
 import { executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn, workOf } from "./browser.ts";
@@ -49,7 +48,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     return { page, requests, complaints, isAt, says };
   };
 
-  test.runIf(isFull)("shows times, pauses, cut links and lost writes", async () => {
+  test("shows times, pauses, cut links and lost writes", async () => {
     const paused = await opened(await brokenBy(lease(), "no-stale-use"), { at: "#2" });
     expect(await paused.page.locator(".row .time").allInnerTexts()).toEqual([
       "t=0",
@@ -96,7 +95,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(await page.locator(".names .collapsed").allInnerTexts()).toEqual(["worker 2", "worker 3", "worker 4"]);
   });
 
-  test.runIf(isFull).each(["light", "dark"] as const)("renders a timer's name as plain text: %s", async (scheme) => {
+  test.each(["light", "dark"] as const)("renders a timer's name as plain text: %s", async (scheme) => {
     const { page } = await opened(pageOf(overlappingLeases("<img src=x>")), { ...LAPTOP, scheme });
     expect(await page.locator(".timer-name").allTextContents()).toContain("<img src=x>");
     expect(await page.locator("img").count()).toBe(0);
@@ -110,7 +109,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(complaints).toEqual([]);
   });
 
-  test.runIf(isFull)("draws concurrent requests in lanes of their own, and shows source lines", async () => {
+  test("draws concurrent requests in lanes of their own, and shows source lines", async () => {
     const { page, says } = await opened(await brokenBy(adders(), "all-are-counted"), { at: "#2" });
     const lanes = ["client 0", "client 1", "api 0", "api 0·a", "api 0·b", "db 0"];
     expect(await page.locator(".names > span").allInnerTexts()).toEqual(lanes);
@@ -141,7 +140,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     await isAt(4);
   });
 
-  test.runIf(isFull)("stores the current step in the URL, and accepts a bare step number", async () => {
+  test("stores the current step in the URL, and accepts a bare step number", async () => {
     const { page, isAt } = await opened(failure, { at: "#step=2" });
     await isAt(2);
     await page.keyboard.press("ArrowDown");
@@ -153,7 +152,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     await (await opened(failure, { at: "#step=-1" })).isAt(6);
   });
 
-  test.runIf(isFull)("opens at the cause and shows actual and expected behaviour side by side", async () => {
+  test("opens at the cause and shows actual and expected behaviour side by side", async () => {
     const { page, isAt } = await opened(
       await brokenBy(multiPaxos.configured("snapshot-no-cache"), "acknowledged-requests-survive"),
     );
@@ -172,22 +171,19 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(await page.locator("#step-5 small").allInnerTexts()).toEqual(["value b", "value: a → b"]);
   });
 
-  test.runIf(isFull)(
-    "shows recorded events and the observer that the property reads, and names the step of a value",
-    async () => {
-      const { page, isAt } = await opened(await brokenBy(reads.configured("stale"), "no-stale-read"));
-      expect(await page.locator("#step-3").innerText()).toContain(
-        "records returned version 40; observed versions gains 40",
-      );
-      expect(await page.getByRole("row", { name: /^observed versions/ }).innerText()).toContain("[41, 40]");
-      expect(await page.locator("header sup").count()).toBe(0);
-      await page.getByRole("button", { name: "version 41 (step 2)" }).click();
-      await isAt(2);
-      expect(await page.locator(".now").innerText()).toContain("records returned version 41");
-    },
-  );
+  test("shows recorded events and the observer that the property reads, and names the step of a value", async () => {
+    const { page, isAt } = await opened(await brokenBy(reads.configured("stale"), "no-stale-read"));
+    expect(await page.locator("#step-3").innerText()).toContain(
+      "records returned version 40; observed versions gains 40",
+    );
+    expect(await page.getByRole("row", { name: /^observed versions/ }).innerText()).toContain("[41, 40]");
+    expect(await page.locator("header sup").count()).toBe(0);
+    await page.getByRole("button", { name: "version 41 (step 2)" }).click();
+    await isAt(2);
+    expect(await page.locator(".now").innerText()).toContain("records returned version 41");
+  });
 
-  test.runIf(isFull)("shows the abstract state and the possible abstract steps", async () => {
+  test("shows the abstract state and the possible abstract steps", async () => {
     const { page } = await opened(await brokenBy(till(), "basket"));
     expect(await page.locator("#step-2").innerText()).toContain("abstract items gains a");
     expect(await page.getByRole("row", { name: "abstract total" }).locator("ins").innerText()).toBe("3");
@@ -195,21 +191,16 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(await foundByAxe(page)).toEqual([]);
   });
 
-  test.runIf(isFull).each(["light", "dark"] as const)(
-    "gives each role in the legend the colour of its lanes: %s",
-    async (scheme) => {
-      const { page } = await opened(failure, { scheme });
-      const fillsOf = async (selector: string) =>
-        new Set<string>(
-          await page.evaluate(
-            `[...document.querySelectorAll("${selector}")].map((each) => getComputedStyle(each).fill)`,
-          ),
-        );
-      const legend = await fillsOf(".legend .band rect");
-      expect(legend.size).toBe(2);
-      expect(await fillsOf(".lanes .band rect")).toEqual(legend);
-    },
-  );
+  test.each(["light", "dark"] as const)("gives each role in the legend the colour of its lanes: %s", async (scheme) => {
+    const { page } = await opened(failure, { scheme });
+    const fillsOf = async (selector: string) =>
+      new Set<string>(
+        await page.evaluate(`[...document.querySelectorAll("${selector}")].map((each) => getComputedStyle(each).fill)`),
+      );
+    const legend = await fillsOf(".legend .band rect");
+    expect(legend.size).toBe(2);
+    expect(await fillsOf(".lanes .band rect")).toEqual(legend);
+  });
 
   test("does not mark a property as passing if the run violates it", async () => {
     const { page, isAt } = await opened(failure);
@@ -220,7 +211,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(await rule.innerText()).toMatch(/○\s+agreement\s+will be violated in step 6/);
   });
 
-  test.runIf(isFull)("shows the offending field in the lanes, and lets the user select another", async () => {
+  test("shows the offending field in the lanes, and lets the user select another", async () => {
     const { page } = await opened(crash);
     const bands = () => page.locator(".band text").allTextContents();
     expect(await page.getByRole("button", { pressed: true }).allInnerTexts()).toEqual(["votedFor"]);
@@ -229,7 +220,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     await expect.poll(bands).toContain("leader");
   });
 
-  test.runIf(isFull)("shows an overview of a long run that links to its steps", async () => {
+  test("shows an overview of a long run that links to its steps", async () => {
     const { page, isAt } = await opened(goesRound(3, 100));
     await isAt(100);
     await page.locator(".overview").click({ position: { x: 10, y: 0 } });
@@ -241,7 +232,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(await page.locator(".right details[open]").count()).toBe(0);
   });
 
-  test.runIf(isFull)("finds steps by text and states by condition", async () => {
+  test("finds steps by text and states by condition", async () => {
     const { page, isAt, says } = await opened(failure);
     await page.keyboard.press("/");
     await page.keyboard.type("store value b");
@@ -261,7 +252,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     await says('cannot parse ", b"');
   });
 
-  test.runIf(isFull).each([
+  test.each([
     ["light", 1440],
     // Half the width simulates 200% zoom.
     ["dark", 720],
@@ -271,7 +262,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
   });
 
-  test.runIf(isFull)("opens 3,000 steps of 9 servers and renders a step within 16 ms of CPU time", async () => {
+  test("opens 3,000 steps of 9 servers and renders a step within 16 ms of CPU time", async () => {
     const { page, isAt } = await opened(goesRound(9, 3000));
     await isAt(3000);
     const worked = await workOf(page);
@@ -285,7 +276,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(Math.min(...took)).toBeLessThan(16);
   });
 
-  test.each(isFull ? NAMES : (["markup", "long"] as const))("renders a name with %s as plain text", async (name) => {
+  test.each(NAMES)("renders a name with %s as plain text", async (name) => {
     const model = hostile({ name, ends: "badly" });
     const { page, requests, complaints } = await opened(pageOf(drawn(model, walk(model.system, 1, 1))));
     expect(await page.locator("script, img").count()).toBe(2);
@@ -316,7 +307,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a check", () => 
     expect(await page.locator("article h3").count()).toBe(1);
   });
 
-  test.runIf(isFull)("shows the coverage of the configurations that passed", async () => {
+  test("shows the coverage of the configurations that passed", async () => {
     const { page } = await open();
     await page.getByText("Coverage of passing configurations: 3 kinds of step in 3 phases").click();
     const rows = await page.locator(".coverage tr").allInnerTexts();
@@ -329,7 +320,7 @@ describe.skipIf(executablePath === undefined)("the HTML page of a check", () => 
     expect(await foundByAxe(page)).toEqual([]);
   });
 
-  test.runIf(isFull)("filters configurations by property, description and outcome", async () => {
+  test("filters configurations by property, description and outcome", async () => {
     const { page } = await open();
     const names = () => page.locator(".configuration button").allInnerTexts();
     await page.getByRole("searchbox").fill("decides-once");
@@ -341,17 +332,14 @@ describe.skipIf(executablePath === undefined)("the HTML page of a check", () => 
     await expect.poll(names).toEqual(["✓ one-primary"]);
   });
 
-  test.runIf(isFull)(
-    "lists every property with its result, and the command to check a single configuration",
-    async () => {
-      const { page } = await open();
-      await page.getByRole("button", { name: "one-primary" }).click();
-      const results = () => page.locator(".points > li small").allInnerTexts();
-      await expect.poll(results).toEqual(["holds", "holds", "holds", "reached in 5 steps"]);
-      const shown = await page.locator(".survey").innerText();
-      expect(shown).toContain("✓ agreement holds\nNo two decisions differ");
-      expect(shown).toContain("check primary-backup/one-primary");
-      expect(await foundByAxe(page)).toEqual([]);
-    },
-  );
+  test("lists every property with its result, and the command to check a single configuration", async () => {
+    const { page } = await open();
+    await page.getByRole("button", { name: "one-primary" }).click();
+    const results = () => page.locator(".points > li small").allInnerTexts();
+    await expect.poll(results).toEqual(["holds", "holds", "holds", "reached in 5 steps"]);
+    const shown = await page.locator(".survey").innerText();
+    expect(shown).toContain("✓ agreement holds\nNo two decisions differ");
+    expect(shown).toContain("check primary-backup/one-primary");
+    expect(await foundByAxe(page)).toEqual([]);
+  });
 });

@@ -4,9 +4,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";
-import { run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
+import { run } from "../../run-cli.ts";
 import { writeCommandFiles } from "./files.ts";
 import { modelsAsTheyAre, type ReleasedModel } from "./models.ts";
 
@@ -22,10 +21,9 @@ interface Recorded {
 
 let today: Readonly<Record<string, ReleasedModel>> | undefined;
 
-/** Oldest first. The default suite compares only the last one. */
 const RELEASES = ["55d9db7", "511fa53", "1075dcb0", "2b02b5a2"];
 
-describe.each(isFull ? RELEASES : RELEASES.slice(-1))("%s", (commit) => {
+describe.each(RELEASES)("%s", (commit) => {
   const folder = temporaryFolder("released");
   const lines = readFileSync(join(import.meta.dirname, `${commit}.jsonl`), "utf8")
     .trim()
@@ -58,7 +56,7 @@ describe.each(isFull ? RELEASES : RELEASES.slice(-1))("%s", (commit) => {
   });
 
   test("models keep their parameters, configurations and state fields", { timeout: 600_000 }, () => {
-    today ??= modelsAsTheyAre(isFull ? 4 : 0);
+    today ??= modelsAsTheyAre(4);
     const [{ models = {} } = {}] = recorded;
     const lost = Object.entries(models).flatMap(([name, { parameters, configurations, fields }]) => {
       const now = today?.[name];

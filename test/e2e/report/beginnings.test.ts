@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { scenario, transitionSystem } from "synod";
 import { expect, test } from "vitest";
-import { run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
 import { initialDifferences } from "../../steps.ts";
 
 const folder = temporaryFolder("beginnings");

@@ -15,8 +15,8 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
-import { drawn } from "../page/runs.ts";
 import { replay } from "../../steps.ts";
+import { drawn } from "../page/runs.ts";
 
 interface State {
   readonly isOpen: boolean;

@@ -6,9 +6,9 @@ import { beforeAll, expect, test } from "vitest";
 import { primaryBackup } from "../../../models/primary-backup/index.ts";
 import type { Site } from "../../../src/base/site.ts";
 import { githubReporter } from "../../../src/report/github.ts";
+import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
 import { settled } from "../../settled.ts";
-import { temporaryFolder } from "../../folder.ts";
 
 const folder = temporaryFolder("github");
 

@@ -9,10 +9,10 @@ import { primaryBackup } from "../../../models/primary-backup/index.ts";
 import { raft } from "../../../models/raft/index.ts";
 import { pictureOf } from "../../../src/report/page/picture-of.ts";
 import { reads, till } from "../../fixtures/stale.ts";
-import { run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
-import { drawn } from "../page/runs.ts";
+import { run } from "../../run-cli.ts";
 import { replay } from "../../steps.ts";
+import { drawn } from "../page/runs.ts";
 
 const folder = temporaryFolder("history");
 const file = join(import.meta.dirname, "../../fixtures/stale.ts");

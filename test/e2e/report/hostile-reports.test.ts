@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { hostile } from "../../fixtures/hostile.ts";
-import { run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
 import { faultsOfJunit } from "./junit.ts";
 
 const file = join(import.meta.dirname, "../../fixtures/hostile.ts");

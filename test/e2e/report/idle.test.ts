@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../../run-cli.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
 
 const folder = temporaryFolder("idle", IN_REPOSITORY);
 const NAMES = ['say "no"', ...Array.from({ length: 5 }, (_, at) => `the acceptor: give up round ${at}`)];

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { expect, test } from "vitest";
-import { run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const folder = temporaryFolder("schema");

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
 
 const folder = temporaryFolder("pages");
 

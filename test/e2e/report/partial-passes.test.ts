@@ -8,8 +8,8 @@ import { leaderElection } from "../../../models/leader-election/index.ts";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { settledBy } from "../../../src/analysis/conclusion.ts";
 import { fork } from "../../fixtures/fork.ts";
-import { type Ran, run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { type Ran, run } from "../../run-cli.ts";
 
 const folder = temporaryFolder("partial-passes");
 const fixture = (name: string) => join(import.meta.dirname, "../../fixtures", name);

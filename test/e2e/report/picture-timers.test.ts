@@ -1,10 +1,10 @@
 // The timers and unsynced writes in the data behind the page of a run.
 import { scenario } from "synod";
 import { expect, test } from "vitest";
-import { overlappingLeases } from "../page/late-lease.ts";
-import { drawn } from "../page/runs.ts";
 import { replay } from "../../steps.ts";
 import { lease } from "../../trace/fixtures/faults.ts";
+import { overlappingLeases } from "../page/late-lease.ts";
+import { drawn } from "../page/runs.ts";
 
 test("each timer has its lane, its steps, its due time and its end", () => {
   const late = { due: "due t=18810 to 18990", shortDue: "due ≥18810" };

@@ -1,7 +1,7 @@
 // The data behind the page of a run: the messages with their senders and recipients, and the causes of the failure.
 
 import { type Checkable, check } from "synod";
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { models } from "../../../models/index.ts";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
@@ -9,10 +9,11 @@ import { primaryBackup } from "../../../models/primary-backup/index.ts";
 import { registerPaxos } from "../../../models/register-paxos/index.ts";
 import { shivizOf } from "../../../src/report/trace/shiviz.ts";
 import { key } from "../../fixtures/key.ts";
-import { drawn } from "../page/runs.ts";
 import { describeEvent, replay } from "../../steps.ts";
 import { readShiviz } from "../../trace/shiviz-reader.ts";
 import { walk } from "../../trace/walk.ts";
+import { drawn } from "../page/runs.ts";
+import { expectPicturesOfViolations } from "./pictures.ts";
 
 const walked: readonly (readonly [string, Checkable])[] = [
   ["basic Paxos with faults", basicPaxos({ restarts: 2, losses: 2, duplications: 2 })],
@@ -46,28 +47,17 @@ test.each(runs)("the arrows of $name, run $seed, match the ShiViz log", ({ model
   }
 });
 
-const isFull = process.env.SYNOD_FULL !== undefined;
 const buggy = models.flatMap((model) =>
   model.configurations.filter(({ expect }) => expect !== undefined).map(({ name }) => ({ model, name })),
 );
-/** The default suite uses only a few bugs that are found quickly. */
-const today = buggy.filter(({ name }) => isFull || ["all-backups", "vote-not-durable"].includes(name));
 
-describe("the picture of each seeded bug", () => {
-  test.each(today)("$model.modelName/$name ends with its expected violation", async ({ model, name }) => {
+test.each(buggy.filter(({ name }) => ["all-backups", "vote-not-durable"].includes(name)))(
+  "the picture of $model.modelName/$name ends with its expected violation",
+  async ({ model, name }) => {
     const built = model.configured(name);
-    const { properties } = await check(built);
-    const found = properties.flatMap(({ counterexample }) => counterexample ?? []);
-    expect(found.length).toBeGreaterThan(0);
-    for (const { property, initial, steps, loop, evidence } of found) {
-      const picture = drawn(built, replay(built.system, initial, steps, loop), property);
-      expect(picture.verdict).toBe("violated");
-      expect(picture.evidence.map(({ text }) => text).join("")).toBe(evidence.message);
-      expect(picture.judgements.find((each) => each.name === property)?.marks.at(-1)).toBe("v");
-      expect(picture.states).toHaveLength(steps.length + 1);
-    }
-  });
-});
+    expectPicturesOfViolations(built, await check(built));
+  },
+);
 
 test("evidence links to the steps that caused it", () => {
   const model = primaryBackup({ backups: 1 });

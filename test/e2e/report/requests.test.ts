@@ -9,15 +9,15 @@ import { isAuthored } from "../../../src/base/site.ts";
 import { restrictedTo } from "../../../src/define/system.ts";
 import { mermaidOf } from "../../../src/report/trace/mermaid.ts";
 import { shivizOf } from "../../../src/report/trace/shiviz.ts";
-import { adders } from "../../fixtures/adders.ts";
-import { run } from "../../run-cli.ts";
 import { bankWith } from "../../define/paying.ts";
+import { adders } from "../../fixtures/adders.ts";
 import { temporaryFolder } from "../../folder.ts";
-import { drawn as pictured } from "../page/runs.ts";
+import { run } from "../../run-cli.ts";
 import { replay } from "../../steps.ts";
 import { drawn } from "../../trace/mermaid-reader.ts";
 import { readShiviz } from "../../trace/shiviz-reader.ts";
 import { walk } from "../../trace/walk.ts";
+import { drawn as pictured } from "../page/runs.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const file = "test/fixtures/adders.ts";

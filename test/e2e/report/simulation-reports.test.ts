@@ -4,10 +4,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { hostile } from "../../fixtures/hostile.ts";
+import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
 import { settled } from "../../settled.ts";
-import { temporaryFolder } from "../../folder.ts";
-import { isFull } from "../../full.ts";
 import { faultsOfJunit } from "./junit.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -54,7 +53,7 @@ async function mergedOn(name: string): Promise<Reported> {
 const labelsIn = (xml: string) => [...xml.matchAll(/<test(?:suite|case) name="[^"]*"/g)].map(([label]) => label);
 const lock = (...more: readonly string[]) => ["simulate", fixture("lock.ts"), "--runs", "300", ...more];
 
-test.runIf(isFull)("the JUnit report is valid for every outcome", async () => {
+test("the JUnit report is valid for every outcome", async () => {
   const contents = [
     ...(await Promise.all(names.map(async (name) => (await reportOn(name)).xml))),
     (await reported(lock("--seed", "1"))).xml,

@@ -17,7 +17,6 @@ import { explanationOf } from "../../../src/report/explanation.ts";
 import { PAGE } from "../../../src/report/parts/layout.ts";
 import { traceText } from "../../../src/report/parts/trace-text.ts";
 import { outcomeTexts } from "../../../src/trace/change-text.ts";
-import { isFull } from "../../full.ts";
 import { replay } from "../../steps.ts";
 
 type Message = { readonly type: "ask" | "grant" | "note" };
@@ -152,7 +151,7 @@ describe("of two changed durations", () => {
       sufficient++;
       expect(cause.happened).toEqual([`starts the timer frees, which takes ${edit.frees}`]);
     });
-    await fc.assert(blamesOnlyTheServer, { seed: 1, numRuns: isFull ? 300 : 15, endOnFailure: true });
+    await fc.assert(blamesOnlyTheServer, { seed: 1, numRuns: 15, endOnFailure: true });
     expect(sufficient).toBeGreaterThan(5);
   });
 });

@@ -4,7 +4,6 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { settled } from "../../settled.ts";
-import { isFull } from "../../full.ts";
 import { Scratch } from "./scratch.ts";
 
 const MODEL = `import { always, choice, defineModel, integer, sometimes, transitionSystem, violation } from "synod";
@@ -116,7 +115,6 @@ test("large", { timeout: 2000 }, () => expect(twoPhaseCommit({ rms: 9 })).toHold
 `;
 
 /** Each of these tests starts another Vitest process. */
-const slow = test.runIf(isFull);
 
 let scratch: Scratch;
 
@@ -167,7 +165,7 @@ async function expectTrace(text: string): Promise<void> {
   expect(attached).toContain(readFileSync(join(scratch.folder, trace), "utf8"));
 }
 
-slow("valid assertions pass, an unawaited matcher fails its test, and a search stops before its timeout", async () => {
+test("valid assertions pass, an unawaited matcher fails its test, and a search stops before its timeout", async () => {
   scratch.write("forgotten.test.ts", FORGOTTEN);
   scratch.write("large.test.ts", LARGE);
   // Use a single process, since loading Synod takes longer than these tests.
@@ -181,7 +179,7 @@ slow("valid assertions pass, an unawaited matcher fails its test, and a search s
   );
 });
 
-slow("passing tests leave no files behind, and the threads pool works as well as forks", async () => {
+test("passing tests leave no files behind, and the threads pool works as well as forks", async () => {
   rmSync(join(scratch.folder, "reports"), { recursive: true, force: true });
   const { code, text } = await scratch.run("passing", "bug", "--pool", "threads");
   expect(text).toContain("Tests  17 passed (17)");
@@ -189,13 +187,13 @@ slow("passing tests leave no files behind, and the threads pool works as well as
   expect(existsSync(join(scratch.folder, "reports"))).toBe(false);
 });
 
-slow("Vitest shards split the test files between them", async () => {
+test("Vitest shards split the test files between them", async () => {
   const texts = await Promise.all([1, 2].map((shard) => scratch.run("passing", "failing", `--shard=${shard}/2`)));
   const tests = texts.map(({ text }) => / Tests {2}(.*)/.exec(text)?.[1]).sort();
   expect(tests).toEqual(["13 passed (13)", "15 failed (15)"]);
 });
 
-slow("still prints the counterexample if the trace cannot be written", async () => {
+test("still prints the counterexample if the trace cannot be written", async () => {
   rmSync(join(scratch.folder, "reports"), { recursive: true, force: true });
   scratch.write("reports", "");
   const { text } = await scratch.run("failing", "-t", "^holds");
@@ -204,7 +202,7 @@ slow("still prints the counterexample if the trace cannot be written", async () 
   rmSync(join(scratch.folder, "reports"));
 });
 
-slow("watch mode reruns the tests when the model changes", async () => {
+test("watch mode reruns the tests when the model changes", async () => {
   scratch.write("watched.test.ts", PASSING);
   const child = scratch.start("watch", "watched");
   const until = wantedIn(child);

@@ -6,11 +6,11 @@ import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { bundled } from "../../bundled.ts";
-import { temporaryFolder } from "../../folder.ts";
-import { type Job, runJob } from "../../e2e/ci/github.ts";
-import { type GitlabJob, runGitlabJob } from "../../e2e/ci/gitlab.ts";
 import { recipe, starterWorkflow } from "../../e2e/ci/recipes.ts";
-import { Server } from "../../e2e/ci/server.ts";
+import { temporaryFolder } from "../../folder.ts";
+import { type Job, runJob } from "./github.ts";
+import { type GitlabJob, runGitlabJob } from "./gitlab.ts";
+import { Server } from "./server.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const temp = temporaryFolder("failing");
@@ -185,7 +185,7 @@ test("Kubernetes: runs the shards as an indexed job and merges them in a second 
   const server = new Server(temp, brokenProject().folder);
   const results = server.folder();
   const tsx = join(root, "node_modules/tsx/dist/cli.mjs");
-  server.program("kubectl", `exec "${process.execPath}" "${tsx}" "${join(import.meta.dirname, "../../e2e/ci/kubectl.ts")}" "$@"`);
+  server.program("kubectl", `exec "${process.execPath}" "${tsx}" "${join(import.meta.dirname, "kubectl.ts")}" "$@"`);
   const folder = server.checkout();
   server.run("npm ci", folder);
   const two = recipe("kubernetes/synod-check.yaml")

@@ -6,10 +6,10 @@ import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { temporaryFolder } from "../../folder.ts";
-import { expectReplay, FAILURE, huntedProject } from "../../e2e/ci/hunted-project.ts";
 import { recipe } from "../../e2e/ci/recipes.ts";
-import type { Variables } from "../../e2e/ci/server.ts";
+import { temporaryFolder } from "../../folder.ts";
+import { expectReplay, FAILURE, huntedProject } from "./hunted-project.ts";
+import type { Variables } from "./server.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const temp = temporaryFolder("hunt");
@@ -49,7 +49,7 @@ function onKubernetes(variables: Variables) {
   const project = huntedProject(temp, shortened);
   const { server, folder } = project;
   const tsx = join(root, "node_modules/tsx/dist/cli.mjs");
-  server.program("kubectl", `exec "${process.execPath}" "${tsx}" "${join(import.meta.dirname, "../../e2e/ci/kubectl.ts")}" "$@"`);
+  server.program("kubectl", `exec "${process.execPath}" "${tsx}" "${join(import.meta.dirname, "kubectl.ts")}" "$@"`);
   const RESULTS = server.folder();
   const ran = server.run("sh synod.sh synod-hunt.yaml synod-hunt-report.yaml", folder, { ...variables, RESULTS });
   return { project, ...ran, out: join(RESULTS, "synod-hunt-a1") };

@@ -8,8 +8,8 @@ import { promisify } from "node:util";
 import { Ajv } from "ajv";
 import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { temporaryFolder } from "../../folder.ts";
 import { recipe, starterWorkflow } from "../../e2e/ci/recipes.ts";
+import { temporaryFolder } from "../../folder.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const temp = temporaryFolder("published");

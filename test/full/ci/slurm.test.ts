@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
-import { expectReplay, FAILURE, huntedProject } from "../../e2e/ci/hunted-project.ts";
-import type { Variables } from "../../e2e/ci/server.ts";
-import { Cluster, hasSlurm } from "../../e2e/ci/slurm.ts";
+import { expectReplay, FAILURE, huntedProject } from "./hunted-project.ts";
+import type { Variables } from "./server.ts";
+import { Cluster, hasSlurm } from "./slurm.ts";
 
 describe.runIf(hasSlurm)("a hunt on a real Slurm", () => {
   const temp = temporaryFolder("slurm");

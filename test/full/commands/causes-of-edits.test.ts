@@ -9,9 +9,9 @@ import type { Model } from "../../../src/define/model.ts";
 import { stepsWith, type Values } from "../../../src/trace/interpret.ts";
 import { replay } from "../../../src/trace/replay.ts";
 import { readTrace } from "../../../src/trace/trace-file.ts";
-import { EDITS, type Edit } from "../../e2e/commands/edits.ts";
 import { gitProject } from "../../e2e/commands/git-project.ts";
 import { root } from "../../started.ts";
+import { EDITS, type Edit } from "./edits.ts";
 
 /** Returns the edited text of a file. With `probe`, that expression is evaluated whenever the edited code is. */
 function edited({ file, quote, replacement }: Edit, probe?: string): string {

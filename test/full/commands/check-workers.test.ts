@@ -2,11 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { synod } from "../../started.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
+import { synod } from "../../started.ts";
 
 const folder = temporaryFolder("hunt-threads", IN_REPOSITORY);
-const isFull = process.env.SYNOD_FULL !== undefined;
 
 async function traceWith(workers: number, target: string): Promise<string> {
   const out = join(folder, `${workers}`);
@@ -18,7 +17,7 @@ async function traceWith(workers: number, target: string): Promise<string> {
 }
 
 // Workers start only in a long check.
-test.runIf(isFull).each(["lwt-serial-read", "zab-epoch-before-history"])("%s", { timeout: 600_000 }, async (name) => {
+test.each(["lwt-serial-read", "zab-epoch-before-history"])("%s", { timeout: 600_000 }, async (name) => {
   const target = `models/published/${name}.ts/natural`;
   expect(await traceWith(3, target)).toBe(await traceWith(1, target));
 });

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { run } from "../../../run-cli.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../../folder.ts";
+import { run } from "../../../run-cli.ts";
 
 const folder = temporaryFolder("files", IN_REPOSITORY);
 const definition = (parse: string) => `import { always, defineLog, transitionSystem, violation } from "synod";

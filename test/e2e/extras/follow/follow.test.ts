@@ -15,7 +15,6 @@ import {
 } from "synod";
 import { expect, test } from "vitest";
 import { twoPhaseCommit } from "../../../../models/two-phase-commit/index.ts";
-import { isFull } from "../../../full.ts";
 import { enabledIn } from "../../../steps.ts";
 
 /** A counter that is incremented by messages, which may be lost. */
@@ -99,7 +98,7 @@ const steps = fc.array(
 );
 const damage = fc.option(fc.record({ line: fc.nat(8), what: fc.constantFrom("dropped", "twice", "swapped") }));
 
-test.runIf(isFull)("accepts exactly the same prefix of a log as a naive search", () => {
+test("accepts exactly the same prefix of a log as a naive search", () => {
   const model = twoPhaseCommit({ rms: 3 });
   const { components, initial } = model.system;
   const isUnlogged = (event: Event) => "action" in event && event.action === "TMRcvPrepared";

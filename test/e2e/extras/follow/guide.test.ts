@@ -1,8 +1,8 @@
 // Runs the examples of the guide to trace validation. After an intended change, update it with `-u`.
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { ended, root, start } from "../../../started.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../../folder.ts";
+import { ended, root, start } from "../../../started.ts";
 import { expectAsShownInProject } from "../../user-project.ts";
 
 const folder = temporaryFolder("follow-guide", IN_REPOSITORY);

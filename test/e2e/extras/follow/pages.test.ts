@@ -2,8 +2,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../../../run-cli.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../../folder.ts";
+import { run } from "../../../run-cli.ts";
 
 const folder = temporaryFolder("pages", IN_REPOSITORY);
 

@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { always, alwaysEach, follow, followMerged, type Told, violation } from "synod";
 import { expect, test } from "vitest";
-import { run } from "../../../run-cli.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../../folder.ts";
+import { run } from "../../../run-cli.ts";
 import { bothHold, lock, type State } from "./lock.ts";
 
 type Line = Told<unknown>;

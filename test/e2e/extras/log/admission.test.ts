@@ -7,7 +7,6 @@ import { fromJson, type Letter } from "../../../../extras/log/host/index.ts";
 import { replicatedLog } from "../../../../extras/log/index.ts";
 import { commandText, serverOf } from "../../../../extras/log/log.ts";
 import { lengthInFlight } from "../../../../models/replicated-log/served/refusals.ts";
-import { isFull } from "../../../full.ts";
 
 const log = replicatedLog({ initial: 0, commands: { count: (last) => ({ state: last + 1, reply: last + 1 }) } });
 const ALL: readonly Address[] = ["server 0", "server 1", "server 2"];
@@ -62,7 +61,7 @@ function started() {
 
 const upTo = (last: number) => Array.from({ length: last }, (_, at) => at + 1);
 
-test.runIf(isFull)("a leader proposes few long commands at a time, queues more, and refuses the rest", () => {
+test("a leader proposes few long commands at a time, queues more, and refuses the rest", () => {
   const { answers, run, request, count, backlog } = started();
   for (const number of upTo(100)) request("server 0", number, LONG);
   for (const number of upTo(30)) request("server 0", number, LONG, {}, "client 8");

@@ -6,7 +6,6 @@ import { describe, expect, test } from "vitest";
 import { followJournals } from "../../../../extras/log/host/index.ts";
 import { journalsOf } from "../../../../extras/log/index.ts";
 import { temporaryFolder } from "../../../folder.ts";
-import { isFull } from "../../../full.ts";
 import { closeAll, clustersIn, copyFiles, dataOf, store, until } from "./cluster.ts";
 
 const parent = temporaryFolder("released-folders");
@@ -27,7 +26,7 @@ describe.each(["f1964df2/closed", "f1964df2/killed", "1075dcb0/closed", "1075dcb
   }
 
   // Each start waits for an election.
-  test.runIf(isFull || fixture === "1075dcb0/killed")("opens with all its data", async () => {
+  test("opens with all its data", async () => {
     const log = await released("opened");
     const followed = () => followJournals(journalsOf(store), all.map(log.journalOf)).verdict;
     expect(followed()).toBe("explained");
@@ -45,7 +44,7 @@ describe.each(["f1964df2/closed", "f1964df2/killed", "1075dcb0/closed", "1075dcb
     expect(dataOf(next.start(0, { isFirstStart: true, restoreFrom: log.folderOf(0) }))).toEqual(DATA);
   });
 
-  test.runIf(isFull)("no longer depends on the initial state after one start, nor does a replacement", async () => {
+  test("no longer depends on the initial state after one start, nor does a replacement", async () => {
     const log = await released("changed");
     const hosts = [0, 1].map((self) => log.start(self));
     await log.client().all();

@@ -1,123 +1,17 @@
 // A command has the same effect on a log as on plain objects, whenever the log restarts, or else it is refused.
-import { join } from "node:path";
 import { inspect, isDeepStrictEqual } from "node:util";
 import { deserialize, serialize } from "node:v8";
-import fc from "fast-check";
 import { check } from "synod";
 import { expect, test, vi } from "vitest";
 import { fromJson, toJson } from "../../../../extras/log/host/index.ts";
-import { type Commands, checkable, connect, replicatedLog, serve, table } from "../../../../extras/log/index.ts";
+import { checkable, replicatedLog } from "../../../../extras/log/index.ts";
 import { commandText, programOf, replyIn, withRules } from "../../../../extras/log/log.ts";
 import { marked, markedForAll, programByMark } from "../../../../extras/log/program.ts";
 import { unpacked } from "../../../../extras/log/sharing.ts";
-import { temporaryFolder } from "../../../folder.ts";
-import { isFull } from "../../../full.ts";
-import { freeEndpoints } from "./host/ports.ts";
-import { CONSTANTS, FAULTY, INITIAL, PURE } from "./idioms.ts";
+import { FAULTY, PURE } from "./idioms.ts";
+import { loaded } from "./same-state.ts";
 
-const folder = temporaryFolder("same-state");
 const reloaded = (state: unknown) => fromJson(toJson(state));
-
-/** Loads the commands as a new process would. `Function` compiles in sloppy mode by default. */
-function loaded(bodies = { ...PURE, ...FAULTY }, isStrict = false): { initial: unknown; commands: Commands<unknown> } {
-  const commands = Object.entries(bodies).map(([name, body]) => `${name}(s, n, k) { ${body} }`);
-  const source = `${CONSTANTS} return { initial: ${INITIAL}, commands: { ${commands}, all: (s) => ({ reply: s }) } };`;
-  return new Function("table", isStrict ? `"use strict"; ${source}` : source)(table);
-}
-
-const stepsOf = (restartEvery: number) =>
-  fc.array(
-    fc.record({
-      name: fc.constantFrom(...Object.keys({ ...PURE, ...FAULTY })),
-      args: fc.tuple(fc.nat(2), fc.constantFrom("b", "a", "2", "1", "#map")),
-      restarts: fc.nat(restartEvery - 1).map((each) => each === 1),
-    }),
-    { minLength: 10, maxLength: 40, size: "max" },
-  );
-type Steps = ReturnType<typeof stepsOf> extends fc.Arbitrary<infer Each> ? Each : never;
-
-interface Subject {
-  call(name: string, args: readonly unknown[]): Promise<{ readonly value?: unknown; readonly kind?: string }>;
-  restart(): Promise<void>;
-}
-
-/** Compares replies and states as JSON, in which order counts. Returns the number of accepted commands. */
-async function compare(steps: Steps, subject: Subject): Promise<number> {
-  const plain = loaded();
-  let state = plain.initial;
-  let accepted = 0;
-  for (const { name, args, restarts } of steps) {
-    if (restarts) await subject.restart();
-    const { value, kind } = await subject.call(name, args);
-    if (kind === undefined) {
-      const result = plain.commands[name]?.(state, ...args) as { state?: unknown; next?: unknown; reply?: unknown };
-      state = result.state ?? result.next ?? state;
-      expect(toJson([value]), name).toBe(toJson([result.reply]));
-      accepted++;
-    } else expect(FAULTY, kind).toHaveProperty(name);
-    expect(toJson((await subject.call("all", [])).value), name).toBe(toJson(state));
-  }
-  return accepted;
-}
-
-test.runIf(isFull)(
-  "random commands have the same effect on a program that is reloaded",
-  { timeout: 900_000 },
-  async () => {
-    let [accepted, all] = [0, 0];
-    const property = fc.asyncProperty(stepsOf(4), fc.boolean(), async (steps, isStrict) => {
-      let program = programOf(loaded(undefined, isStrict));
-      let state = program.initial;
-      all += steps.length;
-      accepted += await compare(steps, {
-        async call(name, args) {
-          const outcome = program.apply(state, commandText(name, args));
-          state = outcome.state;
-          return replyIn(outcome.reply);
-        },
-        async restart() {
-          program = programOf(loaded(undefined, isStrict));
-          state = reloaded(state);
-        },
-      });
-    });
-    await fc.assert(property, { seed: 68, numRuns: 10_000 });
-    expect(accepted / all).toBeGreaterThan(0.75);
-  },
-);
-
-test.runIf(isFull)("random commands have the same effect on a server that restarts", { timeout: 900_000 }, async () => {
-  let [accepted, all, runs] = [0, 0, 0];
-  const property = fc.asyncProperty(stepsOf(10), async (steps) => {
-    const servers = await freeEndpoints(1);
-    // Every restart loads a snapshot, because one is taken after 100 commands.
-    const options = { servers, self: 0, folder: join(folder, `${runs++}`) };
-    let server = serve(loaded(), { ...options, isFirstStart: true });
-    const client = connect(loaded() as never, { servers }) as unknown as Record<string, Calling>;
-    const call = (name: string, args: readonly unknown[] = []) => (client[name] as Calling)(...args);
-    try {
-      all += steps.length;
-      accepted += await compare(steps, {
-        call: (name, args) =>
-          call(name, args).then(
-            (value) => ({ value }),
-            ({ kind }) => ({ kind }),
-          ),
-        async restart() {
-          await Promise.all(Array.from({ length: 100 }, () => call("position", [0, "a"])));
-          await server.close();
-          server = serve(loaded(), options);
-        },
-      });
-    } finally {
-      await call("close");
-      await server.close();
-    }
-  });
-  await fc.assert(property, { seed: 68, numRuns: 50, endOnFailure: true });
-  expect(accepted / all).toBeGreaterThan(0.7);
-});
-type Calling = (...args: unknown[]) => Promise<unknown>;
 
 /** Executes a command body on the initial state. */
 function run(body: string, isStrict = false) {

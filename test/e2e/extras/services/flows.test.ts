@@ -15,7 +15,6 @@ import {
   within,
 } from "synod/services";
 import { expect, test } from "vitest";
-import { isFull } from "../../../full.ts";
 
 const server = defineProcess({
   name: "server",
@@ -103,7 +102,7 @@ test("a call returns what the handler returns", async () => {
   expect(await resultsOf(() => twice("a", "b"))).toEqual({ found: ["ab"], isSure: true });
 });
 
-test.runIf(isFull)("`all` runs parts concurrently and returns their results in order", async () => {
+test("`all` runs parts concurrently and returns their results in order", async () => {
   function* code() {
     return yield* all([twice("a", "b"), remote.say({ word: "c" }), remote.wait(), remote.open()]);
   }
@@ -316,7 +315,7 @@ test.each<[mistake: string, code: Code, sentence: RegExp]>([
   await expect(checked()).rejects.toThrow(sentence);
 });
 
-test.runIf(isFull)("an endless loop around a call reaches a reported bound", async () => {
+test("an endless loop around a call reaches a reported bound", async () => {
   function* code() {
     for (;;) yield* remote.open();
   }

@@ -2,7 +2,6 @@
 import fc from "fast-check";
 import type { Delivery } from "synod";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { isFull } from "../../../full.ts";
 import { type Compared, cache, differenceIn, lock, type Part, queue, type Step, stepsOf } from "./beside-redis.ts";
 import { isInstalled, type Redis, startRedis } from "./redis.ts";
 
@@ -27,7 +26,7 @@ async function compareMany(compared: Compared, numRuns: number): Promise<void> {
 compare.each(Object.entries({ lock, cache, queue }))(
   "what Redis does the %s may do",
   { timeout: 3_600_000 },
-  (_, compared) => compareMany(compared, isFull ? 10_000 : 30),
+  (_, compared) => compareMany(compared, 30),
 );
 
 /** Returns a part whose timer is replaced by `run`. */

@@ -2,7 +2,6 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Level, Statement } from "../../../../extras/services/store/rows.ts";
-import { isFull } from "../../../full.ts";
 import { type Comparing, differenceIn, firstState, type Interleaving, textOf, waysOf } from "./interleavings.ts";
 import { isInstalled, type Postgres, startPostgres } from "./postgres.ts";
 import { interleavings } from "./random-statements.ts";
@@ -35,7 +34,7 @@ compare.each(LEVELS)(
       expect(await differenceIn(interleaving, real)).toBe(undefined);
     });
     const examples = level === undefined ? rare.map((each): [Interleaving] => [each]) : [];
-    await fc.assert(property, { numRuns: isFull ? 10_000 : 10, seed: 1, examples });
+    await fc.assert(property, { numRuns: 10, seed: 1, examples });
   },
 );
 

@@ -1,29 +1,12 @@
-// Pins the state space sizes, some of which can be derived analytically.
+// Checks the small pinned configurations, and the state space sizes that can be derived analytically.
 
 import { check } from "synod";
 import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../../../models/basic-paxos/index.ts";
-import { isFull } from "../../../full.ts";
+import { testSmallOnes } from "../../../models/pinned.ts";
+import { pinned } from "./spaces.ts";
 
-describe("distinct states", () => {
-  const large: [string, number][] = [
-    ["", 75_240],
-    ["nacks-three-epochs", 14_198],
-    ["retry", 72_361],
-    ["broadcast", 49_383],
-    ["two-leaders", 126_954],
-    ["unanimous", 75_240],
-    ["four-acceptors-duplication", 14_377],
-  ];
-
-  test.each([["alone", 279], ...(isFull ? large : [])])(
-    "basic-paxos/%s has %i states and all properties hold",
-    async (name, distinct) => {
-      const result = await check(basicPaxos.configured(name));
-      expect(result).toMatchObject({ verdict: "held", distinct, notIdle: [] });
-    },
-  );
-});
+testSmallOnes(basicPaxos, pinned);
 
 /**
  * With no learners and one epoch per proposer, every stage of one epoch can be combined with every stage of another:
@@ -36,7 +19,11 @@ describe("the state count is the product of the counts per epoch", () => {
     return (await check(model)).distinct;
   };
 
-  test.each([[2, 3], [3, 2], ...(isFull ? [[4, 2]] : [])])("%i acceptors, %i epochs", async (acceptors, epochs) => {
+  test.each([
+    [2, 3],
+    [3, 2],
+    [4, 2],
+  ])("%i acceptors, %i epochs", async (acceptors, epochs) => {
     const one = await distinctOf(acceptors, 1);
     expect(await distinctOf(acceptors, epochs)).toBe(one ** epochs);
   });

@@ -5,7 +5,6 @@ import { check } from "synod";
 import { describe, expect, test } from "vitest";
 import { type BugName, bugs } from "../../../../models/leader-election/bugs.ts";
 import { leaderElection } from "../../../../models/leader-election/index.ts";
-import { isFull } from "../../../full.ts";
 
 const caught = async (name: BugName) => {
   const { asExpected, expected, properties } = await check(leaderElection.configured(name));
@@ -37,7 +36,7 @@ describe("seeded bugs", () => {
     });
   });
 
-  test.runIf(isFull)("catches a leader that resets the timeouts without making progress", async () => {
+  test("catches a leader that resets the timeouts without making progress", async () => {
     const message = "server 0 waits in epoch 2, server 1 asks for votes in epoch 1, server 2 is gone";
     expect(await caught("heartbeat-without-progress")).toMatchObject({
       asExpected: true,

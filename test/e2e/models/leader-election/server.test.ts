@@ -1,8 +1,8 @@
 // Tests the leader election server: takeover, timeouts and message handling.
 import { describe, expect, test } from "vitest";
 import { type Server, server, soundRules } from "../../../../models/leader-election/server.ts";
-import { epoch } from "../basic-paxos/words.ts";
 import { act, deliver } from "../../../models/one-step.ts";
+import { epoch } from "../basic-paxos/words.ts";
 
 const nobody = () => false;
 const node = server({

@@ -4,35 +4,14 @@ import { describe, expect, test } from "vitest";
 import { enoughEpochs, leaderElection } from "../../../../models/leader-election/index.ts";
 import { type ElectionState, type ElectionView, viewOf } from "../../../../models/leader-election/view.ts";
 import { electionsComeToAnEnd } from "../../../../properties/liveness/elections-end.ts";
-import { isFull } from "../../../full.ts";
+import { testSmallOnes } from "../../../models/pinned.ts";
+import { pinned } from "./spaces.ts";
 
 type Settings = NonNullable<Parameters<typeof leaderElection>[0]>;
 
 const usual = { delay: 1, timeout: 1, gone: "nobody", stops: "nobody" } as const;
 
-const spaces: readonly (readonly [name: string, distinct: number, generated: number])[] = [
-  ["", 8798, 24_149],
-  ["slow-messages", 10_050, 18_781],
-  ["next-is-gone", 303, 491],
-  ["leader-stops", 11_168, 31_223],
-  ["two-values", 479, 718],
-  ["duel", 139, 206],
-  ["timers-slow-messages", 1524, 9046],
-];
-
-describe("distinct states", () => {
-  test.each(spaces.filter(([, distinct]) => isFull || distinct < 2_000))(
-    "leader-election/%s has %i states and all properties hold",
-    async (name, distinct, generated) => {
-      expect(await check(leaderElection.configured(name))).toMatchObject({
-        verdict: "held",
-        distinct,
-        generated,
-        notIdle: [],
-      });
-    },
-  );
-});
+testSmallOnes(leaderElection, pinned);
 
 test("enoughEpochs returns the first epoch whose timeout outlasts a reply and the next message", () => {
   const enough = (delay: number, timeout: number) => enoughEpochs({ ...usual, delay, timeout });
@@ -52,13 +31,14 @@ describe("the computed number of epochs", () => {
     return judged?.status;
   };
 
-  const larger: readonly Settings[] = isFull ? [{}, { stops: "2" }] : [];
-
-  test.each<Settings>([{ timeout: 2 }, { gone: "0", values: 2 }, ...larger])("is tight with %o", async (settings) => {
-    const enough = enoughEpochs({ ...usual, ...settings });
-    expect(await endsWithin(settings, enough)).toBe("held");
-    expect(await endsWithin(settings, enough - 1)).toBe("violated");
-  });
+  test.each<Settings>([{ timeout: 2 }, { gone: "0", values: 2 }, {}, { stops: "2" }])(
+    "is tight with %o",
+    async (settings) => {
+      const enough = enoughEpochs({ ...usual, ...settings });
+      expect(await endsWithin(settings, enough)).toBe("held");
+      expect(await endsWithin(settings, enough - 1)).toBe("violated");
+    },
+  );
 
   test("is tight with ordinary timers", async () => {
     const settings = { clock: "timers", gone: "0", values: 2 } as const;
@@ -67,7 +47,7 @@ describe("the computed number of epochs", () => {
     expect(await endsWithin(settings, enough - 1)).toBe("violated");
   });
 
-  const times = isFull ? [1, 2, 3] : [1];
+  const times = [1, 2, 3];
   const two = times.flatMap((delay) =>
     times.flatMap((timeout) => (["0", "1", "2"] as const).map((gone) => ({ delay, timeout, gone }))),
   );

@@ -5,7 +5,6 @@ import { check } from "synod";
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../../../models/multi-paxos/index.ts";
 import { afterwardsIn } from "../../../../src/define/evidence.ts";
-import { isFull } from "../../../full.ts";
 
 const NAME = "acknowledged-requests-outlive-servers";
 
@@ -22,14 +21,11 @@ const caught = [
   ["recover-no-votes", 10, "without server 2 server 0 becomes leader and has lost it"],
 ] as const;
 
-test.each(caught.filter(([, steps]) => isFull || steps < 10))(
-  "%s is caught after %i steps: %s",
-  async (bug, steps, what) => {
-    const counterexample = await counterexampleIn(bug);
-    expect(counterexample?.steps).toHaveLength(steps);
-    expect(counterexample?.evidence.message).toBe(`client 0 has the reply to c0#1, but ${what}`);
-  },
-);
+test.each(caught)("%s is caught after %i steps: %s", async (bug, steps, what) => {
+  const counterexample = await counterexampleIn(bug);
+  expect(counterexample?.steps).toHaveLength(steps);
+  expect(counterexample?.evidence.message).toBe(`client 0 has the reply to c0#1, but ${what}`);
+});
 
 test("the evidence lists the subsequent steps, which show a snapshot without its reply cache", async () => {
   const { evidence } = (await counterexampleIn("snapshot-no-cache")) ?? {};
@@ -39,7 +35,7 @@ test("the evidence lists the subsequent steps, which show a snapshot without its
 });
 
 // These take several seconds.
-test.runIf(isFull).each([
+test.each([
   ["truncate-before-snapshot-durable", 12],
   ["lose-promise", 10],
   ["promise-omits-base", 11],

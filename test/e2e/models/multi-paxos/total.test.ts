@@ -123,7 +123,7 @@ const messages: fc.Arbitrary<AnyMessage> = fc.oneof(
 
 const wishes = requests.map(({ seq: number, op, ack }): AnyMessage => ({ type: "request", seq: number, op, ack }));
 
-const RUNS = process.env.SYNOD_FULL ? 300 : 60;
+const RUNS = 60;
 
 const kinds = {
   announce: serverWith({ epochs: 9, slots: 3, nacks: true, catchUp: true, backlog: 1, window: 2 }),

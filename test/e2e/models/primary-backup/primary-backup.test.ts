@@ -4,7 +4,6 @@ import { check } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../../../models/basic-paxos/index.ts";
 import { primaryBackup } from "../../../../models/primary-backup/index.ts";
-import { isFull } from "../../../full.ts";
 
 const disagreementIn = async (configuration: string) => {
   const { asExpected, properties } = await check(primaryBackup.configured(configuration));
@@ -29,7 +28,7 @@ test("a single primary is consistent", async () => {
   expect(result).toMatchObject({ verdict: "held", distinct: 27 });
 });
 
-test.runIf(isFull)("two concurrent Paxos leaders are reachable and safe", async () => {
+test("two concurrent Paxos leaders are reachable and safe", async () => {
   const { verdict, witnesses } = await check(basicPaxos.configured("two-leaders"));
   expect(verdict).toBe("held");
   expect(witnesses).toContainEqual(expect.objectContaining({ name: "two-proposers-active", reached: true }));

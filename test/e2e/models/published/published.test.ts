@@ -1,10 +1,9 @@
 // Each published bug is reachable within its natural bounds, and its fix removes it.
 import { readFileSync } from "node:fs";
-import { type Checkable, check, type Model, scenario, shrink, simulate } from "synod";
+import { type Checkable, scenario, shrink, simulate } from "synod";
 import { models } from "synod/models";
 import * as published from "synod/models/published";
 import { describe, expect, test } from "vitest";
-import { isFull } from "../../../full.ts";
 import { shortestRuns } from "./shortest-runs.ts";
 
 const readme = readFileSync(new URL("../../../../models/published/README.md", import.meta.url), "utf8");
@@ -19,19 +18,9 @@ test("every published bug other than a livelock has a shortest known run", () =>
   expect(new Set([...shortestRuns.map(({ model }) => model), ...livelocks])).toEqual(new Set(Object.values(published)));
 });
 
-const withFixed = Object.values<Model>(published).filter((model) =>
-  model.configurations.some(({ name }) => name === "fixed"),
-);
-
-test.runIf(isFull).for(withFixed)("$modelName/fixed holds", async (model) => {
-  expect(await check(model.configured("fixed"))).toMatchObject({ verdict: "held", warnings: [] });
-});
-
 test("no published bug is among the models that are checked by default", () => {
   expect(Object.values(published).filter((model) => models.includes(model))).toEqual([]);
 });
-
-const sizes = isFull ? ["natural", "large"] : ["natural"];
 
 describe.for(shortestRuns.map((run) => [run.model.modelName, run] as const))("%s", ([name, run]) => {
   const { model, violates, script } = run;
@@ -52,8 +41,8 @@ describe.for(shortestRuns.map((run) => [run.model.modelName, run] as const))("%s
     expect(await shrink(fixed("natural"), failure)).toBeUndefined();
   });
 
-  test.for(sizes)("random runs of %s find no violation with the fix", async (configuration) => {
-    const { failures } = await simulate(fixed(configuration), { seed: 1, runs: isFull ? 10 : 2, depth: 100 });
+  test.for(["natural", "large"])("random runs of %s find no violation with the fix", async (configuration) => {
+    const { failures } = await simulate(fixed(configuration), { seed: 1, runs: 2, depth: 100 });
     expect(failures).toEqual([]);
   });
 

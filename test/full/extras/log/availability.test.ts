@@ -1,9 +1,9 @@
 // A log keeps serving through bad links, planned stops, many clients and returning servers.
 import { readFileSync, rmSync } from "node:fs";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "../../../folder.ts";
 import { clustersIn, until } from "../../../e2e/extras/log/cluster.ts";
 import { freeEndpoints } from "../../../e2e/extras/log/host/ports.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const { cluster } = clustersIn(temporaryFolder("availability"));
 const count = (path: string, text: string) => readFileSync(path, "utf8").split(text).length - 1;

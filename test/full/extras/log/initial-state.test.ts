@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { followJournals } from "../../../../extras/log/host/index.ts";
 import { journalsOf } from "../../../../extras/log/index.ts";
-import { temporaryFolder } from "../../../folder.ts";
 import { closeAll, clustersIn, copyFiles, dataOf, store, until } from "../../../e2e/extras/log/cluster.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const parent = temporaryFolder("initial-state");
 const { cluster } = clustersIn(parent);

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { followJournals } from "../../../../extras/log/host/index.ts";
 import { journalsOf, replicatedLog } from "../../../../extras/log/index.ts";
-import { temporaryFolder } from "../../../folder.ts";
 import { clustersIn, store, until } from "../../../e2e/extras/log/cluster.ts";
-import { authority, canIssueCertificates } from "../../../e2e/extras/log/host/certificates.ts";
+import { temporaryFolder } from "../../../folder.ts";
+import { authority, canIssueCertificates } from "./host/certificates.ts";
 
 const parent = temporaryFolder("operating");
 const { cluster } = clustersIn(parent);
@@ -234,7 +234,10 @@ test.each(["closed", "killed"])("the journals of %s servers of f1964df2 open wit
   const log = await cluster(how);
   const all = [0, 1, 2];
   for (const self of all)
-    cpSync(join(import.meta.dirname, `../../../e2e/extras/log/f1964df2/${how}/server-${self}.ndjson`), log.journalOf(self));
+    cpSync(
+      join(import.meta.dirname, `../../../e2e/extras/log/f1964df2/${how}/server-${self}.ndjson`),
+      log.journalOf(self),
+    );
   const followed = () => followJournals(journalsOf(store), all.map(log.journalOf)).verdict;
   expect(followed()).toBe("explained");
   const hosts = all.map((self) => log.start(self));

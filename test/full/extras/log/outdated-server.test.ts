@@ -1,8 +1,8 @@
 // A server of an earlier release must not receive commands whose rules it does not know.
 import { createServer } from "node:net";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "../../../folder.ts";
 import { closeAll, clustersIn, until } from "../../../e2e/extras/log/cluster.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const { cluster, closedLater } = clustersIn(temporaryFolder("outdated-server"));
 const REFUSAL = "it must be upgraded";

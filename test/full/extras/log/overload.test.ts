@@ -7,8 +7,8 @@ import { expect, test } from "vitest";
 import { Caller, followJournals, host } from "../../../../extras/log/host/index.ts";
 import { journalsOf } from "../../../../extras/log/index.ts";
 import { commandText, endpointsOf } from "../../../../extras/log/log.ts";
-import { temporaryFolder } from "../../../folder.ts";
 import { clustersIn, store, until } from "../../../e2e/extras/log/cluster.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const folder = temporaryFolder("overload");
 const { cluster, closedLater } = clustersIn(folder);

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { saveSnapshot } from "../../../../extras/log/host/journal.ts";
-import { temporaryFolder } from "../../../folder.ts";
 import { closeAll, clustersIn, copyFiles, dataOf, store, until } from "../../../e2e/extras/log/cluster.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const parent = temporaryFolder("restore");
 const { cluster } = clustersIn(parent);

@@ -1,8 +1,8 @@
 // A leader whose disk hangs can decide nothing, so its heartbeats must not keep it in office.
 import { readlinkSync } from "node:fs";
 import { expect, test, vi } from "vitest";
-import { temporaryFolder } from "../../../folder.ts";
 import { clustersIn } from "../../../e2e/extras/log/cluster.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const disk = vi.hoisted(() => ({ isSlow: (_: number): boolean => false, held: [] as (() => void)[] }));
 

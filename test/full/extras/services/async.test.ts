@@ -1,8 +1,8 @@
 // Plain `async` functions, each checked over all runs of a small service.
 import { endsOnlyWhen, eventually, type Faults } from "synod";
 import { describe, expect, test } from "vitest";
-import { temporaryFolder } from "../../../folder.ts";
 import { type Setup, type Shop, shopIn } from "../../../e2e/extras/services/shop.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const checked = shopIn(temporaryFolder("async"));
 const main = (body: string) => `export async function main({ here, index }) { ${body} }`;

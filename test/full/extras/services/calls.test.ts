@@ -1,9 +1,9 @@
 // Merging a call and its reply into one step must preserve all observable states, steps and liveness results.
 import fc from "fast-check";
 import { test } from "vitest";
-import { comparedWithPlain } from "../../../e2e/extras/services/compared-calls.ts";
-import type { Plan } from "../../../e2e/extras/services/plain-calls.ts";
-import { plans } from "../../../e2e/extras/services/random-services.ts";
+import { comparedWithPlain } from "./compared-calls.ts";
+import type { Plan } from "./plain-calls.ts";
+import { plans } from "./random-services.ts";
 
 const CASES = 500;
 

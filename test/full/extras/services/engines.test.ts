@@ -7,9 +7,9 @@ import { outbox } from "../../../../extras/services/examples/outbox.ts";
 import { payments } from "../../../../extras/services/examples/payments.ts";
 import { compareEngines, stresses } from "../../../differential/diagrams.ts";
 import { propertiesOf, propertyPlans, type Sights } from "../../../engine/random-properties.ts";
-import { expectSameAnswer } from "../../../e2e/models/same-answer.ts";
-import type { Memory } from "../../../e2e/extras/services/plain-calls.ts";
-import { plans, systemOf } from "../../../e2e/extras/services/random-services.ts";
+import { expectSameAnswer } from "../../../models/same-answer.ts";
+import type { Memory } from "./plain-calls.ts";
+import { plans, systemOf } from "./random-services.ts";
 
 test("both engines agree on random services", async () => {
   const sights: Sights<Memory> = {

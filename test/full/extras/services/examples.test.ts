@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { leases } from "../../../../extras/services/examples/lock.ts";
 import { outbox } from "../../../../extras/services/examples/outbox.ts";
 import { payments } from "../../../../extras/services/examples/payments.ts";
-import { isFull } from "../../../full.ts";
 import { exampleFaults } from "../../../e2e/extras/services/deliberate-faults.ts";
 
 type Run = readonly [model: Model, configuration: string, steps?: number];
@@ -17,8 +16,6 @@ const runs: readonly Run[] = [
   [outbox, "two-writes", 4],
   [leases, ""],
   [leases, "stale-holder", 9],
-];
-const longerRuns: readonly Run[] = [
   [payments, ""],
   [payments, "two"],
   [payments, "forgotten-key", 10],
@@ -27,8 +24,7 @@ const longerRuns: readonly Run[] = [
   [payments, "out-of-order", 12],
 ];
 
-const all = isFull ? [...runs, ...longerRuns] : runs;
-test.each(all.map((run) => [`${run[0].modelName}/${run[1]}`, ...run] as const))(
+test.each(runs.map((run) => [`${run[0].modelName}/${run[1]}`, ...run] as const))(
   "%s",
   { timeout: 600_000 },
   async (_, { configured }, configuration, steps) => {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { actorSystem, bag, check } from "synod";
 import { call, defineProcess, load } from "synod/services";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "../../../folder.ts";
 import { shopIn } from "../../../e2e/extras/services/shop.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const folder = temporaryFolder("load");
 const checked = shopIn(folder);

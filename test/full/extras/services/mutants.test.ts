@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { MutantResult } from "../../../../src/mutants/result.ts";
-import { temporaryFolder } from "../../../folder.ts";
 import { lineOf, projectIn } from "../../../e2e/mutants/project.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const parent = temporaryFolder("service-mutants");
 
@@ -12,7 +12,7 @@ const summary = ({ original, replacement, status }: MutantResult) => `${status}:
 
 describe("mutates", () => {
   test("a service", () => {
-    const text = readFileSync(join(import.meta.dirname, "../../../e2e/extras/services/tickets.fixture.ts"), "utf8").replace(
+    const text = readFileSync(join(import.meta.dirname, "tickets.fixture.ts"), "utf8").replace(
       "[worker, worker]",
       "[worker]",
     );

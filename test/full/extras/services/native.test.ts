@@ -9,7 +9,7 @@ const CASES = 10_000;
 const folder = temporaryFolder("native");
 
 test("random programs have the same open calls as on native promises", async () => {
-  const script = join(import.meta.dirname, "../../../e2e/extras/services/beside-native.ts");
+  const script = join(import.meta.dirname, "beside-native.ts");
   const options = ["--conditions=synod-source", "--import", "tsx"];
   const { stdout } = await promisify(execFile)(process.execPath, [...options, script, `${CASES}`, folder]);
   const counts = JSON.parse(stdout);

@@ -5,9 +5,9 @@ import { actorSystem, always, bag, check, eventually, type Faults, scenario, sim
 import { all, at, defineProcess } from "synod/services";
 import { describe, expect, test } from "vitest";
 import { describeEvent } from "../../../../src/trace/describe.ts";
-import { run } from "../../../run-cli.ts";
-import { IN_REPOSITORY, temporaryFolder } from "../../../folder.ts";
 import { type Setup, type Shop, shopIn } from "../../../e2e/extras/services/shop.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../../../folder.ts";
+import { run } from "../../../run-cli.ts";
 
 const checked = shopIn(temporaryFolder("ordering"));
 const project = temporaryFolder("ordering-starter", IN_REPOSITORY);

@@ -5,9 +5,9 @@ import { Ajv2020 } from "ajv/dist/2020.js";
 import { actorSystem, always, bag, type Checkable, check, choice, defineModel, violation } from "synod";
 import { at, defineProcess } from "synod/services";
 import { expect, test } from "vitest";
-import { run } from "../../../run-cli.ts";
-import { temporaryFolder } from "../../../folder.ts";
 import { drawn } from "../../../e2e/page/runs.ts";
+import { temporaryFolder } from "../../../folder.ts";
+import { run } from "../../../run-cli.ts";
 import { replay } from "../../../steps.ts";
 
 const root = join(import.meta.dirname, "../../../..");

@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { load } from "synod/services";
 import { describe, expect, test } from "vitest";
-import { temporaryFolder } from "../../../folder.ts";
 import { type Setup, shopIn } from "../../../e2e/extras/services/shop.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const folder = temporaryFolder("semantics");
 

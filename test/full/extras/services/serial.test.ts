@@ -3,7 +3,13 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Key, type Statement, tableOf } from "../../../../extras/services/store/rows.ts";
 import type { Store } from "../../../../extras/services/store/state.ts";
-import { type Answers, firstState, type Interleaving, textOf, waysOf } from "../../../e2e/extras/services/interleavings.ts";
+import {
+  type Answers,
+  firstState,
+  type Interleaving,
+  textOf,
+  waysOf,
+} from "../../../e2e/extras/services/interleavings.ts";
 import { transactions } from "../../../e2e/extras/services/random-statements.ts";
 import { rare } from "../../../e2e/extras/services/rare.ts";
 

@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { temporaryFolder } from "../../../folder.ts";
 import { type Setup, shopIn } from "../../../e2e/extras/services/shop.ts";
+import { temporaryFolder } from "../../../folder.ts";
 
 const folder = temporaryFolder("shared-memory");
 const checked = (top: string, code: string, setup: Setup = {}) =>

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { root } from "../../../started.ts";
 import { projectsIn } from "../../../e2e/commands/watched-project.ts";
 import { temporaryFolder } from "../../../folder.ts";
+import { root } from "../../../started.ts";
 
 const watchProject = projectsIn(temporaryFolder("watch-services"));
 

@@ -3,7 +3,6 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { toJson } from "../../../../../extras/log/host/index.ts";
 import { slicesOf } from "../../../../../extras/log/host/slices.ts";
-import { isFull } from "../../../../full.ts";
 
 const long = "é".repeat(140_000);
 const { value } = fc.letrec((tie) => ({
@@ -19,7 +18,7 @@ const { value } = fc.letrec((tie) => ({
 
 test("the slices add up to the JSON of the value", () => {
   const property = fc.property(value, (state) => [...slicesOf({ state })].join("") === toJson({ state }));
-  fc.assert(property, { seed: 1, numRuns: isFull ? 5000 : 200 });
+  fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test("no slice of a large collection is long", () => {

@@ -8,9 +8,9 @@ import { defineProcess } from "synod/services";
 import { afterEach, expect, test } from "vitest";
 import { Caller, followJournals, type HostOptions, host, type Letter } from "../../../../../extras/log/host/index.ts";
 import { bundled } from "../../../../bundled.ts";
-import { temporaryFolder } from "../../../../folder.ts";
-import { counter, type Message } from "../../../../e2e/extras/log/host/counter.ts";
 import { freeEndpoints } from "../../../../e2e/extras/log/host/ports.ts";
+import { temporaryFolder } from "../../../../folder.ts";
+import { counter, type Message } from "./counter.ts";
 
 const folder = temporaryFolder("faults");
 const open = new Set<{ close(): unknown }>();
@@ -48,7 +48,7 @@ const until = async (isTrue: () => boolean) => {
   while (!isTrue()) await new Promise((resolve) => setTimeout(resolve, 5));
 };
 
-const program = await bundled(new URL("../../../../e2e/extras/log/host/counter.ts", import.meta.url), folder);
+const program = await bundled(new URL("./counter.ts", import.meta.url), folder);
 
 /** Runs the node in a process with a file size limit, in blocks. With `closes`, it handles failures itself. */
 function processOf(

@@ -7,9 +7,9 @@ import { type Address, defineNode } from "synod";
 import { afterAll, expect, test } from "vitest";
 import { Caller, followJournals, host, toJson } from "../../../../../extras/log/host/index.ts";
 import { bundled } from "../../../../bundled.ts";
-import { temporaryFolder } from "../../../../folder.ts";
 import { freeEndpoints } from "../../../../e2e/extras/log/host/ports.ts";
-import { nodes, REQUESTS } from "../../../../e2e/extras/log/host/replicated.ts";
+import { temporaryFolder } from "../../../../folder.ts";
+import { nodes, REQUESTS } from "./replicated.ts";
 
 const folder = temporaryFolder("host");
 const children = new Set<ChildProcess>();
@@ -26,7 +26,7 @@ test("three servers and two clients conform to the model while servers are kille
   const addresses: Address[] = ["server 0", "server 1", "server 2", "client 0", "client 1"];
   const found = await freeEndpoints(addresses.length);
   const endpoints = Object.fromEntries(addresses.map((address, at) => [address, found[at]]));
-  const member = await bundled(new URL("../../../../e2e/extras/log/host/member.ts", import.meta.url), folder);
+  const member = await bundled(new URL("./member.ts", import.meta.url), folder);
   const start = (self: Address, isFirstStart: boolean) => {
     const options = { self, endpoints, folder: folderOf(self), isFirstStart, requests: REQUESTS };
     const child = spawn(process.execPath, [member, JSON.stringify(options)], { stdio: ["ignore", "pipe", "inherit"] });

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import type { Address } from "synod";
 import { afterEach, expect, test, vi } from "vitest";
 import { Caller, type Certificates, host, type Letter } from "../../../../../extras/log/host/index.ts";
-import { temporaryFolder } from "../../../../folder.ts";
-import { authority, canIssueCertificates } from "../../../../e2e/extras/log/host/certificates.ts";
-import { counter } from "../../../../e2e/extras/log/host/counter.ts";
 import { freeEndpoints } from "../../../../e2e/extras/log/host/ports.ts";
+import { temporaryFolder } from "../../../../folder.ts";
+import { authority, canIssueCertificates } from "./certificates.ts";
+import { counter } from "./counter.ts";
 
 const folder = temporaryFolder("network");
 const open = new Set<{ close(): unknown }>();

@@ -1,0 +1,13 @@
+/** The tables of deliberate faults, by what must catch their entries. */
+import { engineFaults } from "./engines.ts";
+import { protocolFaults } from "./protocols.ts";
+import { regressions } from "./regressions.ts";
+import { logFaults } from "./replicated-log.ts";
+import { logExtensionFaults } from "./replicated-log-extensions.ts";
+import { stateMachineFaults } from "./state-machine.ts";
+
+/** A test must catch each of these. */
+export const checkerFaults = [...regressions, ...engineFaults, ...stateMachineFaults];
+
+/** A default configuration must catch each of these. */
+export const modelFaults = [...protocolFaults, ...logFaults, ...logExtensionFaults];

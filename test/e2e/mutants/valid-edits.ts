@@ -1,0 +1,23 @@
+/** Applies every edit and probe to real source files, which must still parse. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type ParserOptions, parse } from "@babel/parser";
+import { expect } from "vitest";
+import { instrumented } from "../../../src/mutants/source/instrument.ts";
+import { edited, editsOf } from "../../../src/mutants/source/mutators.ts";
+import { isFunction, parsed, type SyntaxNode, within } from "../../../src/mutants/source/syntax.ts";
+
+export function expectValidEditsIn(directory: string): void {
+  const folder = join(import.meta.dirname, "../../..", directory);
+  const paths = readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => join(folder, file));
+  for (const path of paths.filter((each) => each.endsWith(".ts"))) {
+    const source = parsed(path, readFileSync(path, "utf8"));
+    const edits = editsOf(source);
+    const placed = new Map([...within(source.root)].filter(isFunction).map((each) => [each as SyntaxNode, { ran: 0 }]));
+    for (const { probe } of edits) placed.set(probe.syntax, { ...placed.get(probe.syntax), [probe.kind]: 0 } as never);
+    const options = { sourceType: "module", plugins: ["typescript"] } satisfies ParserOptions;
+    expect(() => parse(instrumented(source, placed), options), path).not.toThrow();
+    for (const edit of edits)
+      expect(() => parse(edited(source, edit), options), `${path}:${edit.syntax.line}`).not.toThrow();
+  }
+}

@@ -1,0 +1,5 @@
+// A long series of the comparison with the naive algorithm for liveness.
+import { test } from "vitest";
+import { compareRandomGraphs } from "../../../check/liveness/random-graphs.ts";
+
+test("verdicts and loop lengths match the naive algorithm on 2,000 random graphs", () => compareRandomGraphs(2_000));

@@ -1,0 +1,44 @@
+// Longer series of random schedules, on every large configuration.
+import { simulate } from "synod";
+import { describe, expect, test } from "vitest";
+import { models } from "../../../models/index.ts";
+import { multiPaxos } from "../../../models/multi-paxos/index.ts";
+import { replicatedLog } from "../../../models/replicated-log/index.ts";
+import { faults, flagship, ofTheLog, type Subject, seed, testRandomSchedules } from "../../models/random-schedules.ts";
+
+const subjects: readonly Subject[] = [
+  {
+    name: "multi-paxos",
+    build: (bug) => multiPaxos.configured("large", { bug }),
+    faults: [...faults, "destroy"],
+    guarantees: [
+      ["agreement", "skip-prepare", ["agreement"]],
+      ["integrity", "exec-on-accept", ["votes-only-for-requests", "learns-only-chosen", "never-learns-otherwise"]],
+      ["in-order execution", "exec-skips-gap", ["executes-in-order"]],
+      ["exactly-once replies", "learner-last-only", ["exactly-once", "clients-get-their-replies"]],
+      ["GC safety", "gc-deletes-unexecuted", ["chosen-is-recoverable", "truncates-behind-snapshot"]],
+    ],
+  },
+  flagship,
+  {
+    name: "replicated-log with a lost disk",
+    build: (bug) => replicatedLog.configured("large", { extension: "all", bug }),
+    faults: [...faults, "destroy"],
+    guarantees: ofTheLog,
+  },
+];
+
+describe.each(subjects)("$name, with five servers and three clients", (subject) => {
+  testRandomSchedules(subject, 300);
+});
+
+const large = models.flatMap((model) =>
+  model.configurations
+    .filter(({ simulateOnly }) => simulateOnly)
+    .map(({ name }) => [model.modelName, name, model] as const),
+);
+
+test.each(large)("a default simulation of %s/%s passes and is not vacuous", async (_, name, model) => {
+  const { verdict, inconclusive } = await simulate(model.configured(name), { seed });
+  expect({ verdict, inconclusive }).toEqual({ verdict: "no-failure", inconclusive: undefined });
+});

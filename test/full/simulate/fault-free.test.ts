@@ -1,0 +1,59 @@
+// A fault-free run that reaches its limit on steps.
+import { calmRuns } from "synod";
+import { describe, expect, test } from "vitest";
+import { FOR_EVER, systemOf, initial } from "../../simulate/talking-servers.ts";
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+describe("a fault-free run", () => {
+  
+
+  
+
+  
+
+  
+
+  
+
+  
+
+  
+
+  
+
+  
+
+  
+
+  
+
+  test("throws if nodes exchange messages forever", () => {
+    const run = calmRuns(systemOf(FOR_EVER), { timeouts: 1, until: () => undefined });
+    expect(() => run(initial(systemOf()))).toThrow(
+      expect.objectContaining({
+        code: "SYN006",
+        message: "a fault-free run does not become quiescent within 10000 steps",
+      }),
+    );
+  });
+
+  
+
+  
+});
+
+
+
+

@@ -1,0 +1,17 @@
+// Guided runs find published bugs, whose traces then shrink.
+import { type Checkable, type Failure, simulate } from "synod";
+import { describe, expect, test } from "vitest";
+import { kafkaEpochTruncation, raftSingleServerChange } from "../../../models/published/index.ts";
+import { shrink } from "../../shrink/unhurried.ts";
+
+describe("guided runs find", { timeout: 120_000 }, () => {
+  test.each([
+    [kafkaEpochTruncation.modelName, kafkaEpochTruncation, 16],
+    [raftSingleServerChange.modelName, raftSingleServerChange, 24],
+  ] as const)("the published bug %s, whose trace then shrinks", async (_, model, shortest) => {
+    const natural = model.configured("natural") as Checkable;
+    const { failures } = await simulate(natural, { seed: 1, runs: 1000 });
+    const shrunk = await shrink(natural, failures[0]?.counterexample as Failure, { maxStates: 100 });
+    expect(shrunk?.steps.length).toBeLessThanOrEqual(1.25 * shortest);
+  });
+});

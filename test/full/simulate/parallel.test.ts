@@ -1,0 +1,16 @@
+// A time limit on several threads. This test depends on real timers.
+import { pathToFileURL } from "node:url";
+import { simulate } from "synod";
+import { expect, test } from "vitest";
+import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { bundled } from "../../bundled.ts";
+import { temporaryFolder } from "../../folder.ts";
+
+const member = await bundled(new URL("../../simulate/member.ts", import.meta.url), temporaryFolder("crew"));
+
+test("the time limit stops all threads", async () => {
+  const crew = { members: 1, entry: pathToFileURL(member), data: { diesAfter: 0 }, atOnce: true };
+  const result = await simulate(basicPaxos(), { seed: 1, time: 2, crew });
+  // Without a number of runs, only the time limit can end the simulation.
+  expect(result.seconds).toBeGreaterThan(1.9);
+});

@@ -1,0 +1,10 @@
+/** Compares the runs of every strategy with and without caches. */
+import type { Checkable } from "synod";
+import { expect } from "vitest";
+import { GUIDED } from "../../src/simulate/strategies.ts";
+import { sameInAllModes } from "../differential/random-runs.ts";
+
+export function expectSameRuns(model: Checkable): void {
+  const runs = sameInAllModes(model, 11).filter(({ strategy }) => strategy !== GUIDED);
+  expect(Math.min(...runs.map(({ steps }) => steps.length))).toBeGreaterThan(1);
+}
