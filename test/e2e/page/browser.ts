@@ -19,17 +19,51 @@ export async function foundByAxe(page: Page): Promise<readonly (readonly string[
   return violations.map(({ id, nodes }) => [id, ...nodes.map(({ html }) => html)]);
 }
 
-/**
- * Returns a clock, in milliseconds, that runs only while the page is busy. Wall-clock time would include the time used
- * by other processes.
- */
-export async function workOf(page: Page): Promise<() => Promise<number>> {
-  const browser = await page.context().newCDPSession(page);
-  await browser.send("Performance.enable", { timeDomain: "threadTicks" });
-  return async () => {
-    const { metrics } = await browser.send("Performance.getMetrics");
-    return 1000 * (metrics.find(({ name }) => name === "TaskDuration")?.value ?? Number.NaN);
-  };
+/** The work of a page. Unlike time, it does not depend on the machine or its load. */
+interface Work {
+  /** Calls of the page's own functions, including those of Preact. */
+  readonly calls: number;
+  /** Changes to the DOM, which the browser must lay out and paint. */
+  readonly mutations: number;
+}
+
+/** Waits for the effects and scroll events that follow a render, and for the renders that they cause. */
+const SETTLE = `(async () => {
+  for (let frame = 0; frame < 3; frame++) await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+})()`;
+
+const COUNT_MUTATIONS = `{
+  window.mutations = 0;
+  const everything = { subtree: true, childList: true, attributes: true, characterData: true };
+  new MutationObserver((records) => (window.mutations += records.length)).observe(document, everything);
+}`;
+
+/** Reloads a page, waits until it is ready, and counts the work that it does in response to an action. */
+export async function countWork(page: Page, ready: () => Promise<void>, action: () => Promise<void>): Promise<Work> {
+  const session = await page.context().newCDPSession(page);
+  try {
+    await session.send("Profiler.enable");
+    await session.send("Profiler.startPreciseCoverage", { callCount: true });
+    // V8 may not count the calls of functions that ran before coverage started.
+    await page.reload();
+    await ready();
+    await page.evaluate(SETTLE);
+    await page.evaluate(COUNT_MUTATIONS);
+    // Taking the coverage resets its counters.
+    await session.send("Profiler.takePreciseCoverage");
+    await action();
+    await page.evaluate(SETTLE);
+    const { result } = await session.send("Profiler.takePreciseCoverage");
+    // Playwright's own scripts have no URL.
+    const functions = result.filter(({ url }) => url !== "").flatMap((script) => script.functions);
+    const calls = functions.reduce((sum, { ranges }) => sum + (ranges[0]?.count ?? 0), 0);
+    const mutations = await page.evaluate<number>("window.mutations");
+    // Zero would satisfy every limit.
+    if (calls === 0 || mutations === 0) throw new Error(`counted ${calls} calls and ${mutations} mutations`);
+    return { calls, mutations };
+  } finally {
+    await session.detach();
+  }
 }
 
 /** Returns the text of a page, including its tooltips and screen reader labels. */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../run-cli.ts";
-import { executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn, workOf } from "./browser.ts";
+import { countWork, executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn } from "./browser.ts";
 
 /** Serves a model until stopped. */
 async function served(...words: readonly string[]) {
@@ -163,21 +163,22 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     await end();
   });
 
-  test("responds to a click within 50 ms", async () => {
+  test("responds to a click with two requests and a bounded amount of rendering", async () => {
     const { page } = await opened({ at: "#run=0.0" });
-    await page.getByText("Searched the full state space").waitFor();
-    const worked = await workOf(page);
-    const took: number[] = [];
-    for (let click = 0; click < 5; click++) {
-      const before = await worked();
-      await page.evaluate("document.querySelector('.choices button').click()");
+    // The page polls the server until the search is complete.
+    const searched = () => page.getByText("Searched the full state space").waitFor();
+    await searched();
+    const requests: string[] = [];
+    const { calls, mutations } = await countWork(page, searched, async () => {
+      page.on("request", (request) => requests.push(request.url().split("/").at(-1) ?? ""));
+      await page.locator(".choices button").first().click();
       await page.locator("#step-2").waitFor();
-      took.push((await worked()) - before);
-      await page.goBack();
-      await page.locator("#step-2").waitFor({ state: "detached" });
-      await page.locator(".choices button").first().waitFor();
-    }
-    expect(Math.min(...took)).toBeLessThan(50);
+      await searched();
+    });
+    expect(requests).toEqual(["run?path=0.0.0", "here?path=0.0.0"]);
+    // The counts are about 14,000 and 16.
+    expect(calls).toBeLessThan(17_500);
+    expect(mutations).toBeLessThan(25);
   });
 
   test("offers the initial states, and the crashes within a step", async () => {

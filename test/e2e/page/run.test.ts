@@ -12,7 +12,7 @@ import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
 import { disk, lease, links } from "../../trace/fixtures/faults.ts";
 import { walk } from "../../trace/walk.ts";
-import { executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn, workOf } from "./browser.ts";
+import { countWork, executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn } from "./browser.ts";
 import { overlappingLeases } from "./late-lease.ts";
 import { brokenBy, drawn, ring } from "./runs.ts";
 
@@ -262,18 +262,29 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
   });
 
-  test("opens 3,000 steps of 9 servers and renders a step within 16 ms of CPU time", async () => {
-    const { page, isAt } = await opened(goesRound(9, 3000));
-    await isAt(3000);
-    const worked = await workOf(page);
-    const took: number[] = [];
-    for (let step = 2999; step > 2990; step--) {
-      const before = await worked();
-      await page.keyboard.press("ArrowUp");
-      await isAt(step);
-      took.push((await worked()) - before);
-    }
-    expect(Math.min(...took)).toBeLessThan(16);
+  test("opens 3,000 steps of 9 servers, and renders a step without laying out the run again", async () => {
+    const PRESSES = 9;
+    const workPerPress = async (steps: number) => {
+      const { page, isAt } = await opened(goesRound(9, steps));
+      const goUp = async () => {
+        for (let press = 1; press <= PRESSES; press++) {
+          await page.keyboard.press("ArrowUp");
+          await isAt(steps - press);
+        }
+      };
+      const { calls, mutations } = await countWork(page, () => isAt(steps), goUp);
+      const elements = await page.locator(".story *").count();
+      return { calls: calls / PRESSES, mutations: mutations / PRESSES, elements };
+    };
+    const short = await workPerPress(300);
+    const long = await workPerPress(3000);
+    expect(long.elements).toBeLessThanOrEqual(1.25 * short.elements);
+    expect(long.mutations).toBeLessThanOrEqual(short.mutations);
+    // A key press makes two cheap scans of the whole run. A lost memo would add at least one call per step.
+    expect((long.calls - short.calls) / (3000 - 300)).toBeLessThan(2.5);
+    // These limits catch work that is the same for any length. The counts are about 11,100 and 28.
+    expect(long.calls).toBeLessThan(14_000);
+    expect(long.mutations).toBeLessThan(40);
   });
 
   test.each(NAMES)("renders a name with %s as plain text", async (name) => {
