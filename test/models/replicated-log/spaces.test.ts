@@ -35,7 +35,7 @@ test("learns-only-chosen sees a decision that a snapshot replaces at once", asyn
 });
 
 test("every configuration has an expected result, and every bug breaks one rule", () => {
-  // test/readme-guarantees.test.ts covers these.
+  // test/full/models/five-guarantees.test.ts covers these.
   const inReadme = ["two-slots", "two-slots-retry", "two-slots-snapshots"];
   const searched = replicatedLog.configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name);
   expect([...Object.keys(spaces), "served-three", ...Object.keys(WITH_FACTS), ...Object.keys(lengths)]).toEqual(

@@ -19,15 +19,17 @@ export interface ReplayedSection {
 
 export const COLUMNS = 100;
 
-export const pages = ["../../../../models/multi-paxos/README.md", "scenarios.md"].map((name) => {
-  const path = join(import.meta.dirname, name);
-  const [introduction = "", ...scenarios] = readFileSync(path, "utf8").split(/^(?=### )/m);
-  return { name, path, introduction, scenarios };
-});
+export const CATALOGUE = join(import.meta.dirname, "../../../../models/multi-paxos/README.md");
+export const MORE_SCENARIOS = join(import.meta.dirname, "scenarios.md");
+
+/** Splits a page into its introduction and its scenarios. */
+const partsOf = (page: string) => page.split(/^(?=### )/m);
 
 /** The text of each scenario, including its heading, by title. */
 export const sections = new Map(
-  pages.flatMap(({ scenarios }) => scenarios).map((text) => [text.slice("### ".length, text.indexOf("\n")), text]),
+  [CATALOGUE, MORE_SCENARIOS]
+    .flatMap((path) => partsOf(readFileSync(path, "utf8")).slice(1))
+    .map((text) => [text.slice("### ".length, text.indexOf("\n")), text]),
 );
 
 export function sectionTitled(title: string): string {
@@ -62,8 +64,14 @@ function modelIn(section: string): ReplayedSection["model"] {
   );
 }
 
+/** Returns the page with the steps of all its scenarios regenerated. */
+export function withCurrentSteps(page: string): string {
+  const [introduction = "", ...scenarios] = partsOf(page);
+  return introduction + scenarios.map(printedAgain).join("");
+}
+
 /** Returns the section with its steps regenerated. */
-export function printedAgain(section: string): string {
+function printedAgain(section: string): string {
   const printed = stepsText(replaySection(section).run.steps.map(followed), COLUMNS).split(/\n(?= *\d+ {2}\S)/);
   return section
     .split(BLOCK)

@@ -1,10 +1,11 @@
 // The scenarios that scenario-page.ts reads are runs of the real reducers, so their steps and outcomes must match
-// current behaviour. After an intentional change, regenerate them with `npx vitest run
-// test/e2e/models/multi-paxos/scenarios.test.ts -u` and review the diff. A new section needs an expected outcome below. It
-// can abbreviate its steps, as in `server 1 timeout`, and they will be expanded.
+// current behaviour. After an intentional change, run this file with `-u` for scenarios.md, and
+// test/e2e/docs/multi-paxos.test.ts for the catalogue, and review the diff. A new section needs an expected outcome below.
+// It can abbreviate its steps, as in `server 1 timeout`, and they will be expanded.
+import { readFileSync } from "node:fs";
 import type { Property } from "synod";
 import { describe, expect, test } from "vitest";
-import { COLUMNS, pages, printedAgain, replaySection, sections, sectionTitled } from "./scenario-page.ts";
+import { COLUMNS, MORE_SCENARIOS, replaySection, sections, sectionTitled, withCurrentSteps } from "./scenario-page.ts";
 
 /**
  * The expected outcome of each scenario: the value chosen in each slot and the replies that each client ends up with.
@@ -30,8 +31,8 @@ test("every section has an expected outcome", () => {
   expect([...sections.keys()].sort()).toEqual(Object.keys(outcomes).sort());
 });
 
-test.each(pages)("$name matches the behaviour of the reducers", async ({ path, introduction, scenarios }) => {
-  await expect(introduction + scenarios.map(printedAgain).join("")).toMatchFileSnapshot(path);
+test("scenarios.md matches the behaviour of the reducers", async () => {
+  await expect(withCurrentSteps(readFileSync(MORE_SCENARIOS, "utf8"))).toMatchFileSnapshot(MORE_SCENARIOS);
 });
 
 describe.each(Object.entries(outcomes))("%s", (title, [decided, answered]) => {

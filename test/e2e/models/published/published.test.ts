@@ -1,18 +1,12 @@
 // Each published bug is reachable within its natural bounds, and its fix removes it.
-import { readFileSync } from "node:fs";
-import { type Checkable, scenario, shrink, simulate } from "synod";
+import { type Checkable, check, type Model, scenario, shrink, simulate } from "synod";
 import { models } from "synod/models";
 import * as published from "synod/models/published";
 import { describe, expect, test } from "vitest";
-import { shortestRuns } from "./shortest-runs.ts";
-
-const readme = readFileSync(new URL("../../../../models/published/README.md", import.meta.url), "utf8");
+import { livelocks, shortestRuns } from "./shortest-runs.ts";
 
 const violatedIn = ({ properties }: Checkable<unknown>, state: unknown) =>
   properties.filter((each) => each.kind === "always" && each.check(state) !== undefined).map(({ name }) => name);
-
-/** No finite run shows a livelock. test/faults/acceptance.test.ts finds its loop. */
-const livelocks = [published.raftPartialPartition];
 
 test("every published bug other than a livelock has a shortest known run", () => {
   expect(new Set([...shortestRuns.map(({ model }) => model), ...livelocks])).toEqual(new Set(Object.values(published)));
@@ -22,7 +16,7 @@ test("no published bug is among the models that are checked by default", () => {
   expect(Object.values(published).filter((model) => models.includes(model))).toEqual([]);
 });
 
-describe.for(shortestRuns.map((run) => [run.model.modelName, run] as const))("%s", ([name, run]) => {
+describe.for(shortestRuns.map((run) => [run.model.modelName, run] as const))("%s", ([, run]) => {
   const { model, violates, script } = run;
   const faulty = () => model.configured("natural");
   const fixed = (configuration: string) => model.configured(configuration, { bug: false });
@@ -52,10 +46,5 @@ describe.for(shortestRuns.map((run) => [run.model.modelName, run] as const))("%s
       ["natural", undefined],
       ["large", undefined],
     ]);
-  });
-
-  test("the README gives the length of the run", () => {
-    const row = readme.split("\n").find((line) => line.startsWith(`| [\`${name}\`](${name}.ts) |`));
-    expect(row).toMatch(new RegExp(`\\| ${play().steps.length} steps \\|`));
   });
 });

@@ -14,6 +14,7 @@ import {
   mongodbCommitPoint,
   natsTruncatedLog,
   paxosAcceptWithoutPromise,
+  raftPartialPartition,
   raftSingleServerChange,
   raftVoteInTwoWrites,
   vrDisklessRecovery,
@@ -25,6 +26,9 @@ interface ShortestRun {
   readonly violates: string;
   readonly script: string;
 }
+
+/** No finite run shows a livelock. test/faults/acceptance.test.ts finds its loop. */
+export const livelocks: readonly Model[] = [raftPartialPartition];
 
 export const shortestRuns: readonly ShortestRun[] = [
   {

@@ -1,12 +1,10 @@
-// The formulas in models/multi-paxos/README.md match what `synod costs` measures.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+// The formulas in formulas.ts match what `synod costs` measures.
 import { beforeAll, expect, test } from "vitest";
-import type { Sheet } from "../src/costs/costs.ts";
-import { temporaryFolder } from "./folder.ts";
-import { run } from "./run-cli.ts";
+import type { Sheet } from "../../../src/costs/costs.ts";
+import { run } from "../../run-cli.ts";
+import { temporaryFolder } from "../../folder.ts";
+import { amountOf, formulas } from "./costs.ts";
 
-const page = readFileSync(join(import.meta.dirname, "../models/multi-paxos/README.md"), "utf8");
 const folder = temporaryFolder("costs");
 
 let sheets: readonly Sheet[];
@@ -14,19 +12,6 @@ let sheets: readonly Sheet[];
 beforeAll(async () => {
   sheets = JSON.parse((await run(folder, ["costs", "--reporter", "json"])).stdout).tables;
 });
-
-/** Evaluates a formula such as `(n + 3)(n - 1)` for `n` servers. */
-function amountIn(formula: string, n: number): number {
-  const factors = [...formula.matchAll(/\(n ([+-]) (\d+)\)|(\d+)/g)];
-  expect(factors.map(([text]) => text).join("")).toBe(formula);
-  return factors.reduce((product, [, sign, number, factor]) => {
-    return product * (factor === undefined ? n + Number(`${sign}${number}`) : Number(factor));
-  }, 1);
-}
-
-const formulas = [...page.matchAll(/^\| (\S+-paxos) (\S+) \| (.+?) \| (\d) \| (\d?) ?\| .* \|$/gm)].map(
-  ([, model = "", name = "", messages = "", ...delays]) => ({ model, name, messages, delays }),
-);
 
 test("every run that is measured by number of servers has a formula", () => {
   const runs = sheets
@@ -37,7 +22,7 @@ test("every run that is measured by number of servers has a formula", () => {
 });
 
 test.each(formulas)(
-  "$model $name costs $messages messages for 3, 5 and 7 servers",
+  "$model $name costs what its formula gives for 3, 5 and 7 servers",
   ({ model, name, messages, delays }) => {
     const { sizes = [], rows = [] } = sheets.find((sheet) => sheet.model === model && sheet.by === "servers") ?? {};
     const { to, costs } = rows.find((row) => row.name === name) ?? { to: [], costs: [] };
@@ -46,9 +31,9 @@ test.each(formulas)(
       if (cost === null || sizes[at] === "1") continue;
       const [first] = Object.values(cost);
       expect(Object.values(first?.messages ?? {}).reduce((sum, each) => sum + each, 0)).toBe(
-        amountIn(messages, Number(sizes[at])),
+        amountOf(messages, Number(sizes[at])),
       );
-      expect(to.map((witness) => String(cost[witness]?.delays))).toEqual(delays.filter((each) => each !== ""));
+      expect(to.map((witness) => cost[witness]?.delays)).toEqual(delays);
     }
   },
 );

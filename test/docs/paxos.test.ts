@@ -1,0 +1,40 @@
+// Generates the table of guarantees and the quoted report in docs/protocols/paxos.md. Run with `-u` to update the page.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { run } from "../../run-cli.ts";
+import { temporaryFolder } from "../../folder.ts";
+import { tableOf, withBlocks } from "./generated-blocks.ts";
+import { guarantees } from "../../models/replicated-log/five-guarantees.ts";
+
+const path = join(import.meta.dirname, "../../../docs/protocols/paxos.md");
+const folder = temporaryFolder("paxos-page");
+
+const code = (name: string) => `\`${name}\``;
+
+const table = tableOf(
+  guarantees,
+  {
+    Guarantee: ({ name, meaning }) => `**${name}:** ${meaning}`,
+    Properties: ({ properties }) => properties.map(code).join(", "),
+    Configuration: ({ search }) => code(search.configuration),
+    "Further bounds": ({ search }) => search.bounds.join(", "),
+    States: ({ search }) => search.states.toLocaleString("en-US"),
+    "Seeded bug that it catches": ({ bug }) => code(bug),
+  },
+  { alignRight: "States" },
+);
+
+/** Returns the verdict and the evidence. The explanation of the cause follows them, and is too long for the page. */
+async function beginningOfReport(): Promise<string> {
+  const args = ["check", "replicated-log/noop-over-a-vote", "--workers", "1"];
+  const { stdout } = await run(folder, args, { env: { COLUMNS: "100" } });
+  const [beginning] = /^✓ agreement .*?(?=\n +step \d+ is the cause)/ms.exec(stdout) ?? [];
+  expect(beginning ?? "", stdout).toMatch(/violated after \d+ steps, as expected/);
+  return ["```text", beginning, "```"].join("\n");
+}
+
+test("the page on Paxos has the current guarantees and counterexample", async () => {
+  const blocks = { "five-guarantees": table, "noop-over-a-vote": await beginningOfReport() };
+  await expect(withBlocks(readFileSync(path, "utf8"), blocks)).toMatchFileSnapshot(path);
+});
