@@ -294,6 +294,11 @@ test("substitutes lower-numbered nodes of a role if the run still fails", () => 
   expect(lower.map(({ event }) => ("node" in event ? event.node : ""))).not.toContain("pinger 2");
 });
 
+test("replaces an event that is not enabled with the most similar one that is", () => {
+  const runs = new Runs(pings, [heardTwice], 0, { wants: "any" });
+  expect(runs.run(runs.stepsOf([send(0), send(0), hear(0, 3)]))?.steps).toEqual([send(0), send(0), hear(0, 2)]);
+});
+
 test("renumbers later rounds when a round is removed", async () => {
   const rounds = [send(2), send(2), send(2), send(1), send(1), send(1)];
   const steps = [...rounds, hear(2, 3), hear(1, 3)];

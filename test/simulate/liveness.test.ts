@@ -1,7 +1,7 @@
 // A random run proves a liveness violation if it terminates or closes a fair loop without reaching the goal. Random
 // runs can never prove that a liveness property holds.
 
-import { endsOnlyWhen, simulate, violation } from "synod";
+import { endsOnlyWhen, eventually, simulate, transitionSystem, violation } from "synod";
 import { expect, test } from "vitest";
 import { Runner } from "../../src/simulate/runner.ts";
 import { type Arrow, FAIRNESS, type Graph, modelOf } from "../check/liveness/graphs.ts";
@@ -48,6 +48,22 @@ test("on small graphs, random runs violate exactly the properties that do not ho
       if ((failures.length === 0) !== isKept(graph, fairness)) wrong.push(`${fairness} ${JSON.stringify(graph)}`);
     }
   expect(wrong).toEqual([]);
+});
+
+test("a cycle is not a violation if a fair step stays enabled, even if the run took that step earlier", () => {
+  type State = { readonly done: number; readonly isOn: boolean };
+  const system = transitionSystem<State>({
+    initial: { done: 0, isOn: false },
+    actions: [
+      { name: "blink", reads: ["isOn"], next: ({ isOn }) => ({ isOn: !isOn }) },
+      { name: "work", reads: ["done"], next: ({ done }) => (done < 3 ? { done: done + 1 } : undefined) },
+    ],
+  });
+  const properties = [eventually<State>("finishes", ({ done }) => done === 3)];
+  // `simulate` would reject an invented violation when it replays it.
+  const runner = new Runner({ system, properties }, { seed: 1, strategy: "uniform", depth: 50 });
+  for (let run = 0; run < 50; run++) runner.play(run);
+  expect(runner.failures).toEqual([]);
 });
 
 test("reports a deadlocked run with the `missing` evidence", async () => {

@@ -3,6 +3,7 @@
 import {
   always,
   type Checkable,
+  leadsTo,
   type Property,
   possible,
   simulate,
@@ -82,6 +83,17 @@ test("an unreached witness makes the simulation vacuous", async () => {
     asExpected: false,
     inconclusive: { kind: "vacuous", witnesses: ["reaches 7"], actions: [] },
   });
+});
+
+test("a liveness property that no run triggers makes the simulation vacuous", async () => {
+  const endsAfter = (from: number) =>
+    leadsTo<State>(
+      "ends",
+      ({ at }) => at === from,
+      ({ at }) => at === 5,
+    );
+  expect(await simulated([endsAfter(7)])).toMatchObject({ inconclusive: { kind: "vacuous", witnesses: ["ends"] } });
+  expect(await simulated([endsAfter(2)])).toMatchObject({ verdict: "no-failure" });
 });
 
 test("a never-enabled action makes the simulation vacuous unless it is declared idle", async () => {

@@ -1,0 +1,93 @@
+// The passes overlap, so on most models one makes up for another. These tests isolate them.
+import { always, type Checkable, endsOnlyWhen, eventually, type Property, transitionSystem, violation } from "synod";
+import { expect, test } from "vitest";
+import { candidatesOf } from "../../src/shrink/candidates.ts";
+import { inCausalOrder } from "../../src/shrink/causal-order.ts";
+import { Runs } from "../../src/shrink/runs.ts";
+import { QUICKLY, shrinkWith } from "../../src/shrink/shrink.ts";
+import type { TraceStep } from "../steps.ts";
+import { shrink } from "./unhurried.ts";
+
+interface State {
+  readonly word: string;
+}
+
+/** Each action appends its letter to a word, if the result is allowed. */
+function spelling(letters: string, isAllowed: (word: string) => boolean, ...properties: Property<State>[]) {
+  const actions = [...letters].map((name) => ({
+    name,
+    reads: ["word"] as const,
+    next: ({ word }: State) => (isAllowed(word + name) ? { word: word + name } : undefined),
+  }));
+  const system = transitionSystem<State>({ initial: { word: "" }, actions });
+  return { name: "spelling", parameters: {}, system, properties } satisfies Checkable<State>;
+}
+
+const anyWord = () => true;
+const avoiding = (name: string, ...words: string[]) =>
+  always<State>(name, ({ word }) => (words.includes(word) ? violation(`it spells ${word}`) : undefined));
+
+const stepsOf = (word: string): TraceStep[] =>
+  [...word].map((action) => ({ event: { kind: "action", action, args: {} }, choice: 0 }));
+const failureOf = (property: string, word: string) => ({ property, initial: 0, steps: stepsOf(word) });
+const wordOf = (run: { readonly steps: readonly TraceStep[] } | undefined) =>
+  run?.steps.map(({ event }) => (event.kind === "action" ? event.action : "")).join("");
+
+/** The only complete runs are `abc` and `de`, so removing events cannot turn one into the other. */
+const twoRoutes = (...properties: Property<State>[]) =>
+  spelling("abcde", (word) => "abc".startsWith(word) || "de".startsWith(word), ...properties);
+
+test("the search finds a violation that is just one step shorter", async () => {
+  const shrunk = await shrink(twoRoutes(avoiding("safe", "abc", "de")), failureOf("safe", "abc"));
+  expect([wordOf(shrunk), shrunk?.isShortest]).toEqual(["de", true]);
+});
+
+test("the search finds a deadlock that is just one step shorter", async () => {
+  const shrunk = await shrink(twoRoutes(endsOnlyWhen<State>("goes-on", () => false)), failureOf("goes-on", "abc"));
+  expect([wordOf(shrunk), shrunk?.isShortest]).toEqual(["de", true]);
+});
+
+test("a violation of a liveness property is not marked as shortest", async () => {
+  const shrunk = await shrink(twoRoutes(eventually<State>("arrives", () => false)), failureOf("arrives", "abc"));
+  expect(shrunk?.isShortest).toBe(false);
+});
+
+test("a shorter run that violates only another property is rejected", async () => {
+  const model = twoRoutes(avoiding("other", "a", "d"), avoiding("safe", "abc"));
+  expect(await shrink(model, failureOf("safe", "abc")).then(wordOf, String)).toBe("abc");
+});
+
+test("guided runs find another route if the search is cut short", async () => {
+  // Without a limit on steps, the shrinker would spend its whole allowance on looking for a third route.
+  const effort = { time: 1e6, maxStates: 1, maxSteps: 200 };
+  const shrunk = await shrinkWith(twoRoutes(avoiding("safe", "abc", "de")), failureOf("safe", "abc"), effort);
+  expect(wordOf(shrunk)).toBe("de");
+});
+
+test("a search without one of the run's actions gets deeper than a search of the whole model", async () => {
+  const model = spelling("abcdefghijklmnop", anyWord, avoiding("safe", "abcabcabc", "bbaababa"));
+  expect(wordOf(await shrink(model, failureOf("safe", "abcabcabc"), { maxStates: 2000 }))).toBe("bbaababa");
+});
+
+test.each([
+  ["a single event", "abcxdefg"],
+  ["two events that are far apart", "axbcdefxg"],
+])("delta debugging removes %s", async (_, long) => {
+  const model = spelling("abcdefgx", anyWord, avoiding("safe", long, "abcdefg"));
+  expect(wordOf(await shrinkWith(model, failureOf("safe", long), { ...QUICKLY, time: 1e6, maxStates: 1 }))).toBe(
+    "abcdefg",
+  );
+});
+
+test("the causal order keeps an order that the violation needs", () => {
+  const safe = avoiding("safe", "ba");
+  const runs = new Runs(spelling("ab", anyWord).system, [safe], 0);
+  const { steps = [] } = runs.run(runs.stepsOf(stepsOf("ba"))) ?? {};
+  expect(wordOf({ steps: inCausalOrder(runs, steps) })).toBe("ba");
+});
+
+test("the first candidate for fast-check is the result of all passes", () => {
+  const violated = avoiding("safe", "abc", "de");
+  const [first] = candidatesOf(twoRoutes(violated), { initial: 0, steps: stepsOf("abc"), violated });
+  expect([wordOf(first), first?.violated]).toEqual(["de", violated]);
+});
