@@ -5,9 +5,11 @@ import { regressions } from "./regressions.ts";
 import { logFaults } from "./replicated-log.ts";
 import { logExtensionFaults } from "./replicated-log-extensions.ts";
 import { stateMachineFaults } from "./state-machine.ts";
+import { randomRunFaults } from "./random-runs.ts";
+import { shrinkingFaults } from "./shrinking.ts";
 
 /** A test must catch each of these. */
-export const checkerFaults = [...regressions, ...engineFaults, ...stateMachineFaults];
+export const checkerFaults = [...regressions, ...engineFaults, ...stateMachineFaults, ...shrinkingFaults, ...randomRunFaults];
 
 /** A default configuration must catch each of these. */
 export const modelFaults = [...protocolFaults, ...logFaults, ...logExtensionFaults];
