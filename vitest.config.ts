@@ -70,7 +70,8 @@ export default defineConfig({
       // Failures are compared with HEAD. Hide this repository, so that no test depends on uncommitted changes.
       GIT_CEILING_DIRECTORIES: import.meta.dirname,
     },
-    // Server and browser tests mostly wait, so one worker per core would leave some cores idle.
+    // Server and browser tests mostly wait, so one worker per core would leave some cores idle. `npm test`
+    // has none of those, and saves CPU time with one worker per core.
     maxWorkers: availableParallelism() + 1,
     // The projects add their own flags to these.
     execArgv,

@@ -4,10 +4,12 @@ import { join } from "node:path";
 import type { TestProject } from "vitest/node";
 
 export function setup(project: TestProject): void {
-  build();
-  project.onTestsRerun(build);
+  // Every project inherits this setup, but one build serves them all.
+  if (!project.isRootProject()) return;
+  build(project.config.root);
+  project.onTestsRerun(() => build(project.config.root));
 }
 
-function build(): void {
-  execFileSync(process.execPath, [join(import.meta.dirname, "../build.mjs")], { stdio: "inherit" });
+export function build(repository: string): void {
+  execFileSync(process.execPath, [join(repository, "build.mjs")], { stdio: "inherit" });
 }

@@ -9,7 +9,7 @@ permissions:
   contents: read
 
 jobs:
-  # The long random series, the large searches and every deliberate fault.
+  # Every test, including the large searches and the deliberate faults.
   full:
     runs-on: ubuntu-latest
     timeout-minutes: 120
@@ -30,3 +30,22 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y redis-server spin
       - run: npm ci
       - run: npm run test:full -- --shard=${{ matrix.shard }}/${{ strategy.job-total }}
+
+  # The differential tests with a new seed. The log ends with the command that repeats a failure.
+  fuzz:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci
+      - run: npm run fuzz -- --time 1h
+      # The failing case is a new file here.
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: fixed-cases
+          path: test/differential/cases/

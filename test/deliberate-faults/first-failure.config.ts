@@ -36,7 +36,10 @@ const reporter: Reporter = {
   },
 };
 
-export default mergeConfig(projectConfig, {
+/** The runner decides when to build. */
+const withoutBuild = { ...projectConfig, test: { ...projectConfig.test, globalSetup: [] } };
+
+export default mergeConfig(withoutBuild, {
   test: {
     bail: 1,
     reporters: [reporter],

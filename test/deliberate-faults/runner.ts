@@ -8,6 +8,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { check, type Model } from "synod";
 import { expect, test } from "vitest";
+import { build } from "../built.ts";
 import { fixedCaseNames } from "../differential/fixed-cases.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
 import { copyRepository } from "../repository.ts";
@@ -41,21 +42,21 @@ export function testEntries(faults: readonly Fault[]): void {
 export function testFaults(faults: readonly Fault[]): void {
   const forTests = temporaryFolder("faults");
   const forModels = temporaryFolder("faults", IN_REPOSITORY);
-  /** The tests that are known to pass in the unchanged copy. */
+  /** The files whose named tests are known to pass in the unchanged copy. */
   const passing = new Set<string>();
 
   // Vitest would truncate a name that it reads from an object.
   for (const fault of faults)
     test(`${fault.file}: ${fault.what}`, { timeout: 600_000 }, async ({ signal }) => {
       if (!("test" in fault)) return expectCaughtByProperty(fault, forModels);
-      if (!existsSync(join(forTests, "test"))) copyRepository(forTests, { withTests: true });
+      if (!existsSync(join(forTests, "test"))) copyWithBuild(forTests);
       await expectCaughtByTest(fault, forTests, signal);
       // A test that always failed in the copy would seem to catch every fault.
-      const title = `${fault.test} ${fault.name}`;
-      if (passing.has(title)) return;
-      const { kind, detail } = await runTest(fault, forTests, signal);
+      if (passing.has(fault.test)) return;
+      const names = faults.flatMap((each) => ("test" in each && each.test === fault.test ? [each.name ?? ""] : []));
+      const { kind, detail } = await runTests(fault.test, names, forTests, signal);
       expect(kind, `without the fault: ${detail}`).toBe("no failure");
-      passing.add(title);
+      passing.add(fault.test);
     });
 }
 
@@ -71,28 +72,39 @@ function applyEdit({ file, right, wrong }: Edit, directory: string): void {
   writeFileSync(join(directory, file), parts.join(wrong));
 }
 
+export function copyWithBuild(copy: string): void {
+  copyRepository(copy, { withTests: true });
+  cpSync(join(root, "dist"), join(copy, "dist"), { recursive: true });
+}
+
 /** Edits a copy of the repository, runs the test there, and undoes the edit. */
 export async function expectCaughtByTest(fault: CaughtByTest, copy: string, signal: AbortSignal): Promise<void> {
   const original = textOf(copy, fault.file);
+  // Building takes longer than most tests, and only end-to-end tests run the edited code from dist/.
+  const runsBuild = fault.test.startsWith("test/e2e/");
   applyEdit(fault, copy);
   try {
-    const { kind, detail } = await runTest(fault, copy, signal);
+    if (runsBuild) build(copy);
+    const { kind, detail } = await runTests(fault.test, [fault.name ?? ""], copy, signal);
     expect(kind, detail).toBe("failed assertion");
   } finally {
     writeFileSync(join(copy, fault.file), original);
+    if (runsBuild) build(copy);
   }
 }
 
-async function runTest({ test: file, name }: CaughtByTest, copy: string, signal: AbortSignal): Promise<RunResult> {
+/** Runs the tests of a file whose names contain one of the strings. */
+async function runTests(file: string, names: readonly string[], copy: string, signal: AbortSignal): Promise<RunResult> {
   const resultFile = join(copy, "first-failure.json");
   rmSync(resultFile, { force: true });
+  const patterns = names.map((name) => name.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
   const args = [
     join(root, "node_modules/vitest/vitest.mjs"),
     "run",
     file,
     "--config=test/deliberate-faults/first-failure.config.ts",
+    `--testNamePattern=${patterns.join("|")}`,
   ];
-  if (name) args.push(`--testNamePattern=${name.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&")}`);
   const env = { PATH: process.env.PATH, NO_COLOR: "1", RESULT_FILE: resultFile };
   const child = spawn(process.execPath, args, { cwd: copy, env });
   signal.addEventListener("abort", () => child.kill());

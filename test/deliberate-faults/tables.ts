@@ -1,15 +1,21 @@
 /** The tables of deliberate faults, by what must catch their entries. */
 import { engineFaults } from "./engines.ts";
 import { protocolFaults } from "./protocols.ts";
+import { randomRunFaults } from "./random-runs.ts";
 import { regressions } from "./regressions.ts";
 import { logFaults } from "./replicated-log.ts";
 import { logExtensionFaults } from "./replicated-log-extensions.ts";
-import { stateMachineFaults } from "./state-machine.ts";
-import { randomRunFaults } from "./random-runs.ts";
 import { shrinkingFaults } from "./shrinking.ts";
+import { stateMachineFaults } from "./state-machine.ts";
 
 /** A test must catch each of these. */
-export const checkerFaults = [...regressions, ...engineFaults, ...stateMachineFaults, ...shrinkingFaults, ...randomRunFaults];
+export const checkerFaults = [
+  ...regressions,
+  ...engineFaults,
+  ...stateMachineFaults,
+  ...shrinkingFaults,
+  ...randomRunFaults,
+];
 
 /** A default configuration must catch each of these. */
 export const modelFaults = [...protocolFaults, ...logFaults, ...logExtensionFaults];

@@ -22,10 +22,10 @@ import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import { withTurns } from "../check/turns.ts";
 import { summaryOf } from "../differential/diagrams.ts";
+import { modelOf } from "../model-of.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
 import { below, expectExplicitFigures, wide } from "./wide-models.ts";
-import { modelOf } from "../model-of.ts";
 
 const diagrams = { engine: "diagrams" } as const;
 

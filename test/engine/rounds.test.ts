@@ -1,18 +1,8 @@
 // A reduced search restarts when an assumption turns out to be false. Restarts must be few and early.
 
 import { expect, test } from "vitest";
-import { type ScriptState, staged } from "./scripts.ts";
 import { roundsOf } from "./rounds.ts";
-
-
-
-
-
-
-
-
-
-
+import { type ScriptState, staged } from "./scripts.ts";
 
 test("distinguishes asymmetric nodes of one role in a few short rounds", async () => {
   const x = Array.from({ length: 6 }, (_, at) => ({ ways: { "start go": "end" }, says: { end: [`y 0 hello${at}`] } }));

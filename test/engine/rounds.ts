@@ -1,5 +1,5 @@
 /** Runs a reduced search, and returns its rounds. */
-import { type Checkable } from "synod";
+import type { Checkable } from "synod";
 import { foundInRounds } from "../../src/check/check.ts";
 import { limitsFrom, Search } from "../search.ts";
 

@@ -1,11 +1,26 @@
 // An engine, a cache or a derived value may change how long an answer takes, but never the answer.
-import { type Action, actorSystem, always, bag, check, defineNode, derived, eventually, possible, simulate, sometimes, step, transitionSystem, violation } from "synod";
+import {
+  type Action,
+  actorSystem,
+  always,
+  bag,
+  check,
+  defineNode,
+  derived,
+  eventually,
+  possible,
+  simulate,
+  sometimes,
+  step,
+  transitionSystem,
+  violation,
+} from "synod";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
+import { modelOf } from "../model-of.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
-import { modelOf } from "../model-of.ts";
 
 function boom(): never {
   throw new Error("boom");
@@ -146,8 +161,6 @@ test("a derived part of the state keeps its identity in long random runs", async
   });
 });
 
-
-
 test("a limit does not turn a violation into an exception that comes after it", async () => {
   const system = transitionSystem<{ x: number; y: number }>({
     initial: { x: 0, y: 0 },
@@ -220,8 +233,6 @@ describe("decision diagrams", () => {
     const checking = check(modelOf(counters([3]), once, never), { engine: "diagrams" });
     await expect(checking).rejects.toMatchObject({ code: "SYN016" });
   });
-
-  
 
   test("check the time limit before each evaluation of a property", async () => {
     let now = performance.now();

@@ -1,10 +1,10 @@
 /** Models of many counters, whose states are too many for the explicit search. */
-import { always, type Checkable, check, type Property, type System, violation } from "synod";
+import { always, check, violation } from "synod";
 import "synod/vitest";
 import { expect } from "vitest";
+import { modelOf } from "../model-of.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
-import { modelOf } from "../model-of.ts";
 
 export const below = (name: string, limit: number) =>
   always<Components>(`${name} is small`, (state) => (Number(state[name]) < limit ? undefined : violation("too large")));

@@ -1,5 +1,21 @@
 // Runs with choices, disks and connections that are easy to leave out, and without which a property would wrongly hold.
-import { type ActorState, actorSystem, always, bag, type Context, check, defineNode, type Environment, eventually, fifo, type Message, type NodeDefinition, simulate, step, violation } from "synod";
+import {
+  type ActorState,
+  actorSystem,
+  always,
+  bag,
+  type Context,
+  check,
+  defineNode,
+  type Environment,
+  eventually,
+  fifo,
+  type Message,
+  type NodeDefinition,
+  simulate,
+  step,
+  violation,
+} from "synod";
 import { describe, expect, test } from "vitest";
 import { replay } from "../../src/trace/replay.ts";
 import { modelOf } from "../model-of.ts";
@@ -90,8 +106,6 @@ describe("a crash strikes in the sync of a handler that has replied too early", 
     expect((await check(model)).verdict).toBe("violated");
   });
 });
-
-
 
 test("each of two ended connections delivers a prefix of its messages", async () => {
   type Numbered = { type: "item"; number: number };

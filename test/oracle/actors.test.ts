@@ -5,15 +5,11 @@ import { bag, fifo } from "synod";
 import { expect, test } from "vitest";
 import { registerPaxos } from "./register-paxos.ts";
 
-
-
 const bags = bag({ noop: "leave" });
 
 test("matches Stateright's state count for register Paxos", () => {
   expect(registerPaxos(1, bags)).toMatchObject({ distinct: 265, generated: 482, depth: 14, terminal: 20 });
 });
-
-
 
 test("matches Stateright's state count for register Paxos on an ordered network", () => {
   const counts = registerPaxos(1, fifo({ noop: "consume" }));

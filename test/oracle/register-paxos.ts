@@ -1,5 +1,5 @@
 /** Explores register Paxos with the reference interpreter for actors. */
-import { type Network } from "synod";
+import type { Network } from "synod";
 import { client } from "../../models/register-paxos/client.ts";
 import { history } from "../../models/register-paxos/history.ts";
 import { server } from "../../models/register-paxos/server.ts";

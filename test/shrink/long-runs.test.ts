@@ -2,12 +2,10 @@
 
 import type { Address, Event } from "synod";
 import { expect, test } from "vitest";
-import { shrink } from "./unhurried.ts";
 import { model } from "./long-walk.ts";
-
+import { shrink } from "./unhurried.ts";
 
 const property = "keeps-no-old-votes";
-
 
 const [first, second, third] = ["server 0", "server 1", "server 2"] as const;
 const value = { client: 0, seq: 1, op: "append a1", ack: 0 };
@@ -42,5 +40,3 @@ test("removes an unnecessary election", async () => {
   const shrunk = await shrink(model, { property, initial: 0, steps: withAnElection });
   expect(shrunk?.steps).toHaveLength(6);
 });
-
-

@@ -14,20 +14,10 @@ import { describe, expect, test } from "vitest";
 import type { AnyServerState as ServerState } from "../../models/multi-paxos/every-layer.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { enabledIn, stateOf } from "../steps.ts";
-import { server, systemOf, initial } from "./talking-servers.ts";
-
-
-
-
-
-
-
-
-
+import { initial, type server, systemOf } from "./talking-servers.ts";
 
 type State = ActorState<{ readonly server: readonly ReturnType<typeof server>[] }, Record<"heard", Observer<number>>>;
 const counted = ({ nodes }: State) => nodes.server.map(({ heard, ticks }) => ({ heard, ticks }));
-
 
 describe("a fault-free run", () => {
   const quietStates = (timeouts: number, without: Address[] = []) => {
@@ -150,8 +140,6 @@ describe("a fault-free run", () => {
     const run = calmRuns(systemOf(0, 0), { timeouts: 1, until: (state) => counted(state)[1]?.heard || undefined });
     expect(run(initial(systemOf(2, 1)))).toBe(1);
   });
-
-  
 
   test("rejects an unknown stopped node", () => {
     const run = calmRuns(systemOf(), { timeouts: 0, until: () => undefined });

@@ -1,4 +1,5 @@
-// What `synod init` writes and what it leaves unchanged. The generated files are run in test/e2e/package.isolated.test.ts.
+// What `synod init` writes and what it leaves unchanged. The generated files are run in
+// test/e2e/package.isolated.test.ts.
 import {
   existsSync,
   mkdirSync,

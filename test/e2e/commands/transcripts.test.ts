@@ -1,5 +1,5 @@
 // Each Markdown file in this directory is a CLI transcript, which is rerun and compared in full. After an intended
-// change, update them with `npm run test:full -- test/e2e/commands/transcripts.test.ts -u` and review the diff.
+// change, update them with `-u` and review the diff.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

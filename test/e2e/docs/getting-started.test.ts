@@ -1,5 +1,5 @@
 // Runs every command of docs/guides/getting-started.md in an empty project and compares the output. After an
-// intentional change, update the page with `npm run test:full -- test/e2e/docs/getting-started.test.ts -u` and review the diff.
+// intentional change, update the page with `-u` and review the diff.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";

@@ -5,9 +5,9 @@ import { check } from "synod";
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { formulas, textOf } from "../models/costs.ts";
-import { tableOf, withBlocks } from "./generated-blocks.ts";
 import { pictureOf } from "../models/multi-paxos/picture.ts";
 import { CATALOGUE, withCurrentSteps } from "../models/multi-paxos/scenario-page.ts";
+import { tableOf, withBlocks } from "./generated-blocks.ts";
 
 const costs = tableOf(formulas, {
   Run: ({ model, name }) => `${model} ${name}`,

@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
-import { tableOf, withBlocks } from "./generated-blocks.ts";
 import { guarantees } from "../../models/replicated-log/five-guarantees.ts";
+import { run } from "../../run-cli.ts";
+import { tableOf, withBlocks } from "./generated-blocks.ts";
 
 const path = join(import.meta.dirname, "../../../docs/protocols/paxos.md");
 const folder = temporaryFolder("paxos-page");

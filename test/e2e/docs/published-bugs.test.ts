@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { type Model, scenario } from "synod";
 import * as published from "synod/models/published";
 import { expect, test } from "vitest";
-import { tableOf, withBlocks } from "./generated-blocks.ts";
 import { livelocks, shortestRuns } from "../models/published/shortest-runs.ts";
+import { tableOf, withBlocks } from "./generated-blocks.ts";
 import { descriptions } from "./published-bugs.ts";
 
 const path = join(import.meta.dirname, "../../../models/published/README.md");

@@ -1,5 +1,5 @@
 // Runs docs/guides/refinement.md in an empty project and compares the output. After an intentional change, update the
-// page with `npx vitest run test/e2e/docs/refinement.test.ts -u` and review the diff.
+// page with `-u` and review the diff.
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "vitest";

@@ -1,5 +1,5 @@
 // Runs the examples of the guides to modelling in a user project and compares the output. After an intended change,
-// update the pages with `npm run test:full -- test/e2e/docs/writing-a-model.test.ts -u` and review the diff.
+// update the pages with `-u` and review the diff.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";

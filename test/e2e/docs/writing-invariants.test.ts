@@ -1,6 +1,5 @@
 // Runs the guides to properties and to mutation testing in projects that have installed the package. After an
-// intentional change, update the pages with `npx vitest run test/e2e/docs/writing-invariants.test.ts -u` and review
-// the diff.
+// intentional change, update the pages with `-u` and review the diff.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";

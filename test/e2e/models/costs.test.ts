@@ -1,8 +1,8 @@
-// The formulas in formulas.ts match what `synod costs` measures.
+// The formulas in costs.ts match what `synod costs` measures.
 import { beforeAll, expect, test } from "vitest";
 import type { Sheet } from "../../../src/costs/costs.ts";
-import { run } from "../../run-cli.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
 import { amountOf, formulas } from "./costs.ts";
 
 const folder = temporaryFolder("costs");

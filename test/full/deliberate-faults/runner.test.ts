@@ -2,9 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { expectCaughtByProperty, expectCaughtByTest } from "../../deliberate-faults/runner.ts";
+import { copyWithBuild, expectCaughtByProperty, expectCaughtByTest } from "../../deliberate-faults/runner.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
-import { copyRepository } from "../../repository.ts";
 
 const SUBJECT = "export async function double(n: number) { return 2 * n; }";
 
@@ -38,11 +37,9 @@ const cases: readonly Case[] = [
 describe("an edit that a test must catch", { timeout: 600_000 }, () => {
   const copy = temporaryFolder("runner");
   beforeAll(() => {
-    copyRepository(copy, { withTests: true });
+    copyWithBuild(copy);
     writeFileSync(join(copy, "test/double.ts"), SUBJECT);
     writeFileSync(join(copy, "test/double.test.ts"), TESTS);
-    // These tests do not use dist/.
-    writeFileSync(join(copy, "build.mjs"), "");
   });
 
   const edit = { what: "", file: "test/double.ts", right: "return 2 * n;", test: "test/double.test.ts" };

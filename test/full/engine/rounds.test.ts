@@ -3,8 +3,6 @@ import { actorSystem, bag, defineNode } from "synod";
 import { expect, test } from "vitest";
 import { roundsOf } from "../../engine/rounds.ts";
 
-
-
 type Word = { readonly type: "tick" | "tock" } | { readonly type: "hello"; readonly at: number };
 
 /** A node that counts ticks and handles a hello only when the count matches the number in it. */
@@ -40,5 +38,3 @@ test("stops removing a message type that repeatedly turns out to have an effect"
   expect(first).toBeLessThan(3_000);
   expect(others).toHaveLength(3);
 });
-
-

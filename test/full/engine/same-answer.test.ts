@@ -5,21 +5,6 @@ import { counters } from "../../engine/counters.ts";
 import type { Components } from "../../engine/random-systems.ts";
 import { modelOf } from "../../model-of.ts";
 
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
 // The value reaches four million parts before it is refused.
 test("a value that doubles in every step is refused with a trace of bounded size", async () => {
   const system = transitionSystem<{ x: unknown }>({
@@ -31,19 +16,7 @@ test("a value that doubles in every step is refused with a trace of bounded size
   expect(run.steps.at(-2).changes).toHaveLength(1);
 });
 
-
-
 describe("decision diagrams", () => {
-  
-
-  
-
-  
-
-  
-
-  
-
   test("name a violated property if the grace period ends before they have a trace", async () => {
     let time = performance.now();
     const deep = always<Components>("deep", (state) => {
@@ -58,10 +31,4 @@ describe("decision diagrams", () => {
       warnings: ["deep fails in some state, but the search stopped before it had a trace"],
     });
   });
-
-  
-
-  
-
-  
 });

@@ -3,10 +3,6 @@ import { actorSystem, always, check, defineNode, fifo, type Message } from "syno
 import { expect, test } from "vitest";
 import { modelOf } from "../../model-of.ts";
 
-
-
-
-
 test("a crash within a restart has a limit on its outcomes", async () => {
   const node = defineNode<{ epoch: number }, Message>({
     name: "node",
@@ -26,9 +22,3 @@ test("a crash within a restart has a limit on its outcomes", async () => {
   );
   await expect(check(model)).rejects.toThrow("the crash of node 0 has more than 10,000 outcomes");
 });
-
-
-
-
-
-

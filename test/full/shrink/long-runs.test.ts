@@ -1,20 +1,11 @@
 // Shrinking a walk of many steps.
 import { expect, test } from "vitest";
+import { model } from "../../shrink/long-walk.ts";
 import { type Evaluable, RandomWalks, Runs } from "../../shrink/random-walk.ts";
 import { shrink } from "../../shrink/unhurried.ts";
-import { model } from "../../shrink/long-walk.ts";
-
 
 const property = "keeps-no-old-votes";
 const target = model.properties.find(({ name }) => name === property) as Evaluable<unknown>;
-
-
-
-
-
-
-
-
 
 test("shrinks a long walk that delays its first violation to the minimal length", async () => {
   const { failure } = new RandomWalks(model, target).untilFailure(1, { walks: 100, depth: 200, putOff: 40 });

@@ -1,44 +1,9 @@
 // A fault-free run that reaches its limit on steps.
 import { calmRuns } from "synod";
 import { describe, expect, test } from "vitest";
-import { FOR_EVER, systemOf, initial } from "../../simulate/talking-servers.ts";
-
-
-
-
-
-
-
-
-
-
-
-
-
+import { FOR_EVER, initial, systemOf } from "../../simulate/talking-servers.ts";
 
 describe("a fault-free run", () => {
-  
-
-  
-
-  
-
-  
-
-  
-
-  
-
-  
-
-  
-
-  
-
-  
-
-  
-
   test("throws if nodes exchange messages forever", () => {
     const run = calmRuns(systemOf(FOR_EVER), { timeouts: 1, until: () => undefined });
     expect(() => run(initial(systemOf()))).toThrow(
@@ -48,12 +13,4 @@ describe("a fault-free run", () => {
       }),
     );
   });
-
-  
-
-  
 });
-
-
-
-

@@ -1,7 +1,7 @@
 // The scenarios that scenario-page.ts reads are runs of the real reducers, so their steps and outcomes must match
 // current behaviour. After an intentional change, run this file with `-u` for scenarios.md, and
-// test/e2e/docs/multi-paxos.test.ts for the catalogue, and review the diff. A new section needs an expected outcome below.
-// It can abbreviate its steps, as in `server 1 timeout`, and they will be expanded.
+// test/e2e/docs/multi-paxos.test.ts for the catalogue, and review the diff. A new section needs an expected outcome
+// below. It can abbreviate its steps, as in `server 1 timeout`, and they will be expanded.
 import { readFileSync } from "node:fs";
 import type { Property } from "synod";
 import { describe, expect, test } from "vitest";

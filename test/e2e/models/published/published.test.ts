@@ -1,5 +1,5 @@
 // Each published bug is reachable within its natural bounds, and its fix removes it.
-import { type Checkable, check, type Model, scenario, shrink, simulate } from "synod";
+import { type Checkable, scenario, shrink, simulate } from "synod";
 import { models } from "synod/models";
 import * as published from "synod/models/published";
 import { describe, expect, test } from "vitest";

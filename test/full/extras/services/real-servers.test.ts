@@ -1,0 +1,36 @@
+// Longer series of the comparisons with PostgreSQL and Redis. Each part must allow the behaviour of the real server.
+import fc from "fast-check";
+import { describe, expect, onTestFinished, test } from "vitest";
+import * as besideRedis from "../../../e2e/extras/services/beside-redis.ts";
+import { differenceIn } from "../../../e2e/extras/services/interleavings.ts";
+import { isInstalled as hasPostgres, startPostgres } from "../../../e2e/extras/services/postgres.ts";
+import { interleavings } from "../../../e2e/extras/services/random-statements.ts";
+import { RealStore } from "../../../e2e/extras/services/real-store.ts";
+import { isInstalled as hasRedis, startRedis } from "../../../e2e/extras/services/redis.ts";
+
+/** The short series use seed 1. */
+const SERIES = { numRuns: 500, seed: 2 };
+
+describe.runIf(hasPostgres)("the store allows every behaviour of PostgreSQL", () => {
+  test.for(["read committed", "repeatable read", "serializable", "several levels"] as const)("under %s", async (name) => {
+    const postgres = await startPostgres();
+    onTestFinished(() => postgres?.stop());
+    const real = await RealStore.start(postgres, "t");
+    const property = fc.asyncProperty(interleavings(name === "several levels" ? undefined : name), async (each) => {
+      expect(await differenceIn(each, real)).toBe(undefined);
+    });
+    await fc.assert(property, SERIES);
+  });
+});
+
+describe.runIf(hasRedis)("every behaviour of Redis is allowed", () => {
+  test.for(["lock", "cache", "queue"] as const)("by the %s", async (name) => {
+    const redis = await startRedis();
+    onTestFinished(() => redis.stop());
+    let cases = 0;
+    const property = fc.asyncProperty(besideRedis.stepsOf(besideRedis[name]), async (steps) => {
+      expect(await besideRedis.differenceIn(steps, besideRedis[name], redis, `${cases++}`)).toBe(undefined);
+    });
+    await fc.assert(property, SERIES);
+  });
+});
