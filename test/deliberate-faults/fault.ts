@@ -16,7 +16,7 @@ export interface Edit {
 export interface CaughtByTest extends Edit {
   /** The test file. */
   readonly test: string;
-  /** Runs only the tests whose names contain this string, which must occur in the test file. */
+  /** Runs only the tests whose names contain this string, which must occur in their source. */
   readonly name?: string;
 }
 

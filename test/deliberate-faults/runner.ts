@@ -63,7 +63,10 @@ export function testFaults(faults: readonly Fault[]): void {
 const textOf = (directory: string, file: string) => readFileSync(join(directory, file), "utf8");
 
 function namesAnExistingTest({ test: file, name = "" }: CaughtByTest): boolean {
-  return file === DIFFERENTIAL ? fixedCaseNames().includes(name) : textOf(root, file).includes(name);
+  if (file === DIFFERENTIAL) return fixedCaseNames().includes(name);
+  // Tests that two suites share are defined in a module beside the test file.
+  const shared = file.replace(/\.test\.ts$/, ".ts");
+  return [file, shared].some((each) => existsSync(join(root, each)) && textOf(root, each).includes(name));
 }
 
 function applyEdit({ file, right, wrong }: Edit, directory: string): void {

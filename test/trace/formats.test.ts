@@ -13,7 +13,7 @@ const kept = [1, 2, 3, 4].flatMap((version) =>
 
 function modelOf(trace: string): string {
   const [model = ""] = trace.split(".");
-  if (model === "lease" || model === "store") return `../../released/2b02b5a2/${model}.ts`;
+  if (model === "lease" || model === "store") return `../../e2e/released/2b02b5a2/${model}.ts`;
   return model === "lock" || model === "key" ? `../../fixtures/${model}.ts` : "parcels.ts";
 }
 
