@@ -1,7 +1,8 @@
 // The return values of user functions are validated at runtime, because models are loaded without type checking.
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { actorSystem, always, bag, type Context, check, defineNode, transitionSystem, violation } from "synod";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 
 interface Counter {
   readonly n: number;
@@ -161,6 +162,14 @@ describe("a reducer", () => {
       self.n++;
     };
     await expect(counting(waits)).rejects.toMatchObject({ code: "SYN017" });
+
+    // Async hooks change how a Promise is printed, and the matchers use them in concurrent tests.
+    const storage = new AsyncLocalStorage<string>();
+    onTestFinished(() => storage.disable());
+    await storage.run("hooked", async () => {
+      expect(await counting(async (self) => void self.n++).catch(String)).toMatchObject({ distinct: 2, warnings });
+      await expect(counting(waits)).rejects.toMatchObject({ code: "SYN017" });
+    });
   });
 
   test.each<[string, (self: Log) => unknown]>([

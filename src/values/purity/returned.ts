@@ -27,8 +27,9 @@ export function returnedBy(what: string, returned: unknown): Returned | undefine
 
 /** Returns whether a value came from an `async` function that neither awaited nor returned anything. */
 export function isAsyncNothing(returned: unknown): boolean {
-  // `inspect` is the only way to read the state of a Promise synchronously.
-  return returned instanceof Promise && inspect(returned) === "Promise { undefined }";
+  // `inspect` is the only way to read the state of a Promise synchronously. Once a process uses async hooks, as
+  // `AsyncLocalStorage` does, their fields follow the value.
+  return returned instanceof Promise && /^Promise \{\s+undefined[,\s]/.test(inspect(returned));
 }
 
 /** The state produced from a reducer's draft, and the messages and events that the reducer received or emitted. */
