@@ -1,4 +1,4 @@
-/** Faults in random runs. Each must be caught with the quick settings, without the long random series. */
+/** Faults in random runs. Each is caught by `npm test`. */
 import type { CaughtByTest } from "./fault.ts";
 
 export const randomRunFaults: readonly CaughtByTest[] = [

@@ -1,4 +1,4 @@
-/** Faults in the shrinker. Each must be caught with the quick settings, without the long random series. */
+/** Faults in the shrinker. Each is caught by `npm test`. */
 import type { CaughtByTest } from "./fault.ts";
 
 export const shrinkingFaults: readonly CaughtByTest[] = [

@@ -1,8 +1,11 @@
 // On generated definitions, Synod must agree with a naive reference implementation, and its engines with each other.
 import fc from "fast-check";
-import { test } from "vitest";
+import { test, vi } from "vitest";
 import { fixedCaseNames, readFixedCase } from "./fixed-cases.ts";
 import { comparisonOf, type Kind } from "./kinds.ts";
+
+// A few cases take seconds, and many times as long on a busy machine.
+vi.setConfig({ testTimeout: 600_000 });
 
 test.each(fixedCaseNames())("the fixed case %s", async (name) => {
   const fixedCase = readFixedCase(name);

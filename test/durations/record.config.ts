@@ -9,9 +9,10 @@ import { nameOf, readDurations, TESTS, writeDurations } from "./durations.ts";
 const recorder: Reporter = {
   // Writing after each file keeps the results of a run that is interrupted.
   onTestModuleEnd(module) {
-    const { cpuSeconds } = module.meta();
-    const isComplete = module.state() === "passed" && [...module.children.allTests("skipped")].length === 0;
-    if (!isComplete || cpuSeconds === undefined) return;
+    // A file that skips all its tests, for lack of a program, runs no hooks.
+    const { cpuSeconds = 0 } = module.meta();
+    const isComplete = module.state() !== "failed" && module.project.globalConfig.testNamePattern === undefined;
+    if (!isComplete) return;
     const existing = Object.entries(readDurations()).filter(([name]) => existsSync(join(TESTS, name)));
     writeDurations({ ...Object.fromEntries(existing), [nameOf(module.moduleId)]: Number(cpuSeconds.toFixed(1)) });
   },

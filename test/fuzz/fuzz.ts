@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { writeFixedCase } from "../differential/fixed-cases.ts";
 
 /** Small enough that repeating a batch takes seconds, and large enough that fast-check also draws large cases. */
-export const CASES_PER_BATCH = 100;
+const CASES_PER_BATCH = 100;
 const SHRINKING_SECONDS = 60;
 
 export interface Fuzzing {

@@ -1,4 +1,4 @@
-// Property-tests the models at sizes that no search can finish.
+// Property-tests the replicated log at a size that no search can finish.
 import { describe } from "vitest";
 import { flagship, testRandomSchedules } from "./random-schedules.ts";
 

@@ -1,4 +1,4 @@
-// Comparisons in incomplete clones, with git's filters and with submodules. They show the right step, or none.
+// A comparison in an incomplete clone shows the right step, or none. The full suite has more kinds of clone.
 import { expect, test } from "vitest";
 import { causeIn } from "./broken-counter.ts";
 import { afterAdvice, branched } from "./clones.ts";

@@ -1,5 +1,5 @@
-// The default configurations must catch each cheap fault in a model. The full suite has the other faults.
+// Each fault that is marked as cheap must be caught. The full suite has the others.
 import { testFaults } from "../../deliberate-faults/runner.ts";
-import { modelFaults } from "../../deliberate-faults/tables.ts";
+import { checkerFaults, modelFaults } from "../../deliberate-faults/tables.ts";
 
-testFaults(modelFaults.filter(({ cheap }) => cheap));
+testFaults([...checkerFaults, ...modelFaults].filter(({ cheap }) => cheap));

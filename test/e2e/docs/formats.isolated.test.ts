@@ -26,7 +26,7 @@ test("the custom reporter example works", async () => {
 test("the example script runs a check and prints the results", async () => {
   const code = pageOf("guides/testing").split("```ts file=search.ts\n")[1]?.split("```")[0] ?? "";
   // Created inside the repository so that `synod` resolves.
-  const inside = mkdtempSync(join(import.meta.dirname, "../../reports/search-"));
+  const inside = mkdtempSync(join(import.meta.dirname, "../../../reports/search-"));
   try {
     writeFileSync(join(inside, "search.ts"), code);
     const args = ["--import", "tsx", join(inside, "search.ts")];

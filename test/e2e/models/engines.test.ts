@@ -16,8 +16,7 @@ const SMALL: Readonly<Record<string, string>> = {
 
 const configurations = models.flatMap((model) =>
   model.configurations
-    .filter(({ name, simulateOnly }) => !simulateOnly)
-    .filter(({ name }) => name === (SMALL[model.modelName] ?? name))
+    .filter(({ name, simulateOnly }) => !simulateOnly && name === (SMALL[model.modelName] ?? name))
     .slice(0, 1)
     .map(({ name }) => [`${model.modelName}/${name}`, () => model.configured(name)] as const),
 );

@@ -69,9 +69,7 @@ test.each(names)("%s does not inject workflow commands into the output of a chec
   const { printed } = reportOn(name);
   const commands = printed.split("\n").filter((line) => /^\s*::|##\[/.test(line));
   expect(commands).toHaveLength(1);
-  expect(commands[0]).toMatch(
-    /^::error file=test\/commands\/fixtures\/hostile\.ts,line=\d+,col=\d+,title=[^:,]*::[^\r\n]*$/,
-  );
+  expect(commands[0]).toMatch(/^::error file=test\/fixtures\/hostile\.ts,line=\d+,col=\d+,title=[^:,]*::[^\r\n]*$/);
   expect(commands[0]?.length).toBeLessThan(10_000);
   expect(commands[0]).not.toMatch(/%(?!25|0A|0D|3A|2C)/);
 });

@@ -92,7 +92,7 @@ test("a missing violation or unreached witness is a failure, and an unchecked pr
 
 test("annotates the property's definition with the run number and seed", async () => {
   const { printed } = await reported(lock("--set", "bug=double-grant", "--seed", "5"));
-  const [, line] = /^::error file=test\/commands\/fixtures\/lock\.ts,line=(\d+),[^\n]*seed 5, /m.exec(printed) ?? [];
+  const [, line] = /^::error file=test\/fixtures\/lock\.ts,line=(\d+),[^\n]*seed 5, /m.exec(printed) ?? [];
   const defined = readFileSync(fixture("lock.ts"), "utf8").split("\n")[Number(line) - 1];
   expect(defined).toContain("always<");
 });
@@ -115,9 +115,7 @@ test.each(names)("%s does not inject workflow commands into the output of merged
   expect(code).toBe(1);
   const commands = printed.split("\n").filter((line) => /^\s*::|##\[/.test(line));
   expect(commands).toHaveLength(1);
-  expect(commands[0]).toMatch(
-    /^::error file=test\/commands\/fixtures\/hostile\.ts,line=\d+,col=\d+,title=[^:,]*::[^\r\n]*$/,
-  );
+  expect(commands[0]).toMatch(/^::error file=test\/fixtures\/hostile\.ts,line=\d+,col=\d+,title=[^:,]*::[^\r\n]*$/);
   expect(printed).not.toMatch(/[\p{Cf}\p{Co}\p{Zl}\p{Zp}\p{Cs}]|(?!\n)\p{Cc}/u);
 });
 

@@ -26,7 +26,7 @@ export class Scratch {
 
   /** The project is created inside the repository, so that `synod` resolves to this checkout. */
   constructor(files: Readonly<Record<string, string>>) {
-    this.folder = mkdtempSync(join(import.meta.dirname, "../../reports/scratch-"));
+    this.folder = mkdtempSync(join(import.meta.dirname, "../../../reports/scratch-"));
     for (const [name, text] of Object.entries({ "vitest.config.js": CONFIG, ...files })) this.write(name, text);
   }
 

@@ -2,4 +2,4 @@
 import { testFaults } from "../../deliberate-faults/runner.ts";
 import { checkerFaults } from "../../deliberate-faults/tables.ts";
 
-testFaults(checkerFaults);
+testFaults(checkerFaults.filter(({ cheap }) => !cheap));

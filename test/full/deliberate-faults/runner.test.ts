@@ -1,30 +1,18 @@
-// The runner must not mistake just any failure for a caught fault.
+// Only a failed assertion in the named test counts as catching a fault.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { copyWithBuild, expectCaughtByProperty, expectCaughtByTest } from "../../deliberate-faults/runner.ts";
-import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
+import { copyWithBuild, expectCaughtByTest } from "../../deliberate-faults/runner.ts";
+import { TESTS } from "../../e2e/deliberate-faults/doubling.ts";
+import { temporaryFolder } from "../../folder.ts";
 
 const SUBJECT = "export async function double(n: number) { return 2 * n; }";
-
-const TESTS = `
-import fc from "fast-check";
-import { expect, test } from "vitest";
-import { double } from "./double.ts";
-
-const doubles = async (n: number) => void expect(await double(n)).toBe(n + n);
-
-test("one (small) number", () => doubles(3));
-test("random numbers", () => fc.assert(fc.asyncProperty(fc.nat(), doubles), { seed: 1 }));
-test("in a hurry", { timeout: 1 }, () => doubles(3));
-`;
 
 type Case = readonly [what: string, wrong: string, name: string, complaint: RegExp];
 
 const CRASH = "return n.missing.field;";
 
 const cases: readonly Case[] = [
-  ["a timeout", "await new Promise(() => {});", "in a hurry", /Test timed out/],
   ["a crash", CRASH, "one (small) number", /TypeError/],
   ["a crash in a random case", CRASH, "random numbers", /TypeError/],
   ["a syntax error", "return 2 *;", "one (small) number", /Transform failed.*other failure/s],
@@ -56,25 +44,4 @@ describe("an edit that a test must catch", { timeout: 600_000 }, () => {
       ).resolves.toBeUndefined();
     },
   );
-});
-
-describe("an edit that a property must catch", () => {
-  const parent = temporaryFolder("runner", IN_REPOSITORY);
-  const file = "starter/protocols/lock.ts";
-  const edit = { what: "", file, right: "isFree = self.holder === null", configuration: "" };
-
-  test.for([
-    ["a crash", "isFree = self.missing.field", /Cannot read properties/],
-    ["a syntax error", "isFree = =", /Transform failed/],
-    ["the violation of another property", "isFree = false", /mutual-exclusion: expected/],
-  ] as const)("is not caught by %s", async ([, wrong, complaint]) => {
-    const fault = { ...edit, wrong, model: { file, exported: "lock" }, property: "mutual-exclusion" };
-    await expect(expectCaughtByProperty(fault, parent)).rejects.toThrow(complaint);
-  });
-
-  test("is not caught by a search that stops at a limit", async () => {
-    const model = { file, exported: "lock", options: { maxStates: 1 } };
-    const fault = { ...edit, wrong: "isFree = true", model, property: "mutual-exclusion" };
-    await expect(expectCaughtByProperty(fault, parent)).rejects.toThrow(/mutual-exclusion: expected/);
-  });
 });

@@ -8,19 +8,19 @@ import { expectSameAnswer } from "../../models/same-answer.ts";
 interface Exceptions {
   /** Configurations that have a test of their own, mostly because the explicit search cannot finish them. */
   readonly elsewhere?: readonly string[];
-  /** Configurations on which the diagrams take minutes. */
-  readonly slowForDiagrams?: readonly string[];
+  /** Configurations on which a search with diagrams is not worth its time. */
+  readonly withoutDiagrams?: readonly string[];
 }
 
 export function testEveryConfiguration(
   { modelName, configurations, configured }: Pick<Model, "modelName" | "configurations" | "configured">,
   pinned: readonly Pinned[],
-  { elsewhere = [], slowForDiagrams = [] }: Exceptions = {},
+  { elsewhere = [], withoutDiagrams = [] }: Exceptions = {},
 ): void {
   const names = configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name);
 
   test(`${modelName} has every configuration that is pinned or excepted`, () => {
-    const named = [...pinned.map(({ configuration }) => configuration), ...elsewhere, ...slowForDiagrams];
+    const named = [...pinned.map(({ configuration }) => configuration), ...elsewhere, ...withoutDiagrams];
     expect(names).toEqual(expect.arrayContaining(named));
   });
 
@@ -28,8 +28,8 @@ export function testEveryConfiguration(
     test(`${modelName}/${name}`, async () => {
       const result = await check(configured(name), { engine: "explicit" });
       expect(result.asExpected).toBe(true);
-      pinned.find(({ configuration }) => configuration === name)?.verify(result);
+      for (const { verify } of pinned.filter(({ configuration }) => configuration === name)) verify(result);
       if (result.verdict === "violated") expectPicturesOfViolations(configured(name), result);
-      if (!slowForDiagrams.includes(name)) await expectSameAnswer(() => configured(name), result);
+      if (!withoutDiagrams.includes(name)) await expectSameAnswer(() => configured(name), result);
     });
 }

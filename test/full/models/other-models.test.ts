@@ -15,7 +15,7 @@ const pinned: Readonly<Record<string, readonly Pinned[]>> = {
 };
 
 for (const model of models.filter(({ modelName }) => !IN_OTHER_FILES.includes(modelName))) {
-  // In this configuration, every tick reads all nodes.
-  const slowForDiagrams = model.modelName === "leader-election" ? ["slower-messages"] : [];
-  testEveryConfiguration(model, pinned[model.modelName] ?? [], { slowForDiagrams });
+  // Diagrams take minutes on this configuration, in which every tick reads all nodes.
+  const withoutDiagrams = model.modelName === "leader-election" ? ["slower-messages"] : [];
+  testEveryConfiguration(model, pinned[model.modelName] ?? [], { withoutDiagrams });
 }

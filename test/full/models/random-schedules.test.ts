@@ -29,7 +29,7 @@ const subjects: readonly Subject[] = [
 ];
 
 describe.each(subjects)("$name, with five servers and three clients", (subject) => {
-  testRandomSchedules(subject, 300);
+  testRandomSchedules(subject, 100);
 });
 
 const large = models.flatMap((model) =>

@@ -23,7 +23,7 @@ describe("a model with holes", { timeout }, () => {
 
   beforeAll(() => {
     // The two undecided mutants use up any budget.
-    const ran = project.synod("mutants tally.ts --reporter text,json,github --workers 1 --budget 0.5");
+    const ran = project.synod("mutants tally.ts --reporter text,json,github --workers 1 --budget 2");
     expect(ran.code).toBe(0);
     text = ran.stdout;
     report = JSON.parse(project.read("reports/mutants.json"));
@@ -259,7 +259,7 @@ export const counter = defineModel({
     const head = "const slow = (n) => (n < 1 ? 0 : slow(n - 1) + slow(n - 1));\nconst depth = (n) => (n > 5 ? 99 : 0);";
     const model = counter(head, "n < 3 && { n: n + 1 + slow(depth(n)) }", "n < 9");
     const { mutate } = projectIn(parent, { "tally.ts": model });
-    const results = mutate(`tally.ts --budget 0.5 ${at("const depth", model)}`).mutants.map(summary);
+    const results = mutate(`tally.ts --budget 2 ${at("const depth", model)}`).mutants.map(summary);
     expect(results).toContain("undecided: n > 5 → true");
   });
 

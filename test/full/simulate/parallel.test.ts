@@ -6,7 +6,7 @@ import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { bundled } from "../../bundled.ts";
 import { temporaryFolder } from "../../folder.ts";
 
-const member = await bundled(new URL("../../simulate/member.ts", import.meta.url), temporaryFolder("crew"));
+const member = await bundled(new URL("../../e2e/simulate/member.ts", import.meta.url), temporaryFolder("crew"));
 
 test("the time limit stops all threads", async () => {
   const crew = { members: 1, entry: pathToFileURL(member), data: { diesAfter: 0 }, atOnce: true };

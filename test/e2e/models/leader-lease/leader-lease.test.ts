@@ -1,4 +1,4 @@
-// Local reads are linearizable exactly within the lease's margin, and each seeded bug causes a stale read.
+// Local reads are linearizable exactly within the margin for drift, and each seeded bug causes a stale read.
 import { type Checkable, check } from "synod";
 import { leaderLease } from "synod/models/leader-lease";
 import { expect, test } from "vitest";

@@ -1,5 +1,5 @@
 // Continues the last scenario in scenarios.md, in which two servers vote for a1, two for b1, and
-// then three for a1. From that state, a1 must stay chosen in every run and under every leader. The scenario comes from
+// then three for a1. From that state, a1 must stay chosen in random runs with more leaders. The scenario comes from
 // a DSLabs test ("two clients, five servers, multiple leader changes"), which also searches from that state.
 import type { Scenario } from "synod";
 import { describe, expect, test } from "vitest";

@@ -27,7 +27,7 @@ interface ShortestRun {
   readonly script: string;
 }
 
-/** No finite run shows a livelock. test/faults/acceptance.test.ts finds its loop. */
+/** No finite run shows a livelock. test/e2e/models/time-and-faults.test.ts finds its loop. */
 export const livelocks: readonly Model[] = [raftPartialPartition];
 
 export const shortestRuns: readonly ShortestRun[] = [

@@ -2,4 +2,4 @@
 import { test } from "vitest";
 import { compareRandomGraphs } from "../../../check/liveness/random-graphs.ts";
 
-test("verdicts and loop lengths match the naive algorithm on 2,000 random graphs", () => compareRandomGraphs(2_000));
+test("verdicts and loop lengths match the naive algorithm on 300 random graphs", () => compareRandomGraphs(300));

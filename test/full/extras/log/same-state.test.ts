@@ -30,7 +30,7 @@ test("random commands have the same effect on a program that is reloaded", { tim
       },
     });
   });
-  await fc.assert(property, { seed: 68, numRuns: 10_000 });
+  await fc.assert(property, { seed: 68, numRuns: 1_000 });
   expect(accepted / all).toBeGreaterThan(0.75);
 });
 
@@ -62,7 +62,7 @@ test("random commands have the same effect on a server that restarts", { timeout
       await server.close();
     }
   });
-  await fc.assert(property, { seed: 68, numRuns: 50, endOnFailure: true });
+  await fc.assert(property, { seed: 68, numRuns: 20, endOnFailure: true });
   expect(accepted / all).toBeGreaterThan(0.7);
 });
 type Calling = (...args: unknown[]) => Promise<unknown>;

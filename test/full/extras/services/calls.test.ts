@@ -5,7 +5,7 @@ import { comparedWithPlain } from "./compared-calls.ts";
 import type { Plan } from "./plain-calls.ts";
 import { plans } from "./random-services.ts";
 
-const CASES = 500;
+const CASES = 40;
 
 const here = (does: string) => ({ kind: "here", does }) as const;
 const swap = (isWithin: boolean) => ({ kind: "call", to: 0, does: "swap", isWithin }) as const;

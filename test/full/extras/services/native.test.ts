@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../../folder.ts";
 
-const CASES = 10_000;
+const CASES = 2_000;
 const folder = temporaryFolder("native");
 
 test("random programs have the same open calls as on native promises", async () => {

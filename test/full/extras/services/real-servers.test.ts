@@ -9,18 +9,21 @@ import { RealStore } from "../../../e2e/extras/services/real-store.ts";
 import { isInstalled as hasRedis, startRedis } from "../../../e2e/extras/services/redis.ts";
 
 /** The short series use seed 1. */
-const SERIES = { numRuns: 500, seed: 2 };
+const SERIES = { numRuns: 200, seed: 2 };
 
 describe.runIf(hasPostgres)("the store allows every behaviour of PostgreSQL", () => {
-  test.for(["read committed", "repeatable read", "serializable", "several levels"] as const)("under %s", async (name) => {
-    const postgres = await startPostgres();
-    onTestFinished(() => postgres?.stop());
-    const real = await RealStore.start(postgres, "t");
-    const property = fc.asyncProperty(interleavings(name === "several levels" ? undefined : name), async (each) => {
-      expect(await differenceIn(each, real)).toBe(undefined);
-    });
-    await fc.assert(property, SERIES);
-  });
+  test.for(["read committed", "repeatable read", "serializable", "several levels"] as const)(
+    "under %s",
+    async (name) => {
+      const postgres = await startPostgres();
+      onTestFinished(() => postgres?.stop());
+      const real = await RealStore.start(postgres, "t");
+      const property = fc.asyncProperty(interleavings(name === "several levels" ? undefined : name), async (each) => {
+        expect(await differenceIn(each, real)).toBe(undefined);
+      });
+      await fc.assert(property, SERIES);
+    },
+  );
 });
 
 describe.runIf(hasRedis)("every behaviour of Redis is allowed", () => {

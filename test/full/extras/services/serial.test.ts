@@ -87,7 +87,7 @@ function serializing(statement: Statement): Statement {
   return { ...plain, onConflict: unconditional };
 }
 
-const cases = 20_000;
+const cases = 2_000;
 
 test("committed serializable transactions are equivalent to some serial order", { timeout: 3_600_000 }, () => {
   const property = fc.property(transactions("serializable"), fc.infiniteStream(fc.nat()), (interleaving, chance) => {

@@ -1,13 +1,13 @@
 // Cases with known answers for time, disks, partitions and choices. Each threshold is checked on both sides. The cases
-// for refinement are in test/refine/chain.test.ts.
+// for refinement are in test/e2e/models/refinements.test.ts.
 import { leaderElection } from "synod/models/leader-election";
 import { etcdReorderedAppends, natsTruncatedLog } from "synod/models/published";
 import { describe, expect, test } from "vitest";
-import { lease } from "../../bench/time/lease.ts";
-import { fischer } from "./fischer.ts";
-import { twins } from "./twins.ts";
+import { lease } from "../../../bench/time/lease.ts";
+import { fischer } from "../../faults/fischer.ts";
+import { twins } from "../../faults/twins.ts";
+import { watchdog } from "../../faults/watchdog.ts";
 import { expectHeld, expectViolated } from "./verdicts.ts";
-import { watchdog } from "./watchdog.ts";
 
 describe("a lease of 9.5 s against promises of 10 s", () => {
   // 9,500 · (1 + drift) = 10,000 · (1 − drift) at a drift of 1/39, which is 25,641.03 ppm.

@@ -4,7 +4,7 @@ import { lamportPaxos } from "synod/models/lamport-paxos";
 import { paxosRefinement, refinesVoting } from "synod/models/paxos-refinement";
 import { voting } from "synod/models/voting";
 import { describe } from "vitest";
-import { type Sound, testSound } from "../../refine/sound-refinements.ts";
+import { type Sound, testSound } from "../../e2e/models/sound-refinements.ts";
 
 const large: readonly Sound[] = [
   ["voting", 6752, () => voting()],

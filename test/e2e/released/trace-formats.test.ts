@@ -4,9 +4,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../run-cli.ts";
+import { run } from "../../run-cli.ts";
 
-const fixtures = join(import.meta.dirname, "fixtures");
+const fixtures = join(import.meta.dirname, "../../trace/fixtures");
 const kept = [1, 2, 3, 4].flatMap((version) =>
   readdirSync(join(fixtures, `format-${version}`)).map((name) => [version, name] as const),
 );

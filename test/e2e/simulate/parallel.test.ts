@@ -1,13 +1,13 @@
 // Worker threads must give the same results as a single thread, even if some crash, and must stop when required.
-// commands/simulate-workers.test.ts checks from the command line that the runs are identical.
+// test/e2e/commands/simulate-workers.test.ts checks from the command line that the runs are identical.
 
 import { pathToFileURL } from "node:url";
 import type { SimulateOptions } from "synod";
 import { type SimulationResult, simulate } from "synod";
 import { expect, test } from "vitest";
-import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { bundled } from "../bundled.ts";
-import { temporaryFolder } from "../folder.ts";
+import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { bundled } from "../../bundled.ts";
+import { temporaryFolder } from "../../folder.ts";
 
 const entry = pathToFileURL(await bundled(new URL("./member.ts", import.meta.url), temporaryFolder("crew")));
 

@@ -1,7 +1,7 @@
 /** Evidence that properties can fail although no configuration expects them to. */
 import type { Model } from "synod";
-import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { multiPaxos } from "../../models/multi-paxos/index.ts";
+import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 
 type Violation = readonly [property: string, bug: string, model: Model, configuration?: string];
 

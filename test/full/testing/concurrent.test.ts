@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Scratch } from "./scratch.ts";
+import { Scratch } from "../../e2e/testing/scratch.ts";
 
 const START = `import { always, transitionSystem, violation } from "synod";
 import "synod/vitest";

@@ -40,13 +40,11 @@ const allCommitAtOnce = refines("wrong", transactionCommit(), ({ participants, t
   rmState: participants.map(({ state }) => (tm.state === "committed" ? "committed" : state)),
 }));
 
-const ballots = 2;
-
 const broken: readonly (readonly [name: string, property: string, steps: number, model: () => Checkable])[] = [
-  ["voting with its bug", "refines-consensus", 4, () => voting({ ballots, bug: "votes-for-any-value" })],
+  ["voting with its bug", "refines-consensus", 4, () => voting({ ballots: 2, bug: "votes-for-any-value" })],
   ["Paxos with its bug", "refines-voting", 4, () => paxosRefinement({ bug: "one-promise-is-enough" })],
   ["TwoPhase with its bug", "refines-transaction-commit", 6, () => commitRefinement({ bug: "one-vote-is-missing" })],
-  ["voting, if any vote chooses", "wrong", 4, () => voting.withProperties(anyVoteChooses)({ ballots })],
+  ["voting, if any vote chooses", "wrong", 4, () => voting.withProperties(anyVoteChooses)({ ballots: 2 })],
   ["Paxos, if earlier votes are forgotten", "wrong", 10, () => lamportPaxos.withProperties(onlyLatestVotes)()],
   ["TwoPhase, if all commit at once", "wrong", 7, () => twoPhaseCommit.withProperties(allCommitAtOnce)()],
 ];

@@ -1,6 +1,6 @@
 /** A worker thread for parallel.test.ts. It joins a simulation of basic Paxos and can be made to crash. */
-import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { joinSimulation } from "../../src/simulate/round.ts";
+import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { joinSimulation } from "../../../src/simulate/round.ts";
 
 await joinSimulation(async (given) => {
   const { diesAfter } = given as { readonly diesAfter: number };

@@ -1,15 +1,15 @@
 // A property that has never failed could be `true`. Every shipped property must therefore be the expected violation of
-// a configuration, be violated by a seeded bug that is listed here, or catch an edit in one of the tables.
+// a configuration, be violated by a seeded bug in also-violated.ts, or catch an edit in one of the tables.
 import type { Model } from "synod";
 import * as library from "synod/properties";
 import { expect, test } from "vitest";
-import { models } from "../../models/index.ts";
-import { replicatedLog } from "../../models/replicated-log/index.ts";
-import { lock } from "../../starter/protocols/lock.ts";
+import { models } from "../../../models/index.ts";
+import { replicatedLog } from "../../../models/replicated-log/index.ts";
+import { lock } from "../../../starter/protocols/lock.ts";
+import { protocolFaults } from "../../deliberate-faults/protocols.ts";
+import { logFaults } from "../../deliberate-faults/replicated-log.ts";
+import { logExtensionFaults } from "../../deliberate-faults/replicated-log-extensions.ts";
 import { alsoViolated } from "./also-violated.ts";
-import { protocolFaults } from "./protocols.ts";
-import { logFaults } from "./replicated-log.ts";
-import { logExtensionFaults } from "./replicated-log-extensions.ts";
 
 /** test/e2e/commands/replication-starter.test.ts violates each of these. */
 const GUARANTEES = library.replicatedStateMachine().properties.map(({ name }) => name);

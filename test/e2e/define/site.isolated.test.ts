@@ -4,8 +4,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { always, alwaysEach, defineModel, over, sometimes, step, stepEach, transitionSystem } from "synod";
 import { expect, test } from "vitest";
-import { sitesIn } from "../../src/base/site.ts";
-import { IN_REPOSITORY, temporaryFolder } from "../folder.ts";
+import { sitesIn } from "../../../src/base/site.ts";
+import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
 
 const folder = temporaryFolder("site", IN_REPOSITORY);
 

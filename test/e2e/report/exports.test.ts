@@ -2,20 +2,20 @@
 
 import { actorSystem, bag, type Checkable, defineNode, set, transitionSystem } from "synod";
 import { expect, test } from "vitest";
-import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import { primaryBackup } from "../../models/primary-backup/index.ts";
-import { registerPaxos } from "../../models/register-paxos/index.ts";
-import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
-import { itfOf } from "../../src/report/trace/itf.ts";
-import { mermaidOf } from "../../src/report/trace/mermaid.ts";
-import { shivizOf } from "../../src/report/trace/shiviz.ts";
-import { hostile } from "../fixtures/hostile.ts";
-import { replay } from "../steps.ts";
-import { readItf } from "./itf-reader.ts";
-import { drawn } from "./mermaid-reader.ts";
-import { readShiviz } from "./shiviz-reader.ts";
-import { walk } from "./walk.ts";
+import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { multiPaxos } from "../../../models/multi-paxos/index.ts";
+import { primaryBackup } from "../../../models/primary-backup/index.ts";
+import { registerPaxos } from "../../../models/register-paxos/index.ts";
+import { twoPhaseCommit } from "../../../models/two-phase-commit/index.ts";
+import { itfOf } from "../../../src/report/trace/itf.ts";
+import { mermaidOf } from "../../../src/report/trace/mermaid.ts";
+import { shivizOf } from "../../../src/report/trace/shiviz.ts";
+import { hostile } from "../../fixtures/hostile.ts";
+import { replay } from "../../steps.ts";
+import { readItf } from "../../trace/itf-reader.ts";
+import { drawn } from "../../trace/mermaid-reader.ts";
+import { readShiviz } from "../../trace/shiviz-reader.ts";
+import { walk } from "../../trace/walk.ts";
 
 const clock = defineNode<{ ticks: number }, { type: "none" }>({
   name: "clock",

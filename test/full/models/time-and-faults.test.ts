@@ -3,8 +3,8 @@ import { raftPartialPartition } from "synod/models/published";
 import { describe, expect, test } from "vitest";
 import { lease } from "../../../bench/time/lease.ts";
 import { leaseInTicks } from "../../../bench/time/lease-in-ticks.ts";
-import { expectHeld, expectViolated } from "../../faults/verdicts.ts";
-import { unsyncedAcceptor } from "./unsynced-acceptor.ts";
+import { expectHeld, expectViolated } from "../../e2e/models/verdicts.ts";
+import { unsyncedAcceptor } from "../faults/unsynced-acceptor.ts";
 
 describe("a lease of 9.5 s against promises of 10 s", () => {
   test("tolerates any pause if the leader reads its clock", async () => {

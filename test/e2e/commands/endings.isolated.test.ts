@@ -1,16 +1,10 @@
 // The exit code and the reports must reflect how a run ended, including late exceptions, pending timers and signals.
 import { spawn } from "node:child_process";
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { temporaryFolder } from "../../folder.ts";
 import { ended, root, start, synod } from "../../started.ts";
-
-const careless = "test/fixtures/careless.mjs";
-const folder = temporaryFolder("endings");
-
-const read = (name: string) => readFileSync(join(folder, name), "utf8");
-const reports = (names = "text,json,junit") => ["--reporter", names, "--out", folder];
+import { careless, expectOneError, folder, read, reports } from "./careless.ts";
 
 test.each(["check", "simulate"])(
   "%s: a late exception fails one model and keeps the results of the others",
@@ -26,55 +20,9 @@ test.each(["check", "simulate"])(
   },
 );
 
-async function expectOneError(way: string, options: readonly string[], message: RegExp): Promise<void> {
-  const child = start(["check", careless, ...options, ...reports()], { CARELESS: way });
-  const { code, stdout, stderr } = await ended(child);
-  expect(code).toBe(2);
-  expect(stderr).toMatch(message);
-  expect(stdout).toMatch(/a-fine .*c-fine .*2 held .*1 ended by an error: b-/s);
-  expect(read("check.junit.xml")).toContain('errors="1"');
-}
-
 test("reports a function that exits the process and keeps the results of the other models", async () => {
   await expectOneError("exits", [], /^error SYN035 in b-exits: a function or module called process.exit\n/);
 });
-
-test("reports a function that never returns and keeps the results of the other models", async () => {
-  const message = /^error SYN019 in b-spins: action count has not returned after \d s\n/;
-  await expectOneError("spins", ["--time", "1"], message);
-});
-
-test.each(["check", "simulate"])("%s: an interrupt stops a function that never returns", async (command) => {
-  const child = start([command, careless, ...reports()], { CARELESS: "spins" });
-  // Wait until the second model has started.
-  child.stdout?.once("data", () => setTimeout(() => child.kill("SIGINT"), 500));
-  const { code, stdout, stderr } = await ended(child);
-  expect(code).toBe(130);
-  expect(stderr).toMatch(/^error SYN019 in b-spins: action count has not returned after \d s\n/);
-  expect(stdout).toMatch(/1 ended by an error: b-spins\n/);
-});
-
-test.each(["check", "simulate"])("%s: stops a function that allocates more than --max-memory", async (command) => {
-  const child = start([command, careless, "--max-memory", "200M", "--out", folder], { CARELESS: "hoards" });
-  const { code, stdout, stderr } = await ended(child);
-  expect(code).toBe(2);
-  expect(stderr).toMatch(/^error SYN034 in b-hoards: action count has exceeded the memory limit/);
-  expect(stdout).toMatch(/a-fine .*1 ended by an error: b-hoards/s);
-});
-
-test("terminates a thread that is stuck outside a step once --time has elapsed", async () => {
-  const child = start(["check", careless, "--time", "1", "--out", folder], { CARELESS: "spins-in-build" });
-  const { code, stderr } = await ended(child);
-  expect(code).toBe(2);
-  expect(stderr).toMatch(/^error SYN019.*: the command has not responded for \d+ s\n/);
-}, 60_000);
-
-test("a function blocked in a system call does not keep the process alive", async () => {
-  const child = start(["check", careless, "--time", "1", "--out", folder], { CARELESS: "blocks" });
-  const { stderr } = await ended(child);
-  expect(child.signalCode).toBe("SIGTERM");
-  expect(stderr).toMatch(/^error SYN036: .*action count has not returned .* cannot be stopped\n$/);
-}, 60_000);
 
 test("a killed run does not leave the previous run's verdict behind", async () => {
   await synod("check", "two-phase-commit", "--set", "rms=3", ...reports());
@@ -107,19 +55,6 @@ test("SIGTERM stops a check with partial results and exit code 143, even if sent
   expect(stdout).toContain("1 inconclusive: endless\n");
   expect(JSON.parse(read("check.json"))).toMatchObject({ verdict: "inconclusive", exitCode: 143 });
 });
-
-test.each([["at the time limit", ["--time", "1"], 2] as const, ["when it is interrupted", [], 130] as const])(
-  "reports a module that never finishes loading %s",
-  async (_, options, exitCode) => {
-    const file = join(folder, "never.mjs");
-    writeFileSync(file, "await new Promise((resolve) => setInterval(() => resolve, 1e6));\n");
-    const child = start(["check", file, ...options]);
-    if (exitCode === 130) setTimeout(() => child.kill("SIGINT"), 3000);
-    const { code, stderr } = await ended(child);
-    expect(code).toBe(exitCode);
-    expect(stderr).toMatch(/^error SYN019: loading .*never\.mjs has not returned after \d s\n/);
-  },
-);
 
 test("prints only the name of a missing dependency", async () => {
   const copy = join(folder, "copy");
