@@ -1,4 +1,7 @@
-/** Runs the CLI on a model that misbehaves, and reads the reports. Each test file that imports this gets its own directory. */
+/**
+ * Runs the CLI on a model that misbehaves, and reads the reports. A test file that imports this must have its own
+ * process, because the module creates a temporary directory.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
