@@ -15,7 +15,9 @@ export interface FixedCase {
 }
 
 export function fixedCaseNames(): string[] {
-  return readdirSync(CASES).map((file) => basename(file, ".json"));
+  return readdirSync(CASES)
+    .filter((file) => file.endsWith(".json"))
+    .map((file) => basename(file, ".json"));
 }
 
 export function readFixedCase(name: string, directory = CASES): FixedCase {
