@@ -106,7 +106,8 @@ async function runTests(file: string, names: readonly string[], copy: string, si
     "run",
     file,
     "--config=test/deliberate-faults/first-failure.config.ts",
-    `--testNamePattern=${patterns.join("|")}`,
+    // The group keeps an empty name, which matches every test, from leaving the option without a value.
+    `--testNamePattern=(${patterns.join("|")})`,
   ];
   const env = { PATH: process.env.PATH, NO_COLOR: "1", RESULT_FILE: resultFile };
   const child = spawn(process.execPath, args, { cwd: copy, env });
