@@ -51,7 +51,14 @@ const projects: readonly Settings[] = [
   // A long search may have to share its core with two others, and leaves a large heap behind.
   { name: "full", include: ["test/full/**/*.test.ts"], testTimeout: 3_600_000, hookTimeout: 600_000 },
   ...suite("e2e", "test/e2e", quick),
-  ...suite("core", "test", { ...quick, exclude: ["test/e2e/**", "test/full/**"] }),
+  ...suite("core", "test", {
+    ...quick,
+    exclude: ["test/e2e/**", "test/full/**"],
+    // These tests never wait, and each further worker would load and optimize the sources again. Vitest allows another
+    // number of workers only in a group of its own.
+    maxWorkers: availableParallelism(),
+    sequence: { groupOrder: 1 },
+  }),
 ];
 
 export default defineConfig({
@@ -70,8 +77,7 @@ export default defineConfig({
       // Failures are compared with HEAD. Hide this repository, so that no test depends on uncommitted changes.
       GIT_CEILING_DIRECTORIES: import.meta.dirname,
     },
-    // Server and browser tests mostly wait, so one worker per core would leave some cores idle. `npm test`
-    // has none of those, and saves CPU time with one worker per core.
+    // Server and browser tests mostly wait, so one worker per core would leave some cores idle.
     maxWorkers: availableParallelism() + 1,
     // The projects add their own flags to these.
     execArgv,

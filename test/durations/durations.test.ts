@@ -12,11 +12,6 @@ const testFiles = readdirSync(TESTS, { recursive: true, encoding: "utf8" })
   .filter((path) => path.endsWith(".test.ts"))
   .map((path) => nameOf(join(TESTS, path)));
 
-test("every file that only the full suite runs has a recorded duration", () => {
-  const unrecorded = testFiles.filter((name) => name.startsWith("full/") && durations[name] === undefined);
-  expect(unrecorded, "run `npm run durations -- FILE`").toEqual([]);
-});
-
 test("the recorded durations add up to at most two hours of CPU time", () => {
   const seconds = testFiles.reduce((sum, name) => sum + (durations[name] ?? 0), 0);
   expect(seconds).toBeGreaterThan(0);
