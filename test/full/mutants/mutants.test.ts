@@ -16,7 +16,6 @@ const summary = ({ original, replacement, status }: MutantResult) => `${status}:
 
 describe("a model with holes", { timeout }, () => {
   const project = projectIn(parent, { "tally.ts": TALLY });
-  let text = "";
   let report: { source: { mutants: (MutantResult & { command?: string })[] } };
   const find = (original: string, replacement = "") =>
     report.source.mutants.find((each) => each.original === original && each.replacement === replacement);
@@ -25,7 +24,6 @@ describe("a model with holes", { timeout }, () => {
     // The two undecided mutants use up any budget.
     const ran = project.synod("mutants tally.ts --reporter text,json,github --workers 1 --budget 2");
     expect(ran.code).toBe(0);
-    text = ran.stdout;
     report = JSON.parse(project.read("reports/mutants.json"));
   }, timeout);
 

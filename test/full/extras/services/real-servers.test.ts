@@ -1,7 +1,13 @@
 // Longer series of the comparisons with PostgreSQL and Redis. Each part must allow the behaviour of the real server.
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import * as besideRedis from "../../../e2e/extras/services/beside-redis.ts";
+import {
+  cache,
+  differenceIn as differenceFromRedis,
+  lock,
+  queue,
+  stepsOf,
+} from "../../../e2e/extras/services/beside-redis.ts";
 import { differenceIn } from "../../../e2e/extras/services/interleavings.ts";
 import { isInstalled as hasPostgres, startPostgres } from "../../../e2e/extras/services/postgres.ts";
 import { interleavings } from "../../../e2e/extras/services/random-statements.ts";
@@ -27,12 +33,12 @@ describe.runIf(hasPostgres)("the store allows every behaviour of PostgreSQL", ()
 });
 
 describe.runIf(hasRedis)("every behaviour of Redis is allowed", () => {
-  test.for(["lock", "cache", "queue"] as const)("by the %s", async (name) => {
+  test.for(Object.entries({ lock, cache, queue }))("by the %s", async ([, part]) => {
     const redis = await startRedis();
     onTestFinished(() => redis.stop());
     let cases = 0;
-    const property = fc.asyncProperty(besideRedis.stepsOf(besideRedis[name]), async (steps) => {
-      expect(await besideRedis.differenceIn(steps, besideRedis[name], redis, `${cases++}`)).toBe(undefined);
+    const property = fc.asyncProperty(stepsOf(part), async (steps) => {
+      expect(await differenceFromRedis(steps, part, redis, `${cases++}`)).toBe(undefined);
     });
     await fc.assert(property, SERIES);
   });
