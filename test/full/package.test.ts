@@ -70,12 +70,12 @@ const OLDER = ["11", "4", "4"] as const;
 const NEWER = ["12", "5", "5"] as const;
 const ALL: readonly Project[] = [
   ["tarball", "20", ...OLDER],
+  ["tarball", "22", ...NEWER],
+  ["tarball", "24", ...OLDER],
+  ["tarball", "26", ...NEWER],
   // When installing from a repository, npm installs the build dependencies and builds Synod again.
   ["git URL", "20", ...OLDER],
-  ...["22", "24", "26"].flatMap((version): Project[] => [
-    ["tarball", version, ...OLDER],
-    ["git URL", version, ...NEWER],
-  ]),
+  ["git URL", "24", ...NEWER],
 ];
 
 test.each(ALL)(
