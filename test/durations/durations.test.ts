@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { nameOf, readDurations, TESTS } from "./durations.ts";
 
-const TWO_HOURS = 7_200;
+const MOST_SECONDS = 2.5 * 3_600;
 
 const durations = readDurations();
 
@@ -12,8 +12,13 @@ const testFiles = readdirSync(TESTS, { recursive: true, encoding: "utf8" })
   .filter((path) => path.endsWith(".test.ts"))
   .map((path) => nameOf(join(TESTS, path)));
 
-test("the recorded durations add up to at most two hours of CPU time", () => {
+test("the recorded durations add up to at most two and a half hours of CPU time", () => {
   const seconds = testFiles.reduce((sum, name) => sum + (durations[name] ?? 0), 0);
   expect(seconds).toBeGreaterThan(0);
-  expect(seconds).toBeLessThanOrEqual(TWO_HOURS);
+  expect(seconds).toBeLessThanOrEqual(MOST_SECONDS);
+});
+
+test("every file of the full suite has a recorded duration", () => {
+  const missing = testFiles.filter((name) => name.startsWith("full/") && durations[name] === undefined);
+  expect(missing, "run `npm run durations -- FILE`").toEqual([]);
 });

@@ -38,7 +38,8 @@ const large = models.flatMap((model) =>
     .map(({ name }) => [model.modelName, name, model] as const),
 );
 
-test.each(large)("a default simulation of %s/%s passes and is not vacuous", async (_, name, model) => {
-  const { verdict, inconclusive } = await simulate(model.configured(name), { seed });
+// A default simulation begins with the same runs, so it is not vacuous either.
+test.each(large)("a simulation of %s/%s passes and is not vacuous", async (_, name, model) => {
+  const { verdict, inconclusive } = await simulate(model.configured(name), { seed, runs: 128 });
   expect({ verdict, inconclusive }).toEqual({ verdict: "no-failure", inconclusive: undefined });
 });

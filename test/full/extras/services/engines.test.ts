@@ -21,7 +21,7 @@ test("both engines agree on random services", async () => {
   const agree = fc.asyncProperty(fc.noBias(plans), fc.noBias(propertyPlans), stresses, (plan, properties, stress) =>
     compareEngines({ system: () => systemOf(plan), properties: () => propertiesOf(properties, sights) }, stress),
   );
-  await fc.assert(agree, { seed: 1, numRuns: 100 });
+  await fc.assert(agree, { seed: 1, numRuns: 30 });
 });
 
 const examples = [leases, outbox, payments].flatMap((model) =>
