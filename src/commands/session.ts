@@ -226,6 +226,9 @@ class Session {
   }
 }
 
+const STALE_TRACE =
+  "Delete it, or check its model too. If CI restores it from a cache, commit a new key for that cache.";
+
 /** Returns the saved failures that match the command line, and prints the notes that precede the results. */
 function savedFailures({ command, terminal, options, all }: Job, fail: (thrown: unknown) => void) {
   const { folder } = terminal;
@@ -251,8 +254,7 @@ function savedFailures({ command, terminal, options, all }: Job, fail: (thrown: 
   for (const { path, trace } of asked.filter((each) => !isReplayedBy(all, each, folder))) {
     const why = `${printable(path)} was not replayed: no configuration matches its model and parameters`;
     // A simulation leaves to `synod check` the failures that have parameters of their own.
-    if (options.strict && command === "check")
-      fail(new SynodError("strict", why, { hint: "Delete it, or check its model too." }));
+    if (options.strict && command === "check") fail(new SynodError("strict", why, { hint: STALE_TRACE }));
     else note([`${why}.`], `  replay: ${replayLine(terminal.replay, path, trace)}`);
   }
   return saved;

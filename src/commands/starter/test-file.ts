@@ -2,14 +2,19 @@
 import { posix } from "node:path";
 import type { Placement } from "./placement.ts";
 import { type Starter, starterText } from "./starters.ts";
-import type { TestRunner } from "./test-runner.ts";
+import { isAtLeast, type TestRunner } from "./test-runner.ts";
 
 /** The file extensions that the test may have, best first. JavaScript needs no loader or transform. */
 export function endingsFor({ name, transformsTypeScript }: TestRunner, isModule: boolean): readonly string[] {
   if (name === "Vitest") return ["ts", "mts"];
-  // Jest runs ES modules only with a flag or a transform, which a project that has them may apply to TypeScript alone.
+  // A project that has a transform probably writes its tests in TypeScript.
   if (name === "Jest" && isModule) return transformsTypeScript ? ["ts", "js", "cjs"] : ["js", "cjs", "ts"];
   return ["js", "mjs", "cjs", "ts"];
+}
+
+/** The matchers need Vitest 4.1, which `synod init` adds to a project that has no Vitest. */
+export function hasMatchers(runner: TestRunner): boolean {
+  return runner.name === "Vitest" && (runner.version === undefined || isAtLeast(runner, 4, 1));
 }
 
 /** The test in `starter/`, which uses the Vitest matchers. */
@@ -27,10 +32,15 @@ export function commandTest({ test }: Starter, place: Placement, runner: TestRun
   const usesRequire = place.test.endsWith(".cjs") || (place.test.endsWith(".js") && !isModule);
   const load = (name: string, from: string) =>
     usesRequire ? `const { ${name} } = require("${from}");` : `import { ${name} } from "${from}";`;
+  // In a project of ES modules, Jest loads a .js file as one only with a flag. This form works with and without it.
+  const loadsEitherWay = runner.name === "Jest" && isModule && place.test.endsWith(".js");
+  const spawnSync = loadsEitherWay
+    ? 'const { spawnSync } = process.getBuiltinModule("node:child_process");'
+    : load("spawnSync", "node:child_process");
   const imports = { Jest: [], Vitest: [load("test", "vitest")], "node:test": [load("test", "node:test")] };
   return [
     "// Synod runs in its own process, which loads the model without any setup of the test runner.",
-    load("spawnSync", "node:child_process"),
+    spawnSync,
     ...imports[runner.name],
     "",
     `test("${test.title}", () => {`,

@@ -1,11 +1,11 @@
 /** Works out which files a project's test command runs, from the runner's configuration and arguments. */
-import { existsSync } from "node:fs";
-import { join, posix } from "node:path";
+import { join, posix, relative, sep } from "node:path";
 import picomatch from "picomatch";
+import { filesAbove } from "../../base/files-above.ts";
 import { isObject } from "../../values/value.ts";
 import type { Manifest } from "./manifest.ts";
 import { settingsIn } from "./settings.ts";
-import { JEST_FILES, type TestRunner } from "./test-runner.ts";
+import { isAtLeast, JEST_FILES, type TestRunner } from "./test-runner.ts";
 
 /** All paths are relative to the project, and use forward slashes. */
 export interface TestPatterns {
@@ -25,11 +25,11 @@ const VITEST_FILES = ["vitest", "vite"].flatMap((name) =>
   ["ts", "mts", "cts", "js", "mjs", "cjs"].map((ending) => `${name}.config.${ending}`),
 );
 
-export function testPatternsOf(folder: string, manifest: Manifest, { name, args }: TestRunner): TestPatterns {
+export function testPatternsOf(folder: string, manifest: Manifest, runner: TestRunner): TestPatterns {
+  const { name, args } = runner;
   const { options, filters } = argumentsIn(args);
   const isJest = name === "Jest";
-  const file =
-    options.config ?? options.c ?? (isJest ? JEST_FILES : VITEST_FILES).find((each) => existsSync(join(folder, each)));
+  const file = options.config ?? options.c ?? configurationOf(folder, runner);
   const inManifest = isJest ? manifest.jest : undefined;
   const source = name === "node:test" ? SCRIPT : (file ?? (inManifest === undefined ? SCRIPT : "package.json"));
   try {
@@ -42,6 +42,15 @@ export function testPatternsOf(folder: string, manifest: Manifest, { name, args 
     if (!(failure instanceof Unreadable || failure instanceof SyntaxError)) throw failure;
     return { source, directories: [] };
   }
+}
+
+/** Before version 5, Vitest uses the configuration of a parent directory, with its patterns relative to the project. */
+function configurationOf(folder: string, runner: TestRunner): string | undefined {
+  const names = runner.name === "Jest" ? JEST_FILES : VITEST_FILES;
+  const inherits = runner.name === "Vitest" && !isAtLeast(runner, 5);
+  const paths = names.flatMap((name) => [...filesAbove(folder, name)]).map((path) => relative(folder, path).split(sep));
+  const [nearest] = paths.filter((parts) => inherits || parts.length === 1).sort((a, b) => a.length - b.length);
+  return nearest?.join("/");
 }
 
 class Unreadable extends Error {}

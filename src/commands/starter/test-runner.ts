@@ -1,7 +1,9 @@
 /** Finds the test runner of a project from its package.json. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Manifest, rangeIn, scriptIn } from "./manifest.ts";
+import { filesAbove } from "../../base/files-above.ts";
+import { textIn } from "../../base/text-in.ts";
+import { type Manifest, manifestIn, rangeIn, scriptIn } from "./manifest.ts";
 
 export interface TestRunner {
   readonly name: "Vitest" | "Jest" | "node:test";
@@ -11,6 +13,8 @@ export interface TestRunner {
   readonly isInScript: boolean;
   /** Whether the project has one of the packages with which Jest runs TypeScript. */
   readonly transformsTypeScript?: boolean;
+  /** The version that is installed, or else the range that the project asks for. Neither exists for a new tool. */
+  readonly version?: string | undefined;
 }
 
 /** The test script for a project that has none. */
@@ -19,8 +23,23 @@ export const SCRIPTS = { Vitest: "vitest run", Jest: "jest", "node:test": "node 
 const TRANSFORMS = ["ts-jest", "@swc/jest", "@babel/preset-typescript", "esbuild-jest"];
 
 export function testRunnerOf(folder: string, manifest: Manifest, workspace: Manifest): TestRunner {
-  const isInstalled = (name: string) => (rangeIn(manifest, name) ?? rangeIn(workspace, name)) !== undefined;
-  return { ...runnerOf(folder, manifest, workspace), transformsTypeScript: TRANSFORMS.some(isInstalled) };
+  const rangeOf = (name: string) => rangeIn(manifest, name) ?? rangeIn(workspace, name);
+  const runner = runnerOf(folder, manifest, workspace);
+  const name = runner.name.toLowerCase();
+  const version = rangeOf(name) && (installedVersion(folder, name) ?? rangeOf(name));
+  return { ...runner, version, transformsTypeScript: TRANSFORMS.some((each) => rangeOf(each) !== undefined) };
+}
+
+function installedVersion(folder: string, name: string): string | undefined {
+  const [path] = filesAbove(folder, `node_modules/${name}/package.json`);
+  const { version } = path === undefined ? {} : manifestIn(path, textIn(path));
+  return typeof version === "string" ? version : undefined;
+}
+
+/** Returns whether a runner certainly has at least some version. A range such as `catalog:` does not tell. */
+export function isAtLeast({ version = "" }: TestRunner, major: number, minor = 0): boolean {
+  const [, first, second = 0] = /^(?:[~^]|>=\s*)?(\d+)(?:\.(\d+))?/.exec(version) ?? [];
+  return Number(first) > major || (Number(first) === major && Number(second) >= minor);
 }
 
 /** The test script decides. Without one, the project's dependencies do, and then the root of its workspace. */

@@ -18,25 +18,13 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      # Restore saved failures. They are retried first until you mark them as fixed.
-      - uses: actions/cache/restore@v6
-        with:
-          path: traces/
-          key: synod-traces-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: synod-traces-
       # Check every state within the bounds. Failures appear as annotations on the violated property and in the job
       # summary. The time limit leaves enough time to save the results.
-      - run: timeout 20m node_modules/.bin/synod check --time 10m --strict --save --reporter text,github,junit
+      - run: timeout 20m node_modules/.bin/synod check --time 10m --strict --reporter text,github,junit
       - run: npx --no-install vitest run
         if: ${{ !cancelled() }}
       - run: npx --no-install tsc --noEmit
         if: ${{ !cancelled() }}
-      # Save the failures even if an earlier step failed or timed out.
-      - uses: actions/cache/save@v6
-        if: ${{ always() && hashFiles('traces/**') != '' }}
-        with:
-          path: traces/
-          key: synod-traces-${{ github.run_id }}-${{ github.run_attempt }}
       # Upload the failing traces, so that you can replay them locally with: npx synod replay reports/traces/…
       - uses: actions/upload-artifact@v7
         if: always()

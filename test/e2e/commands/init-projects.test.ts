@@ -47,6 +47,10 @@ describe("the package manager", () => {
     expect((await initIn({ "package-lock.json": {} })).read(WORKFLOW)).toBe(starterWorkflow);
   });
 
+  test("the workflow keeps nothing between runs, so that a commit can always make it pass", async () => {
+    expect((await initIn({})).read(WORKFLOW)).not.toMatch(/actions\/cache|--save/);
+  });
+
   test.each([
     ["pnpm exec", "pnpm install --frozen-lockfile", { "pnpm-lock.yaml": "" }],
     ["pnpm exec", "pnpm install --frozen-lockfile", { "package.json": { packageManager: "pnpm@10.0.0+sha512.0" } }],
@@ -118,6 +122,26 @@ describe("the test runner", () => {
     expect(read("protocols/lock.test.ts")).toContain("synod check protocols/lock.ts");
   });
 
+  test.each([
+    ["a catalog", {}, "synod check protocols/lock.ts"],
+    ["a catalog, with 3.2 installed", { "node_modules/vitest/package.json": { version: "3.2.4" } }, "synod check"],
+    ["a catalog, with 4.1 installed", { "node_modules/vitest/package.json": { version: "4.1.2" } }, "synod/vitest"],
+  ])("a Vitest from %s gets a test that it can run", async (_, installed, text) => {
+    const { read } = await initIn({ ...testedBy("vitest", { devDependencies: { vitest: "catalog:" } }), ...installed });
+    expect(read("protocols/lock.test.ts")).toContain(text);
+  });
+
+  test("Jest in a project of ES modules gets a test that loads in either module system", async () => {
+    const { read } = await initIn(testedBy("jest", { type: "module" }));
+    expect(read("protocols/lock.test.js")).not.toMatch(/\bimport\b|\brequire\(/);
+  });
+
+  test("a second starter keeps a workflow that an earlier version wrote", async () => {
+    const earlier = "jobs: { check: { steps: [run: npx synod check --save] } }";
+    const { code, read } = await initIn({ [WORKFLOW]: earlier }, { args: ["--replication"] });
+    expect([code, read(WORKFLOW)]).toEqual([0, earlier]);
+  });
+
   test("a second starter fits the same project, and shares its workflow", async () => {
     const files = { ...testedBy("jest"), "yarn.lock": "", "tsconfig.json": { include: ["src"] } };
     const { folder, read } = await initIn(files);
@@ -147,6 +171,17 @@ describe("the file patterns", () => {
     ["test/protocols/lock.test.ts", testedBy('node --import tsx --test --test-reporter spec "test/**/*.test.ts"')],
   ])("the test goes to %s: %j", async (path, files) => {
     expect(await initIn(files)).toMatchObject({ test: path, remarks: [] });
+  });
+
+  test.each([
+    ["^4.1.0", "src/protocols/lock.test.ts"],
+    ["^5.0.0", "protocols/lock.test.ts"],
+  ])("with Vitest %s and a configuration in a parent directory, the test goes to %s", async (vitest, path) => {
+    const files = {
+      "vitest.config.ts": 'export default { test: { include: ["src/**/*.test.ts"] } };',
+      "packages/a/package.json": { scripts: { test: "vitest run" }, devDependencies: { vitest } },
+    };
+    expect((await initIn(files, { directory: "packages/a" })).test).toBe(path);
   });
 
   test("a test that is apart from its model imports it from there", async () => {
