@@ -9,8 +9,8 @@
  * Rows are indexed by an open-addressing hash table of row numbers. The spare bits of each entry hold a tag made of
  * extra hash bits, so most mismatches are detected without reading the row. A probe starts at the first slot of a
  * bucket, which is one cache line, and moves on to the next bucket if that one is full. The low bits of a tag are the
- * ones that select the bucket in a larger table, so the table can be resized in a single pass that reads almost no
- * rows.
+ * ones that select the bucket in a larger table, so the table can be resized in place, in a single pass that reads
+ * almost no rows.
  */
 
 import { bitOf, type Layout, Translation } from "./layout.ts";
@@ -24,8 +24,8 @@ const FIRST_SLOTS = 1 << 12;
 const TOGETHER = 512;
 
 /**
- * The sizes of successive reservations for the rows, in bytes. Pages are committed only when they are written, so the
- * steps can be large, which keeps the copies few. They become smaller where address space begins to matter.
+ * The sizes of successive reservations for the rows and for the table, in bytes. Pages are committed only when they are
+ * written, so the steps can be large, which keeps the copies few. They become smaller where address space matters.
  */
 const RESERVATIONS = [13, 17, 21, 25, 29, 31, 33, 35].map((bits) => 2 ** bits);
 
@@ -127,6 +127,8 @@ export class Visited {
   via: Uint8Array = new Uint8Array(0);
   /** The hash index. Each entry is a row number plus 1, with a tag in the high bits. Its length is a power of two. */
   private table = newTable(FIRST_SLOTS);
+  /** The memory that is reserved for the table, which occupies its beginning. */
+  private tableSpace = this.table;
   /** The groups of steps that led to new states. */
   readonly productive = new ProductiveGroups();
   size = 0;
@@ -157,7 +159,8 @@ export class Visited {
     const size = this.size + more;
     const slots = this.slotsFor(size);
     const isCopied = size > this.parents.length && this.parents.length < this.capacityFor(this.words);
-    return (isCopied ? size : more) * bytesPerRow(this.words) + (slots > this.table.length ? 4 * slots : 0);
+    const newSlots = slots > this.tableSpace.length ? slots : slots - this.table.length;
+    return (isCopied ? size : more) * bytesPerRow(this.words) + 4 * newSlots;
   }
 
   /**
@@ -196,7 +199,7 @@ export class Visited {
     const most = this.capacityFor(words);
     if (size > most) return false;
     try {
-      if (!fits) this.reserve(reservationFor(size, most, words), words);
+      if (!fits) this.reserve(reservationFor(size, most, bytesPerRow(words)), words);
       const slots = this.slotsFor(size);
       if (slots > this.table.length) this.enlarge(slots);
       return true;
@@ -276,16 +279,21 @@ export class Visited {
    * an earlier one only if the preceding bucket is full.
    */
   private enlarge(slots: number): void {
-    const { words, rows, table: old } = this;
-    const before = old.length;
-    const table = newTable(slots);
+    if (slots > this.tableSpace.length) {
+      this.tableSpace = newTable(reservationFor(slots, this.mostSlots, 4));
+      this.tableSpace.set(this.table);
+    }
+    const { words, rows } = this;
+    const before = this.table.length;
+    const table = this.tableSpace.subarray(0, slots);
     const more = slots - before;
     const strays: number[] = [];
-    let isBehindFull = old[before - 1] !== 0;
+    let isBehindFull = table[before - 1] !== 0;
     for (let bucket = 0; bucket < before; bucket += BUCKET) {
-      const isFull = old[bucket + BUCKET - 1] !== 0;
-      for (let at = bucket; at < bucket + BUCKET && old[at] !== 0; at++) {
-        const entry = old[at]!;
+      const isFull = table[bucket + BUCKET - 1] !== 0;
+      for (let at = bucket; at < bucket + BUCKET && table[at] !== 0; at++) {
+        const entry = table[at]!;
+        table[at] = 0;
         const row = (entry & (before - 1)) - 1;
         if (isBehindFull && (addressOf(rows, row * words, words) & (before - 1)) !== bucket) strays.push(row);
         else {
@@ -334,11 +342,11 @@ export class Visited {
 /** A row has its words, a parent and a group. */
 const bytesPerRow = (words: number): number => 4 * words + 5;
 
-/** Returns the number of rows to reserve in order to hold `size`, of at most `most`. */
-function reservationFor(size: number, most: number, words: number): number {
-  const next = RESERVATIONS.map((bytes) => Math.floor(bytes / bytesPerRow(words))).find((rows) => rows >= size) ?? most;
+/** Returns the number of rows or slots to reserve in order to hold `size`, of at most `most`. */
+function reservationFor(size: number, most: number, bytesEach: number): number {
+  const next = RESERVATIONS.map((bytes) => Math.floor(bytes / bytesEach)).find((count) => count >= size) ?? most;
   // The last copy comes early, because the limit must leave room for the original too.
-  return 2 * next > most ? most : next;
+  return 4 * next > most ? most : next;
 }
 
 /** Aligns the table so that each bucket is one cache line. Straddling two would cost two cache misses. */
