@@ -129,10 +129,7 @@ export class Recorder implements Environment {
     }
   }
 
-  readonly choose = <T>(given: Iterable<T>, ...extra: readonly unknown[]): T => {
-    if (Array.isArray(extra[0])) this.refuse("calls choose with two arrays", "Write it as in: choose([first, second])");
-    return this.guarded(() => this.chosenFrom(given));
-  };
+  readonly choose = <T>(given: Iterable<T>): T => this.guarded(() => this.chosenFrom(given));
 
   private chosenFrom<T>(given: Iterable<T>): T {
     const { choices } = this.made();
@@ -155,24 +152,14 @@ export class Recorder implements Environment {
     return options[index] as (typeof options)[number];
   };
 
-  readonly sync = (...ignored: readonly unknown[]): void => {
-    const hint = "It syncs all durable fields of the node. To model two files, give each its own node.";
-    if (ignored.length > 0) this.refuse("calls sync with an argument, but it takes none", `Write sync(). ${hint}`);
+  readonly sync = (): void => {
     const { syncs, choices } = this.made();
     syncs.push({ ...this.soFar(), choices: choices.length });
   };
 
-  /** A callback of `forEach` gets two more arguments, which are harmless. */
-  readonly resetTimer = (name: string, ...ignored: readonly unknown[]): void => {
-    const hint = `Write resetTimer(${JSON.stringify(name)}), and let the timer's \`after\` compute the duration.`;
-    if (ignored.length === 1) this.refuse("calls resetTimer with a second argument, but it takes only a name", hint);
+  readonly resetTimer = (name: string): void => {
     this.made().resets.push(name);
   };
-
-  private refuse(problem: string, hint: string): never {
-    this.failure ??= new SynodError("badDefinition", `${this.what} ${problem}`, { hint });
-    throw this.failure;
-  }
 
   readonly expired = (name: string): boolean => {
     const { resets, readings } = this.made();

@@ -5,10 +5,8 @@
 
 import { type Draft, enableMapSet, Immer } from "immer";
 import { type Address, type Answer, type Message, roleOf } from "../define/event.ts";
-import { refuseExtra } from "../define/fields.ts";
-import { wrongForm } from "../define/form.ts";
 import type { Envelope } from "../define/network.ts";
-import type { Delivery, Environment, Peers } from "../define/node.ts";
+import type { Delivery } from "../define/node.ts";
 import { printable } from "../define/shown.ts";
 import { SynodError } from "../errors.ts";
 import { audited } from "../values/purity/audit.ts";
@@ -17,18 +15,11 @@ import { freeze } from "../values/purity/freeze.ts";
 import { type Order, UNCHANGED } from "../values/purity/orders.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import { messageCopy, type PlainCopy } from "../values/purity/plain-copy.ts";
-import {
-  detached,
-  EXCHANGED,
-  type Exchanging,
-  isAsyncNothing,
-  type Returned,
-  returnedBy,
-  stateLeft,
-} from "../values/purity/returned.ts";
+import { detached, isAsyncNothing, type Returned, returnedBy, stateLeft } from "../values/purity/returned.ts";
 import { changed, isTrusted } from "../values/purity/trusted.ts";
 import { asKept, isObject, pathFrom, requireValue, sameValue, type Value } from "../values/value.ts";
 import type { AnyNode, Identity } from "./actors.ts";
+import { handlerContext } from "./context.ts";
 import {
   type Answers,
   answersAfter,
@@ -235,7 +226,6 @@ function recorderOf(
   answers: Answers | undefined,
   self: () => Value,
 ) {
-  const { address, index, addressesOf } = identity;
   const sent: Sent[] = [];
   const recorded: Value[] = [];
   const reached: string[] = [];
@@ -244,30 +234,16 @@ function recorderOf(
   const exchanged = () => [heard, ...sent.map(({ message }) => message), ...recorded];
   const soFar = () => ({ local: given(self()), sent: [...sent], recorded: [...recorded], reached: [...reached] });
   const environment = new Recorder(what, answers, soFar);
-  const context: Delivery & Environment & Peers & Exchanging = {
-    [EXCHANGED]: exchanged,
-    from: from ?? address,
-    self: address,
-    index,
-    send(to, message, ...extra: unknown[]) {
-      refuseExtra(`${what} calls send with more than one message`, extra[0], "Call send once for each message.");
-      sent.push({ to, message: given(message) });
-    },
-    broadcast: (role, message) => context.multicast(context.peers(role), message),
-    peers: (role) => addressesOf(role).filter((each) => each !== address),
-    multicast(addresses, message) {
-      if (typeof addresses === "string") throw wrongForm("multicast([address], message)", "needs several addresses");
-      const copy = given(message);
-      for (const to of addresses) sent.push({ to, message: copy });
-    },
-    record: (event) => void recorded.push(given(event)),
+  const context = handlerContext(identity, from ?? identity.address, {
+    what: () => what,
+    keep: given,
+    send: (to, message) => void sent.push({ to, message }),
+    record: (event) => void recorded.push(event),
     reached: (bound) => void reached.push(bound),
-    warn: (sentence) => void warnings.push([sentence, sentence]),
-    choose: environment.choose,
-    sync: environment.sync,
-    resetTimer: environment.resetTimer,
-    expired: environment.expired,
-  };
+    warn: (subject, sentence) => void warnings.push([subject, sentence]),
+    exchanged,
+    environment,
+  });
   if (call !== undefined) {
     const { connection } = call;
     const reply = (value: Answer) => {

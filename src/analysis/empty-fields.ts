@@ -1,43 +1,37 @@
 /**
  * Warns about a property that iterates over a field which is empty in every state, such as a role without nodes, or
- * reads one that never exists. A few states show which fields are suspect. A suspect is then read with every value that
+ * reads one that never exists. A sample shows which fields are suspect. A suspect is then read with every value that
  * its component has taken, so the warning is never wrong. It is missing if the field depends on several components,
  * whose values could be combined into a state that the view cannot handle.
  */
 
 import { isOwnDefinition } from "../base/site.ts";
-import { type Property, type Viewed, viewedBy } from "../define/property.ts";
+import type { Property, Viewed } from "../define/property.ts";
 import type { Read, System, ValuesOf } from "../define/system.ts";
 import { elsewhere } from "../values/purity/audit.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import type { Value } from "../values/value.ts";
-import { EACH, type Path, RecordedReads, sizeOf } from "./recorded-reads.ts";
+import { EACH, type Path, type RecordedReads, sizeOf } from "./recorded-reads.ts";
 
 /** How often one field may be read. */
 const MOST_READS = 10_000;
 
-const UNSPLIT = { each: undefined, parts: undefined };
-
 /** What is known about the states that were checked. */
 export interface Checked<State> {
   readonly system: System<State>;
-  readonly sample: readonly State[];
   /** If it is absent, only the fields that do not depend on the state can be shown to be empty. */
   readonly valuesHad?: ValuesOf | undefined;
 }
 
-/** Returns the warnings for properties that iterate over such a field. */
-export function emptyFieldsIn<State>(properties: readonly Property<State>[], checked: Checked<State>): string[] {
-  return [...new Set(properties.flatMap((property) => warningsFor(property, checked)))];
-}
-
-function warningsFor<State>(property: Property<State>, checked: Checked<State>): string[] {
-  if (property.kind === "sometimes") return [];
+/** Returns the warnings for a property that iterates over such a field. */
+export function emptyFieldsIn<State>(
+  property: Property<State>,
+  viewed: Viewed,
+  { collections, missing }: RecordedReads,
+  checked: Checked<State>,
+): string[] {
   const { name, mayBeEmpty = [] } = property;
-  const { check, each, parts } = "goal" in property ? { ...property, ...UNSPLIT, check: property.goal } : property;
-  if (parts !== undefined) return emptyFieldsIn(parts, checked);
-  const viewed = viewedBy(property) ?? ({ view: (state) => state, check } as Viewed);
-  const { collections, missing } = new RecordedReads(name, viewed, checked.sample);
+  const { each } = viewed.property;
   const isAlways = (isSo: (field: unknown) => boolean, path: Path, known = checked) =>
     elsewhere(() => holdsOfField(isSo, known, viewed, path));
 

@@ -2,11 +2,11 @@
 
 import { isOwnDefinition, located } from "../base/site.ts";
 import { roleOf } from "../define/event.ts";
-import { withheldWarnings } from "../define/evidence.ts";
 import type { Ending } from "../define/liveness.ts";
 import { nearest } from "../define/names.ts";
 import type { Property } from "../define/property.ts";
 import { isRefinement } from "../define/property-list.ts";
+import type { StoppedTimer } from "../define/system.ts";
 import type { CoveredStep } from "../engine/covered.ts";
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";
 import type { Coverage, LimitKind } from "../engine/limits.ts";
@@ -16,13 +16,13 @@ import type { Space } from "../engine/space.ts";
 import { SynodError } from "../errors.ts";
 import { fieldsAmong } from "../values/value.ts";
 import { counterexampleOf, endlessCounterexampleOf, type Found, stepsTo } from "./counterexample.ts";
-import { doubtsAbout } from "./doubts.ts";
+import { doubtsAbout, sampleIn } from "./doubts.ts";
 import { boundsOf, withoutFalsePasses } from "./gaps.ts";
 import { exploredBy, growthIn } from "./growth.ts";
 import type { ProgressCheck } from "./liveness/liveness.ts";
+import { withheldWarnings } from "./lost-evidence.ts";
 import type { CheckResult, Growth, PropertyResult, WitnessResult } from "./result.ts";
 import { slownessOf } from "./slowness.ts";
-import { EXAMINED, mistakesInViews, sampleOf } from "./view-fields.ts";
 
 type Reported = "properties" | "witnesses" | "stages" | "bounds" | "warnings" | "engine" | "delays" | "guided";
 
@@ -31,6 +31,8 @@ export interface Findings extends Pick<CheckResult, Reported> {
   readonly stoppedBy: LimitKind | undefined;
   /** The actions that are enabled in at least one state. */
   readonly exercised: ReadonlySet<string>;
+  /** After a complete search, returns the timers that only the timeout budget may have kept from firing. */
+  readonly stoppedTimers?: () => readonly StoppedTimer[];
   /** Step coverage by phase. It is empty for a staged search, since each stage sees only part of the model. */
   readonly covered: readonly CoveredStep[];
   /** The progress properties that are vacuous. */
@@ -50,7 +52,13 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
   const isUnviolated = ({ name }: Property<State>) =>
     results.some((each) => each.name === name && !each.counterexample);
   const progressing = [...search.goals, ...search.liveness, ...search.endings].filter(isUnviolated);
-  const undecided = evaluator.properties.filter(({ decidedAt }) => decidedAt < 0).map(({ property }) => property);
+  const undecided = evaluator.properties.filter(({ decidedAt }) => decidedAt < 0);
+  const ofGoals = [...progress.all, ...search.ends];
+  const goalOf = (property: Property<State>) => ofGoals.find((each) => each.property === property)?.evaluator;
+  const sampled = [
+    ...undecided.map((tracked) => ({ property: tracked.property, sample: sampleIn(space, tracked) })),
+    ...progressing.map((property) => ({ property, sample: sampleIn(space, goalOf(property)?.properties[0]) })),
+  ];
   return {
     coverage,
     stoppedBy: stoppedBy ?? progress.stoppedBy,
@@ -61,17 +69,13 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
     stages: [],
     bounds: boundsOf(space.system, space.valuesHad),
     exercised: space.covered.actions,
+    ...(search.isComplete && { stoppedTimers: stoppedTimersIn(space) }),
     covered: space.covered.steps,
     vacuous: progress.vacuous,
     warnings: [
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete ? uselessBounds(space, [...search.liveness, ...search.endings], open) : []),
-      ...(isFine ? mistakesInViews(evaluator, (most) => sampleOf(search, most)) : []),
-      ...doubtsAbout([...undecided, ...progressing], {
-        system: space.system,
-        sample: sampleOf(search, EXAMINED),
-        valuesHad: isFine ? space.valuesHad : undefined,
-      }),
+      ...doubtsAbout(sampled, { system: space.system, valuesHad: isFine ? space.valuesHad : undefined }),
     ],
     engine: {
       built: search.built,
@@ -82,6 +86,11 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
     },
     delays: { relayouts: search.relayouts.seconds, ...slownessOf(exploredBy(search), evaluator, search.guard.seconds) },
   };
+}
+
+/** This runs handlers, so it waits until the answer is needed, and uses a copy that no result depends on. */
+export function stoppedTimersIn<State>({ system, valuesHad }: Space<State>): () => readonly StoppedTimer[] {
+  return () => system.fresh().stoppedTimers?.(valuesHad) ?? [];
 }
 
 /** Adds the violations and warnings of a search that was replaced, if its successor has stopped at a limit. */

@@ -1,8 +1,8 @@
 /** Withdraws "held" where a complete search has examined less than it seems to have. */
-import { LOST_EVIDENCE, losesEvidence } from "../define/evidence.ts";
 import type { Property } from "../define/property.ts";
 import type { System, ValuesOf } from "../define/system.ts";
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";
+import { LOST_EVIDENCE, losesEvidence } from "./lost-evidence.ts";
 import type { BoundResult, PropertyResult } from "./result.ts";
 import { revised } from "./revised.ts";
 

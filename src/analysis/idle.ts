@@ -1,10 +1,27 @@
 /** The actions that a model declares idle, so that it is no vacuity if they are never enabled. */
 import { FAULTS } from "../actors/faults.ts";
 import { insteadOf } from "../define/names.ts";
+import type { StoppedTimer } from "../define/system.ts";
+import type { Inconclusive } from "./result.ts";
 
 /** Returns whether an action is declared idle. `server: vote` matches the message, timer and action of that name. */
 export function isIdle(action: string, idle: readonly string[]): boolean {
   return idle.includes(action) || idle.includes(action.replace(/ \(\w+\)$/, ""));
+}
+
+/** Describes a vacuous result. `stoppedTimers` is called only if some action was never enabled. */
+export function vacuity(
+  witnesses: readonly string[],
+  actions: readonly string[],
+  stoppedTimers: () => readonly StoppedTimer[] = () => [],
+): Extract<Inconclusive, { readonly kind: "vacuous" }> {
+  const timers = actions.length === 0 ? [] : stoppedTimers();
+  const stopped = actions.flatMap((name) => {
+    // The nodes of a role share the names of their timers.
+    const alike = timers.filter((timer) => timer.name === name);
+    return alike.length === 0 ? [] : [{ name, isTurnedOff: alike.every(({ isTurnedOff }) => isTurnedOff) }];
+  });
+  return { kind: "vacuous", witnesses, actions, ...(stopped.length > 0 && { stoppedTimers: stopped }) };
 }
 
 /** Returns a warning for each idle action that does not exist. Faults are exempt, since they may be turned off. */

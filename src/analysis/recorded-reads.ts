@@ -1,8 +1,9 @@
 /**
  * Finds out what a property reads, for warnings about likely mistakes. To avoid slowing down the search, properties are
- * evaluated again afterwards on a few states, using copies of their views that record reads.
+ * evaluated again afterwards in a sample of states, using copies of their views that record reads.
  */
 import { memoised } from "../base/memo.ts";
+import type { Span } from "../define/evaluate.ts";
 import { nearest } from "../define/names.ts";
 import type { Viewed } from "../define/property.ts";
 import { elsewhere } from "../values/purity/audit.ts";
@@ -38,8 +39,15 @@ const LOOKUPS: readonly PropertyKey[] = ["at", "get", "has", "constructor"];
 /** The fields that JavaScript itself looks up. */
 const PROBED = ["then", "toJSON"];
 
+/** An evaluation to repeat. For a state, both ends are the same. */
+export interface Evaluation<State = unknown> {
+  readonly span: Span;
+  readonly before: State;
+  readonly after: State;
+}
+
 export class RecordedReads {
-  /** The view in each state, or null if building it throws. */
+  /** The view in each evaluation, or null if building it throws. */
   readonly views: readonly unknown[];
   /** The collections that were used, by the text of their path. */
   private readonly uses = new Map<string, Use>();
@@ -53,8 +61,8 @@ export class RecordedReads {
   /** One empty array may stand in many fields, so each path has its own copy. */
   private readonly copies = new WeakMap<object, Map<string, unknown>>();
 
-  constructor(property: string, viewed: Viewed, states: readonly unknown[]) {
-    this.views = elsewhere(() => states.map((state) => this.evaluatedView(property, viewed, state)));
+  constructor(property: string, viewed: Viewed, sample: readonly Evaluation[]) {
+    this.views = elsewhere(() => sample.map((each) => this.evaluatedView(property, viewed, each)));
   }
 
   /** The collections that were used, except within an object that was traversed as a whole, as by `JSON.stringify`. */
@@ -72,13 +80,18 @@ export class RecordedReads {
     });
   }
 
-  private evaluatedView(property: string, { view, check }: Viewed, state: unknown): unknown {
+  private evaluatedView(name: string, { view, property }: Viewed, { span, before, after }: Evaluation): unknown {
+    const { check, each } = property;
     let seen: unknown = null;
     try {
-      callUserCode(`property ${property}`, () => {
-        seen = view(state);
-        const copy = this.recording(seen, []);
-        check(copy, copy);
+      callUserCode(`property ${name}`, () => {
+        seen = view(before);
+        const first = this.recording(seen, []);
+        const second = after === before ? first : this.recording(view(after), []);
+        const end = Math.min(span.to, each?.count(first) ?? 1);
+        for (let member = span.from; member < end; member++)
+          if (each === undefined) check(first, second);
+          else each.check(member, first, second);
       });
     } catch {
       // The property may need the original objects, as `sentBetween` does. The reads made so far still count.

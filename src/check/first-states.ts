@@ -5,6 +5,7 @@
  */
 
 import type { Findings } from "../analysis/findings.ts";
+import { isReached } from "../define/evaluate.ts";
 import type { Property } from "../define/property.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
 import { SynodError } from "../errors.ts";
@@ -32,7 +33,7 @@ export async function afterFirstStates<State>(
   }
 }
 
-/** Makes the properties that an explicit search has decided skip the states in which they throw. */
+/** Makes some properties, such as those that an explicit search has decided, skip the states in which they throw. */
 export function ignoringExceptionsIn<State>(
   decided: readonly string[],
   properties: readonly Property<State>[],
@@ -41,7 +42,8 @@ export function ignoringExceptionsIn<State>(
 }
 
 function ignoringExceptions<State>(property: Property<State>): Property<State> {
-  if (property.kind === "sometimes") return { ...property, check: orElse(false, property.check) };
+  if (property.kind === "sometimes")
+    return { ...property, check: orElse(false, (state: State) => isReached(property, state)) };
   if (property.kind !== "always" && property.kind !== "step") return property;
   const { check, each } = property;
   const members = each && { count: orElse(0, each.count), check: orElse(undefined, each.check) };

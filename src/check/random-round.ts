@@ -13,6 +13,7 @@ import { ROUND, Runner } from "../simulate/runner.ts";
 import { givenData } from "../threads/thread.ts";
 import { joinPool } from "../threads/worker-pool.ts";
 import { SLICE } from "./context.ts";
+import { ignoringExceptionsIn } from "./first-states.ts";
 
 export const SEED = 1;
 
@@ -39,8 +40,16 @@ export class RandomRound<State> {
   private readonly runner: Runner<State>;
 
   /** If `isOver` returns true, the current run is abandoned and the round is done. */
-  constructor(subject: Subject<State>, until: readonly string[] | undefined, number: number, isOver: () => boolean) {
+  constructor(
+    { system, properties }: Subject<State>,
+    until: readonly string[] | undefined,
+    number: number,
+    isOver: () => boolean,
+  ) {
     this.number = number;
+    // The search evaluates a witness only until it is reached, so only the search can tell whether an exception counts.
+    const witnesses = properties.filter(({ kind }) => kind === "sometimes").map(({ name }) => name);
+    const subject = { system, properties: ignoringExceptionsIn(witnesses, properties) };
     // The exhaustive search audits the model, and every failure is replayed.
     this.runner = new Runner(subject, { seed: SEED, until, isOver: nowAndThen(isOver), audit: "none" });
   }

@@ -11,6 +11,7 @@ import { counterexampleIn, type Effort, type Failure, QUICKLY, shrinkWith } from
 import type { MetFailure } from "../simulate/round.ts";
 import { resolved } from "../simulate/runner.ts";
 import type { CheckContext } from "./context.ts";
+import type { CheckOptions } from "./options.ts";
 
 /** The check's search has covered more than the shrinker's own would. Its other passes are bounded by steps. */
 const THOROUGHLY: Effort = { maxStates: 1000, maxSteps: 1_000_000 };
@@ -24,7 +25,7 @@ interface Shortened {
   readonly effort: Effort;
 }
 
-export type OnViolation = (counterexample: Counterexample) => void;
+export type OnViolation = NonNullable<CheckOptions["onViolation"]>;
 
 export class Violations<State> {
   /** By the name of the property. */
@@ -64,18 +65,18 @@ export class Violations<State> {
 
   /** Announces a failure that does not count yet, because a worker has found it ahead of its turn. */
   async preview(failure: Failure): Promise<void> {
-    this.announced(await this.trimmed(failure));
+    this.announced(await this.trimmed(failure), true);
   }
 
   /** Adds the failures that end the check. Throws SYN023 if one of them does not reproduce. */
   async accept(failures: readonly Failure[]): Promise<void> {
     for (const failure of failures) this.accepted.set(failure.property, await this.trimmed(failure));
     const last = this.accepted.get(failures.at(-1)?.property ?? "");
-    if (last !== undefined) this.announced(last);
+    if (last !== undefined) this.announced(last, false);
   }
 
-  private announced({ counterexample }: Shortened): void {
-    this.announce?.(counterexample);
+  private announced({ counterexample }: Shortened, isAhead: boolean): void {
+    this.announce?.(counterexample, isAhead);
     this.announce = undefined;
   }
 

@@ -1,10 +1,8 @@
-/** `--with FILE`: adds the properties that a file exports to the selected models, and refuses to leave any out. */
-import { readFileSync, realpathSync } from "node:fs";
+/** `--with FILE`: adds the properties that a file exports to the selected models, and warns if it leaves any out. */
+import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
-import { composes, creatingAsync, itemsIn, unusedAmong } from "../define/created.ts";
+import { creatingAsync, itemsIn, returnedFor, unusedAmong } from "../define/created.ts";
 import type { Named } from "../define/evidence.ts";
-import { emitWarnings } from "../define/fields.ts";
-import { createsProperties } from "../define/habits.ts";
 import { isProperty } from "../define/misplaced.ts";
 import { type Addition, isModel, type Model } from "../define/model.ts";
 import { type Parameters, resolveParameters, type Settings } from "../define/parameters.ts";
@@ -18,7 +16,7 @@ export interface Additions {
   readonly created: readonly { readonly file: string; readonly properties: readonly Named[] }[];
 }
 
-/** Returns the properties that the files export. Throws SYN005 if a file has none, or has one that cannot be used. */
+/** Returns the properties that the files export. Throws SYN005 if a file has none. */
 export async function additionsIn(folder: string, files: readonly string[]): Promise<Additions> {
   // One file may import another, which then creates its properties while the first is loading.
   const { result: loaded, created } = await creatingAsync(async () => {
@@ -26,8 +24,7 @@ export async function additionsIn(folder: string, files: readonly string[]): Pro
     for (const file of files) all.push(await load(folder, file));
     return all;
   });
-  const text = loaded.map(({ path }) => readFileSync(path, "utf8")).join("\n");
-  const all = loaded.map((each) => exportedBy(each, text));
+  const all = loaded.map(exportedBy);
   const createdIn = (path: string) =>
     created.filter(({ definedAt }) => definedAt?.().some(({ file }) => file === path));
   return {
@@ -50,33 +47,27 @@ async function load(folder: string, file: string): Promise<Loaded> {
   return { file, path: realpathSync(path), exports };
 }
 
-/** Throws SYN005 if a file has created a property that is added to none of the model's configurations. */
-export function withAdditions(model: Model, { additions, created }: Additions, set: Settings = {}): Model {
-  if (additions.length === 0) return model;
-  const extended = model.withProperties(...additions);
+export function withAdditions(model: Model, { additions }: Additions): Model {
+  return additions.length === 0 ? model : model.withProperties(...additions);
+}
+
+/** Returns a warning for each file that has created a property that is added to none of the model's configurations. */
+export function leftOutOf(model: Model, { additions, created }: Additions, set: Settings = {}): string[] {
   const exported = additions.filter(isProperty) as Named[];
-  for (const { file, properties } of created) {
-    if (unusedAmong(properties, exported).length === 0) continue;
-    const used = [...exported, ...returnedFor(model, additions, set)];
-    const lost = unusedAmong(properties, used);
-    if (lost.length === 0) continue;
-    const problem = `${file} creates ${lost.join(", ")}, which --with cannot check`;
-    const hint = `Export each property, as in: export const mine = always(${JSON.stringify(lost[0])}, …)`;
-    if (used.some(composes)) emitWarnings([problem]);
-    else throw new SynodError("noModels", problem, { hint });
-  }
-  return extended;
+  return created.flatMap(({ file, properties }) => {
+    if (unusedAmong(properties, exported).length === 0) return [];
+    const lost = unusedAmong(properties, [...exported, ...returnedByFunctions(model, additions, set)]);
+    return lost.length === 0 ? [] : [`--with ignores ${lost.join(", ")}, which ${file} creates but does not export`];
+  });
 }
 
 /** Returns the properties that the functions among the additions return for any configuration. */
-function returnedFor(model: Model, additions: Additions["additions"], set: Settings): Named[] {
+function returnedByFunctions(model: Model, additions: Additions["additions"], set: Settings): Named[] {
   const { modelName, parameters, configurations } = model;
   const settings = [set, ...configurations.map((each) => ({ ...each.set, ...set }) as Settings)];
-  const returned = settings.flatMap((each) => {
-    const values = resolveParameters(modelName, parameters, each);
-    return additions.flatMap((addition) => (typeof addition === "function" ? itemsIn(addition(values)) : []));
-  });
-  return returned.filter(isProperty) as Named[];
+  return additions
+    .filter((addition) => typeof addition === "function")
+    .flatMap((addition) => returnedFor((each) => addition(resolveParameters(modelName, parameters, each)), settings));
 }
 
 export const nothingAdded = (): SynodError =>
@@ -84,25 +75,15 @@ export const nothingAdded = (): SynodError =>
 
 const RULE = "only the default export may be a function that returns properties";
 
-/**
- * Only the default export can be a function of the parameters, since any other function may be a helper. One that
- * creates properties is no helper if `text`, the source of all files, mentions it only once.
- */
-function exportedBy({ file, exports }: Loaded, text: string): Omit<Additions, "created"> {
+/** Only the default export can be a function of the parameters, since any other function may be a helper. */
+function exportedBy({ file, exports }: Loaded): Omit<Additions, "created"> {
   // The fields of a default export appear as exports too, and a property has functions.
   const isField = (name: string) => isProperty(exports.default) && name in (exports.default as object);
   const factory = isFunction(exports.default) ? [exports.default] : [];
   const others = Object.entries(exports).filter(([name, value]) => !isField(name) && !factory.includes(value as never));
-  const namesWith = (isSo: (item: unknown) => boolean) =>
-    others.filter(([, value]) => itemsIn(value).some(isSo)).map(([name]) => name);
-  const isUnused = (name: string) => text.match(/[\w$]+/g)?.filter((word) => word === name).length === 1;
-  const uncalled = namesWith((item) => isFunction(item) && createsProperties(item)).filter(isUnused);
-  if (uncalled.length > 0)
-    throw new SynodError("noModels", `--with cannot use ${uncalled.join(", ")} in ${file}: ${RULE}`, {
-      hint: "Call the function and export its result, or write: export default (parameters) => [first, second]",
-    });
   const additions = [...others.flatMap(([, value]) => propertiesIn(value)), ...factory] as Additions["additions"];
-  const ignored = namesWith(isFunction);
+  const isIgnored = (item: unknown) => isFunction(item) && !additions.includes(item as never);
+  const ignored = others.filter(([, value]) => itemsIn(value).some(isIgnored)).map(([name]) => name);
   const warnings = ignored.length === 0 ? [] : [`--with ignores ${ignored.join(", ")} in ${file}: ${RULE}`];
   if (additions.length > 0) return { additions, warnings };
   throw new SynodError("noModels", `${file} exports no properties`, {
@@ -113,8 +94,12 @@ function exportedBy({ file, exports }: Loaded, text: string): Omit<Additions, "c
 const isFunction = (value: unknown): value is (values: object) => unknown =>
   typeof value === "function" && !isModel(value);
 
-/** Returns the items of a group that has any property, so that `withProperties` refuses whatever else it holds. */
+/**
+ * Returns the properties in a value. In an array or object that lists a property, it returns all the items, so that
+ * `withProperties` refuses whatever else is there.
+ */
 function propertiesIn(exported: unknown): unknown[] {
   const items = itemsIn(exported);
-  return items.some(isProperty) ? items : [];
+  const listed = Object.values(Object(exported)).flat();
+  return listed.some(isProperty) ? items : items.filter(isProperty);
 }

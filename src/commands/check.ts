@@ -64,7 +64,7 @@ function searchesOf(
       const each = chosen[at] as Chosen;
       const checked: RunsInput = { folder, options, name: each.name, file: each.file };
       const crew = { members: workerCount(workers) - 1, entry: threadFile("worker"), data: checked };
-      const onViolation = (found: Counterexample) => previews.show(each, found);
+      const onViolation = (found: Counterexample, isAhead?: boolean) => previews.show(each, found, isAhead);
       return searchOne(each, data, { ...(isAlone && crew.members > 0 && { crew }), signal, onProgress, onViolation });
     },
     onViolation: (at, found) => previews.show(chosen[at] as Chosen, found),

@@ -31,9 +31,12 @@ export class Previews {
     this.status = status;
   }
 
-  /** Shows a violation for which a shorter trace is being sought. */
-  show({ name }: Chosen, counterexample: Counterexample): void {
-    this.print(name, counterexample, "looking for a shorter trace; Ctrl-C ends that and saves the best one");
+  /** Shows a violation for which a shorter trace is being sought, or that a worker has found ahead of its turn. */
+  show({ name }: Chosen, counterexample: Counterexample, isAhead = false): void {
+    const note = isAhead
+      ? "finishing the earlier runs, which may give another trace; Ctrl-C ends that"
+      : "looking for a shorter trace; Ctrl-C ends that and saves the best one";
+    this.print(name, counterexample, note);
   }
 
   /** Shows an exception in a random run, while the search looks for an earlier failure. */

@@ -81,10 +81,7 @@ export async function traceNamed(command: string, folder: string, options: Optio
       hint: "Pass that file after the trace.",
     });
   // The trace records every parameter, so it can be replayed even if its configuration no longer exists.
-  const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with), {
-    ...trace.parameters,
-    ...options.set,
-  });
+  const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with));
   const whole: Checkable = { ...model({ ...trace.parameters, ...options.set }), name: trace.model };
   requireAdded(whole, trace, options);
   return { path, file, with: options.with, trace, whole, subject: subjectOf(whole, trace) };

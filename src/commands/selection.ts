@@ -5,7 +5,7 @@ import { addedTo, type Checkable, type Model, withWarnings } from "../define/mod
 import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
 import { baseOf, type SavedFailure } from "../trace/saved.ts";
-import { additionsIn, nothingAdded, withAdditions } from "./additions.ts";
+import { additionsIn, leftOutOf, nothingAdded, withAdditions } from "./additions.ts";
 import { partsOf, type Word } from "./model-argument.ts";
 import { loadModels, modelNamed } from "./models.ts";
 import type { Options } from "./options.ts";
@@ -69,9 +69,11 @@ export async function entriesFor(
     });
   const additions = await additionsIn(folder, options.with);
   // Entries are compared by the identity of their models.
-  const extended = new Map(entries.map(({ model }) => [model, withAdditions(model, additions, options.set)]));
-  const { warnings } = additions;
-  return entries.map((entry) => ({ ...entry, model: extended.get(entry.model) as Model, warnings }));
+  const extended = new Map(entries.map(({ model }) => [model, withAdditions(model, additions)]));
+  return entries.map((entry) => {
+    const warnings = [...additions.warnings, ...leftOutOf(entry.model, additions, options.set)];
+    return { ...entry, model: extended.get(entry.model) as Model, warnings };
+  });
 }
 
 async function entriesNamed(folder: string, words: readonly string[]): Promise<readonly Entry[]> {

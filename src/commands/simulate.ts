@@ -61,7 +61,7 @@ export async function simulateCommand(terminal: Terminal, options: Options): Pro
         const preview = (found: Counterexample, isReportDue: boolean) => {
           if (!isPreviewed(model, options, all.length)) return;
           showing ??= trimmedFailure(each, found, options, signal).then(({ counterexample, isFinal }) => {
-            if (!isFinal || !isReportDue) previews.show(each, counterexample);
+            if (!isFinal || !isReportDue) previews.show(each, counterexample, !isReportDue);
           });
         };
         const onViolation = (found: Counterexample) => preview(found, false);

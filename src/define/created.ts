@@ -55,8 +55,16 @@ export function unusedAmong(created: readonly Named[], used: readonly Named[]): 
   return [...new Set(created.filter((each) => !isUsed(each)).map(({ name }) => name))];
 }
 
-/** Returns whether a property seems to evaluate another, which may then be unused on purpose. */
-export const composes = ({ habits }: Named): boolean => habits?.composes === true;
+/** Returns the properties that a function returns for any of some values. It may refuse those that it is not for. */
+export function returnedFor<Values>(adding: (values: Values) => unknown, all: readonly Values[]): Named[] {
+  return all.flatMap((values) => {
+    try {
+      return itemsIn(creating(() => adding(values)).result).filter(isProperty) as Named[];
+    } catch {
+      return [];
+    }
+  });
+}
 
 /** Returns whether a value is an array, a Set, a Map or an object in which properties may be grouped. */
 function isGroup(value: unknown): value is object {

@@ -10,7 +10,14 @@ import { types } from "node:util";
 import { SynodError } from "../errors.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { whatIs } from "../values/value.ts";
-import { type Evidence, evidenceMade, type Finding, setEvidenceMade } from "./evidence.ts";
+import {
+  type Evidence,
+  evidenceMade,
+  type Finding,
+  type Origins,
+  setEvidenceMade,
+  tracingEvidence,
+} from "./evidence.ts";
 import type { Aimed, Eventual } from "./liveness.ts";
 import type { Always, Evaluable, Sometimes, Step } from "./property.ts";
 
@@ -52,10 +59,18 @@ export function isEmptyIn<State>(property: Evaluable<State>, { before, after }: 
   return evaluated(name, () => each.count(kind === "always" ? after : before)) === 0;
 }
 
-/** Returns whether a state or step decides a property, by violating an invariant or satisfying a witness. */
-export function decides<State>(property: Evaluable<State>, span: Span, views: Views<State>): boolean {
+/**
+ * Returns whether a state or step decides a property, by violating an invariant or satisfying a witness. `withheld`
+ * receives the origins of the violations that an invariant creates without returning one.
+ */
+export function decides<State>(
+  property: Evaluable<State>,
+  span: Span,
+  views: Views<State>,
+  withheld?: Origins,
+): boolean {
   if (property.kind === "sometimes") return isReached(property, views.after);
-  return findingOf(property, span, views) !== undefined;
+  return findingOf(property, span, views, withheld) !== undefined;
 }
 
 /** Evaluates a property over a span of members. Returns evidence of a violation, or undefined if it holds. */
@@ -63,12 +78,13 @@ export function findingOf<State>(
   property: Always<State> | Step<State>,
   { from, to }: Span,
   views: Views<State>,
+  withheld?: Origins,
 ): Finding {
   const { name, each, kind } = property;
-  if (each === undefined) return answerOf(property, undefined, views);
+  if (each === undefined) return answerOf(property, undefined, views, withheld);
   const end = to === WHOLE.to ? evaluated(name, () => each.count(kind === "always" ? views.after : views.before)) : to;
   for (let member = from; member < end; member++) {
-    const finding = answerOf(property, member, views);
+    const finding = answerOf(property, member, views, withheld);
     if (finding !== undefined) return finding;
   }
   return undefined;
@@ -78,16 +94,19 @@ function answerOf<State>(
   property: Always<State> | Step<State>,
   member: number | undefined,
   views: Views<State>,
+  withheld?: Origins,
 ): Finding {
   const { name } = property;
   const { before, after } = views;
   views.begin();
   if (property.kind === "always")
-    return checkedBy(name, () => (member === undefined ? property.check(after) : property.each?.check(member, after)));
+    return checkedBy(name, withheld, () =>
+      member === undefined ? property.check(after) : property.each?.check(member, after),
+    );
   const used: ReadSource[] = [];
   sources = used;
   try {
-    const finding = checkedBy(name, () =>
+    const finding = checkedBy(name, withheld, () =>
       member === undefined ? property.check(before, after) : property.each?.check(member, before, after),
     );
     if (finding === undefined) return undefined;
@@ -110,12 +129,12 @@ export function noteSource(readSource: ReadSource): void {
 }
 
 /** Runs an invariant. A violation that it creates only once is a constant, and does not count as lost. */
-function checkedBy(name: string, evaluate: () => unknown): Finding {
+function checkedBy(name: string, withheld: Origins | undefined, evaluate: () => unknown): Finding {
   const made = evidenceMade();
   const finding = evidenceOf(name, evaluate);
   if (finding !== undefined || evidenceMade() === made) return finding;
   setEvidenceMade(made);
-  return evidenceOf(name, evaluate);
+  return tracingEvidence(withheld, () => evidenceOf(name, evaluate));
 }
 
 /** While an engine evaluates a refinement, the variables that no step has changed so far. */

@@ -4,8 +4,8 @@
  */
 import { SynodError } from "../errors.ts";
 import { isKind, type Kind, requireKind } from "../values/value.ts";
-import { OPTION_NAMES, placeOf, placeOfValue } from "./misplaced.ts";
-import { insteadOf, nearest, suggestion } from "./names.ts";
+import { placeFor } from "./misplaced.ts";
+import { insteadOf, nearest } from "./names.ts";
 
 type Kinds = Readonly<Record<string, Kind>>;
 
@@ -16,11 +16,8 @@ export interface Fields {
   readonly optional?: Kinds;
   /** Fields that can be omitted without weakening a check. Misspelling one only causes a warning. */
   readonly harmless?: readonly string[];
-  /**
-   * Makes more unknown fields errors. With `"misplaced"`, these are the options of other parts of a model. With
-   * `"any"`, they are all fields that are more than a comment.
-   */
-  readonly refuses?: "misplaced" | "any";
+  /** Whether an unknown field may be an option of another part of a model, whose place the warning then names. */
+  readonly isOfModel?: boolean;
 }
 
 /**
@@ -37,62 +34,37 @@ export function validateFields(what: string, given: unknown, fields: Fields): st
   for (const [name, kind] of Object.entries(required)) requireKind(`${what}: ${name}`, values[name], kind);
   for (const [name, kind] of Object.entries(optional))
     if (!isOmitted(values[name], kind)) requireKind(`${what}: ${name}`, values[name], kind);
-  for (const name of [...Object.keys(required), ...Object.keys(optional)])
-    if (fields.refuses !== undefined && isComposite(values[name])) inPlace.add(values[name]);
   return warnings;
 }
-
-/** The values that have been given in their place. Mentioning one of them elsewhere too drops nothing. */
-const inPlace = new WeakSet<object>();
-
-const isComposite = (value: unknown): value is object => Object(value) === value;
 
 function isOmitted(value: unknown, kind: Kind): boolean {
   return value === undefined || value === null || (value === false && (kind === "an object" || kind === "a list"));
 }
 
-/** Returns the warning for an unknown field, or throws SYN006 if ignoring it could weaken a check. */
+/**
+ * Returns the warning for an unknown field, or throws SYN006 if it looks like a misspelling. Even an option in the
+ * wrong place is no error, because a correct model may spread one object into several parts, or read the field itself.
+ */
 function unknownField(what: string, values: Readonly<Record<string, unknown>>, name: string, fields: Fields): string {
-  const { required, optional, harmless = [], refuses } = fields;
+  const { required, optional, harmless = [], isOfModel } = fields;
   const value = values[name];
   const known = [...Object.keys({ ...required, ...optional }), ...harmless];
   const problem = `${what} has the unknown field ${name}`;
   const meant = value === undefined ? undefined : misspelt(name, values, fields);
   if (meant !== undefined) throw new SynodError("badDefinition", problem, { hint: `Did you mean ${meant}?` });
-  const place = refuses && !isInert(value, values, known) ? misplaced(name, value, known) : undefined;
-  if (place !== undefined) throw new SynodError("badDefinition", problem, { hint: `Write it as in: ${place}` });
-  if (refuses === "any" && typeof value !== "string" && ![undefined, null, false, 0].includes(value as never))
-    throw new SynodError("badDefinition", problem, { hint: suggestion(name, known) });
-  return `${problem}, which is ignored${insteadOf(name, known)}`;
+  const place = isOfModel ? placeFor(name, value, known) : undefined;
+  return `${problem}, which is ignored${place === undefined ? insteadOf(name, known) : `; write it as in: ${place}`}`;
 }
 
 /** Returns the absent field that has a similar name and the same kind, if there is one. */
 function misspelt(name: string, values: Readonly<Record<string, unknown>>, fields: Fields): string | undefined {
   const { required, optional, harmless = [] } = fields;
   const candidates = Object.entries({ ...required, ...optional })
-    .filter(([field, kind]) => values[field] === undefined && !harmless.includes(field) && isKind(values[name], kind))
-    .map(([field]) => field);
-  // Any two short names are within two edits of each other, but `id` is not a misspelling of `of`.
-  const isShort = (field: string) => field.length <= 2;
-  const isSwapped = (field: string) => [...field].reverse().join("") === name;
-  const long = candidates.filter((field) => !isShort(field));
-  return nearest(name, long) ?? nearest(name, candidates.filter(isShort), 1) ?? candidates.find(isSwapped);
-}
-
-/** Returns whether a value asks for nothing, or only for what has been given in its place too. */
-function isInert(value: unknown, values: Readonly<Record<string, unknown>>, known: readonly string[]): boolean {
-  if (value === undefined || value === null) return true;
-  if (!isComposite(value)) return false;
-  const listed = known.flatMap((name) => values[name]);
-  const isListed = (each: unknown) => listed.includes(each);
-  return inPlace.has(value) || isListed(value) || (Array.isArray(value) && value.every(isListed));
-}
-
-function misplaced(name: string, value: unknown, known: readonly string[]): string | undefined {
-  // A near miss of one of the object's own fields is not the option of another.
-  const isOwn = nearest(name, known, 1) !== undefined;
-  const option = OPTION_NAMES.includes(name) ? name : !isOwn && name.length > 4 && nearest(name, OPTION_NAMES, 1);
-  return (option ? placeOf(option, value, known) : undefined) ?? placeOfValue(name, value);
+    .filter(([field, kind]) => !(field in values) && !harmless.includes(field) && isKind(values[name], kind))
+    .map(([field]) => field)
+    // Any two short names are within two edits of each other, but `id` is not a misspelling of `of`.
+    .filter((field) => field.length > 2);
+  return nearest(name, candidates);
 }
 
 const emitted = new Set<string>();
@@ -125,12 +97,4 @@ export function requireNoWarnings(warnings: readonly string[]): void {
 /** Warnings include names from user data, so control characters are removed before they reach a terminal. */
 function printableWarning(warning: string): string {
   return warning.replaceAll(/\p{Cc}/gu, " ");
-}
-
-/**
- * Throws SYN006 for an argument too many, which would be ignored. A number is harmless, since `map` and `forEach` pass
- * an index.
- */
-export function refuseExtra(problem: string, extra: unknown, hint: string): void {
-  if (Object(extra) === extra) throw new SynodError("badDefinition", problem, { hint });
 }

@@ -16,6 +16,15 @@ export function requireForm(form: string, given: readonly unknown[], kinds: read
   throw wrongForm(form, `needs ${expected} as ${which}, but got ${whatIs(given[at])}`);
 }
 
+/**
+ * Returns a warning if the first argument beyond those of `form` is an object, which was probably meant to have an
+ * effect. A number is harmless, since `map` and `forEach` pass an index.
+ */
+export function extraArgument(form: string, [first]: readonly unknown[]): string[] {
+  const [name] = form.split("(");
+  return Object(first) === first ? [`${name} has an argument too many, which is ignored; write it as in: ${form}`] : [];
+}
+
 /** Returns the error for a call of a function. It names the line, since the call may be one of many in a file. */
 export function wrongForm(form: string, problem: string): SynodError {
   const [name] = form.split("(");

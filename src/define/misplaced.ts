@@ -3,6 +3,7 @@
  * Ignoring it would drop a fault, a property or an assumption.
  */
 import { isKind, isObject, type Kind } from "../values/value.ts";
+import { nearest } from "./names.ts";
 
 /** For each option, the kind of its value and the line in which it belongs. Required fields cannot go missing. */
 const PLACES: Readonly<Record<string, readonly [Kind, string]>> = {
@@ -27,6 +28,7 @@ const PLACES: Readonly<Record<string, readonly [Kind, string]>> = {
   only: ["a list", "faults: { restart: { times: 1, only: [ … ] } }"],
   disconnects: ["a boolean", "faults: { restart: { times: 1, disconnects: true } }"],
   atMost: ["a number", "faults: { pause: { times: 1, atMost: … } }"],
+  from: ["a function", "leadsTo(name, from, to)"],
   shape: ["a string", "faults: { partition: { times: 1, shape: … } }"],
   heals: ["a boolean", "faults: { partition: { times: 1, heals: … } }"],
   start: ["a function", "defineNode({ start(self, context) { … } })"],
@@ -46,10 +48,17 @@ const PLACES: Readonly<Record<string, readonly [Kind, string]>> = {
 /** The faults, whose budgets are numbers or have `times`. */
 const BUDGETS = ["loss", "duplication", "restart", "destroy", "timeout", "pause", "partition"];
 
-export const OPTION_NAMES = [...Object.keys(PLACES), ...BUDGETS];
+const OPTION_NAMES = [...Object.keys(PLACES), ...BUDGETS];
 
-/** Returns the line in which an option belongs, if there is one. `known` are the fields of the object that has it. */
-export function placeOf(name: string, value: unknown, known: readonly string[]): string | undefined {
+/** Returns the line in which a field belongs, if there is one. `known` are the fields of the object that has it. */
+export function placeFor(name: string, value: unknown, known: readonly string[]): string | undefined {
+  // A near miss of one of the object's own fields is not the option of another.
+  const isOwn = nearest(name, known, 1) !== undefined;
+  const option = OPTION_NAMES.includes(name) ? name : !isOwn && name.length > 4 && nearest(name, OPTION_NAMES, 1);
+  return (option ? placeOfOption(option, value, known) : undefined) ?? placeOfValue(name, value);
+}
+
+function placeOfOption(name: string, value: unknown, known: readonly string[]): string | undefined {
   // Elsewhere, `timeout` is probably meant as a time limit, and an ignored `upTo` only makes a property stricter.
   if ((name === "timeout" || name === "upTo") && !known.includes("faults")) return undefined;
   if (name === "enabled" && known.includes("next")) return "next: (state) => (isEnabled(state) ? { … } : undefined)";
@@ -60,7 +69,7 @@ export function placeOf(name: string, value: unknown, known: readonly string[]):
 }
 
 /** Returns the line in which a value belongs whatever its name is, because it is a property or a step. */
-export function placeOfValue(name: string, value: unknown): string | undefined {
+function placeOfValue(name: string, value: unknown): string | undefined {
   if (!isObject(value) && !Array.isArray(value)) return undefined;
   if ([value, ...Object.values(value).flat()].some(isProperty)) return "build: () => ({ system, properties: [ … ] })";
   if (isStep(value)) return `defineNode({ timers: { ${name}: … } }), or the same with actions`;

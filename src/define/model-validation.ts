@@ -1,33 +1,35 @@
 /** Validates a model definition and the result of its `build` function. */
-import { SynodError } from "../errors.ts";
+import { requireKind } from "../values/value.ts";
 import { emitWarnings, type Fields, validateFields } from "./fields.ts";
+import { isProperty } from "./misplaced.ts";
+import type { Property } from "./property.ts";
 
 const MODEL: Fields = {
-  refuses: "misplaced",
+  isOfModel: true,
   required: { name: "a string", build: "a function" },
   optional: { parameters: "an object", configurations: "a list", costs: "a list" },
   harmless: ["about", "source", "costs"],
 };
 
 const PARAMETER: Fields = {
-  refuses: "misplaced",
+  isOfModel: true,
   required: { default: "a value", parse: "a function" },
   harmless: ["about", "accepts"],
 };
 
 const CONFIGURATION: Fields = {
-  refuses: "misplaced",
+  isOfModel: true,
   required: { name: "a string" },
   optional: { set: "an object", expect: "an object", stages: "a list", simulateOnly: "a boolean" },
   harmless: ["about", "control", "full"],
 };
 
-const EXPECTATION: Fields = { refuses: "misplaced", required: { violates: "a string" } };
+const EXPECTATION: Fields = { isOfModel: true, required: { violates: "a string" } };
 
-const STAGE: Fields = { refuses: "misplaced", optional: { reach: "a string", set: "an object" } };
+const STAGE: Fields = { isOfModel: true, optional: { reach: "a string", set: "an object" } };
 
 const BUILT: Fields = {
-  refuses: "misplaced",
+  isOfModel: true,
   required: { system: "an object", properties: "a list" },
   optional: { view: "a function", idle: "a list", landmarks: "a list", startsFrom: "a string", warnings: "a list" },
   // `build` may return another instantiated model, which has `name` and the fields listed after it.
@@ -50,6 +52,11 @@ interface Configured {
   readonly name: string;
   readonly expect?: object;
   readonly stages?: readonly object[];
+}
+
+interface Checked {
+  readonly properties: readonly Property<never>[];
+  readonly landmarks?: readonly Property<never>[];
 }
 
 interface Defined {
@@ -86,18 +93,28 @@ function validateConfiguration(what: string, configuration: Configured, paramete
 
 /** Validates a configuration or a stage, in which a parameter has an effect only inside `set`. */
 function validateSettings(what: string, given: object, fields: Fields, parameters: object): string[] {
-  const warnings = validateFields(what, given, fields);
+  requireKind(what, given, "an object");
   const own = [...Object.keys({ ...fields.required, ...fields.optional }), ...(fields.harmless ?? [])];
-  const loose = Object.keys(given).find((name) => Object.hasOwn(parameters, name) && !own.includes(name));
-  if (loose === undefined) return warnings;
-  throw new SynodError("badDefinition", `${what} has the parameter ${loose} outside of \`set\``, {
-    hint: `Write it as in: set: { ${loose}: … }`,
-  });
+  const loose = Object.keys(given).filter((name) => Object.hasOwn(parameters, name) && !own.includes(name));
+  const others = Object.fromEntries(Object.entries(given).filter(([name]) => !loose.includes(name)));
+  return [
+    ...validateFields(what, others, fields),
+    ...loose.map((name) => `${what} ignores the parameter ${name}; write it as in: set: { ${name}: … }`),
+  ];
 }
 
 /** Returns any warnings about the result of `build`, and throws SYN006 if it is invalid. */
-export function validateBuilt(model: string, built: object): string[] {
+export function validateBuilt(model: string, built: Checked): string[] {
   // Only an instantiated model has its parameters as values, and its stages as systems.
   const harmless = BUILT.harmless?.filter((name) => "name" in built || !["parameters", "stages"].includes(name)) ?? [];
-  return validateFields(`${model}: the result of build`, built, { ...BUILT, harmless });
+  return [...validateFields(`${model}: the result of build`, built, { ...BUILT, harmless }), ...uncheckedIn(built)];
+}
+
+function uncheckedIn({ properties, landmarks = [] }: Checked): string[] {
+  return landmarks
+    .filter((each) => isProperty(each) && each.kind !== "sometimes")
+    .filter(({ name }) => properties.every((property) => property.name !== name))
+    .map(
+      ({ name }) => `${name} is not checked, because \`landmarks\` is only for witnesses; move it to \`properties\``,
+    );
 }

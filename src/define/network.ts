@@ -60,7 +60,7 @@ const SEMANTICS: Readonly<Record<Network["kind"], Omit<Network, "kind" | "noop">
  */
 export function bag(options: { readonly noop: "leave" | "consume" }): Network {
   if (options === undefined) throw new SynodError("badDefinition", 'bag needs an option, as in bag({ noop: "leave" })');
-  const warnings = validateFields("bag", options, { refuses: "any", required: { noop: "a string" } });
+  const warnings = validateFields("bag", options, { isOfModel: true, required: { noop: "a string" } });
   requireKnown("`noop` of a bag is", options.noop, ["leave", "consume"]);
   return { kind: "bag", noop: options.noop, ...SEMANTICS.bag, ...(warnings.length > 0 && { warnings }) };
 }
@@ -71,7 +71,7 @@ export function bag(options: { readonly noop: "leave" | "consume" }): Network {
  */
 export function set(): Network;
 export function set(options: object = {}): Network {
-  const warnings = validateFields("set", options, { refuses: "any", harmless: ["noop"] });
+  const warnings = validateFields("set", options, { isOfModel: true, harmless: ["noop"] });
   return { kind: "set", noop: "leave", ...SEMANTICS.set, ...(warnings.length > 0 && { warnings }) };
 }
 
@@ -80,7 +80,7 @@ export function set(options: object = {}): Network {
  * Ignored messages are always consumed, so the `noop` option has no effect.
  */
 export function fifo(options: { readonly noop?: "leave" | "consume" } = {}): Network {
-  const warnings = validateFields("fifo", options, { refuses: "any", harmless: ["noop"] });
+  const warnings = validateFields("fifo", options, { isOfModel: true, harmless: ["noop"] });
   return { kind: "fifo", noop: "consume", ...SEMANTICS.fifo, ...(warnings.length > 0 && { warnings }) };
 }
 

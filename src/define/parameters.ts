@@ -2,7 +2,7 @@
 
 import { SynodError } from "../errors.ts";
 import { requireKind } from "../values/value.ts";
-import { nearest } from "./names.ts";
+import { insteadOf, nearest } from "./names.ts";
 
 export type ParameterValue = number | string | boolean;
 
@@ -58,6 +58,22 @@ export function resolveParameters<P extends Parameters>(model: string, parameter
 /** Returns the values that differ from their defaults. */
 export function changedFrom(parameters: Parameters, values: Settings): Settings {
   return Object.fromEntries(Object.entries(values).filter(([name, value]) => value !== parameters[name]?.default));
+}
+
+/** Calls `build` again, and returns a warning for each parameter that it reads but that does not exist. */
+export function unknownParametersIn<Given extends object>(build: (values: Given) => unknown, values: Given): string[] {
+  const unknown = new Set<string>();
+  const get = (_: object, name: string | symbol) => {
+    if (typeof name === "string" && !(name in values) && name !== "toJSON") unknown.add(name);
+    return Reflect.get(values, name);
+  };
+  try {
+    build(new Proxy<Given>(values, { get }));
+  } catch {
+    // Not every function accepts a proxy. The reads so far still count.
+  }
+  const known = Object.keys(values);
+  return [...unknown].map((name) => `build reads the parameter ${name}, which does not exist${insteadOf(name, known)}`);
 }
 
 function unknownParameter(model: string, name: string, known: readonly string[]): SynodError {

@@ -2,7 +2,7 @@
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
 import { heartbeat, isAskedToEnd } from "../base/running.ts";
-import { availableMemory, largestGrowth } from "./memory.ts";
+import { availableMemory, collectGarbage, largestGrowth } from "./memory.ts";
 
 /** Row numbers are positive 32-bit integers. */
 export const MAX_STATES = 2 ** 31 - 2;
@@ -69,13 +69,21 @@ export function heapIsFull(): boolean {
   return used > 0.9 * most;
 }
 
+/** A collection must free this share of the memory limit, or the next one would be due at once. */
+const HEADROOM = 1 / 32;
+
 /**
- * Returns whether resizing the largest array now would take the process over `maxMemory` bytes, or whether this
- * thread's heap is nearly full. All memory checks go through this function. It measures the whole process, so data
- * structures do not need to track their own size.
+ * Returns whether allocating `growth` bytes and resizing the largest array would take the process over `maxMemory`
+ * bytes, or whether this thread's heap is nearly full. All memory checks go through this function. It measures the
+ * whole process, so data structures do not need to track their own size.
  */
-function isOutOfMemory(maxMemory: number, used = process.memoryUsage.rss()): boolean {
-  return used + largestGrowth() > maxMemory || heapIsFull();
+export function isOutOfMemory(maxMemory: number, growth = 0): boolean {
+  const exceeds = (bytes: number) => process.memoryUsage.rss() + growth + largestGrowth() > bytes;
+  if (heapIsFull()) return true;
+  if (!exceeds(maxMemory)) return false;
+  // What earlier searches have left behind must not decide a verdict.
+  collectGarbage();
+  return exceeds((1 - HEADROOM) * maxMemory);
 }
 
 /**
@@ -176,6 +184,6 @@ export class Guard {
     const used = process.memoryUsage.rss();
     this.usedAtFirst ??= used;
     if (this.states < JUST_BEGUN && used < this.usedAtFirst + LITTLE) return undefined;
-    return isOutOfMemory(this.limits.maxMemory, used + growth()) ? "memory" : undefined;
+    return isOutOfMemory(this.limits.maxMemory, growth()) ? "memory" : undefined;
   }
 }

@@ -2,6 +2,8 @@
 import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 
 /** Returns the bytes available to this process: the machine's memory, or the limit of its container or batch job. */
 export function availableMemory(): number {
@@ -39,6 +41,21 @@ function contentsOf(path: string): string {
   } catch {
     return "";
   }
+}
+
+let collect: (() => void) | undefined;
+
+/** Frees the unreachable memory of this thread, such as the arrays of a search that has been dropped. */
+export function collectGarbage(): void {
+  if (collect === undefined) {
+    // V8 offers the function only to a context that is created while this flag is set.
+    setFlagsFromString("--expose-gc");
+    collect = runInNewContext("gc") as () => void;
+    if (globalThis.gc === undefined) setFlagsFromString("--no-expose-gc");
+  }
+  collect();
+  // Arrays are freed in the background, and only the next collection waits for that.
+  collect();
 }
 
 /**

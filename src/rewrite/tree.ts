@@ -1,11 +1,19 @@
 /** Parses code into a syntax tree, and walks the tree. */
-import type { ParserOptions } from "@babel/parser";
+import type { ParserOptions, ParserPlugin } from "@babel/parser";
 import type { File, Node } from "@babel/types";
 import { babel, parser } from "./tools.ts";
 
 /** Throws Babel's error if the code is not valid. A CommonJS module may return at its top level. */
 export const parse = (code: string, options: ParserOptions): File =>
   parser().parse(code, { allowReturnOutsideFunction: true, attachComment: false, ...options });
+
+/** Parses a JavaScript or TypeScript file. With nodes for parentheses, only an operator can stand between operands. */
+export function parseFile(path: string, text: string): File {
+  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
+  if (/\.[mc]?tsx?$/.test(path)) plugins.push("typescript");
+  if (path.endsWith("x")) plugins.push("jsx");
+  return parse(text, { sourceType: "unambiguous", plugins, createParenthesizedExpressions: true });
+}
 
 /** Returns the nodes directly inside a node, except for those in the `skipped` fields. */
 export function childrenOf(node: Node, skipped: readonly string[]): Node[] {

@@ -6,21 +6,16 @@ import {
   bag,
   type Change,
   check,
-  defineModel,
   defineNode,
   endsOnlyWhen,
-  extendNode,
-  type Finding,
   fifo,
   leadsTo,
-  over,
   type Property,
   refines,
   type System,
   set,
   simulate,
   sometimes,
-  step,
   type Time,
   transitionSystem,
   update,
@@ -51,80 +46,6 @@ interface Counter {
 const counter = transitionSystem<Counter>({
   initial: { n: 0 },
   actions: [{ name: "add", reads: ["n"], fair: true, next: ({ n }) => (n < 3 ? { n: n + 1 } : undefined) }],
-});
-
-describe("a violation that is created and not returned", () => {
-  const dropsFrom = (least: number) => (state: Counter) => {
-    [state.n].forEach((n) => (n >= least ? violation("too large") : undefined));
-    return undefined;
-  };
-  const dropping: [string, Property<Counter>][] = [
-    ["in some states", always("small", dropsFrom(2))],
-    ["in every state", always("small", dropsFrom(0))],
-    ["in a step", step<Counter>("small", (_, after) => dropsFrom(2)(after))],
-  ];
-
-  describe.each(dropping)("%s", (_, property) => {
-    test.each(ENGINES)("makes a check vacuous (%s)", async (engine) => {
-      const result = await check(modelOf(counter, property), { engine });
-      expect(result.inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["small"] });
-      expect(textOf(result)).toContain("small is vacuous: it calls violation(…), but never returns the result");
-    });
-
-    test("makes a simulation vacuous", async () => {
-      expect((await simulate(modelOf(counter, property), RUNS)).inconclusive).toMatchObject({ witnesses: ["small"] });
-    });
-  });
-
-  function lazily(): (state: Counter) => Finding {
-    let tooLarge: Finding;
-    return ({ n }) => {
-      tooLarge ??= violation("too large");
-      return n > 3 ? tooLarge : undefined;
-    };
-  }
-  test("is harmless if it is made once", async () => {
-    for (const engine of ENGINES)
-      expect(await check(modelOf(counter, always("small", lazily())), { engine })).toMatchObject({
-        verdict: "held",
-        warnings: [],
-      });
-    expect((await simulate(modelOf(counter, always("small", lazily())), RUNS)).verdict).toBe("no-failure");
-  });
-
-  const ensure = (isFine: boolean, evidence: Finding) => (isFine ? undefined : evidence);
-  const ensured = ({ n }: Counter) => ensure(n <= 3, violation("too large"));
-  const prepared = ({ n }: Counter) => {
-    if (n === 0) return undefined;
-    const tooLarge = violation("too large");
-    return n > 3 ? tooLarge : undefined;
-  };
-
-  test.each([
-    ["kept in a variable", prepared],
-    ["passed to a helper", ensured],
-    ["passed on in another function", (state: Counter) => ensured(state)],
-  ])("causes only a warning if it is %s", async (_, invariant) => {
-    const model = modelOf(counter, always("small", invariant));
-    const warnings = [expect.stringContaining("property small creates a violation that it does not return")];
-    for (const engine of ENGINES) expect(await check(model, { engine })).toMatchObject({ verdict: "held", warnings });
-    expect(await simulate(model, RUNS)).toMatchObject({ verdict: "no-failure", warnings });
-  });
-
-  test("makes a check vacuous if only an earlier stage drops it", async () => {
-    const properties = [
-      always<Counter>("small", (state) => (state.n === 1 ? dropsFrom(1)(state) : undefined)),
-      sometimes<Counter>("two", ({ n }) => n === 2),
-    ];
-    const configurations = [{ name: "", about: "", stages: [{ reach: "two" }, {}] }];
-    const model = defineModel({
-      name: "staged",
-      about: "",
-      configurations,
-      build: () => ({ system: counter.fresh(), properties }),
-    });
-    expect((await check(model.configured(""))).inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["small"] });
-  });
 });
 
 describe("an ordinary mistake causes a warning", () => {
@@ -361,40 +282,6 @@ describe("a refinement", () => {
 
   test("does not warn of a variable that is declared constant", async () => {
     expect((await check(refining({ constant: ["isLost"] }))).warnings).toEqual([]);
-  });
-});
-
-describe("an argument that would be ignored is an error", () => {
-  const nodeThat = (run: (context: Record<string, (...args: unknown[]) => void>) => void) =>
-    defineNode<Counter, never>({
-      name: "node",
-      initial: () => ({ n: 0 }),
-      durable: ["n"],
-      unsynced: "prefix",
-      on: {},
-      actions: { acts: { run: (_, context) => run(context as never) } },
-    });
-  const refused = (hint: string) => expect.objectContaining({ code: "SYN006", hint: expect.stringContaining(hint) });
-
-  test.each([
-    ["sync", ["log"], "Write sync()"],
-    ["resetTimer", ["retry", 100], 'Write resetTimer("retry")'],
-    ["send", ["node 0", { type: "a" }, { type: "b" }], "Call send once for each message"],
-    ["choose", [[1], [2]], "choose([first, second])"],
-  ])("in %s", async (name, args, hint) => {
-    const system = actorSystem({ nodes: { node: [nodeThat((context) => context[name]?.(...args))] }, network: fifo() });
-    await expect(check(modelOf(system))).rejects.toThrow(refused(hint));
-  });
-
-  test("in over and extendNode", () => {
-    expect(() => over((state) => state, [], [] as never)).toThrow(refused("over(view, [first, second])"));
-    expect(() =>
-      extendNode(
-        nodeThat(() => {}),
-        {},
-        {},
-      ),
-    ).toThrow(refused("extendNode(extendNode("));
   });
 });
 

@@ -103,14 +103,17 @@ test.each(["check", "simulate"] as const)(
   },
 );
 
-test("an invariant that collects violations does not pass if it returns none of them", async () => {
+test("an invariant that collects violations gets a warning if it returns none of them", async () => {
   const collects = (most: number) =>
     always<Counter>("enough", ({ n }) => {
       const found = Array.from({ length: n }, (_, at) => violation(`${at} is there`));
       return found.length > most ? found[0] : undefined;
     });
   expect(await check(modelOf(counter, collects(2)))).toMatchObject({ verdict: "violated", warnings: [] });
-  expect(await check(modelOf(counter, collects(3)))).toMatchObject({ verdict: "inconclusive" });
+  expect(await check(modelOf(counter, collects(3)))).toMatchObject({
+    verdict: "held",
+    warnings: [expect.stringContaining("creates a violation that it does not return")],
+  });
 });
 
 test("validates the results of witnesses, goals, `unless` and `missing`", async () => {

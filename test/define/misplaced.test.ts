@@ -1,4 +1,4 @@
-// A model in which an option is misspelt or misplaced must not pass a smaller check than the one that was meant.
+// A model in which an option is misspelt or misplaced must not pass a smaller check than was meant, in strict mode.
 import { check, type Model, SynodError } from "synod";
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { evaluated, hasOptions, isBranch, MODELS, type Tree } from "./every-option.ts";
@@ -58,7 +58,7 @@ async function extentOf(tree: Tree): Promise<string | undefined> {
     const model: Model = evaluated(tree);
     for (const { name, simulateOnly } of model.configurations) {
       if (simulateOnly) continue;
-      const result = await check(model.configured(name), { engine: "explicit", maxStates: 5_000 });
+      const result = await check(model.configured(name), { engine: "explicit", maxStates: 5_000, strict: true });
       if (!result.asExpected) return undefined;
       const { distinct, generated, zones, assumptions, stages, startsFrom, properties, witnesses } = result;
       const names = [...properties, ...witnesses].map((each) => each.name);

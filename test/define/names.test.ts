@@ -231,39 +231,21 @@ describe("a name that has no effect", () => {
   };
 
   test.each<[string, object]>([
-    [
-      "the restart budget names payer 1, which is not the address of a node",
-      { restart: { times: 1, only: ["payer 1"] } },
-    ],
+    ["the restart budget names payer, which is not the address of a node", { restart: { times: 1, only: ["payer"] } }],
     ["`faults` has the unknown field restarts", { restarts: 1 }],
-    ["the restart budget has no effect: none of its nodes has `durable`", { restart: 1 }],
-    ["the destroy budget has no effect: none of its nodes has `replace`", { destroy: 1 }],
-  ])("is an error if it drops a fault: %s", (message, faults) => {
+  ])("is an error if it cannot have one with any parameters: %s", (message, faults) => {
     expect(() => paying(payer, faults)).toThrow(refused(message));
   });
 
-  test("is only a warning if it is the address of a node in another configuration", async () => {
-    const modelWith = (most: number) =>
-      defineModel({
-        name: "payers",
-        about: "",
-        parameters: { payers: integer({ default: 1, about: "" }) },
-        configurations: [
-          { name: "", about: "" },
-          { name: "more", about: "", set: { payers: most } },
-        ],
-        build: ({ payers }) => ({
-          system: actorSystem({
-            nodes: { payer: Array.from({ length: payers }, () => payer) },
-            network: bag({ noop: "leave" }),
-            faults: { loss: { times: 1, only: ["payer 0", "payer 2"] } },
-          }),
-          properties: [],
-        }),
-      });
-    const problem = "the loss budget names payer 2, which is not the address of a node";
-    expect((await check(modelWith(3)())).warnings).toContain(problem);
-    expect(() => modelWith(2)()).toThrow(refused(problem));
+  test.each<[string, object]>([
+    ["the restart budget names payer 1, which is not the address", { restart: { times: 1, only: ["payer 1"] } }],
+    ["the restart budget has no effect: none of its nodes has `durable`", { restart: 1 }],
+    ["the destroy budget has no effect: none of its nodes has `replace`", { destroy: 1 }],
+    ["the loss budget names pay, which no node handles", { loss: { times: 1, messages: ["pay"] } }],
+    ["`faults` has the unknown field slots, which is ignored", { slots: 2 }],
+    ["`faults` has the unknown field restarts, which is ignored", { restarts: 1, restart: undefined }],
+  ])("causes a warning if a correct model may have it: %s", (warning, faults) => {
+    expect(paying(payer, faults).oversights).toEqual([expect.stringContaining(warning)]);
   });
 
   test("causes a warning if it only limits timers that do not exist", async () => {

@@ -22,6 +22,7 @@ export function scheduledAlike(plan: Plan, pattern: readonly MethodName[], stati
     const inTurns = await withTurns(pattern, () => check(model(), { statistics }));
     assert.equal(inTurns.verdict, alone.verdict);
     if (alone.verdict !== "violated") assert.deepEqual(summaryOf(inTurns), summaryOf(alone));
+    if (alone.verdict === "held") assert.deepEqual(inTurns.warnings.toSorted(), alone.warnings.toSorted());
     if (statistics) assert.deepEqual([inTurns.generated, inTurns.depth], [alone.generated, alone.depth]);
     for (const { name, status, counterexample, isShortest } of inTurns.properties) {
       // The engines list `possible` properties at different places.

@@ -1,7 +1,7 @@
 // Runs as fast-check values. They replay from its seed, and print as a trace on failure. See also shrinking.test.ts.
 import { join } from "node:path";
 import fc from "fast-check";
-import { canonicalText, type Run, schedules, sometimes } from "synod";
+import { canonicalText, type Run, schedules, sometimes, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
@@ -144,4 +144,14 @@ test("the states of a run match a replay of its events", () => {
 
 test("rejects an unknown strategy", () => {
   expect(() => schedules(broken, { strategy: "lucky" })).toThrow(/there is no strategy "lucky"/);
+});
+
+test("the fields of a run are the same objects on every read", () => {
+  const lamp = transitionSystem<{ isOn: boolean }>({
+    initial: { isOn: false },
+    actions: [{ name: "flip", reads: ["isOn"], next: ({ isOn }) => ({ isOn: !isOn }) }],
+  });
+  const [run] = fc.sample(schedules(lamp, { depth: 3 }), { seed: 1, numRuns: 1 });
+  expect(run?.states.indexOf(run.states.find(({ isOn }) => isOn) as never)).toBe(1);
+  expect(run?.events).toBe(run?.events);
 });

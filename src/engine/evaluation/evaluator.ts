@@ -5,7 +5,7 @@
  */
 import { performance } from "node:perf_hooks";
 import { decides, isEmptyIn, type Span, setUnchangedVariables, spansOf, type Views } from "../../define/evaluate.ts";
-import { evidenceMade } from "../../define/evidence.ts";
+import type { Origins } from "../../define/evidence.ts";
 import type { Evaluable } from "../../define/property.ts";
 import type { Projection, Read } from "../../define/system.ts";
 import { frozen, requireNoViewInTheMaking } from "../../define/views.ts";
@@ -13,6 +13,7 @@ import { SynodError } from "../../errors.ts";
 import { stateOf } from "../../trace/interpret.ts";
 import type { Value } from "../../values/value.ts";
 import type { Space } from "../space.ts";
+import { Examples, ReadHashes } from "./examples.ts";
 import { PropertyAudit } from "./property-audit.ts";
 import { NO_PARTS, ReadSets } from "./read-sets.ts";
 import { RecentStates } from "./recent-states.ts";
@@ -37,8 +38,9 @@ export interface TrackedProperty<State> extends PropertyStatus<State> {
   readonly spans: readonly Span[];
   /** The indices of all places that it has read. */
   readonly reads: Set<number>;
-  /** The number of evaluations that created evidence but did not return it. */
-  withheld: number;
+  /** Where it has created evidence in the evaluations that returned none. */
+  readonly withheld: Origins;
+  readonly examples: Examples;
   /** For a refinement, the mapped variables that no step has changed. */
   readonly unchanged: Set<string>;
   /** The total evaluation time in milliseconds. */
@@ -86,6 +88,7 @@ export class Evaluator<State> {
   readonly readSets: ReadSets;
   private readonly recent: RecentStates;
   private readonly audit: PropertyAudit<State>;
+  private readonly hashes: ReadHashes;
   /** Whether any step property is still undecided. */
   evaluatesSteps = false;
   /** The set of all parts. An initial state affects all of them. */
@@ -103,6 +106,7 @@ export class Evaluator<State> {
       hasChanged: () => this.lookAtBothEnds(),
     };
     this.audit = new PropertyAudit(space, this.views, properties.length);
+    this.hashes = new ReadHashes(space.projections);
     const initial = frozen(stateOf(space.system, space.system.initial[0] ?? []));
     this.properties = properties.map((property) => ({
       property,
@@ -110,7 +114,8 @@ export class Evaluator<State> {
       isEmpty: isEmptyIn(property, { before: initial, after: initial }),
       evaluations: 0,
       reads: new Set(),
-      withheld: 0,
+      withheld: new Map(),
+      examples: new Examples(),
       unchanged: new Set(property.kind === "step" ? property.variables : []),
       elapsed: 0,
       decidedAt: -1,
@@ -275,6 +280,11 @@ export class Evaluator<State> {
     return [this.idsIn(this.before), this.idsIn(this.after)];
   }
 
+  /** Returns the ids of the state that is being evaluated, or of both ends of the step. */
+  private ends(): Int32Array[] {
+    return (this.isStep ? [this.before, this.after] : [this.after]).map((end) => this.idsIn(end));
+  }
+
   private idsIn({ rows, base }: RowAt): Int32Array {
     return this.space.layout.unpack(rows, base);
   }
@@ -312,18 +322,18 @@ export class Evaluator<State> {
     tracked.evaluations++;
     this.isStep = rows !== nextRows || base !== nextBase;
     const startedAt = performance.now();
-    const made = evidenceMade();
     this.isEvaluating = true;
     setUnchangedVariables(tracked.unchanged);
-    const hasDecided = decides(tracked.property, span, this.views);
+    const hasDecided = decides(tracked.property, span, this.views, tracked.withheld);
     setUnchangedVariables(undefined);
     const isEmpty = tracked.isEmpty && isEmptyIn(tracked.property, this.views);
     // The property may have caught the exception.
     this.requireVisible();
     tracked.isEmpty = isEmpty;
     this.isEvaluating = false;
-    if (!hasDecided && evidenceMade() !== made) tracked.withheld++;
     tracked.elapsed += performance.now() - startedAt;
+    // An audit adds to the reads, and which evaluations it samples depends on the engine.
+    tracked.examples.offer(this.hashes.ofReads(span, this.reads), () => ({ span, ends: this.ends() }));
     const verdict = this.audited(part, hasDecided);
     const when = !this.isStep || this.couldStutter() ? "always" : "in a step";
     for (const [place] of this.reads) {
@@ -349,8 +359,7 @@ export class Evaluator<State> {
     if (!audit.samples(tracked, hasDecided) && !trees.goesOnAfter(part, reads)) return HOLDS;
     const agrees = !this.hasReadAnObject() || audit.agreesInAllOrders(tracked, span, hasDecided);
     this.requireVisible();
-    const ends = (this.isStep ? [this.before, this.after] : [this.after]).map((end) => this.idsIn(end));
-    audit.note(tracked, span, hasDecided, ends, agrees);
+    audit.note(tracked, span, hasDecided, this.ends(), agrees);
     // A violation is confirmed by a replay, but nothing would confirm a witness.
     return hasDecided && (agrees || tracked.property.kind !== "sometimes") ? FAILS : HOLDS;
   }

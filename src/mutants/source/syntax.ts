@@ -1,9 +1,8 @@
 /** Parses a source file, and provides a syntax tree that can be walked in both directions. */
-import type { ParserPlugin } from "@babel/parser";
 import type { Comment, Function as FunctionNode, Node } from "@babel/types";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { babel } from "../../rewrite/tools.ts";
-import { childrenOf, parse } from "../../rewrite/tree.ts";
+import { childrenOf, parseFile } from "../../rewrite/tree.ts";
 
 /** A node of the syntax tree, with its position and its neighbours. */
 export interface SyntaxNode<Kind extends Node = Node> {
@@ -26,16 +25,8 @@ export interface Source {
 
 /** Throws SYN005 if the text is not valid JavaScript or TypeScript. */
 export function parsed(path: string, text: string): Source {
-  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
-  if (/\.[mc]?tsx?$/.test(path)) plugins.push("typescript");
-  if (path.endsWith("x")) plugins.push("jsx");
   try {
-    // With nodes for parentheses, only an operator can stand between two operands.
-    const { program, comments } = parse(text, {
-      sourceType: "unambiguous",
-      plugins,
-      createParenthesizedExpressions: true,
-    });
+    const { program, comments } = parseFile(path, text);
     return { path, text, root: treeOf(program, undefined), comments: comments ?? [] };
   } catch (failure) {
     throw new SynodError("noModels", `cannot parse ${path}: ${reasonOf(failure)}`, { cause: failure });

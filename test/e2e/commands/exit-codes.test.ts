@@ -182,11 +182,11 @@ test("a seeded bug does not stand in for a saved failure that is older than its 
 
 describe("--with", () => {
   const BROKEN = 'always("broken", () => violation("never holds"))';
-  const checkedWith = (text: string) => {
+  const checkedWith = (text: string, more = "") => {
     const file = `import { always, violation } from "synod";
       export const fine = always("fine", () => undefined);
       ${text}`;
-    return projectWith([{ name: "" }], { "mine.ts": file })("check counter --with mine.ts");
+    return projectWith([{ name: "" }], { "mine.ts": file })(`check counter --with mine.ts${more}`);
   };
 
   test.each([
@@ -199,13 +199,13 @@ describe("--with", () => {
   });
 
   test.each([
-    [`const broken = ${BROKEN};`, "creates broken"],
-    [`${BROKEN};`, "creates broken"],
-    [`export const make = () => ${BROKEN};`, "cannot use make"],
-    [`export const makers = [() => ${BROKEN}];`, "cannot use makers"],
-    [`export default () => { ${BROKEN}; return []; };`, "does not return broken"],
-  ])("names the property in %s and fails", async (text, message) => {
-    expect(await checkedWith(text)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+    [`const broken = ${BROKEN};`, "ignores broken"],
+    [`${BROKEN};`, "ignores broken"],
+    [`export const make = () => ${BROKEN};`, "ignores make"],
+    [`export const makers = [() => ${BROKEN}];`, "ignores makers"],
+    [`export default () => { ${BROKEN}; return []; };`, "creates broken, but does not return it"],
+  ])("names the property in %s, which fails a strict check", async (text, message) => {
+    expect(await checkedWith(text, " --strict")).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
   });
 
   test.each([
@@ -223,6 +223,6 @@ describe("--with", () => {
       "first.ts": `${start} export * from "./second.ts";`,
       "second.ts": `${start} export const fine = always("fine", () => undefined); ${BROKEN};`,
     });
-    expect((await synod("check counter --with first.ts --with second.ts")).stderr).toContain("creates broken");
+    expect((await synod("check counter --with first.ts --with second.ts")).stdout).toContain("ignores broken");
   });
 });

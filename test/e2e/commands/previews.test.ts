@@ -1,6 +1,7 @@
 // A counterexample is shown when it is found, and the report that follows stays complete.
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { RandomRuns } from "../../../src/check/random-runs.ts";
 import { times, withTurns } from "../../check/turns.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
@@ -21,6 +22,21 @@ test.each(Object.entries(COMMANDS))("%s previews a trace in a log, and reports i
   const { code, stdout, stderr, text } = await ran(args);
   expect([code, stepsIn(stderr), stepsIn(stdout)]).toEqual([1, 1, 1]);
   expect(text.indexOf("looking for a shorter trace")).toBeLessThan(text.indexOf("synod replay"));
+});
+
+test("a failure that a worker has found ahead of its turn comes with no promise of a shorter trace", async () => {
+  const { advance } = RandomRuns.prototype;
+  const spy = vi.spyOn(RandomRuns.prototype, "advance");
+  onTestFinished(() => spy.mockRestore());
+  // In its first turn, it makes runs without being granted their work, as a worker does.
+  spy.mockImplementationOnce(function (this: RandomRuns<unknown>, target) {
+    while (this.known.length === 0) Reflect.get(this, "playRun").call(this);
+    return advance.call(this, Math.min(target, 0));
+  });
+  const { code, stderr } = await ran(COMMANDS.check);
+  expect([code, stepsIn(stderr)]).toEqual([1, 1]);
+  expect(stderr).toContain("may give another trace");
+  expect(stderr).not.toContain("shorter");
 });
 
 test("a terminal does not show the same trace twice", async () => {

@@ -1,9 +1,11 @@
 // `--with FILE` adds properties to a model, and `synod.models` may list several files.
+import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
+import { root } from "../../started.ts";
 
 const parent = temporaryFolder("with", IN_REPOSITORY);
 const fixture = (name: string) => `export * from ${JSON.stringify(join(import.meta.dirname, "../../fixtures", name))};`;
@@ -97,6 +99,19 @@ describe("check", () => {
       "mutual-exclusion",
     ]);
     expect(result.warnings).toEqual([expect.stringContaining("--with ignores forSize in mine.ts")]);
+  });
+
+  test("in CommonJS, does not blame a file for the properties of a module that it imports", () => {
+    const { folder } = projectWith({
+      "shared.ts": `export const most = 9; export const other = ${invariant("other", "false")};`,
+      "mine.ts": `import { most } from "./shared.js"; export const mine = ${invariant("mine", "most < 0")};`,
+    });
+    // Only a process of its own uses `require`.
+    const command = [join(root, "dist/cli.js"), ..."check raft/ --set servers=1 --with mine.ts --workers 1".split(" ")];
+    writeFileSync(join(folder, "package.json"), "{}");
+    const { stdout } = spawnSync(process.execPath, command, { cwd: folder, encoding: "utf8" });
+    expect(stdout).toContain("✓ mine");
+    expect(stdout).not.toContain("other");
   });
 
   test("needs the name of a model if the project has several", async () => {

@@ -1,0 +1,90 @@
+/** The context that a handler receives. Searches and random runs both use it, so they validate the same things. */
+import type { Address, Message } from "../define/event.ts";
+import { wrongForm } from "../define/form.ts";
+import type { Delivery, Environment, Peers } from "../define/node.ts";
+import { SynodError } from "../errors.ts";
+import { EXCHANGED, type Exchanging } from "../values/purity/returned.ts";
+import { isObject, type Value } from "../values/value.ts";
+import type { Identity } from "./actors.ts";
+
+export type HandlerContext = Delivery & Environment & Peers & Exchanging;
+
+/** Receives what a handler does. */
+export interface Effects {
+  /** Names the node and the event. */
+  what(): string;
+  /** Returns a message or event in its stored form, which later changes to the original do not affect. */
+  keep<Kept extends Value>(value: Kept): Kept;
+  send(to: Address, kept: Message): void;
+  record(kept: Value): void;
+  reached(bound: string): void;
+  /** Only the first warning for each subject is reported. */
+  warn(subject: string, sentence: string): void;
+  exchanged(): readonly unknown[];
+  readonly environment: Environment;
+}
+
+/**
+ * The functions examine the first argument too many, which would be ignored. A number there is harmless, since a
+ * callback of `map` or `forEach` gets an index.
+ */
+export function handlerContext(identity: Identity, from: Address, effects: Effects): HandlerContext {
+  const { address, index, addressesOf } = identity;
+  const { environment } = effects;
+  const peers = (role: string) => addressesOf(role).filter((each) => each !== address);
+
+  function sendAll(called: string, addresses: Iterable<Address>, message: Message, extra: unknown): void {
+    if (isObject(extra)) examineExtra(effects, called, extra);
+    const kept = effects.keep(message);
+    for (const to of addresses) effects.send(to, kept);
+  }
+
+  return {
+    [EXCHANGED]: effects.exchanged,
+    from,
+    self: address,
+    index,
+    peers,
+    send: (to, message, extra?: unknown) => sendAll("send", [to], message, extra),
+    broadcast: (role, message, extra?: unknown) => sendAll("broadcast", peers(role), message, extra),
+    multicast(addresses, message, extra?: unknown) {
+      if (typeof addresses === "string") throw wrongForm("multicast([address], message)", "needs several addresses");
+      sendAll("multicast", addresses, message, extra);
+    },
+    record(event, extra?: unknown) {
+      if (isObject(extra)) warnOfExtra(effects, "record", "call it once for each event");
+      effects.record(effects.keep(event));
+    },
+    reached: effects.reached,
+    warn: (sentence) => effects.warn(sentence, sentence),
+    choose(options, extra?: unknown) {
+      if (Array.isArray(extra)) warnOfExtra(effects, "choose", "write it as in: choose([first, second])");
+      return environment.choose(options);
+    },
+    sync(extra?: unknown) {
+      if (extra !== undefined)
+        warnOfExtra(effects, "sync", "it syncs all durable fields, so give each file its own node");
+      environment.sync();
+    },
+    resetTimer(name, ...extra: readonly unknown[]) {
+      // Here a number is probably a duration, unless an array follows it.
+      if (extra.length === 1) warnOfExtra(effects, "resetTimer", "let the timer's `after` compute the duration");
+      environment.resetTimer(name);
+    },
+    expired: environment.expired,
+  };
+}
+
+/** Throws SYN006 for a second message, which would never be sent. */
+function examineExtra(effects: Effects, called: string, extra: Readonly<Record<string, unknown>>): void {
+  if (typeof extra.type === "string")
+    throw new SynodError("badDefinition", `${effects.what()} calls ${called} with more than one message`, {
+      hint: `Call ${called} once for each message.`,
+    });
+  warnOfExtra(effects, called, "it takes no options");
+}
+
+function warnOfExtra(effects: Effects, called: string, advice: string): void {
+  const sentence = `${effects.what()} calls ${called} with an argument too many, which is ignored; ${advice}`;
+  effects.warn(`an argument too many in ${called}`, sentence);
+}

@@ -1,0 +1,33 @@
+/** Tells a timer that only the timeout budget stops from one that is never enabled. */
+import type { StoppedTimer, ValuesOf } from "../define/system.ts";
+import type { Value } from "../values/value.ts";
+import type { Budget } from "./faults.ts";
+import type { NodeSteps, OwnStep } from "./node-steps.ts";
+
+/** Returns the timers that would have an effect in some state of their node, if a budget can stop them. */
+export function timersStoppedIn(
+  nodes: readonly NodeSteps[],
+  budgets: readonly Budget[],
+  valuesOf: ValuesOf,
+): StoppedTimer[] {
+  const budget = budgets.find(({ fault }) => fault === "timeout");
+  if (budget === undefined) return [];
+  const isSpent = valuesOf(budget.component).includes(0);
+  return nodes.flatMap((steps) => {
+    const isTurnedOff = budget.limit === 0 || !budget.allows(steps.node.identity.address);
+    const locals = isTurnedOff || isSpent ? valuesOf(steps.node.local) : [];
+    return steps.ownSteps
+      .filter((step) => step.event.kind === "timeout" && locals.some((local) => hasEffect(steps, step, local)))
+      .map(({ action }) => ({ name: action, isTurnedOff }));
+  });
+}
+
+function hasEffect(steps: NodeSteps, timer: OwnStep, local: Value): boolean {
+  try {
+    const results = steps.own(["timeout"], local, (event) => event === timer.event);
+    return results.some(({ effect }) => effect?.action === timer.action);
+  } catch {
+    // No run takes this step, so its exception is not a failure. It does show that the budget hides something.
+    return true;
+  }
+}
