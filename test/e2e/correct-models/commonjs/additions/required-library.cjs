@@ -1,0 +1,3 @@
+// One property of a required module is exported again.
+
+exports.exclusive = require("../library.cjs").exclusive;

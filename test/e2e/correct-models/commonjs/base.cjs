@@ -1,0 +1,13 @@
+// The model to which the files in additions/ are added.
+const { defineModel, integer } = require("synod");
+const { client, lockSystem, mutualExclusion } = require("./lock.cjs");
+
+exports.lock = defineModel({
+  name: "lock",
+  about: "a lock server",
+  parameters: { clients: integer({ default: 2, min: 1, max: 3, about: "the number of clients" }) },
+  build: ({ clients }) => ({
+    system: lockSystem({}, { client: Array(clients).fill(client) }),
+    properties: [mutualExclusion],
+  }),
+});

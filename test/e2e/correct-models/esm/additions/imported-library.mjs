@@ -1,0 +1,3 @@
+// One property of a shared module is exported again.
+
+export { exclusive } from "../library.mjs";
