@@ -24,7 +24,7 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      # Restore saved failures. Synod replays them before it searches.
+      # Restore saved failures. Synod replays them before it searches. To drop them, rename synod-traces in every key.
       - uses: actions/cache/restore@v6
         with:
           path: traces/

@@ -18,7 +18,7 @@ check:
     - key:
         files: [package-lock.json]
       paths: [.npm/]
-    # Synod replays saved failures before it searches.
+    # Synod replays saved failures before it searches. To drop them, rename synod-traces in every key.
     # Shards only pull this cache, because they would overwrite each other's uploads.
     - key: synod-traces
       paths: [traces/]

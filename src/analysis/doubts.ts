@@ -1,31 +1,43 @@
 /** Warns about properties that may hold only by accident. These warnings are the same for searches and random runs. */
+import type { Span } from "../define/evaluate.ts";
 import { isEnding, type Property, type Viewed, viewedBy } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import type { TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import type { Space } from "../engine/space.ts";
-import { stateOf } from "../trace/interpret.ts";
+import { stateOf, type Values } from "../trace/interpret.ts";
+import type { Value } from "../values/value.ts";
 import { type Checked, emptyFieldsIn } from "./empty-fields.ts";
 import { type Evaluation, RecordedReads } from "./recorded-reads.ts";
 import { mistakesInView } from "./view-fields.ts";
 
+/** An evaluation, with the values of its state or of both ends of its step. */
+interface Example {
+  readonly span: Span;
+  readonly ends: readonly Values[];
+}
+
 /** A property that has not been violated, and a sample of the evaluations of its check or goal. */
 export interface Sampled<State> {
   readonly property: Property<State>;
-  readonly sample: readonly Evaluation<State>[];
+  readonly sample: readonly Example[];
 }
 
 /** Returns the evaluations that an evaluator has kept. There are none if the property has no evaluator. */
-export function sampleIn<State>(space: Space<State>, tracked: TrackedProperty<State> | undefined): Evaluation<State>[] {
-  return (tracked?.examples.all ?? []).map(({ span, ends }) => {
-    const states = ends.map((ids) => stateOf(space.system, space.valuesOf(ids)));
-    return { span, before: states[0] as State, after: states.at(-1) as State };
-  });
+export function sampleIn<State>(space: Space<State>, tracked: TrackedProperty<State> | undefined): Example[] {
+  return (tracked?.examples.all ?? []).map(({ span, ends }) => ({
+    span,
+    ends: ends.map((ids) => space.valuesOf(ids)),
+  }));
 }
 
 export function doubtsAbout<State>(sampled: readonly Sampled<State>[], checked: Checked<State>): string[] {
   const properties = sampled.map(({ property }) => property);
+  const evaluationsOf = evaluatingIn(checked.system);
+  const ofReads = sampled
+    .flatMap(partsOf)
+    .flatMap(({ property, sample }) => doubtsAboutReads(property, evaluationsOf(sample), checked));
   return [
-    ...new Set(sampled.flatMap(partsOf).flatMap((each) => doubtsAboutReads(each, checked))),
+    ...new Set(ofReads),
     ...properties.flatMap(({ noticed = [] }) => [...noticed]),
     ...properties.filter(isEnding).flatMap(({ name }) => hiddenDeadlocks(name, checked.system)),
   ];
@@ -42,7 +54,23 @@ function partsOf<State>({ property, sample }: Sampled<State>): Sampled<State>[] 
   });
 }
 
-function doubtsAboutReads<State>({ property, sample }: Sampled<State>, checked: Checked<State>): string[] {
+/** Shows all examples through the same two states, because building a view costs more than most evaluations. */
+function evaluatingIn<State>(system: System<State>) {
+  const values: [before: Value[], after: Value[]] = [[], []];
+  const [before, after] = [stateOf(system, values[0]), stateOf(system, values[1])];
+  return function* (sample: readonly Example[]): Generator<Evaluation> {
+    for (const { span, ends } of sample) {
+      for (const [at, end] of ends.entries()) Object.assign(values[at]!, end);
+      yield { span, before, after: ends.length === 1 ? before : after };
+    }
+  };
+}
+
+function doubtsAboutReads<State>(
+  property: Property<State>,
+  sample: Iterable<Evaluation>,
+  checked: Checked<State>,
+): string[] {
   if (property.kind === "sometimes") return [];
   const own = viewedBy(property);
   const direct = "goal" in property ? { check: property.goal } : property;

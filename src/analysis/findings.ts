@@ -93,6 +93,10 @@ export function stoppedTimersIn<State>({ system, valuesHad }: Space<State>): () 
   return () => system.fresh().stoppedTimers?.(valuesHad) ?? [];
 }
 
+export function violatedIn({ properties }: Findings): string[] {
+  return properties.filter(({ status }) => status === "violated").map(({ name }) => name);
+}
+
 /** Adds the violations and warnings of a search that was replaced, if its successor has stopped at a limit. */
 export function withEarlier(findings: Findings, earlier: Findings): Findings {
   if (findings.stoppedBy === undefined) return findings;

@@ -21,7 +21,13 @@ export function vacuity(
     const alike = timers.filter((timer) => timer.name === name);
     return alike.length === 0 ? [] : [{ name, isTurnedOff: alike.every(({ isTurnedOff }) => isTurnedOff) }];
   });
-  return { kind: "vacuous", witnesses, actions, ...(stopped.length > 0 && { stoppedTimers: stopped }) };
+  return {
+    kind: "vacuous",
+    witnesses,
+    actions,
+    ...(stopped.length > 0 && { stoppedTimers: stopped }),
+    ...(timers.some(({ isTurnedOff }) => !isTurnedOff) && { isOutOfTimeouts: true }),
+  };
 }
 
 /** Returns a warning for each idle action that does not exist. Faults are exempt, since they may be turned off. */

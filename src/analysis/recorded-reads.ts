@@ -39,11 +39,11 @@ const LOOKUPS: readonly PropertyKey[] = ["at", "get", "has", "constructor"];
 /** The fields that JavaScript itself looks up. */
 const PROBED = ["then", "toJSON"];
 
-/** An evaluation to repeat. For a state, both ends are the same. */
-export interface Evaluation<State = unknown> {
+/** An evaluation to repeat. For a state, both ends are the same. They may change once it has been made. */
+export interface Evaluation {
   readonly span: Span;
-  readonly before: State;
-  readonly after: State;
+  readonly before: unknown;
+  readonly after: unknown;
 }
 
 export class RecordedReads {
@@ -58,11 +58,11 @@ export class RecordedReads {
   private readonly present = new Set<string>();
   /** Maps each missing field to the fields of the object on which it was looked up. */
   private readonly absent = new Map<string, readonly string[]>();
-  /** One empty array may stand in many fields, so each path has its own copy. */
-  private readonly copies = new WeakMap<object, Map<string, unknown>>();
+  /** One empty array may stand in many fields, so each path has its own copy. They last for one evaluation. */
+  private copies = new WeakMap<object, Map<string, unknown>>();
 
-  constructor(property: string, viewed: Viewed, sample: readonly Evaluation[]) {
-    this.views = elsewhere(() => sample.map((each) => this.evaluatedView(property, viewed, each)));
+  constructor(property: string, viewed: Viewed, sample: Iterable<Evaluation>) {
+    this.views = elsewhere(() => Array.from(sample, (each) => this.evaluatedView(property, viewed, each)));
   }
 
   /** The collections that were used, except within an object that was traversed as a whole, as by `JSON.stringify`. */
@@ -83,6 +83,7 @@ export class RecordedReads {
   private evaluatedView(name: string, { view, property }: Viewed, { span, before, after }: Evaluation): unknown {
     const { check, each } = property;
     let seen: unknown = null;
+    this.copies = new WeakMap();
     try {
       callUserCode(`property ${name}`, () => {
         seen = view(before);

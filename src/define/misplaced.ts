@@ -1,7 +1,4 @@
-/**
- * Recognises an unknown field of a definition that would have changed the check if it had been written in its place.
- * Ignoring it would drop a fault, a property or an assumption.
- */
+/** Recognises an unknown field that is an option of another part of a model, so that its warning can name the place. */
 import { isKind, isObject, type Kind } from "../values/value.ts";
 import { nearest } from "./names.ts";
 

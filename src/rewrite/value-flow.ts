@@ -11,13 +11,18 @@ type Lineage = readonly Node[];
 /** What the enclosing function does with a value. */
 type Fate = "discarded" | "returned" | "used";
 
+/** The methods of arrays that only collect what their callback returns. The others act on it. */
+const KEEP_RESULTS = ["map", "flatMap"];
+
 /** Returns whether the result of a call is certainly discarded. `stack` is the call and its callers, in that order. */
 export function isDiscarded(stack: readonly Site[]): boolean {
   for (const [depth, site] of stack.entries()) {
     const call = callAt(site);
     if (call === undefined) return false;
-    // The frame before this one is the callback's.
-    if (depth > 0 && isForEach(call[0])) return true;
+    // The methods of arrays have no frames, so the one before may be that of their callback.
+    const method = depth > 0 ? methodIn(call[0]) : undefined;
+    if (method === "forEach") return true;
+    if (method !== undefined && method in Array.prototype && !KEEP_RESULTS.includes(method)) return false;
     const fate = fateOf(call);
     if (fate !== "returned") return fate === "discarded";
   }
@@ -33,18 +38,13 @@ export function returnsToForEach(written: (...args: never) => unknown): boolean 
   const tree = orUndefined(() => parse(`(${source})`, options)) ?? orUndefined(() => parse(`({${source}})`, options));
   return lineagesIn(tree, isVariable).some((lineage) => {
     const [, caller] = lineage.slice(lineage.findIndex((node) => babel().isFunction(node)));
-    return isForEach(caller) && fateOf(lineage) === "returned" && !isDecisive(lineage);
+    return methodIn(caller) === "forEach" && fateOf(lineage) === "returned";
   });
 }
 
 /** A compiler turns an imported variable into a field of its module. */
 function isVariable(node: Node): boolean {
   return node.type === "MemberExpression" || (node.type === "Identifier" && node.name !== "undefined");
-}
-
-/** The left side of `||` or `??` decides whether the right side runs. */
-function isDecisive([node, parent]: Lineage): boolean {
-  return parent?.type === "LogicalExpression" && parent.left === node;
 }
 
 function fateOf([node, ...ancestors]: Lineage): Fate {
@@ -61,7 +61,8 @@ function fateOf([node, ...ancestors]: Lineage): Fate {
     case "ConditionalExpression":
       return parent.test === node ? "used" : fateOf(ancestors);
     case "LogicalExpression":
-      return parent.left === node && parent.operator === "&&" ? "used" : fateOf(ancestors);
+      // The left side decides whether the right side runs.
+      return parent.left === node ? "used" : fateOf(ancestors);
     case "SequenceExpression":
       return parent.expressions.at(-1) === node ? fateOf(ancestors) : "discarded";
     case "ParenthesizedExpression":
@@ -81,9 +82,10 @@ function calledBy(node: Node | undefined): Node | undefined {
   return callee.type === "MemberExpression" || callee.type === "OptionalMemberExpression" ? callee.property : callee;
 }
 
-function isForEach(node: Node | undefined): boolean {
-  const name = calledBy(node);
-  return name?.type === "Identifier" && name.name === "forEach";
+function methodIn(call: Node | undefined): string | undefined {
+  const name = calledBy(call);
+  const isMethod = call !== undefined && "callee" in call && name !== call.callee;
+  return isMethod && name?.type === "Identifier" ? name.name : undefined;
 }
 
 /** Returns the call to which a stack frame points. V8 points at its name, or else at its opening parenthesis. */

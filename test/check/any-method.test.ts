@@ -44,7 +44,7 @@ describe.each(["explicit", "diagrams"] as const)("the engine %s", (engine) => {
   });
 });
 
-describe("if the explicit search runs out of memory", () => {
+describe("if one engine runs out of memory", () => {
   const MAX_MEMORY = 2 ** 40;
 
   /** Pretends that the explicit search can hold only so many states, and that half of the memory is taken. */
@@ -60,13 +60,13 @@ describe("if the explicit search runs out of memory", () => {
   const checked = (pattern: Parameters<typeof withTurns>[0], property = inRange) =>
     withTurns(pattern, () => check(modelOf(DIGITS, property), { maxMemory: MAX_MEMORY }));
 
-  test("diagrams that have not started take its place", async () => {
+  test("diagrams that have not started take the place of the explicit search", async () => {
     limitExplicitTo(20_000);
     expect(await checked(["explicit"])).toMatchObject({ verdict: "held", distinct: 100_000 });
     expect(await checked(["explicit"], neverFull)).toMatchObject({ verdict: "violated" });
   });
 
-  test("diagrams that were dropped for it begin again", async () => {
+  test("diagrams that were dropped for the explicit search begin again", async () => {
     limitExplicitTo(20_000);
     // The diagrams' first turn ends at once.
     vi.spyOn(DiagramSearch.prototype, "work", "get")
@@ -76,7 +76,20 @@ describe("if the explicit search runs out of memory", () => {
     expect(await checked(["diagrams", "explicit"])).toMatchObject({ verdict: "held", distinct: 100_000 });
   });
 
-  test("its states are reported if the diagrams check fewer", async () => {
+  test("an explicit search that was dropped for the diagrams begins again", async () => {
+    limitExplicitTo(Number.POSITIVE_INFINITY);
+    const capacity = vi.spyOn(Visited.prototype, "capacityFor");
+    vi.spyOn(DiagramSearch.prototype, "work", "get").mockReturnValueOnce(0).mockReturnValue(1e9);
+    // In their first turn, the diagrams find more states than would fit. In their second, they fill the memory.
+    vi.spyOn(DiagramSearch.prototype, "run")
+      .mockImplementationOnce(() => void capacity.mockReturnValueOnce(-1))
+      .mockImplementation(function (this: DiagramSearch<Components>) {
+        this.stop("memory");
+      });
+    expect(await checked(["diagrams"], neverFull)).toMatchObject({ verdict: "violated" });
+  });
+
+  test("the report comes from the one that has checked more states", async () => {
     limitExplicitTo(20_000);
     vi.spyOn(DiagramSearch.prototype, "run").mockImplementation(function (this: DiagramSearch<Components>) {
       this.stop("memory");

@@ -44,9 +44,13 @@ describe.each([
     expect(gapsIn(await examine(electing(2)))).toEqual([]);
   });
 
-  test("a timer whose guard never holds does", async () => {
+  test("a timer whose guard never holds does, after the advice to raise a budget that has run out", async () => {
+    const message = expect.stringMatching(/^never enabled: server: heartbeat;/);
+    const offer = { message, code: ['idle: ["server: heartbeat"]'] };
+    expect(gapsIn(await examine(electing(2, false)))).toEqual([offer]);
     expect(gapsIn(await examine(electing(1, false)))).toEqual([
-      { message: expect.stringMatching(/^never enabled: server: heartbeat;/), code: ['idle: ["server: heartbeat"]'] },
+      { message: "the timeout budget runs out, so try a higher one first" },
+      offer,
     ]);
   });
 

@@ -1,10 +1,12 @@
 // A violation that is certainly discarded makes a check vacuous. One that may have been excused causes a warning.
+import fc from "fast-check";
 import {
   always,
   check,
   defineModel,
   type Finding,
   type Property,
+  schedules,
   simulate,
   sometimes,
   step,
@@ -68,6 +70,11 @@ describe.each<[string, Property<Counter>]>([
     expect(textOf(result)).toContain("small is vacuous: it calls violation(…), but never returns");
   });
 
+  test("fails even a short test of schedules", () => {
+    const runs = schedules(modelOf(counter, property));
+    expect(() => fc.sample(runs, { seed: 1, numRuns: 5 })).toThrow("small is vacuous");
+  });
+
   test("makes a simulation vacuous", async () => {
     expect((await simulate(modelOf(counter, property), RUNS)).inconclusive).toMatchObject({ witnesses: ["small"] });
   });
@@ -101,6 +108,22 @@ test.each<[string, (state: Counter) => unknown]>([
     ({ n }) => {
       const found = tooLarge(n);
       return n > 3 ? found : undefined;
+    },
+  ],
+  [
+    "the left side of ||",
+    ({ n }) => {
+      const fine: number[] = [];
+      [n].forEach((each) => tooLarge(each) || fine.push(each));
+      return fine.length > 1 ? violation("too many") : undefined;
+    },
+  ],
+  [
+    "returned to some, which stops at it",
+    ({ n }) => {
+      const visited: number[] = [];
+      [n, n].some((each) => visited.push(each) && tooLarge(each));
+      return visited.length > 2 ? violation("too many") : undefined;
     },
   ],
   [

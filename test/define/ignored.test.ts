@@ -82,10 +82,11 @@ test("a second extension, or a second array of properties, is an error", () => {
   expect(() => extendNode(idle, {}, {})).toThrow(refused("extendNode(extendNode("));
 });
 
-test("a second argument of a system or a model causes a warning, unless it is an index", async () => {
+test("a second argument of a node, a system or a model causes a warning, unless it is an index", async () => {
   const build = () => ({ system: transitionSystem(constant), properties: [fine] });
   const models = (extra: unknown) => [
     modelOf(actorSystem(actors, extra), fine),
+    modelOf(actorSystem({ ...actors, nodes: { idle: [extendNode(defineNode(idle, extra), {})] } }), fine),
     modelOf(transitionSystem(constant, extra), fine),
     defineModel({ name: "model", about: "", build }, extra)(),
   ];
