@@ -1,8 +1,8 @@
 /** The five guarantees of any replicated state machine, checked on the facts that its nodes record. */
-import { always, type Observer, type Property, SynodError, sometimes, violation } from "synod";
-import { type Fact, factIn } from "./facts.ts";
-import { type MachineHistory, NO_FACTS, Rules } from "./history.ts";
-import { GUARANTEES, type Guarantee, type StateMachineOptions, settingsFrom } from "./options.ts";
+import { always, endsOnlyWhen, type Observer, type Property, SynodError, sometimes, violation } from "synod";
+import { type Breach, type Fact, factIn, needsQuorum } from "./facts.ts";
+import { type MachineHistory, Rules } from "./history.ts";
+import { GUARANTEES, type Guarantee, type Settings, type StateMachineOptions, settingsFrom } from "./options.ts";
 
 export type { Fact, SlotContent } from "./facts.ts";
 export type { MachineHistory } from "./history.ts";
@@ -84,27 +84,61 @@ export function replicatedStateMachine<State, Command = string>(
 ): StateMachineChecks {
   const settings = settingsFrom(options, others);
   const rules = new Rules(settings);
+  const noticed = new Set<string>();
   const observe = (history: MachineHistory, event: unknown, node: string) => {
-    const fact = factIn(event, node, settings.firstSlot);
+    const fact = factIn(event, node, settings);
+    if (fact === undefined && needsQuorum(event)) noticed.add(ON_IGNORED_STORAGE);
     return fact === undefined ? history : rules.after(history, fact, node);
   };
   const checked = GUARANTEES.filter((name) => !settings.without.includes(name));
+  const invariants = checked.map((name) => invariantFor(name, rules, settings));
+  const hasLateReplies = settings.lateDecisions && checked.includes("exactly-once");
   return {
-    observers: { stateMachine: { initial: NO_FACTS, observe, hidden: true } },
-    properties: [...checked.map((name) => invariantFor(name, rules)), ...checked.map(witnessFor)],
+    observers: { stateMachine: { initial: rules.initial, observe, hidden: true } },
+    properties: [
+      ...invariants.map((invariant, at) => (at === 0 ? { ...invariant, noticed } : invariant)),
+      ...(hasLateReplies ? [repliesAtTheEnd(rules)] : []),
+      ...checked.map(witnessFor),
+      ...(settings.reads ? [witnessOfReads()] : []),
+    ],
   };
 }
 
-/** The witnesses tell better than a warning would whether one of these should have members. */
-const MAY_BE_EMPTY = Object.keys(NO_FACTS).map((field) => `observed.stateMachine.${field}`);
+const ON_IGNORED_STORAGE = "replicatedStateMachine ignores `stored` and `truncated` without the option `quorum`";
 
-function invariantFor(guarantee: Guarantee, rules: Rules): Property<ObservedMachine> {
+/** The witnesses tell better than a warning would whether one of these fields should have members. */
+const mayBeEmptyIn = ({ initial }: Rules) => Object.keys(initial).map((field) => `observed.stateMachine.${field}`);
+
+const evidenceOf = (breach: Breach | undefined) =>
+  breach && violation(breach.message, breach.earlier && { recordedEarlier: breach.earlier });
+
+function invariantFor(guarantee: Guarantee, rules: Rules, settings: Settings): Property<ObservedMachine> {
   const { about, shows } = DESCRIPTIONS[guarantee];
-  const check = (state: ObservedMachine) => {
-    const breach = rules.breachOf(historyIn(state), guarantee);
-    return breach && violation(breach.message, breach.earlier && { recordedEarlier: breach.earlier });
-  };
-  return { ...always(guarantee, check, { about, mayBeEmpty: MAY_BE_EMPTY }), shows };
+  const check = (state: ObservedMachine) => evidenceOf(rules.breachOf(historyIn(state), guarantee));
+  const invariant = always(guarantee, check, { about, mayBeEmpty: mayBeEmptyIn(rules) });
+  return { ...invariant, shows: [...new Set([...shows, ...optionalFactsOf(guarantee, settings)])] };
+}
+
+/** Returns the facts that a trace shows because of an option. */
+function optionalFactsOf(guarantee: Guarantee, { reads, quorum, without }: Settings): Fact["type"][] {
+  if (guarantee === "exactly-once") return reads ? ["submitted"] : [];
+  const isOfStorage = guarantee === (without.includes("gc-safety") ? "agreement" : "gc-safety");
+  return isOfStorage && quorum > 0 ? ["decided", "stored", "truncated"] : [];
+}
+
+function repliesAtTheEnd(rules: Rules): Property<ObservedMachine> {
+  const unexplained = (state: ObservedMachine) => rules.unexplainedReplyIn(historyIn(state));
+  const ending = endsOnlyWhen("exactly-once-at-the-end", (state: ObservedMachine) => unexplained(state) === undefined, {
+    about: "When a run ends, every answered request has been decided.",
+    missing: (state) => evidenceOf(unexplained(state)),
+    mayBeEmpty: mayBeEmptyIn(rules),
+  });
+  return { ...ending, shows: DESCRIPTIONS["exactly-once"].shows };
+}
+
+function witnessOfReads(): Property<ObservedMachine> {
+  const about = "Otherwise no read is checked: record `submitted` with readOnly: true, and then `answered`.";
+  return sometimes("a-read-is-answered", (state) => historyIn(state).reads?.hasAnswered === true, { about });
 }
 
 function witnessFor(guarantee: Guarantee): Property<ObservedMachine> {

@@ -19,14 +19,29 @@ export interface StateMachineOptions<State = unknown, Command = never> {
   /** The number of nodes that take snapshots. It is needed for `snapshots: "majority"`. */
   readonly replicas?: number;
   /**
-   * Lets a node record a decision in a later step than the one in which the slot is executed. The execution is checked
-   * then, and never if no decision follows.
+   * Lets a node record a decision in a later step than the one in which the slot is executed. An execution or a
+   * snapshot is checked then, and never if no decision follows. A reply must have its decision when a run ends, which
+   * the added property `exactly-once-at-the-end` checks.
    */
   readonly lateDecisions?: boolean;
+  /** Allows reads that take no slot, which are `submitted` with `readOnly: true`. A stale one violates exactly-once. */
+  readonly reads?: boolean;
+  /**
+   * Allows `refused` in `executed`. The outcome of a slot is then known only once a replica has executed it, so a reply
+   * must not come earlier.
+   */
+  readonly refusals?: boolean;
+  /**
+   * The number of nodes that must keep each decided entry, in their log or in a snapshot, as their `stored` and
+   * `truncated` facts show. With fewer, gc-safety is violated, or agreement if that is left out. A replaced disk is a
+   * fault and not a mistake of the protocol, so what it held still counts.
+   */
+  readonly quorum?: number;
   /** The guarantees that do not apply, such as `gc-safety` in a protocol without snapshots. */
   readonly without?: readonly Guarantee[];
 }
 
+/** The options with their defaults. A `quorum` of 0 means that storage is not recorded. */
 export type Settings = Required<StateMachineOptions>;
 
 const DEFAULTS: Settings = {
@@ -35,6 +50,9 @@ const DEFAULTS: Settings = {
   snapshots: "own",
   replicas: 1,
   lateDecisions: false,
+  reads: false,
+  refusals: false,
+  quorum: 0,
   without: [],
 };
 
@@ -51,16 +69,22 @@ export function settingsFrom(options: StateMachineOptions, others: readonly unkn
   if (unknown !== undefined)
     throw refuse(`has no option ${unknown}`, `It has ${Object.keys(DEFAULTS).join(", ")}. Write it as in: ${FORM}`);
   const settings: Settings = { ...DEFAULTS, ...Object.fromEntries(given) };
-  const { program, firstSlot, snapshots, replicas, lateDecisions, without } = settings;
+  const { program, firstSlot, snapshots, replicas, reads, quorum, without } = settings;
   if (typeof program?.apply !== "function" || program.initial === undefined)
     throw refuse("needs a program with `initial` and `apply`");
   if (firstSlot !== 0 && firstSlot !== 1) throw refuse("needs a `firstSlot` of 0 or 1");
   if (!["own", "any", "majority"].includes(snapshots)) throw refuse('needs "own", "any" or "majority" as `snapshots`');
   if (!Number.isInteger(replicas) || replicas < 1 || (snapshots === "majority" && options.replicas === undefined))
     throw refuse("needs the number of `replicas`", 'Write it as in: { snapshots: "majority", replicas: 3 }');
-  if (typeof lateDecisions !== "boolean") throw refuse("needs true or false as `lateDecisions`");
+  for (const name of ["lateDecisions", "reads", "refusals"] as const)
+    if (typeof settings[name] !== "boolean") throw refuse(`needs true or false as \`${name}\``);
+  if (options.quorum !== undefined && !(Number.isInteger(quorum) && quorum > 0))
+    throw refuse("needs a number of nodes as `quorum`", "Write it as in: { quorum: 2 }");
   if (!Array.isArray(without) || !without.every((name) => GUARANTEES.includes(name)))
     throw refuse("needs an array of guarantees as `without`", `Choose from ${GUARANTEES.join(", ")}.`);
   if (GUARANTEES.every((name) => without.includes(name))) throw refuse("leaves out every guarantee");
+  if (reads && without.includes("exactly-once")) throw refuse("cannot check `reads` without exactly-once");
+  if (quorum > 0 && without.includes("gc-safety") && without.includes("agreement"))
+    throw refuse("cannot check `quorum` without both gc-safety and agreement");
   return settings;
 }

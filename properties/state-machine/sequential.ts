@@ -1,5 +1,5 @@
 /** Runs the decided requests on one machine, which is what the replicas are compared with. */
-import { SynodError } from "synod";
+import { SynodError, sameValue } from "synod";
 
 /** A deterministic state machine. `apply` must not change the state that it is given. */
 export interface SequentialProgram<State = unknown, Command = never> {
@@ -21,16 +21,31 @@ export interface Log {
   readonly submitted: ReadonlyMap<string, unknown>;
   /** The requests in each decided slot. */
   readonly decided: ReadonlyMap<number, readonly string[]>;
+  /** With the option `refusals`: the refused requests of each slot that some replica has executed. */
+  readonly refused?: ReadonlyMap<number, readonly string[]>;
+}
+
+export interface Execution {
+  readonly id: string;
+  readonly slot: number;
+  readonly reply: unknown;
+  /** The state that it leaves. */
+  readonly state: unknown;
 }
 
 export interface Run {
   readonly state: unknown;
-  /** The first execution of each request. */
-  readonly executions: ReadonlyMap<string, { readonly slot: number; readonly reply: unknown }>;
+  /** The first execution of each request, in their order. */
+  readonly executions: readonly Execution[];
 }
 
 /** Decides whether a request is executed in a slot. The right choice is `isFirst`, and others reconstruct a bug. */
 export type Choice = (id: string, slot: number, isFirst: boolean) => boolean;
+
+export const slotsBetween = (first: number, end: number) => Array.from({ length: end - first }, (_, at) => first + at);
+
+/** Returns whether the log says what executing a slot does. */
+export const isKnown = ({ decided, refused }: Log, slot: number) => decided.has(slot) && (refused?.has(slot) ?? true);
 
 export class SequentialMachine {
   private readonly program: SequentialProgram;
@@ -41,25 +56,43 @@ export class SequentialMachine {
     this.firstSlot = firstSlot;
   }
 
-  /** Returns the first slot that is not decided. */
-  endOf({ decided }: Log): number {
+  /** Returns the first slot that is not known. */
+  endOf(log: Log): number {
     let slot = this.firstSlot;
-    while (decided.has(slot)) slot++;
+    while (isKnown(log, slot)) slot++;
     return slot;
   }
 
-  /** Executes the slots before `end`, which must be decided. */
-  run({ submitted, decided }: Log, end: number, executes: Choice = (_id, _slot, isFirst) => isFirst): Run {
-    const executions = new Map<string, { slot: number; reply: unknown }>();
+  /** Executes the slots before `end`, which must be known. */
+  run(log: Log, end = this.endOf(log), executes?: Choice): Run {
+    return this.runSlots(log, slotsBetween(this.firstSlot, end), executes);
+  }
+
+  runSlots(log: Log, slots: readonly number[], executes: Choice = (_id, _slot, isFirst) => isFirst): Run {
+    const { submitted, decided, refused } = log;
+    const executions = new Map<string, Execution>();
     let state = this.program.initial;
-    for (let slot = this.firstSlot; slot < end; slot++)
+    for (const slot of slots)
       for (const id of decided.get(slot) ?? []) {
-        if (!executes(id, slot, !executions.has(id))) continue;
+        if (refused?.get(slot)?.includes(id) || !executes(id, slot, !executions.has(id))) continue;
         const result = this.applied(state, submitted.has(id) ? submitted.get(id) : id);
         state = result.state;
-        if (!executions.has(id)) executions.set(id, { slot, reply: result.reply });
+        if (!executions.has(id)) executions.set(id, { id, slot, reply: result.reply, state });
       }
-    return { state, executions };
+    return { state, executions: [...executions.values()] };
+  }
+
+  /** Returns what a read gives before the first of these executions, and after each. */
+  readings(executions: readonly Execution[], command: unknown): unknown[] {
+    const states = [this.program.initial, ...executions.map(({ state }) => state)];
+    if (command === undefined) return states;
+    return states.map((state) => {
+      const result = this.applied(state, command);
+      if (sameValue(result.state, state)) return result.reply;
+      throw new SynodError("badDefinition", "a request is submitted as `readOnly`, but its command changes the state", {
+        hint: "A request that changes the state needs a slot. A read of the whole state needs no command.",
+      });
+    });
   }
 
   private applied(state: unknown, command: unknown) {

@@ -66,7 +66,7 @@ describe("a violation names its guarantee", () => {
       "agreement: node 1 decided the batch b, a in slot 0, which already holds the batch a, b",
       [SUBMITTED, [0, decided(0, ["a", "b"])], [1, decided(0, ["b", "a"])]],
     ],
-    ["agreement: node 1 executed request b in slot 0", [...DECIDED, [1, executed(0, "b", { id: "b" })]]],
+    ["agreement: node 1 executed request b in slot 0", [...DECIDED, [1, executed(0, "a", { id: "b" })]]],
     [
       "integrity: request c was decided in slot 0, but no client has submitted it",
       [SUBMITTED, [0, decided(0, ["a", "c"])]],
@@ -164,7 +164,7 @@ describe("a violation names its guarantee", () => {
       ],
       { program: { initial: 0, apply: () => undefined as never } },
     ],
-    ["gc-safety: node 1 has discarded slot 1", [...COMPLETE, [1, discarded(1), snapshotted(1, "a")]]],
+    ["gc-safety: node 1 has discarded slot 1", [...COMPLETE, [1, discarded(1), restored(1, "a")]]],
   ])("%s", async (message, script, options) => {
     const outcome = await outcomeOf(script, options).catch(String);
     expect(outcome.slice(0, message.length)).toBe(message);
@@ -294,7 +294,7 @@ test.each<[string, Step[], StateMachineOptions?]>([
   ["a-request-is-answered, a-slot-is-discarded", [...EXECUTED, [1, snapshotted(2, "ab"), discarded(0)]]],
   [
     "two-slots-are-executed, a-request-is-answered",
-    [SUBMITTED, [1, decided(0, "b"), executed(0, "b"), executed(1, "ba"), answered("a", "ba")]],
+    [SUBMITTED, [1, decided(0, "b"), executed(0, "b"), executed(1, "ba")]],
     { lateDecisions: true, without: ["gc-safety"] },
   ],
 ])("no guarantee holds vacuously: %s", async (witnesses, script, options) => {

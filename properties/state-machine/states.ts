@@ -1,0 +1,50 @@
+/** Compares the state of a replica or a snapshot with that of the sequential machine, and explains a difference. */
+import { sameValue } from "synod";
+import { type Breach, type Executed, type Snapshot, textOf } from "./facts.ts";
+import type { Choice, Log, SequentialMachine } from "./sequential.ts";
+
+/** A state, and the slots whose execution in this order must give it. */
+export interface StateClaim {
+  readonly node: string;
+  readonly fact: Executed | Snapshot;
+  readonly slots: readonly number[];
+  /** A protocol that does not promise exactly-once may execute its duplicates. */
+  readonly allowsDuplicates: boolean;
+}
+
+export function differenceIn(machine: SequentialMachine, log: Log, claim: StateClaim): Breach | undefined {
+  const { node, fact, slots, allowsDuplicates } = claim;
+  const { state, executions } = machine.runSlots(log, slots);
+  if (sameValue(fact.state, state)) return undefined;
+  const isExplainedBy = (choice: Choice) => sameValue(fact.state, machine.runSlots(log, slots, choice).state);
+  if (allowsDuplicates && isExplainedBy(() => true)) return undefined;
+  const states = `${textOf(fact.state)} instead of ${textOf(state)}`;
+  if (fact.type !== "executed") {
+    const message = `${node} ${fact.type} a wrong state for the slots before ${fact.next}: ${states}`;
+    return { message, node, slot: slots.at(-1) };
+  }
+  for (let slot = fact.first ?? fact.slot; slot <= fact.slot; slot++)
+    for (const id of log.decided.get(slot) ?? []) {
+      const original = executions.find((each) => each.id === id)?.slot;
+      if (isExplainedBy((each, at, isFirst) => isFirst || (each === id && at === slot)))
+        return {
+          message: `request ${id} was executed in slots ${original} and ${slot}, so ${node} has ${states}`,
+          earlier: [{ type: "executed", slot: original }],
+          node,
+          slot,
+        };
+      const hint = "if it refuses the request on purpose, list it as `refused` in `executed`";
+      if (isExplainedBy((each, _, isFirst) => isFirst && each !== id))
+        return {
+          message: `request ${id} was not executed in slot ${slot}, so ${node} has ${states}; ${hint}`,
+          node,
+          slot,
+        };
+    }
+  return {
+    message: `after slot ${fact.slot}, ${node} has ${states}, which executing each request once gives`,
+    earlier: [{ type: "decided", slot: fact.slot }],
+    node,
+    slot: fact.slot,
+  };
+}
