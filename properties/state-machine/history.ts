@@ -20,7 +20,7 @@ import type { Guarantee, Settings } from "./options.ts";
 import { type AnsweredRead, closed, knowing, NO_READS, opened, Reading, type Reads, readIn, seen } from "./reads.ts";
 import { isKnown, type Log, requestList, SequentialMachine, slotsBetween } from "./sequential.ts";
 import { differenceIn } from "./states.ts";
-import { lostIn, NO_STORAGE, type Storage, storageAfter } from "./storage.ts";
+import { lostIn, NO_STORAGE, type Storage, storageAfter, unstoredIn } from "./storage.ts";
 
 /** A fact whose state or reply must be that of the sequential machine. */
 interface Claim {
@@ -137,12 +137,12 @@ export class Rules {
   /** Returns the violation of a guarantee at the end of a step. */
   breachOf(history: MachineHistory, guarantee: Guarantee): Breach | undefined {
     if (guarantee === "integrity") return inventedIn(history);
-    const { storage, decided, waiting } = history;
     const disputed = guarantee === "agreement" ? waitingDisputeIn(history) : undefined;
     const uncovered = guarantee === "gc-safety" ? this.uncoveredIn(history) : undefined;
-    const isOfStorage = storage !== undefined && guarantee === this.firstChecked("gc-safety", "agreement");
-    const lost = isOfStorage ? lostIn(storage, decided, this.settings.quorum) : undefined;
-    const early = waiting.find((claim) => this.guaranteeOf(claim) === guarantee && !this.mayWait(history, claim));
+    const lost = this.shortageIn(history, guarantee);
+    const early = history.waiting.find(
+      (claim) => this.guaranteeOf(claim) === guarantee && !this.mayWait(history, claim),
+    );
     return history.broken[guarantee] ?? disputed ?? uncovered ?? lost ?? (early && this.unconfirmed(history, early));
   }
 
@@ -221,6 +221,14 @@ export class Rules {
     }
     const hint = "if it is a read that takes no slot, record `submitted` with readOnly: true";
     return { message: `${reply} cannot have been executed: slot ${slot} ${isOpen}; ${hint}`, slot };
+  }
+
+  private shortageIn({ storage, decided }: MachineHistory, guarantee: Guarantee): Breach | undefined {
+    if (storage === undefined) return undefined;
+    const { quorum } = this.settings;
+    const lost = guarantee === this.firstChecked("gc-safety", "agreement") && lostIn(storage, decided, quorum);
+    if (lost) return lost;
+    return guarantee === this.firstChecked("agreement", "gc-safety") ? unstoredIn(storage, decided, quorum) : undefined;
   }
 
   private uncoveredIn({ next, kept, covered, released }: MachineHistory): Breach | undefined {

@@ -120,9 +120,9 @@ function invariantFor(guarantee: Guarantee, rules: Rules, settings: Settings): P
 }
 
 /** Returns the facts that a trace shows because of an option. */
-function optionalFactsOf(guarantee: Guarantee, { reads, quorum, without }: Settings): Fact["type"][] {
+function optionalFactsOf(guarantee: Guarantee, { reads, quorum }: Settings): Fact["type"][] {
   if (guarantee === "exactly-once") return reads ? ["submitted"] : [];
-  const isOfStorage = guarantee === (without.includes("gc-safety") ? "agreement" : "gc-safety");
+  const isOfStorage = guarantee === "agreement" || guarantee === "gc-safety";
   return isOfStorage && quorum > 0 ? ["decided", "stored", "truncated"] : [];
 }
 

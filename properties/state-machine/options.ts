@@ -33,8 +33,9 @@ export interface StateMachineOptions<State = unknown, Command = never> {
   readonly refusals?: boolean;
   /**
    * The number of nodes that must keep each decided entry, in their log or in a snapshot, as their `stored` and
-   * `truncated` facts show. With fewer, gc-safety is violated, or agreement if that is left out. A replaced disk is a
-   * fault and not a mistake of the protocol, so what it held still counts.
+   * `truncated` facts show. Deciding an entry that fewer keep violates agreement, and dropping one so that fewer do
+   * violates gc-safety. If one of the two is left out, the other takes its place. A replaced disk is a fault and not a
+   * mistake of the protocol, so what it held still counts.
    */
   readonly quorum?: number;
   /** The guarantees that do not apply, such as `gc-safety` in a protocol without snapshots. */

@@ -101,7 +101,7 @@ export class Reading {
     if (missed === undefined || !values.some((value) => sameValue(value, reply)))
       return { message: `${node} made a wrong read: ${returned}, and no state of the log until then gives that` };
     return {
-      message: `${node} made a stale read: ${returned}, and misses request ${missed.id} in slot ${missed.slot}, which a client had already seen`,
+      message: `${node} made a stale read: ${returned}, and misses the write ${missed.id} in slot ${missed.slot}, which a client had already seen`,
       earlier: [{ type: "answered", id: missed.id }],
       slot: missed.slot,
     };

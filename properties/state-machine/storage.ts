@@ -16,7 +16,7 @@ interface Disk {
 
 export interface Storage {
   readonly disks: ReadonlyMap<string, Disk>;
-  /** For the message: the node that has dropped each decided entry which now lacks a quorum. */
+  /** The node that has dropped each decided entry which now lacks a quorum. */
   readonly droppedBy: ReadonlyMap<number, string>;
 }
 
@@ -63,25 +63,31 @@ export function storageAfter(storage: Storage, fact: Fact, node: string, decided
   return { disks, droppedBy };
 }
 
-/** Returns the first decided entry that too few nodes keep. */
-export function lostIn({ disks, droppedBy }: Storage, decided: Decisions, quorum: number): Breach | undefined {
-  for (const [slot, ids] of [...decided].sort(([a], [b]) => a - b)) {
-    const keepers = keepersOf(disks, decided, slot);
-    if (keepers.length >= quorum) continue;
-    const left = `${keepers.length === 0 ? "no node keeps it" : `it is kept only by ${keepers.join(", ")}`}, and the quorum is ${quorum}`;
-    const node = droppedBy.get(slot);
-    if (node !== undefined)
-      return {
-        message: `${node} has dropped ${contentText(ids)}, which is decided in slot ${slot}, so ${left}`,
-        earlier: [{ type: "decided", slot }],
-        node,
-        slot,
-      };
-    return {
-      message: `${contentText(ids)} is decided in slot ${slot}, but ${left}`,
-      earlier: [{ type: "truncated" }],
-      slot,
-    };
-  }
-  return undefined;
+/** Describes who keeps each decided entry that lacks a quorum, in the order of the slots. */
+function shortagesIn({ disks, droppedBy }: Storage, decided: Decisions, quorum: number) {
+  return [...decided]
+    .sort(([a], [b]) => a - b)
+    .map(([slot, ids]) => ({ slot, entry: contentText(ids), keepers: keepersOf(disks, decided, slot) }))
+    .filter(({ keepers }) => keepers.length < quorum)
+    .map(({ slot, entry, keepers }) => {
+      const kept = keepers.length === 0 ? "no node keeps it" : `it is kept only by ${keepers.join(", ")}`;
+      return { slot, entry, node: droppedBy.get(slot), left: `${kept}, and the quorum is ${quorum}` };
+    });
+}
+
+/** Returns a decided entry that has lost its quorum because a node has dropped it. */
+export function lostIn(storage: Storage, decided: Decisions, quorum: number): Breach | undefined {
+  const lost = shortagesIn(storage, decided, quorum).find(({ node }) => node !== undefined);
+  if (lost === undefined) return undefined;
+  const { node, slot, entry, left } = lost;
+  const message = `${node} has dropped ${entry}, which is decided in slot ${slot}, so ${left}`;
+  return { message, earlier: [{ type: "decided", slot }], node, slot };
+}
+
+/** Returns an entry that lacked a quorum when it was decided, such as one that was dropped after it was acknowledged. */
+export function unstoredIn(storage: Storage, decided: Decisions, quorum: number): Breach | undefined {
+  const unstored = shortagesIn(storage, decided, quorum).find(({ node }) => node === undefined);
+  if (unstored === undefined) return undefined;
+  const { slot, entry, left } = unstored;
+  return { message: `${entry} is decided in slot ${slot}, but ${left}`, slot };
 }
