@@ -152,6 +152,12 @@ export class Rules {
     return reply === undefined || this.lacksCommand(history) ? undefined : this.unconfirmed(history, reply);
   }
 
+  /** Returns whether a reply waits for its decision although no replica is ahead of the decisions. */
+  hasBaselessReply(history: MachineHistory): boolean {
+    const types = history.waiting.map(({ fact }) => fact.type);
+    return types.includes("answered") && !types.includes("executed") && !this.lacksCommand(history);
+  }
+
   private noted(history: MachineHistory, fact: Fact, node: string): MachineHistory {
     switch (fact.type) {
       case "submitted":

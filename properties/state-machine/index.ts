@@ -91,12 +91,11 @@ export function replicatedStateMachine<State, Command = string>(
     return fact === undefined ? history : rules.after(history, fact, node);
   };
   const checked = GUARANTEES.filter((name) => !settings.without.includes(name));
-  const invariants = checked.map((name) => invariantFor(name, rules, settings));
   const hasLateReplies = settings.lateDecisions && checked.includes("exactly-once");
   return {
     observers: { stateMachine: { initial: rules.initial, observe, hidden: true } },
     properties: [
-      ...invariants.map((invariant, at) => (at === 0 ? { ...invariant, noticed } : invariant)),
+      ...checked.map((name) => invariantFor(name, rules, settings, noticed)),
       ...(hasLateReplies ? [repliesAtTheEnd(rules)] : []),
       ...checked.map(witnessFor),
       ...(settings.reads ? [witnessOfReads()] : []),
@@ -105,6 +104,8 @@ export function replicatedStateMachine<State, Command = string>(
 }
 
 const ON_IGNORED_STORAGE = "replicatedStateMachine ignores `stored` and `truncated` without the option `quorum`";
+const ON_EARLY_REPLIES =
+  "a reply is accepted before its request is executed or decided, so a run that never ends could lose it unnoticed";
 
 /** The witnesses tell better than a warning would whether one of these fields should have members. */
 const mayBeEmptyIn = ({ initial }: Rules) => Object.keys(initial).map((field) => `observed.stateMachine.${field}`);
@@ -112,11 +113,22 @@ const mayBeEmptyIn = ({ initial }: Rules) => Object.keys(initial).map((field) =>
 const evidenceOf = (breach: Breach | undefined) =>
   breach && violation(breach.message, breach.earlier && { recordedEarlier: breach.earlier });
 
-function invariantFor(guarantee: Guarantee, rules: Rules, settings: Settings): Property<ObservedMachine> {
+function invariantFor(
+  guarantee: Guarantee,
+  rules: Rules,
+  settings: Settings,
+  noticed: Set<string>,
+): Property<ObservedMachine> {
   const { about, shows } = DESCRIPTIONS[guarantee];
-  const check = (state: ObservedMachine) => evidenceOf(rules.breachOf(historyIn(state), guarantee));
+  const check = (state: ObservedMachine) => {
+    const history = historyIn(state);
+    const breach = rules.breachOf(history, guarantee);
+    if (guarantee === "exactly-once" && breach === undefined && rules.hasBaselessReply(history))
+      noticed.add(ON_EARLY_REPLIES);
+    return evidenceOf(breach);
+  };
   const invariant = always(guarantee, check, { about, mayBeEmpty: mayBeEmptyIn(rules) });
-  return { ...invariant, shows: [...new Set([...shows, ...optionalFactsOf(guarantee, settings)])] };
+  return { ...invariant, noticed, shows: [...new Set([...shows, ...optionalFactsOf(guarantee, settings)])] };
 }
 
 /** Returns the facts that a trace shows because of an option. */

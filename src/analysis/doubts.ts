@@ -38,7 +38,7 @@ export function doubtsAbout<State>(sampled: readonly Sampled<State>[], checked: 
     .flatMap(({ property, sample }) => doubtsAboutReads(property, evaluationsOf(sample), checked));
   return [
     ...new Set(ofReads),
-    ...properties.flatMap(({ noticed = [] }) => [...noticed]),
+    ...new Set(properties.flatMap(({ noticed = [] }) => [...noticed])),
     ...properties.filter(isEnding).flatMap(({ name }) => hiddenDeadlocks(name, checked.system)),
   ];
 }

@@ -28,18 +28,20 @@ test("random runs ignore the exceptions of a witness that the search reaches fir
 describe.each(["explicit", "diagrams"] as const)("the engine %s", (engine) => {
   const misread = (state: Components) => (Number(state.absent) < 0 ? violation("negative") : undefined);
   const isRare = (state: Components) => at(state, 0) === 3 && at(state, 1) === 7 && at(state, 2) === 5;
+  const isLast = (state: Components) => at(state, 0) + at(state, 1) + at(state, 2) === 27 && at(state, 3) >= 0;
   const members = () => [0, 1, 2];
 
   test.each<[string, Property<Components>]>([
     ["in a few states", always("p", (state) => (at(state, 0) === 3 ? misread(state) : undefined))],
     ["in one state", always("p", (state) => (isRare(state) ? misread(state) : undefined))],
+    ["in one of a thousand evaluations", always("p", (state) => (isLast(state) ? misread(state) : undefined))],
     [
       "for one member",
       alwaysEach("p", members, (each, state) => (at(state, each) === 20 - 9 * each ? misread(state) : undefined)),
     ],
     ["in a terminal state", endsOnlyWhen("p", (state) => at(state, 0) === 9 && !misread(state))],
   ])("warns of a misspelt field that is read only %s", async (_, property) => {
-    const { warnings } = await check(modelOf(FEW_DIGITS, property), { engine });
+    const { warnings } = await check(modelOf([...FEW_DIGITS, 1], property), { engine });
     expect(warnings).toEqual(["property p reads absent, which is undefined in every state"]);
   });
 });

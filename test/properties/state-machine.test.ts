@@ -1,6 +1,6 @@
 // Each rule of the history of `replicatedStateMachine`, on a script of facts. A step is a node and what it records.
 import { actorSystem, check, defineNode, fifo } from "synod";
-import { type Fact, replicatedStateMachine, type StateMachineOptions } from "synod/properties";
+import { type Fact, replicatedStateMachine, requestList, type StateMachineOptions } from "synod/properties";
 import { describe, expect, test } from "vitest";
 
 type Step = readonly [node: number, ...facts: Fact[]];
@@ -49,11 +49,25 @@ const answered = (id: string, reply: string): Fact => ({ type: "answered", id, r
 const snapshotted = (next: number, state: string): Fact => ({ type: "snapshotted", next, state: [...state] });
 const restored = (next: number, state: string): Fact => ({ type: "restored", next, state: [...state] });
 const discarded = (before: number): Fact => ({ type: "discarded", before });
+const read = (id: string, command?: unknown): Fact => ({ type: "submitted", id, readOnly: true, command });
+const stored = (slot: number, id: string | null): Fact => ({ type: "stored", slot, id });
+const truncated = (from: number): Fact => ({ type: "truncated", from });
 
 const SUBMITTED: Step = [0, submitted("a"), submitted("b")];
 const DECIDED: Step[] = [SUBMITTED, [0, decided(0, "a"), decided(1, "b")]];
 const EXECUTED: Step[] = [...DECIDED, [1, executed(0, "a")], [1, executed(1, "ab")]];
 const COMPLETE: Step[] = [...EXECUTED, [0, answered("b", "ab")], [1, snapshotted(2, "ab"), discarded(2)]];
+
+/** Node 1 has executed a, refused b, and executed b when it was sent again. */
+const REFUSED: Step[] = [...DECIDED, [1, executed(0, "a"), executed(1, "a", { refused: ["b"] })]];
+const RETRIED: Step[] = [...REFUSED, [1, decided(2, "b"), executed(2, "ab")], [0, answered("b", "ab")]];
+/** Nodes 0 and 1 have both entries. */
+const STORED: Step[] = [[0, stored(0, "a"), stored(1, "b")], [1, stored(0, "a"), stored(1, "b")], ...COMPLETE];
+
+const READS = { reads: true };
+const LATE_READS = { reads: true, lateDecisions: true };
+const REFUSALS = { refusals: true };
+const QUORUM = { quorum: 2 };
 
 describe("a violation names its guarantee", () => {
   test.each<[string, Step[], StateMachineOptions?]>([
@@ -165,6 +179,119 @@ describe("a violation names its guarantee", () => {
       { program: { initial: 0, apply: () => undefined as never } },
     ],
     ["gc-safety: node 1 has discarded slot 1", [...COMPLETE, [1, discarded(1), restored(1, "a")]]],
+    [
+      "gc-safety: node 1 has discarded slot 1, which its own snapshot does not cover (see step 6); if it has restored an older one",
+      [...COMPLETE, [1, restored(1, "a")]],
+    ],
+    [
+      "exactly-once-at-the-end: no step is enabled: node 0 got a reply to request c, which cannot have been executed",
+      [...COMPLETE, [0, submitted("c"), answered("c", "abc")]],
+      { lateDecisions: true },
+    ],
+    [
+      "agreement: node 1 executed request b in slot 3, which already holds request a",
+      [
+        ...COMPLETE,
+        [1, executed(3, "ab", { first: 2 })],
+        [1, restored(3, "ab"), executed(3, "ab", { id: "b" })],
+        [0, decided(3, "a")],
+      ],
+      { lateDecisions: true },
+    ],
+    [
+      "agreement: node 2 executed request b in slot 0, which already holds request a",
+      [SUBMITTED, [1, executed(0, "a", { id: "a" })], [2, executed(0, "b", { id: "b" })]],
+      { lateDecisions: true },
+    ],
+    [
+      'exactly-once: after slot 0, node 1 has ["a", "a"] instead of ["a"]',
+      [...DECIDED, [1, executed(0, "a")], [1, executed(0, "aa")]],
+      { without: ["in-order-execution"] },
+    ],
+    [
+      'exactly-once: after slot 0, node 1 has ["b"] instead of ["a"]',
+      [...DECIDED, [1, executed(0, "b", { id: "b" })]],
+      { without: ["agreement"] },
+    ],
+    [
+      "exactly-once: node 2 restored a wrong state",
+      [...EXECUTED, [2, restored(1, "b")]],
+      { without: ["in-order-execution", "gc-safety"] },
+    ],
+    [
+      'exactly-once: node 0 made a stale read: r returned ["a"] instead of ["a", "b"], and misses the write b in slot 1, which a client had already seen (see step 5)',
+      [...COMPLETE, [0, read("r")], [0, answered("r", "a")]],
+      READS,
+    ],
+    [
+      'exactly-once: node 2 made a stale read: s returned [] instead of ["a"]',
+      [...EXECUTED, [0, read("r"), answered("r", "a")], [2, read("s"), answered("s", "")]],
+      READS,
+    ],
+    [
+      "exactly-once: node 0 made a stale read: r returned []",
+      [...EXECUTED, [0, read("r"), answered("r", "")], [1, answered("a", "a")], [0, read("r"), answered("r", "")]],
+      READS,
+    ],
+    [
+      'exactly-once: node 0 made a wrong read: r returned ["b"]',
+      [...EXECUTED, [0, read("r"), answered("r", "b")]],
+      READS,
+    ],
+    [
+      "exactly-once: node 0 made a stale read: r returned []",
+      [
+        [0, submitted("a"), answered("a", "a")],
+        [0, read("r"), answered("r", "")],
+        [1, decided(0, "a")],
+      ],
+      LATE_READS,
+    ],
+    [
+      'exactly-once: node 0 made a wrong read: r returned ["a"]',
+      [
+        [0, submitted("b"), read("r"), answered("r", "a")],
+        [0, submitted("a"), decided(0, "a")],
+      ],
+      LATE_READS,
+    ],
+    [
+      "agreement: node 2 executed request b in slot 1, where it has already been refused (see step 3)",
+      [...REFUSED, [2, executed(0, "a"), executed(1, "a")]],
+      { ...REFUSALS, without: ["exactly-once"] },
+    ],
+    [
+      "agreement: node 1 refused request a in slot 0, where it has already been executed",
+      [...DECIDED, [1, executed(0, "a")], [1, restored(0, ""), executed(0, "a", { refused: ["a"] })]],
+      REFUSALS,
+    ],
+    [
+      "agreement: node 1 refused request b in slot 0, which holds request a",
+      [...DECIDED, [1, executed(0, "a", { refused: ["b"] })]],
+      REFUSALS,
+    ],
+    [
+      "exactly-once: node 0 got a reply to request b, which was refused in slot 1",
+      [...REFUSED, [0, answered("b", "ab")]],
+      REFUSALS,
+    ],
+    [
+      "exactly-once: node 0 got a reply to request a, which cannot have been executed: slot 0 is not executed",
+      [...DECIDED, [0, answered("a", "a")]],
+      REFUSALS,
+    ],
+    [
+      "gc-safety: node 0 has dropped request b, which is decided in slot 1, so it is kept only by node 1, and the quorum is 2 (see step 4)",
+      [...STORED, [0, truncated(1)]],
+      QUORUM,
+    ],
+    ["gc-safety: node 0 has dropped request a", [...STORED, [0, stored(0, "b")]], QUORUM],
+    ["agreement: node 0 has dropped request b", [...STORED, [0, truncated(1)]], { ...QUORUM, without: ["gc-safety"] }],
+    [
+      "agreement: a no-op is decided in slot 2, but it is kept only by node 0, and the quorum is 2",
+      [...STORED, [0, stored(2, null)], [2, stored(2, null), truncated(2)], [0, decided(2, null)]],
+      QUORUM,
+    ],
   ])("%s", async (message, script, options) => {
     const outcome = await outcomeOf(script, options).catch(String);
     expect(outcome.slice(0, message.length)).toBe(message);
@@ -195,6 +322,45 @@ describe("a violation names its guarantee", () => {
 describe("the guarantees hold with", () => {
   test.each<[string, Step[], StateMachineOptions?]>([
     ["a complete run", COMPLETE],
+    ["an older snapshot after a newer one", [...COMPLETE, [1, snapshotted(1, "a")]]],
+    [
+      "a reply before its decision",
+      [...COMPLETE, [1, submitted("c"), executed(2, "abc"), answered("c", "abc")], [0, decided(2, "c")]],
+      { lateDecisions: true },
+    ],
+    [
+      "slots that are executed in another order, without in-order-execution",
+      [...COMPLETE, [2, executed(1, "b")], [2, executed(0, "ba")]],
+      { without: ["in-order-execution"] },
+    ],
+    [
+      "a read that misses a write which was answered while it was open",
+      [...EXECUTED, [2, read("r")], ...COMPLETE.slice(-2), [2, read("r"), answered("r", "")]],
+      READS,
+    ],
+    [
+      "a read that sees a write before its decision is recorded",
+      [...COMPLETE, [0, submitted("c"), read("r"), answered("r", "abc")], [1, decided(2, "c")]],
+      LATE_READS,
+    ],
+    [
+      "a request that is refused, and executed when it is sent again",
+      [...RETRIED, [2, executed(1, "a", { first: 0, refused: ["b"] }), snapshotted(2, "a"), discarded(2)]],
+      REFUSALS,
+    ],
+    [
+      "a duplicate that only one replica lists as refused",
+      [...COMPLETE, [1, decided(2, "a"), executed(2, "ab", { refused: ["a"] })], [2, executed(2, "ab", { first: 0 })]],
+      REFUSALS,
+    ],
+    [
+      "an entry that a quorum keeps without the node that drops it",
+      [...STORED, [2, stored(1, "b")], [2, truncated(0)]],
+      QUORUM,
+    ],
+    ["an entry that is written again in the same step", [...STORED, [0, truncated(1), stored(1, "b")]], QUORUM],
+    ["entries that a snapshot takes the place of", [...STORED, [0, truncated(0), restored(2, "ab")]], QUORUM],
+    ["entries on a disk that is replaced", [...STORED, [0, { type: "replaced" }]], QUORUM],
     ["a repeated submission and decision", [...COMPLETE, SUBMITTED, [2, decided(0, "a")]]],
     [
       "a no-op and a duplicate",
@@ -268,6 +434,19 @@ describe("the guarantees hold with", () => {
     expect(await outcomeOf(script, options)).toBe("held");
   });
 
+  test("a read with a command, which must not change the state", async () => {
+    const apply = (state: string[], command: string) =>
+      command === "count" ? { state, reply: state.length } : requestList.apply(state, command);
+    const outcome = (command: string, reply: number) =>
+      outcomeOf([...COMPLETE, [0, read("r", command), { type: "answered", id: "r", reply }]], {
+        program: { initial: [], apply },
+        reads: true,
+      });
+    expect(await outcome("count", 2)).toBe("held");
+    expect(await outcome("count", 1)).toContain("r returned 1 instead of 2");
+    await expect(outcome("add", 2)).rejects.toThrow("its command changes the state");
+  });
+
   test("a program that gets the commands", async () => {
     const program = { initial: 1, apply: (state: number, factor: number) => ({ state: state * factor, reply: state }) };
     const script = (reply: number): Step[] => [
@@ -297,6 +476,7 @@ test.each<[string, Step[], StateMachineOptions?]>([
     [SUBMITTED, [1, decided(0, "b"), executed(0, "b"), executed(1, "ba")]],
     { lateDecisions: true, without: ["gc-safety"] },
   ],
+  ["a-read-is-answered", [...COMPLETE, [0, read("r")]], READS],
 ])("no guarantee holds vacuously: %s", async (witnesses, script, options) => {
   expect(await outcomeOf(script, options)).toBe(`lacks ${witnesses}`);
 });
@@ -311,6 +491,11 @@ test.each<[string, object, StateMachineOptions?]>([
   ["records executed with `first` after `slot`", executed(0, "", { first: 1 })],
   ["records executed with one `id` for several slots", executed(1, "", { first: 0, id: ["a", "b"] })],
   ["records submitted with the id a, which another command has", submitted("a", "other")],
+  ["records a read, which needs the option `reads`", read("r")],
+  ["records submitted with the id a, which another command has", read("a"), READS],
+  ["records a refusal, which needs the option `refusals`", executed(0, "", { refused: ["a"] })],
+  ['records executed with refused "a", which must be an array', executed(0, "", { refused: "a" }), REFUSALS],
+  ["records truncated with the unknown field after", { type: "truncated", after: 0 }, QUORUM],
   ["returns no state or no reply", answered("a", "a"), { program: { initial: 0, apply: () => 1 as never } }],
 ])("a malformed fact is an error: %s", async (message, fact, options) => {
   await expect(outcomeOf([SUBMITTED, [0, fact as Fact, decided(0, "a")]], options)).rejects.toThrow(message);
@@ -324,6 +509,10 @@ test.each<[string, unknown]>([
   ['needs "own", "any" or "majority"', { snapshots: "all" }],
   ["needs the number of `replicas`", { snapshots: "majority" }],
   ["needs true or false", { lateDecisions: "no" }],
+  ["needs true or false as `reads`", { reads: 1 }],
+  ["needs a number of nodes as `quorum`", { quorum: 0 }],
+  ["cannot check `reads` without exactly-once", { reads: true, without: ["exactly-once"] }],
+  ["cannot check `quorum`", { quorum: 2, without: ["agreement", "gc-safety"] }],
   ["needs an array of guarantees", { without: ["snapshots"] }],
   [
     "leaves out every guarantee",
@@ -331,6 +520,36 @@ test.each<[string, unknown]>([
   ],
 ])("wrong options are an error: %s", (message, options) => {
   expect(() => replicatedStateMachine(options as never)).toThrow(message);
+});
+
+test.each<[string, Step[], StateMachineOptions?]>([
+  ["ignores `stored` and `truncated` without the option `quorum`", STORED],
+  [
+    "a reply is accepted before",
+    [...COMPLETE, [0, submitted("c"), answered("c", "abc")], [0, decided(2, "c")]],
+    { lateDecisions: true },
+  ],
+])("what may go unchecked gets a warning: %s", async (warning, script, options) => {
+  const { verdict, warnings } = await check(playing(script, options));
+  expect({ verdict, warnings }).toEqual({ verdict: "held", warnings: [expect.stringContaining(warning)] });
+});
+
+test("late decisions hold in a model whose runs never end", async () => {
+  const node = defineNode<{ isUp: boolean }, never, Fact>({
+    name: "node",
+    initial: () => ({ isUp: true }),
+    start(_, { record }) {
+      for (const [, ...facts] of COMPLETE) for (const fact of facts) record(fact);
+    },
+    timers: { heartbeat: { run: (self) => void Object.assign(self, { isUp: !self.isUp }) } },
+    on: {},
+  });
+  const { observers, properties } = replicatedStateMachine({ lateDecisions: true });
+  const system = actorSystem({ nodes: { node: [node] }, network: fifo(), observers });
+  expect(await check({ name: "endless", parameters: {}, system, properties })).toMatchObject({
+    verdict: "held",
+    warnings: [],
+  });
 });
 
 test("a system without the observer is an error", async () => {
