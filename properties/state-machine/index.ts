@@ -1,8 +1,9 @@
 /** The five guarantees of any replicated state machine, checked on the facts that its nodes record. */
 import { always, endsOnlyWhen, type Observer, type Property, SynodError, sometimes, violation } from "synod";
 import { type Breach, type Fact, factIn, needsQuorum } from "./facts.ts";
-import { type MachineHistory, Rules } from "./history.ts";
+import type { MachineHistory } from "./history.ts";
 import { GUARANTEES, type Guarantee, type Settings, type StateMachineOptions, settingsFrom } from "./options.ts";
+import { Rules } from "./rules.ts";
 
 export type { Fact, SlotContent } from "./facts.ts";
 export type { MachineHistory } from "./history.ts";
@@ -123,7 +124,7 @@ function invariantFor(
   const check = (state: ObservedMachine) => {
     const history = historyIn(state);
     const breach = rules.breachOf(history, guarantee);
-    if (guarantee === "exactly-once" && breach === undefined && rules.hasBaselessReply(history))
+    if (guarantee === "exactly-once" && breach === undefined && rules.claims.hasBaselessReply(history))
       noticed.add(ON_EARLY_REPLIES);
     return evidenceOf(breach);
   };
@@ -139,7 +140,7 @@ function optionalFactsOf(guarantee: Guarantee, { reads, quorum }: Settings): Fac
 }
 
 function repliesAtTheEnd(rules: Rules): Property<ObservedMachine> {
-  const unexplained = (state: ObservedMachine) => rules.unexplainedReplyIn(historyIn(state));
+  const unexplained = (state: ObservedMachine) => rules.claims.unexplainedReplyIn(historyIn(state));
   const ending = endsOnlyWhen("exactly-once-at-the-end", (state: ObservedMachine) => unexplained(state) === undefined, {
     about: "When a run ends, every answered request has been decided.",
     missing: (state) => evidenceOf(unexplained(state)),

@@ -89,3 +89,7 @@ export function settingsFrom(options: StateMachineOptions, others: readonly unkn
     throw refuse("cannot check `quorum` without both gc-safety and agreement");
   return settings;
 }
+
+/** Returns the first of these guarantees that is not left out. A rule that several promise is reported under that one. */
+export const firstChecked = ({ without }: Settings, ...guarantees: readonly Guarantee[]) =>
+  guarantees.find((each) => !without.includes(each));

@@ -1,74 +1,127 @@
-/** Each rule of the history of `replicatedStateMachine`, and an edit that removes it. */
+/** Each rule of `replicatedStateMachine`, and an edit that removes it. */
 import type { CaughtByTest } from "./fault.ts";
 
-const RULES: readonly (readonly [what: string, right: string, wrong: string])[] = [
-  ["a decision may change", "sameValue(earlier, ids) ? history :", "earlier ? history :"],
-  [
-    "a replica may execute another request than was decided",
-    "isExecution && fact.id !== undefined &&",
-    "isExecution && fact.id === Symbol() &&",
-  ],
-  ["anything may be decided", "ids.find((each) => !submitted.has(each))", "ids.find(() => false)"],
-  ["a slot may be skipped", "if (first === expected) return", "if (first >= expected) return"],
-  ["a slot may be executed again", "if (first === expected) return this", "if (first <= expected) return this"],
-  ["an undecided slot may be executed", "?? (early && this.tooEarly(history, early))", ""],
-  ["a late decision is refused", "if (lateDecisions || this", "if (this"],
-  [
-    "a waiting claim is never checked",
-    "history.waiting.reduce((each, claim) => this.claimed(each, claim), emptied)",
-    "emptied",
-  ],
-  ["any reply is right", "if (sameValue(fact.reply, execution.reply))", "if (execution)"],
-  [
-    "a request that nobody made may be answered",
-    'fact.type === "answered" && !history.submitted.has(fact.id)',
-    'fact.type === "answered" && false',
-  ],
-  ["any state is right", "if (sameValue(fact.state, state)) return undefined;", "return undefined;"],
-  [
-    "a duplicate may always be executed",
-    'this.settings.without.includes("exactly-once") && isExplainedBy',
-    "isExplainedBy",
-  ],
-  ["a duplicate may never be executed", "&& isExplainedBy(() => true)", "&& false"],
-  [
-    "a snapshot is not compared",
-    "this.claimed(this.saved(history, fact, node), { node, fact })",
-    "this.saved(history, fact, node)",
-  ],
-  [
-    "a state goes unchecked without its guarantee",
-    'includes(own) ? "in-order-execution" : own',
-    "includes(own) ? own : own",
-  ],
-  ["restoring does not move a replica", 'type === "restored" && { next', "false && { next"],
-  ["a snapshot moves a replica back or forth", '...(type === "restored" && {', "...(true && {"],
-  ["a node without a snapshot gets no hint", 'snapshots === "own" && !covered.has(node)', "false"],
-  ["a node may discard beyond its snapshot", "before > this.slotOf(covered, node) &&", "false &&"],
-  [
-    "a slot may be discarded that no snapshot covers",
-    ".every((next) => next < before)",
-    ".every(() => false) && covered.size > 0",
-  ],
-  ["a minority of snapshots is enough", "before > released &&", "false &&"],
-  ["half of the snapshots are enough", "[replicas >> 1]", "[(replicas - 1) >> 1]"],
-  ["a replaced disk keeps its snapshot", "covered: forgotten(covered)", "covered"],
-  ["a replaced disk keeps its position", "next: forgotten(next)", "next"],
-  ["a replaced disk still lacks what it discarded", "kept: forgotten(kept)", "kept"],
-  ["a smaller discard brings slots back", "if (fact.before <= this.slotOf(history.kept, node)) return history;", ""],
-  ["one slot is a witness of order", "fact.slot > this.settings.firstSlot ?", "fact.slot >= this.settings.firstSlot ?"],
-  ["two commands may share an id", "history.submitted.has(id) && !sameValue", "false && !sameValue"],
-  [
-    "the program gets a forged request",
-    "if (this.lacksCommand(history)) return { ...history, waiting: postponed() };",
-    "",
-  ],
-];
+type Rule = readonly [what: string, right: string, wrong: string];
 
-export const stateMachineFaults: readonly CaughtByTest[] = RULES.map(([what, right, wrong]) => ({
-  what: `replicatedStateMachine: ${what}`,
-  file: "properties/state-machine/history.ts",
-  right,
-  wrong,
-  test: "test/properties/state-machine.test.ts",
-}));
+const RULES: Readonly<Record<string, readonly Rule[]>> = {
+  "history.ts": [
+    ["a decision may change", "held === undefined || sameValue(held, ids)", "true"],
+    ["anything may be decided", "ids.find((each) => !submitted.has(each))", "ids.find(() => false)"],
+  ],
+  "options.ts": [
+    [
+      "a state goes unchecked without its guarantee",
+      "guarantees.find((each) => !without.includes(each))",
+      "guarantees.slice(0, 1).find((each) => !without.includes(each))",
+    ],
+  ],
+  "rules.ts": [
+    ["a slot may be skipped", "if (first === expected) return history;", "if (first >= expected) return history;"],
+    [
+      "a slot may be executed again",
+      "if (first === expected) return history;",
+      "if (first <= expected) return history;",
+    ],
+    ["an undecided slot may be executed", " ?? this.claims.overdueIn(history, guarantee)", ""],
+    [
+      "a waiting claim is never checked",
+      "this.claims.settled(this.noted(history, fact, node))",
+      '(fact.type === "decided" ? this.noted(history, fact, node) : this.claims.settled(this.noted(history, fact, node)))',
+    ],
+    [
+      "a snapshot is not compared",
+      "claimed(this.saved(history, fact, node), { node, fact })",
+      "this.saved(history, fact, node)",
+    ],
+    ["restoring does not move a replica", 'const moved = type === "restored"', "const moved = false"],
+    ["a snapshot moves a replica back or forth", 'const moved = type === "restored"', "const moved = true"],
+    ["an older snapshot takes the place of a newer one", 'const newest = type === "restored"', "const newest = true"],
+    [
+      "a snapshot survives a restart that does not find it",
+      'const newest = type === "restored"',
+      "const newest = false",
+    ],
+    ["a node without a snapshot gets no hint", 'snapshots === "own" && !covered.has(node)', "false"],
+    ["a node may discard beyond its snapshot", "before > this.slotOf(covered, node) &&", "false &&"],
+    [
+      "a slot may be discarded that no snapshot covers",
+      ".every((end) => end < before)",
+      ".every(() => false) && covered.size > 0",
+    ],
+    ["a minority of snapshots is enough", "before > released &&", "false &&"],
+    ["half of the snapshots are enough", "[replicas >> 1]", "[(replicas - 1) >> 1]"],
+    ["a replaced disk keeps its snapshot", "covered: forgotten(covered)", "covered"],
+    ["a replaced disk keeps its position", "...this.restarted(history, node, firstSlot)", "...history"],
+    ["a replaced disk still lacks what it discarded", "kept: forgotten(kept)", "kept"],
+    ["a smaller discard brings slots back", "if (fact.before <= this.slotOf(history.kept, node)) return history;", ""],
+    ["two commands may share an id", "submitted.has(id) && !isSame", "false"],
+    [
+      "the state of a replica that is out of order is not compared",
+      "{ node, fact, order })",
+      "{ node, fact: { ...fact, slot: 99 } })",
+    ],
+    ["a replica may not execute in its own order", "{ node, fact, order })", "{ node, fact })"],
+    ["a read need not see a reply that waits for its decision", "[...new Set(answered)].sort()", "[]"],
+  ],
+  "claims.ts": [
+    [
+      "a replica may execute another request than was decided",
+      "const dispute = id === undefined",
+      "const dispute = true",
+    ],
+    ["an execution behind a gap may contradict its decision", "return waitingDisputeIn(history)", "return undefined"],
+    ["two executions of an undecided slot may differ", "contents.set(fact.slot, idsIn(fact.id));", ""],
+    ["a late decision is refused", "|| !hasClients) return lateDecisions;", "|| !hasClients) return false;"],
+    ["an answered request may stay undecided", "return reply === undefined ||", "return true ||"],
+    ["any reply is right", "if (sameValue(reply, execution.reply))", "if (execution)"],
+    ["a request that nobody made may be answered", "hasClients && !history.submitted.has(fact.id)", "false"],
+    ["one slot is a witness of order", "slot > firstSlot ?", "slot >= firstSlot ?"],
+    [
+      "the program gets a forged request",
+      "history.waiting.length === 0 || this.lacksCommand(history)",
+      "history.waiting.length === 0",
+    ],
+    ["a read need not see what an earlier read has seen", "fact.id, position);", "fact.id, 0);"],
+    ["a read need not see an answered write", "executions.indexOf(execution) + 1", "executions.indexOf(execution)"],
+    ["replicas may disagree on a refusal", "if (isDuplicate || listed", "if (true || listed"],
+    ["replicas must agree on refusing a duplicate", "if (isDuplicate || listed", "if (listed"],
+    ["a request may be refused in a slot that does not hold it", "if (stranger !== undefined)", "if (false)"],
+  ],
+  "states.ts": [
+    ["any state is right", "if (sameValue(fact.state, state)) return undefined;", "return undefined;"],
+    ["a duplicate may always be executed", "allowsDuplicates && isExplainedBy", "isExplainedBy"],
+    ["a duplicate may never be executed", "&& isExplainedBy(() => true)", "&& false"],
+  ],
+  "sequential.ts": [
+    ["a refused request is executed", "refused?.get(slot)?.includes(id) || ", ""],
+    ["a reply may come before a refusal is ruled out", " && (refused?.has(slot) ?? true)", ""],
+    ["a write may be submitted as a read", "if (sameValue(result.state, state)) return", "return"],
+  ],
+  "reads.ts": [
+    ["a read may be stale", "at >= floor && ", ""],
+    ["a read may see a later request", "later < 0 ? executions", "true ? executions"],
+    ["a retry of a read raises what it must see", "if (reads.open.has(id)) return reads;", ""],
+    [
+      "a read that reuses an id need not see anything",
+      "if (reads.open.has(id)) return reads;",
+      "if (readIn(reads, id)) return reads;",
+    ],
+  ],
+  "storage.ts": [
+    ["a truncation loses nothing", "entries: within(0, fact.from)", "entries: disk.entries"],
+    ["any entry counts as a copy", "sameValue(entries.get(slot), decided.get(slot))", "entries.has(slot)"],
+    ["a snapshot does not count as a copy", "slot < base || ", ""],
+    ["one copy less than a quorum is enough", "=> keepers.length < quorum)", "=> keepers.length < quorum - 1)"],
+    ["an entry may be decided without a quorum", "if (unstored === undefined) return", "return"],
+  ],
+};
+
+export const stateMachineFaults: readonly CaughtByTest[] = Object.entries(RULES).flatMap(([file, rules]) =>
+  rules.map(([what, right, wrong]) => ({
+    what: `replicatedStateMachine: ${what}`,
+    file: `properties/state-machine/${file}`,
+    right,
+    wrong,
+    test: "test/properties/state-machine.test.ts",
+  })),
+);
