@@ -10,10 +10,15 @@ import { type History, hasReturned, type Operation } from "./history.ts";
 export interface TimedOperation<Call, Result> {
   readonly call: Call;
   /**
-   * The result, which may be `undefined`. Omit it if the operation failed, timed out or never returned. Such an
-   * operation is indeterminate: it may take effect at any time after its invocation, or never.
+   * The result, which may be `undefined`. Omit it if the outcome is unknown, as after a timeout or a lost connection.
+   * Such an operation is indeterminate: it may take effect at any time after its invocation, or never.
    */
   readonly result?: Result;
+  /**
+   * Marks a definite failure (`:fail` in Jepsen): the operation has had no effect and never will. It is left out of
+   * every order, and its `result` is ignored.
+   */
+  readonly refused?: boolean;
   /** A timestamp from any clock that all clients share. Operations that meet at the same timestamp are concurrent. */
   readonly invokedAt: number;
   /** Required if there is a result. */
@@ -24,9 +29,10 @@ export interface TimedOperation<Call, Result> {
 
 /**
  * Returns whether an operation has a result. A `result` field set to `undefined` counts only if the operation has
- * completed.
+ * completed, and the result of a refused operation never counts.
  */
 export function hasResult<Call, Result>(operation: TimedOperation<Call, Result>): boolean {
+  if (operation.refused) return false;
   return operation.result !== undefined || ("result" in operation && operation.returnedAt !== undefined);
 }
 

@@ -9,8 +9,9 @@ import { hasResult, type RecordedHistory, type TimedOperation } from "./timed-op
 
 /** The times are checked by `timed`. `call` may be `undefined` if the object has only one operation. */
 const TIMED: Fields = {
-  optional: { call: "a value", result: "a value", invokedAt: "a value", returnedAt: "a value" },
-  harmless: ["client"],
+  optional: { call: "a value", result: "a value", invokedAt: "a value", returnedAt: "a value", refused: "a boolean" },
+  // A field such as `reused` is no error. A misspelled `refused` gets the warning of `lostResults`.
+  harmless: ["client", "refused"],
 };
 
 const ORDERED: Fields = {
@@ -41,14 +42,15 @@ function validateTimed<Call, Result>(history: readonly TimedOperation<Call, Resu
       hint: unknown.length > 0 ? `Is it in ${unknown.join(" or ")}?` : "If the time is not known, write Infinity.",
     });
   }
-  const lost = lostResults(history, hasResult, TIMED);
-  const hasBareReturn = history.some((operation) => Number.isFinite(operation.returnedAt) && !hasResult(operation));
+  const possible = history.filter(({ refused }) => !refused);
+  const lost = lostResults(possible, hasResult, TIMED);
+  const hasBareReturn = possible.some((operation) => Number.isFinite(operation.returnedAt) && !hasResult(operation));
   return lost.length === 0 && hasBareReturn ? [BARE_RETURN] : lost;
 }
 
 const BARE_RETURN =
-  "operations of the history with returnedAt but no result count as failed; record their result " +
-  "(JSON drops undefined), or omit returnedAt if they did fail";
+  "operations of the history with returnedAt but no result may or may not have taken effect; record their result " +
+  "(JSON drops undefined), or refused: true if they certainly had no effect, or omit returnedAt if that is unknown";
 
 /** Throws SYN006 if a call lacks a required field, which would otherwise be read as `undefined`. */
 export function validateCall<State, Call, Result>(call: Call, object: SequentialObject<State, Call, Result>): void {
@@ -73,7 +75,10 @@ function lostResults<Each extends object>(all: readonly Each[], isAnswered: (eac
     throw new SynodError("badDefinition", "no operation of the history has the field result", {
       hint: `Is it in ${suspects.join(" or ")}?`,
     });
-  return suspects.map((name) => `operations of the history with ${name} have no result, so they count as failed`);
+  const advice = fields === TIMED ? "; record refused: true if they certainly had none" : "";
+  return suspects.map(
+    (name) => `operations of the history with ${name} have no result, so they may have had an effect${advice}`,
+  );
 }
 
 function unknownFields(operations: readonly object[], { required, optional, harmless = [] }: Fields): string[] {

@@ -103,6 +103,22 @@ test("other fields are allowed, with a warning if only operations without a resu
   expect(emitted.mock.calls).toEqual([[expect.stringContaining("with answer have no result"), "SynodWarning"]]);
 });
 
+test("a refused operation needs no result, and may have fields that describe the error", () => {
+  const emitted = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  const refused = { ...write, returnedAt: 1, refused: true, reason: "busy" };
+  expect(checkHistory([refused, staleRead])).toEqual({ verdict: "linearizable", order: [staleRead] });
+  expect(checkHistory([refused])).toEqual({ verdict: "unknown", limit: "minResults" });
+  expect(emitted).not.toHaveBeenCalled();
+  expect(findOrder([refused], cell)).toEqual([]);
+});
+
+test("rejects a `refused` that is not a boolean, and warns of a misspelled one", () => {
+  const emitted = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  expect(() => checkHistory([{ ...write, refused: "no" }, staleRead])).toThrow(error("SYN006", "refused"));
+  checkHistory([{ ...write, refusd: true }, staleRead]);
+  expect(emitted.mock.calls).toEqual([[expect.stringMatching(/with refusd .* refused: true/), "SynodWarning"]]);
+});
+
 test("rejects a sequential object whose functions return the wrong type", () => {
   const history = [written, staleRead];
   expect(() => checkHistory(history, { ...cell, partOf: () => ["key"] })).toThrow(error("SYN017", "`partOf`"));

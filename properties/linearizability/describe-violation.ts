@@ -1,0 +1,80 @@
+/** Writes the message for a history that is not linearizable. */
+import { canonicalText } from "synod";
+import { type Culprit, type Explicandum, OrderSearch, type Placed } from "./find-order.ts";
+import type { SequentialObject } from "./sequential-object.ts";
+
+/** A message shows only this many operations from the end of an order. The evidence contains all of them. */
+const SHOWN = 8;
+
+/** `all` are the operations of the history, including the refused ones. */
+export function messageOn<State, Call, Result>(
+  culprit: Culprit<Call, Result>,
+  all: readonly Explicandum<Call, Result>[],
+  object: SequentialObject<State, Call, Result>,
+): string {
+  const { operation, expected, order } = culprit;
+  const { call } = operation;
+  const result = operation.result as Result;
+  const shown = order.map((placed) => sentence(object, placed));
+  const which = (shown.length > SHOWN ? ["…", ...shown.slice(-SHOWN)] : shown).join(", ");
+  // `show` may leave out a result, typically that of a write or an error that the object never returns.
+  const isHidden = [expected, undefined].some(
+    (other) => other !== result && object.show(call, other) === object.show(call, result),
+  );
+  const spelled = (value: Result) => (isHidden ? ` with the result ${textOf(value)}` : "");
+  const refused = refusedCauseOf(culprit, all, object);
+  return [
+    `no order of the operations explains ${sentence(object, { operation, result })}${spelled(result)}`,
+    `there is one for ${object.show(call, expected)}${spelled(expected)}: ${which}`,
+    ...(refused ? [`${sentence(object, refused)} would explain it, but was refused`] : []),
+    ...(isHidden && !refused ? ["if the operation was refused and had no effect, record it with refused: true"] : []),
+  ].join("; ");
+}
+
+const textOf = (value: unknown) => (value === undefined ? "undefined" : canonicalText([value]).slice(1, -1));
+
+function sentence<State, Call, Result>(
+  { show }: SequentialObject<State, Call, Result>,
+  { operation: { client, call }, result }: Placed<Call, Result>,
+): string {
+  return client === undefined ? show(call, result) : `${show(call, result)} by ${client}`;
+}
+
+/** The verdict is already known, so the search for a cause tries only the latest refusals, and each only briefly. */
+const SUSPECTS = 10;
+const stepsFor = (operations: number) => 1000 + 10 * operations;
+
+/** Looks for a refused operation with which the history would be linearizable until the culprit returns. */
+function refusedCauseOf<State, Call, Result>(
+  { operation: culprit }: Culprit<Call, Result>,
+  all: readonly Explicandum<Call, Result>[],
+  object: SequentialObject<State, Call, Result>,
+): Placed<Call, Result> | undefined {
+  const end = culprit.returnedAt ?? Number.POSITIVE_INFINITY;
+  const part = object.partOf?.(culprit.call);
+  const relevant = all.filter(
+    ({ operation: { call, invokedAt } }) => invokedAt <= end && ifValid(() => object.partOf?.(call) === part),
+  );
+  const others = relevant
+    .filter(({ operation }) => !operation.refused)
+    .map((each) => ((each.operation.returnedAt ?? end) > end ? { ...each, mustHappen: false } : each));
+  const suspects = relevant
+    .filter(({ operation: { call, refused } }) => refused && ifValid(() => !object.isRead?.(call)))
+    .sort((a, b) => b.operation.invokedAt - a.operation.invokedAt);
+  for (const suspect of suspects.slice(0, SUSPECTS)) {
+    const search = new OrderSearch(object, [...others, suspect]);
+    ifValid(() => search.goOn(stepsFor(others.length)));
+    const placed = search.order?.find(({ operation }) => operation === suspect.operation);
+    if (placed !== undefined) return placed;
+  }
+  return undefined;
+}
+
+/** A call may have been refused because it is invalid. The object may then throw, which must not hide the verdict. */
+function ifValid<Value>(attempt: () => Value): Value | undefined {
+  try {
+    return attempt();
+  } catch {
+    return undefined;
+  }
+}
