@@ -43,13 +43,24 @@ export interface OpenSession extends Session {
   readonly used: Slot;
 }
 
+/** A slot whose request was answered with `closed` instead of being executed, and the state at that moment. */
+export interface Refusal {
+  readonly slot: Slot;
+  readonly state: unknown;
+}
+
+/** Added to the context for the checker only (checking/facts.ts), because a refusal leaves no trace in the state. */
+export interface Audited {
+  readonly refusals?: Refusal[];
+}
+
 /** Adds sessions to a server. Its `canExecute` rule must return false for requests that `nextForSessions` returns. */
 export const sessions = (
   options: SessionOptions,
   rules: typeof sessionRules,
 ): NodeExtension<Server, object, Message | Closed, Voted> => ({
   on: {
-    learn(self, _, { send }, plain) {
+    learn(self, _, context, plain) {
       for (;;) {
         const first = self.executed;
         plain();
@@ -57,7 +68,9 @@ export const sessions = (
         const request = nextForSessions(self, options.outstanding);
         if (request === undefined) return;
         const answer = openOrClose(self, request, options, rules);
-        if (self.leadership?.phase === "leading") send(request.client, answer);
+        if (answer.type === "closed")
+          (context as Audited).refusals?.push({ slot: self.executed - 1, state: self.state });
+        if (self.leadership?.phase === "leading") context.send(request.client, answer);
       }
     },
   },

@@ -1,6 +1,7 @@
 // Pins the state space sizes of the replicated log and each seeded bug's counterexample length, and checks that all
 // properties hold.
-import { actorSystem, bag, check, extendNode, type NodeExtension } from "synod";
+import { actorSystem, bag, check, extendNode, type NodeExtension, sometimes } from "synod";
+import type { ObservedMachine } from "synod/properties";
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { bugs } from "../../../models/replicated-log/bugs.ts";
@@ -23,9 +24,20 @@ test.each([
   ["executes-over-a-gap", "in-order-execution"],
   ["executes-again", "exactly-once"],
   ["half-is-enough", "agreement"],
+  ["numbers-begin-again", "exactly-once"],
 ])("replicatedStateMachine alone catches %s as a violation of %s", async (bug, guarantee) => {
   const { properties } = await check(replicatedLog.configured(bug, { facts: true }));
   expect(properties.find(({ status }) => status === "violated")?.name).toBe(guarantee);
+});
+
+test("the facts show the request of an evicted session as decided and refused", async () => {
+  const model = replicatedLog.configured("too-many-sessions", { facts: true, duplications: 0 });
+  const isRefused = sometimes<ObservedMachine>("a-request-is-refused", ({ observed: { stateMachine } }) =>
+    [...stateMachine.decided].some(([slot, [id = ""]]) => stateMachine.refused?.get(slot)?.includes(id)),
+  );
+  // "held" implies that every witness was reached.
+  const properties = [...model.properties, isRefused as never];
+  expect(await check({ ...model, properties })).toMatchObject({ verdict: "held" });
 });
 
 test("learns-only-chosen sees a decision that a snapshot replaces at once", async () => {
