@@ -20,13 +20,16 @@ export const history: Observer<History<RegisterCall, RegisterResult>, Recorded> 
     event.kind === "invoked" ? invoked(seen, client, event.call) : returned(seen, client, event.result),
 };
 
+/** Returns the value that a client writes. */
+export const letterOf = (index: number): string => String.fromCharCode("A".charCodeAt(0) + index);
+
 export function client(servers: readonly Address[]) {
   return defineNode<Client, Message, Recorded>({
     name: "client",
     initial: () => ({ phase: "writing" }),
 
     start(_, { index, choose, send, record }) {
-      const value = String.fromCharCode("A".charCodeAt(0) + index);
+      const value = letterOf(index);
       record({ kind: "invoked", call: { kind: "write", value } });
       send(choose(servers), { type: "write", value });
     },

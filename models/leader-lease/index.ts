@@ -6,6 +6,7 @@ import { type Address, actorSystem, bag, choice, defineModel, flag, integer, ove
 import { linearizable, register } from "synod/properties";
 import { type BugName, bugs } from "./bugs.ts";
 import { client, history } from "./client.ts";
+import { clientWithFacts, guarantees, observersWithFacts, serverWithFacts } from "./facts.ts";
 import { UNWRITTEN } from "./messages.ts";
 import { SERVERS, server, soundRules } from "./server.ts";
 import {
@@ -28,6 +29,7 @@ const parameters = {
   epochs: integer({ default: 2, min: 1, max: 99, about: "number of epochs, which belong to the servers in turn" }),
   clients: integer({ default: 1, min: 1, max: 9, about: "clients; each writes once, then reads once" }),
   elected: flag({ default: true, about: "whether server 0 has just been elected when the run starts" }),
+  facts: flag({ default: false, about: "whether to check only the guarantees of replicatedStateMachine" }),
   bug: choice({ default: "none", of: ["none", ...(Object.keys(bugs) as BugName[])], about: "a seeded bug" }),
 } as const;
 
@@ -58,14 +60,20 @@ export const leaderLease = defineModel({
       expect: { violates: "linearizable" },
     })),
   ],
-  build({ lease, promise, ppm, pauses, longestPause, epochs, clients, elected, bug }) {
+  build({ lease, promise, ppm, pauses, longestPause, epochs, clients, elected, facts, bug }) {
     const rules = bug === "none" ? soundRules : { ...soundRules, ...bugs[bug].breaks };
     // Only these servers own an epoch. A pause of another one only prolongs its promise, and delays its messages.
     const candidates = Array.from({ length: Math.min(epochs, SERVERS) }, (_, index): Address => `server ${index}`);
-    const oneServer = server({ lease, promise, epochs, isElected: elected, rules });
-    const oneClient = client(candidates);
+    const plainServer = server({ lease, promise, epochs, isElected: elected, rules });
+    const oneServer = facts ? serverWithFacts(plainServer) : plainServer;
+    const oneClient = facts ? clientWithFacts(client(candidates)) : client(candidates);
     const isPauseUnlimited = pauses > 0 && longestPause === 0;
     const ofSuccessors = [aSuccessorInheritsAWrite, ...(isPauseUnlimited ? [aDeposedLeaderIsStale] : [])];
+    const own = over<LeaseState, LeaseView>(viewOf, [
+      linearizable(register(UNWRITTEN)),
+      aWriteIsReadLocally,
+      ...(epochs > 1 ? ofSuccessors : []),
+    ]);
     return {
       system: actorSystem({
         nodes: {
@@ -75,14 +83,11 @@ export const leaderLease = defineModel({
         network: bag({ noop: "leave" }),
         time: { drift: ppm / 1e6 },
         faults: { pause: { times: pauses, only: candidates, atMost: longestPause === 0 ? undefined : longestPause } },
-        observers: { history },
+        observers: facts ? observersWithFacts : { history },
       }),
       view: viewOf,
-      properties: over<LeaseState, LeaseView>(viewOf, [
-        linearizable(register(UNWRITTEN)),
-        aWriteIsReadLocally,
-        ...(epochs > 1 ? ofSuccessors : []),
-      ]),
+      // The state has the observer of the guarantees only with `facts`.
+      properties: facts ? (guarantees.properties as never) : own,
       idle: epochs > 1 ? [] : ["server: campaign", "server: ask", "server: grant"],
       startsFrom: elected ? "the election of server 0" : undefined,
     };

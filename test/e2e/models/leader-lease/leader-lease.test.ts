@@ -2,6 +2,7 @@
 import { type Checkable, check } from "synod";
 import { leaderLease } from "synod/models/leader-lease";
 import { expect, test } from "vitest";
+import { expectStaleRead } from "./stale-read.ts";
 
 const verdictOf = async (model: Checkable) => (await check(model, { engine: "explicit" })).verdict;
 
@@ -17,3 +18,5 @@ test.for([
   expect(await check(leaderLease.configured(bug), { engine: "explicit" })).toMatchObject({ asExpected: true });
   expect(await verdictOf(leaderLease({ bug, ...harmless }))).toBe("held");
 });
+
+test("facts alone show a stale read with ignores-drift, and none without it", () => expectStaleRead("ignores-drift"));

@@ -48,3 +48,26 @@ describe.for(shortestRuns.map((run) => [run.model.modelName, run] as const))("%s
     ]);
   });
 });
+
+describe("jraft-lease-read, checked from facts alone", () => {
+  const { jraftLeaseRead } = published;
+  const script = shortestRuns.find(({ model }) => model === jraftLeaseRead)?.script ?? "";
+  const withFacts = (bug: boolean): Checkable<unknown> => jraftLeaseRead({ bug, facts: true, terms: 2, partitions: 1 });
+
+  test("the shortest known run ends in a stale read", () => {
+    const faulty = withFacts(true);
+    const { states, end } = scenario(faulty.system, script);
+    expect(states.slice(0, -1).flatMap((state) => violatedIn(faulty, state))).toEqual([]);
+    expect(faulty.properties.flatMap((each) => (each.kind === "always" && each.check(end)) || [])).toMatchObject([
+      { message: expect.stringContaining("stale read") },
+    ]);
+    expect(violatedIn(faulty, end)).toEqual(["exactly-once"]);
+  });
+
+  test("neither that run nor random runs violate a guarantee with the fix", async () => {
+    const failure = { property: "exactly-once", initial: 0, steps: scenario(withFacts(true).system, script).steps };
+    expect(await shrink(withFacts(true), failure, { time: 0.01, maxStates: 1 })).toBeDefined();
+    expect(await shrink(withFacts(false), failure)).toBeUndefined();
+    expect((await simulate(withFacts(false), { seed: 1, runs: 2, depth: 100 })).failures).toEqual([]);
+  });
+});

@@ -2,6 +2,7 @@
 import { type Checkable, check } from "synod";
 import { leaderLease } from "synod/models/leader-lease";
 import { expect, test } from "vitest";
+import { expectStaleRead } from "../../../e2e/models/leader-lease/stale-read.ts";
 
 const verdictOf = async (model: Checkable) => (await check(model, { engine: "explicit" })).verdict;
 
@@ -16,3 +17,8 @@ test("the margin covers a pause of 109 ms without a look at the clock, but not o
   expect(await verdictOf(leaderLease({ ...paused, longestPause: 109 }))).toBe("held");
   expect(await verdictOf(leaderLease({ ...paused, longestPause: 110 }))).toBe("violated");
 });
+
+test.each(["ignores-pauses", "counts-from-the-grant"])(
+  "facts alone show a stale read with %s, and none without it",
+  expectStaleRead,
+);
