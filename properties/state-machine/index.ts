@@ -1,6 +1,16 @@
 /** The five guarantees of any replicated state machine, checked on the facts that its nodes record. */
-import { always, endsOnlyWhen, type Observer, type Property, SynodError, sometimes, violation } from "synod";
+import {
+  always,
+  endsOnlyWhen,
+  type Observer,
+  type Property,
+  type RecordedEvent,
+  SynodError,
+  sometimes,
+  violation,
+} from "synod";
 import { type Breach, type Fact, factIn, needsQuorum } from "./facts.ts";
+import { gridOf } from "./grid.ts";
 import { type MachineHistory, Rules } from "./history.ts";
 import { GUARANTEES, type Guarantee, type Settings, type StateMachineOptions, settingsFrom } from "./options.ts";
 
@@ -93,8 +103,12 @@ export function replicatedStateMachine<State, Command = string>(
   const checked = GUARANTEES.filter((name) => !settings.without.includes(name));
   const invariants = checked.map((name) => invariantFor(name, rules, settings));
   const hasLateReplies = settings.lateDecisions && checked.includes("exactly-once");
+  const tabulate = (history: MachineHistory, events: readonly RecordedEvent<Fact>[]) => {
+    const wrong = checked.map((guarantee) => ({ guarantee, ...rules.breachOf(history, guarantee) }));
+    return gridOf(events, wrong, settings);
+  };
   return {
-    observers: { stateMachine: { initial: rules.initial, observe, hidden: true } },
+    observers: { stateMachine: { initial: rules.initial, observe, hidden: true, tabulate } },
     properties: [
       ...invariants.map((invariant, at) => (at === 0 ? { ...invariant, noticed } : invariant)),
       ...(hasLateReplies ? [repliesAtTheEnd(rules)] : []),

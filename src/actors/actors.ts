@@ -7,6 +7,7 @@ import { addedTo, type Inbox, type Network } from "../define/network.ts";
 import type { NodeDefinition } from "../define/node.ts";
 import { printedAs, printedAsRead, type Show } from "../define/shown.ts";
 import type { Projection, Read } from "../define/system.ts";
+import type { ObserverTable, RecordedEvent } from "../define/table.ts";
 import { isRecord, trackedRecord, withComponents } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
 import type { Value } from "../values/value.ts";
@@ -21,6 +22,11 @@ export interface Observer<Seen, Recorded = never> {
   readonly hidden?: boolean;
   /** Returns the new observation. To ignore the event, return the old observation or undefined. */
   observe(seen: Seen, event: Recorded, node: Address): Seen;
+  /**
+   * Returns a table for the HTML page of a run, given the observation after a step and the events received up to then.
+   * A search never calls it, so the table may show more than the observation stores.
+   */
+  tabulate?(seen: Seen, events: readonly RecordedEvent<Recorded>[]): ObserverTable;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: a system holds nodes of different state and message types

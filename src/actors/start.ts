@@ -1,6 +1,7 @@
 /** Runs the `start` handlers of the nodes, which together lead to the initial states. */
 import type { Event } from "../define/event.ts";
 import type { CutOff, Group, StartChoice } from "../define/system.ts";
+import type { RecordedEvent } from "../define/table.ts";
 import { canonicalText, type Value } from "../values/value.ts";
 import { withChoices } from "./environment.ts";
 import type { NodeSteps } from "./node-steps.ts";
@@ -17,7 +18,7 @@ export const START: Event = { kind: "timeout", node: "start 0", timer: "start" }
 export function started(steps: readonly NodeSteps[], before: readonly Value[]) {
   const cutOffs: CutOff[] = [];
   const handlers: string[] = [];
-  let states = [{ values: before, choices: [] as readonly StartChoice[] }];
+  let states = [{ values: before, choices: [] as readonly StartChoice[], events: [] as readonly RecordedEvent[] }];
   for (const each of steps) {
     const { definition, identity, local } = each.node;
     if (definition.start === undefined) continue;
@@ -28,7 +29,12 @@ export function started(steps: readonly NodeSteps[], before: readonly Value[]) {
         const values = state.values.with(local, reaction.local);
         for (const [component, { apply }] of updates) values[component] = apply(values[component]);
         const { chose } = withChoices(START, reaction.requests?.choices);
-        return { values, choices: chose ? [...state.choices, { node: identity.address, chose }] : state.choices };
+        const node = identity.address;
+        return {
+          values,
+          choices: chose ? [...state.choices, { node, chose }] : state.choices,
+          events: [...state.events, ...reaction.recorded.map((event) => ({ step: 0, node, event }))],
+        };
       }),
     );
     for (const response of responses) {
@@ -47,6 +53,7 @@ export function started(steps: readonly NodeSteps[], before: readonly Value[]) {
   return {
     initial: states.map(({ values }) => values),
     choices: states.map(({ choices }) => choices),
+    events: states.map(({ events }) => events),
     groups: cutOffs.length + handlers.length === 0 ? [] : [report],
   };
 }

@@ -40,6 +40,7 @@ const INTERNAL: Readonly<Record<NonNullable<Component["internal"]>, string>> = {
   pause: "run fewer timers on the nodes that may pause",
 };
 const NO_DELAY = "remove `delay` unless a property depends on it: it gives each message in flight a clock";
+const FEWER_EVENTS = "use fewer nodes or smaller parameters, so that the nodes record fewer distinct events";
 
 type Grown = Omit<Growth, "advice">;
 
@@ -64,9 +65,11 @@ export function growthIn<State>({ space, canReduce }: Explored<State>): Growth |
     components
       .flatMap((component, at) => growthsOf(component, space.domains[at] as Domain))
       .reduce((top: Grown | undefined, each) => (each.count > (top?.count ?? 0) ? each : top), undefined);
+  // The user can neither see nor change what a hidden observer stores, so it is the last resort, and has no fields.
   const found =
-    most(fieldsOf) ??
-    most(({ name }, { size: count }) => (count < MANY_VALUES ? [] : [{ component: name, took: "values", count }]));
+    most((each, domain) => (each.isHidden ? [] : fieldsOf(each, domain))) ??
+    most((each, domain) => (each.isHidden ? [] : wholeOf(each, domain))) ??
+    most(wholeOf);
   if (found === undefined) return undefined;
   const at = components.findIndex(({ name }) => name === found.component);
   const message = components[at]?.inboxOf === undefined ? undefined : commonest(valuesOf(at) as readonly Inbox[]);
@@ -75,6 +78,7 @@ export function growthIn<State>({ space, canReduce }: Explored<State>): Growth |
   const internal = components[at]?.internal;
   const shrinking = () => {
     if (internal !== undefined) return INTERNAL[internal];
+    if (components[at]?.isHidden) return FEWER_EVENTS;
     return hasNodes ? inNodes(growth, components, valuesOf(at).at(-1)) : inVariables(growth);
   };
   const advice = [
@@ -117,6 +121,11 @@ function commonest(inboxes: readonly Inbox[]): string | undefined {
   for (const inbox of inboxes.slice(-INBOXES))
     for (const { message } of inbox) counts.set(message.type, (counts.get(message.type) ?? 0) + 1);
   return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0];
+}
+
+/** Returns a component as a whole if it took many distinct values. */
+function wholeOf({ name }: Component, { size: count }: Domain): Grown[] {
+  return count < MANY_VALUES ? [] : [{ component: name, took: "values", count }];
 }
 
 /** Returns the fields of a component that took many distinct values or, for collections, many distinct lengths. */

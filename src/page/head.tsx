@@ -62,8 +62,8 @@ export function Head({ picture, select }: { readonly picture: Picture; readonly 
               <button key={at} type="button" class="made" onClick={() => select(step)}>
                 <span>
                   <Brief text={text} limit={120} />
-                </span>{" "}
-                <small>(step {step})</small>
+                </span>
+                {text !== `step ${step}` && <small> (step {step})</small>}
               </button>
             ),
           )}

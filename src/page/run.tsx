@@ -18,6 +18,7 @@ import { Rules } from "./rules.tsx";
 import { State } from "./state.tsx";
 import { Story } from "./steps.tsx";
 import { Legend, type Sign } from "./symbols.tsx";
+import { ObserverTable } from "./tables.tsx";
 import { Text } from "./value.tsx";
 import { Values } from "./values.ts";
 
@@ -93,6 +94,9 @@ export function Run({ picture, beside, shown, onShow }: RunOf) {
           {selected === last && <Afterwards steps={picture.afterwards} />}
           {selected === last && picture.abstractSteps && <AbstractSteps {...picture.abstractSteps} />}
           {beside?.(selected, complete)}
+          {picture.tables.map((tables) => (
+            <ObserverTable key={tables.name} tables={tables} at={selected} select={select} />
+          ))}
           <State picture={picture} values={values} at={selected} chosen={chosen} choose={choose} />
           <Rules picture={picture} at={selected} select={select} />
         </section>

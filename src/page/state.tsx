@@ -29,7 +29,7 @@ interface Choice {
 type Column = Part & { readonly place: number };
 
 export function State({ picture, values, at, chosen, choose }: Shown & Choice) {
-  const parts = picture.parts.map((part, place) => ({ ...part, place }));
+  const parts = picture.parts.map((part, place) => ({ ...part, place })).filter(({ isHidden }) => !isHidden);
   const nodes = parts.filter(({ kind }) => kind === "node");
   const roles = [...new Set(nodes.map(({ name }) => roleOf(name)))];
   const variables = parts.filter(({ kind }) => kind === "variable");

@@ -233,18 +233,17 @@ function contrast<State>(
     internalTexts(side === 0 ? system : versions.sound, before, outcome),
   );
   const unseen = internals.map((own, side) => onlyIn(own, internals[1 - side] ?? own));
-  const isHidden = [...changes, ...histories, ...news, ...unseen].flat().length === 0;
+  const isAlike = [...changes, ...histories, ...news, ...unseen].flat().length === 0;
+  const records = isAlike ? recordContrast(versions, before, outcomes) : [];
+  const isHidden = isAlike && records.flat().length === 0;
+  const revealed = (each: Component) => (each.inboxOf || each.internal || each.isHidden ? each : { name: each.name });
   // If only hidden fields differ, showing one is enough to distinguish the outcomes.
-  const all = isHidden
-    ? changesIn(components.map((each) => (each.inboxOf || each.internal ? each : { name: each.name }))).map((own) =>
-        own.slice(0, 1),
-      )
-    : changes;
+  const all = isHidden ? changesIn(components.map(revealed)).map((own) => own.slice(0, 1)) : changes;
   const hasSameResult = sameEvent(outcomes[0].event, outcomes[1].event);
   const [happened = [], expected = []] = outcomes.map(({ event }, side) => {
     const shown = shownEvent(event, show);
     const result = hasSameResult ? [] : [resultOf(shown)];
-    const others = [histories, sends, unseen].flatMap((texts) => texts[side] ?? []);
+    const others = [histories, records, sends, unseen].flatMap((texts) => texts[side] ?? []);
     return [...changesBy(shown, all[side] ?? []), ...others, ...result];
   });
   return { happened, expected };
@@ -268,6 +267,24 @@ function historyContrast<State>(versions: Versions<State>, before: Values, outco
     const news = events[side]?.filter((text) => !events[1 - side]?.includes(text)) ?? [];
     return [...news, ...own];
   });
+}
+
+/** Describes how two outcomes differ in the events for hidden observers, whose values mean nothing to the user. */
+function recordContrast<State>(
+  { system, sound, history }: Versions<State>,
+  before: Values,
+  outcomes: readonly [happened: Enabled, expected: Enabled],
+): string[][] {
+  const recorded = outcomes.map((outcome, side) => {
+    const events = history.recordedIn(side === 0 ? system : sound, before, outcome);
+    return history.hiddenTexts(events, outcome.event, outcomes[0].after, outcomes[1].after);
+  });
+  if (recorded.flat().length === 0) return [];
+  const news = recorded.map((own, side) => own.filter((text) => !recorded[1 - side]?.includes(text)));
+  // The same events may differ in their order or their number.
+  if (news.flat().length === 0) return recorded;
+  const none = recorded.map((own) => (own.length === 0 ? "records nothing" : "records nothing else"));
+  return news.map((own, side) => (own.length === 0 ? none.slice(side, side + 1) : own));
 }
 
 /** Describes the answer to a call, the alternative that an action took, a choice, or how a crash strikes. */

@@ -135,6 +135,13 @@ export class History<State> {
     return copiesGained(this.shown(event), old, now) > 0;
   }
 
+  /** Describes the events that reach a hidden observer whose value differs between two states. */
+  hiddenTexts(recorded: readonly Recorded[], step: Event, one: Values, other: Values): string[] {
+    const differing = this.observers.filter((at) => this.isHidden(at) && !sameValue(one[at], other[at]));
+    const received = recorded.filter(({ observers }) => observers.some((at) => differing.includes(at)));
+    return received.map((each) => this.recordText(step, each));
+  }
+
   /** Returns the changes to the observers that the property reads. */
   observerChanges(before: Values, after: Values): Change[] {
     return this.observersRead.flatMap((at) => this.changesTo(at, before[at], after[at]));
@@ -176,7 +183,7 @@ export class History<State> {
     return variables;
   }
 
-  private readonly isHidden = (observer: number): boolean => this.system.components[observer]?.isHidden === true;
+  readonly isHidden = (observer: number): boolean => this.system.components[observer]?.isHidden === true;
 
   readonly shown = (value: Value): Value => shownIfPossible(value, this.system.show);
 

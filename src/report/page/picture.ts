@@ -3,6 +3,7 @@
  */
 import type { Event } from "../../define/event.ts";
 import type { ParameterValue } from "../../define/parameters.ts";
+import type { TableRow } from "../../define/table.ts";
 
 /** Steps are numbered from 1, and 0 denotes the initial state. */
 export interface Picture {
@@ -32,6 +33,7 @@ export interface Picture {
   readonly pool: readonly PooledValue[];
   /** For each state, starting with the initial one, the pool index of each part's value. */
   readonly states: readonly (readonly number[])[];
+  readonly tables: readonly Tables[];
   readonly steps: readonly PictureStep[];
   readonly flights: readonly Flight[];
   readonly pauses: readonly Pause[];
@@ -125,6 +127,19 @@ export interface Part {
   readonly kind: "node" | "variable" | "observer" | "budget" | "abstract";
   /** Set for an observer that the property reads. */
   readonly isRead?: boolean;
+  /** Set for an observer whose value is only bookkeeping. */
+  readonly isHidden?: boolean;
+}
+
+/** The tables of one observer over the course of a run. */
+export interface Tables {
+  readonly name: string;
+  /** The columns of all its tables, so that they stay in place between steps. */
+  readonly columns: readonly string[];
+  /** The distinct rows of all its tables. */
+  readonly rows: readonly TableRow[];
+  /** For each state, starting with the initial one, the title and the indices in `rows`. */
+  readonly states: readonly { readonly title: string; readonly rows: readonly number[] }[];
 }
 
 export interface AbstractSteps {

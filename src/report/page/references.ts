@@ -18,6 +18,9 @@ import type { Phrase } from "./picture.ts";
  */
 const NUMBERED = /(?<![\p{L}_-])[\p{L}_-]+ \d+(?![\p{L}\d])|(?<![\p{L}#@/_.-])[\p{L}#@/_.-]*\d[\p{L}\d#@/_.-]*/gu;
 
+/** Matches the references that `withEarlierSteps` adds. */
+const EARLIER = /\(see step \d+(?: and step \d+)*\)/g;
+
 /** A part of the state that the property reads. */
 interface Source {
   /** The node that it belongs to, if any. */
@@ -39,8 +42,16 @@ export function phrasesIn<State>(
   const isOfModel = matches.length > 0 && history.abstractionOf(run.states[0] ?? []) === undefined;
   const places = isOfModel ? placesRead(system, property, run.states) : [];
   const sources = places.map((place) => sourceOf(system, place, run, history));
+  // A hidden observer may store the message itself, so that every phrase would seem to come from the last step.
+  const readsHidden = history.observersRead.some(history.isHidden);
+  const references = [...message.matchAll(EARLIER)];
   const nodes = nodesByComponent(system);
-  const stepOf = (words: string) => {
+  const stepOf = (words: string, index: number) => {
+    if (references.some((each) => each.index < index && index < each.index + each[0].length)) {
+      const step = Number(words.slice("step ".length));
+      return step <= run.steps.length ? step : 0;
+    }
+    if (readsHidden) return 0;
     if (!nodes.includes(words)) return producerOf(words, sources, run);
     // A node that is named twice, or next to a history, may stand for something that it did earlier.
     const isCurrent = history.observersRead.length === 0 && mentionsIn(message, words) === 1;
@@ -50,7 +61,7 @@ export function phrasesIn<State>(
   const phrases: Phrase[] = [];
   let end = 0;
   for (const { 0: text, index } of matches) {
-    const step = stepOf(text);
+    const step = stepOf(text, index);
     if (step === 0) continue;
     if (index > end) phrases.push({ text: message.slice(end, index) });
     phrases.push({ text, step });

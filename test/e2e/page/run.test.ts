@@ -9,6 +9,7 @@ import { adders } from "../../fixtures/adders.ts";
 import { hostile } from "../../fixtures/hostile.ts";
 import { reads, till } from "../../fixtures/stale.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { executedTwice, pictureOfViolation } from "../../properties/fact-models.ts";
 import { run } from "../../run-cli.ts";
 import { disk, lease, links } from "../../trace/fixtures/faults.ts";
 import { walk } from "../../trace/walk.ts";
@@ -47,6 +48,24 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     const says = async (text: string) => await expect.poll(() => page.locator("output").innerText()).toBe(text);
     return { page, requests, complaints, isAt, says };
   };
+
+  test("shows the table of a hidden observer instead of its fields, with links to the steps", async () => {
+    const picture = await pictureOfViolation(executedTwice("<i>a</i>"), "exactly-once");
+    const { page, complaints, isAt } = await opened(pageOf(picture), { width: 1366, height: 768 });
+    const table = page.locator(".observed");
+    expect(await table.locator("td.wrong").innerText()).toContain("decided <i>a</i>");
+    expect(await page.locator(".right").textContent()).not.toContain("stateMachine");
+    expect(await foundByAxe(page)).toEqual([]);
+    await table.getByRole("button", { name: "step 1" }).first().click();
+    await isAt(1);
+    expect(await table.locator("td.wrong").count()).toBe(0);
+    expect(await table.locator("p.fault").innerText()).toBe("✗ slot 1, node 1: exactly-once is violated in step 2");
+    await table.getByRole("button", { name: "step 2" }).click();
+    await isAt(2);
+    await page.locator("header").getByRole("button", { name: "step 1", exact: true }).click();
+    await isAt(1);
+    expect(complaints).toEqual([]);
+  });
 
   test("shows times, pauses, cut links and lost writes", async () => {
     const paused = await opened(await brokenBy(lease(), "no-stale-use"), { at: "#2" });

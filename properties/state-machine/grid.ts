@@ -1,0 +1,143 @@
+/**
+ * The grid of slots by node on the page of a counterexample. It is computed from the facts, because the history does
+ * not keep who recorded a fact, nor in which step.
+ */
+import type { ObserverTable, RecordedEvent } from "synod";
+import { type Fact, idsIn, type SlotContent } from "./facts.ts";
+import type { Guarantee, Settings } from "./options.ts";
+
+/** The cell in which a guarantee is violated, as far as it is known. */
+interface WrongCell {
+  readonly guarantee: Guarantee;
+  readonly node?: string | undefined;
+  readonly slot?: number | undefined;
+}
+
+/** The kinds of lines, in their order within a cell. */
+const KINDS = ["stored", "decided", "executed", "snapshot", "discarded"] as const;
+
+/** A line in the cells of a node, from slot `first` up to but not including slot `end`. */
+interface Line {
+  readonly kind: (typeof KINDS)[number];
+  readonly first: number;
+  readonly end: number;
+  readonly step: number;
+  readonly text: string;
+}
+
+/** A longer log would push the state of the nodes off the screen. */
+const MOST_SLOTS = 12;
+
+export function gridOf(
+  events: readonly RecordedEvent<Fact>[],
+  wrong: readonly WrongCell[],
+  settings: Settings,
+): ObserverTable {
+  const firstSlot: number = settings.firstSlot;
+  const logs = new Map<string, Log>();
+  let latest = firstSlot;
+  for (const { node, event, step } of events) {
+    const log = logs.get(node) ?? new Log(settings);
+    logs.set(node, log);
+    latest = log.add(event, step) ?? latest;
+  }
+  const end = [...logs.values()].reduce((most, log) => Math.max(most, log.end), firstSlot);
+  const from = Math.max(firstSlot, Math.min(latest - MOST_SLOTS / 2, end - MOST_SLOTS));
+  const nearby = Array.from({ length: Math.min(MOST_SLOTS, end - from) }, (_, at) => from + at);
+  const slots = [...new Set([...nearby, ...wrong.flatMap(({ slot }) => slot ?? [])])].sort((a, b) => a - b);
+  const rowOf = (slot: number) => {
+    const marks = wrong.flatMap((each) => (each.slot === slot ? { ...each, node: columnOf(each, events) } : []));
+    const cells = [...new Set([...logs.keys(), ...marks.map(({ node }) => node)])].map((node) => ({
+      column: node,
+      lines: logs.get(node)?.linesAt(slot) ?? [],
+      violates: marks.flatMap((mark) => (mark.node === node ? mark.guarantee : [])),
+    }));
+    return { name: `slot ${slot}`, cells: cells.filter(({ lines, violates }) => lines.length + violates.length > 0) };
+  };
+  const isPart = nearby.length < end - firstSlot;
+  const extent = isPart ? `, around slot ${latest}` : slots.length === 0 ? " is empty" : "";
+  return { title: `The log${extent}`, rows: slots.map(rowOf) };
+}
+
+/** A request that nobody has submitted is marked at the node that decided it first, which the history does not know. */
+function columnOf({ guarantee, node, slot }: WrongCell, events: readonly RecordedEvent<Fact>[]): string {
+  const isDecision = ({ event }: RecordedEvent<Fact>) => event?.type === "decided" && event.slot === slot;
+  return node ?? (guarantee === "integrity" ? events.find(isDecision)?.node : undefined) ?? "no single node";
+}
+
+/** What one node has recorded about the slots. */
+class Log {
+  /** The first slot after all that it has mentioned. */
+  end: number;
+  private readonly firstSlot: number;
+  private readonly hasStorage: boolean;
+  private lines: Line[] = [];
+
+  constructor({ firstSlot, quorum }: Settings) {
+    this.hasStorage = quorum > 0;
+    this.firstSlot = firstSlot;
+    this.end = firstSlot;
+  }
+
+  /** Returns the last slot to which the fact adds a line. Events for other observers are ignored. */
+  add(fact: Fact, step: number): number | undefined {
+    const line = (kind: Line["kind"], first: number, end: number, text: string) => {
+      if (first >= end) return undefined;
+      this.lines.push({ kind, first, end, step, text });
+      this.end = Math.max(this.end, end);
+      return end - 1;
+    };
+    // An event may be any value, including null.
+    switch (fact?.type) {
+      case "stored":
+        return this.hasStorage ? line("stored", fact.slot, fact.slot + 1, `stored ${idsText(fact.id)}`) : undefined;
+      case "decided":
+        return line("decided", fact.slot, fact.slot + 1, `decided ${idsText(fact.id)}`);
+      case "executed": {
+        const content = fact.id === undefined ? "" : ` ${idsText(fact.id)}`;
+        const refused = fact.refused?.length ? `, refused ${fact.refused.join(", ")}` : "";
+        return line("executed", fact.first ?? fact.slot, fact.slot + 1, `executed${content}${refused}`);
+      }
+      case "snapshotted":
+        return line("snapshot", this.firstSlot, fact.next, "in a snapshot");
+      case "restored":
+        this.forget(["executed", "snapshot"], fact.next);
+        return line("snapshot", this.firstSlot, fact.next, "in a restored snapshot");
+      case "discarded":
+        return line("discarded", this.firstSlot, fact.before, "discarded");
+      case "truncated":
+        this.forget(["stored"], fact.from);
+        return undefined;
+      case "replaced":
+        // A decision stays, since a later one must agree with it.
+        this.forget(["stored", "executed", "snapshot", "discarded"], this.firstSlot);
+        return undefined;
+      default:
+        return undefined;
+    }
+  }
+
+  linesAt(slot: number): Pick<Line, "text" | "step">[] {
+    const all = this.lines.filter(({ first, end }) => first <= slot && slot < end);
+    const shown = KINDS.flatMap((kind) => {
+      const own = all.filter((line) => line.kind === kind);
+      // A second execution of a slot is a bug, and so is a second decision unless it is the same.
+      if (kind === "executed") return own;
+      const distinct = own.filter(({ text }, at) => own.findIndex((other) => other.text === text) === at);
+      return kind === "stored" ? own.slice(-1) : distinct;
+    });
+    return shown.map(({ text, step }) => ({ text, step }));
+  }
+
+  /** Removes the lines of some kinds from a slot and all later ones. */
+  private forget(kinds: readonly Line["kind"][], from: number): void {
+    this.lines = this.lines
+      .map((line) => (kinds.includes(line.kind) && line.end > from ? { ...line, end: from } : line))
+      .filter(({ first, end }) => first < end);
+  }
+}
+
+function idsText(content: SlotContent): string {
+  const ids = idsIn(content);
+  return ids.length === 0 ? "a no-op" : ids.join(", ");
+}
