@@ -23,9 +23,6 @@ import { lostIn, NO_STORAGE, storageAfter, unstoredIn } from "./storage.ts";
 const ON_MISSING_SNAPSHOTS =
   'record `restored` for one that it has installed, or `replaced` if it has lost its disk, or pass snapshots: "any" if it relies on others';
 
-const ON_OLDER_SNAPSHOTS =
-  "if it has restored an older one and still has the newer, record that as `snapshotted` again";
-
 export class Rules {
   readonly initial: MachineHistory;
   readonly claims: Claims;
@@ -95,13 +92,11 @@ export class Rules {
       : undefined;
   }
 
-  private uncoveredIn({ next, kept, covered, released }: MachineHistory): Breach | undefined {
+  private uncoveredIn({ kept, covered, released }: MachineHistory): Breach | undefined {
     const { snapshots } = this.settings;
     const lackAt = (node: string, before: number) => {
       if (snapshots === "own" && !covered.has(node)) return `but has no snapshot; ${ON_MISSING_SNAPSHOTS}`;
-      const hint = this.slotOf(next, node) < before ? `; ${ON_OLDER_SNAPSHOTS}` : "";
-      if (snapshots === "own")
-        return before > this.slotOf(covered, node) && `which its own snapshot does not cover${hint}`;
+      if (snapshots === "own") return before > this.slotOf(covered, node) && "which its own snapshot does not cover";
       if ([...covered.values()].every((end) => end < before)) return "which no snapshot covers";
       return snapshots === "majority" && before > released && "which the snapshots of no majority have covered";
     };

@@ -180,7 +180,7 @@ describe("a violation names its guarantee", () => {
     ],
     ["gc-safety: node 1 has discarded slot 1", [...COMPLETE, [1, discarded(1), restored(1, "a")]]],
     [
-      "gc-safety: node 1 has discarded slot 1, which its own snapshot does not cover (see step 6); if it has restored an older one",
+      "gc-safety: node 1 has discarded slot 1, which its own snapshot does not cover (see step 6)",
       [...COMPLETE, [1, restored(1, "a")]],
     ],
     [
