@@ -234,7 +234,7 @@ function tagsOf({ steps, loop, explanation }: Picture, row: number, marks?: Land
     ...(broken.length > 0 ? [{ sign: "✗", names: broken, about: "first violated here" }] : []),
     ...(reached.length > 0 ? [{ sign: "◆", names: reached, about: "reached here" }] : []),
     ...(repeatsFrom(loop, steps.length) === row
-      ? [{ sign: loop === steps.length ? "■" : "↺", names: [again], about: "the goal is never reached" }]
+      ? [{ sign: loop === steps.length ? "■" : "↺", names: [again], about: "the goal is missed or lost" }]
       : []),
   ];
 }

@@ -31,8 +31,13 @@ export interface Broken<State> {
 interface Monitor<State> {
   readonly property: RunProperty<State>;
   readonly evaluator: WalkEvaluator<State>;
-  /** The pending wait for the goal: the depth at which it began, and the first depth of each state's fingerprint. */
-  wait?: { readonly since: number; readonly visits: Map<number, number> } | undefined;
+  /** The pending wait for the goal, with the depth at which it began. */
+  wait?: { readonly since: number } | undefined;
+  /**
+   * The first depth of each fingerprint at which the goal was pending, in this wait. For a lasting goal it covers the
+   * earlier waits of the run too, because a cycle may pass through the goal.
+   */
+  readonly visits: Map<number, number>;
   /** The length of each wait that ended by reaching the goal. */
   met: number[];
   /** Whether any run has triggered the property in a state that is not exempt. */
@@ -63,6 +68,7 @@ export class RunProgress<State> {
     this.monitors = properties.map((property) => ({
       property,
       evaluator: new WalkEvaluator(walk, witnessesOf(property)),
+      visits: new Map(),
       met: [],
       isTriggered: false,
     }));
@@ -91,7 +97,8 @@ export class RunProgress<State> {
   resume(waits: Waits): void {
     for (const [at, monitor] of this.monitors.entries()) {
       const since = waits[at];
-      monitor.wait = since === undefined ? undefined : { since, visits: new Map() };
+      monitor.wait = since === undefined ? undefined : { since };
+      monitor.visits.clear();
       monitor.met = [];
     }
   }
@@ -101,7 +108,7 @@ export class RunProgress<State> {
     const { last, depth, cells } = this.walk;
     if (this.open.length === 0) return [];
     const waiting = this.open.filter((monitor) => this.isWaiting(monitor));
-    if (waiting.length === 0) return [];
+    if (waiting.length === 0 && !this.open.some(spansWaits)) return [];
     if (last !== undefined) this.taken[depth - 1] = this.walk.hasChanged ? last.plain : undefined;
     this.states[depth] = { cells };
     const broken = waiting.map((monitor) => this.brokenNow(monitor)).filter((each) => each !== undefined);
@@ -116,8 +123,12 @@ export class RunProgress<State> {
     const { depth } = this.walk;
     if (!isLiveness<State>(property))
       return this.mayBeAtEnd() && !evaluator.decides(GOAL) && !evaluator.decides(EXEMPT) && this.isAtEnd();
-    const begun = () => ({ since: depth, visits: new Map<number, number>() });
+    const begun = () => {
+      if (!property.isLasting) monitor.visits.clear();
+      return { since: depth };
+    };
     if (depth === 0) {
+      monitor.visits.clear();
       monitor.met = [];
       monitor.wait = property.from === undefined ? begun() : undefined;
     }
@@ -143,13 +154,13 @@ export class RunProgress<State> {
   }
 
   /** Returns the violation of a property whose goal is unmet, or undefined if the goal may still be reached. */
-  private brokenNow({ property, wait }: Monitor<State>): Broken<State> | undefined {
+  private brokenNow({ property, wait, visits }: Monitor<State>): Broken<State> | undefined {
     const { walk, states } = this;
     const { depth, cells, system } = walk;
     // The state is not really terminal if a model bound cuts off an event.
     if (wait === undefined) return cutOffsIn(system, valuesOf(cells)).length === 0 ? { property } : undefined;
     if (!walk.canChange(isFair) && this.fairIn(states[depth]!).size === 0) return { property, loop: depth };
-    const loop = memoised(wait.visits, walk.fingerprint, () => depth);
+    const loop = memoised(visits, walk.fingerprint, () => depth);
     if (loop === depth || !isSameState(states[loop]!.cells, cells)) return undefined;
     const enabled = states.slice(loop, depth).map((state) => this.fairIn(state));
     return owedIn(enabled, new Set(this.taken.slice(loop, depth))) ? undefined : { property, loop };
@@ -159,6 +170,11 @@ export class RunProgress<State> {
     state.fair ??= this.walk.fairMovesIn(state.cells);
     return state.fair;
   }
+}
+
+/** Returns whether a later cycle may include the current state, even if the goal holds in it. */
+function spansWaits<State>({ property, visits }: Monitor<State>): boolean {
+  return visits.size > 0 && isLiveness<State>(property) && property.isLasting === true;
 }
 
 const isFair = ({ fairness }: Move) => Boolean(fairness);

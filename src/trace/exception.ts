@@ -210,7 +210,8 @@ function withoutThrowing<State>(property: Property<State>, steps: number): Prope
 function evaluate<State>(property: Property<State>, before: State, after: State): unknown {
   if (!isEvaluable(property))
     return (
-      isGoal(property, after) ||
+      // The exemption of a lasting goal matters even where the goal holds.
+      (isGoal(property, after) && !(isLiveness(property) && property.isLasting)) ||
       isExempt(property, after) ||
       (isLiveness(property) && isTriggered(property, after)) ||
       missingIn(property, after)

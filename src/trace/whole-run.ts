@@ -109,13 +109,17 @@ export function livenessViolation<State>(
     const state = stateOf(system, values);
     return isGoal(property, state) || isExempt(property, state);
   };
-  const met = states.findLastIndex(isMet);
-  if (met >= loop) return "the goal is reached infinitely often";
-  const isOpen =
-    property.from === undefined
-      ? met < 0
-      : states.slice(met + 1).some((values) => isTriggered(property, stateOf(system, values)));
-  if (!isOpen) return "the liveness property is satisfied";
+  const unmet = states.slice(loop).findLast((values) => !isMet(values));
+  if (unmet === undefined) return `the goal ${property.isLasting ? "stays true" : "is reached infinitely often"}`;
+  if (!property.isLasting) {
+    const met = states.findLastIndex(isMet);
+    if (met >= loop) return "the goal is reached infinitely often";
+    const isOpen =
+      property.from === undefined
+        ? met < 0
+        : states.slice(met + 1).some((values) => isTriggered(property, stateOf(system, values)));
+    if (!isOpen) return "the liveness property is satisfied";
+  }
   const enabled = states.slice(loop).map((values) => enabledEvents(system, values));
   const real = steps.filter((_, at) => at >= loop && !sameValue(states[at], states[at + 1]));
   // An option or a call that changes nothing can be taken at any point of the loop.
@@ -135,14 +139,14 @@ export function livenessViolation<State>(
   const owed = owedIn(fairness, taken);
   const due = enabled.flatMap((events) => (owed === undefined ? [] : (events.get(owed) ?? [])))[0];
   if (due !== undefined) return `${describeEvent(due)} must eventually happen`;
-  const missing = missingIn(property, stateOf(system, end));
+  const missing = missingIn(property, stateOf(system, unmet));
   const never = undone.map(([, event]) => describeEvent(shownEvent(event, system.show)));
   const more = never.length > UNDONE ? `; and ${never.length - UNDONE} more` : "";
   const mayBeFair = undone.some(([, { kind }]) => kind === "act" || kind === "timeout" || kind === "action");
   const advice = mayBeFair ? ". Mark steps that must eventually happen with fair: true" : "";
   const neverDone = `. Always enabled, but never taken: ${never.slice(0, UNDONE).join("; ")}${more}${advice}`;
   const reason = missing === undefined ? "" : `: ${missing.message}`;
-  const ending = endingText(steps.length - loop, never.length, repeatingIn(system, end));
+  const ending = endingText(steps.length - loop, never.length, repeatingIn(system, end), property.isLasting);
   return {
     message: `${ending}${reason}${never.length === 0 ? "" : neverDone}`,
     details: { goal: property.name, neverDone: never, ...missing?.details },
@@ -165,9 +169,11 @@ function repeatingIn(system: System<unknown>, values: Values): string | undefine
 }
 
 /** Describes how a run ends, given the length of its loop and the number of events that are never taken. */
-function endingText(loopLength: number, neverDone: number, repeating: string | undefined): string {
-  if (loopLength > 0) return "this loop repeats forever, and the goal is never reached";
-  if (repeating !== undefined) return `${repeating} can repeat forever without a change, and the goal is not reached`;
+function endingText(loopLength: number, neverDone: number, repeating: string | undefined, isLasting = false): string {
+  // A run may well have reached a lasting goal, and lost it.
+  const [inLoop, atEnd] = isLasting ? ["does not stay true", "is false"] : ["is never reached", "is not reached"];
+  if (loopLength > 0) return `this loop repeats forever, and the goal ${inLoop}`;
+  if (repeating !== undefined) return `${repeating} can repeat forever without a change, and the goal ${atEnd}`;
   const last = neverDone === 0 ? "no step is enabled" : "fairness requires no further step";
-  return `${last}, and the goal is not reached`;
+  return `${last}, and the goal ${atEnd}`;
 }

@@ -27,6 +27,7 @@ test.each<[keyof typeof synod, ...unknown[]]>([
   ["possible", "name", true],
   ["eventually", fine],
   ["alwaysEventually", fine],
+  ["eventuallyAlways", fine],
   ["leadsTo", "name", { from: fine, to: fine }],
   ["endsOnlyWhen", fine],
   ["refines", {}, fine],

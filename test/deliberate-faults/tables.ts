@@ -1,5 +1,6 @@
 /** The tables of deliberate faults, by what must catch their entries. */
 import { engineFaults } from "./engines.ts";
+import { livenessFaults } from "./liveness.ts";
 import { protocolFaults } from "./protocols.ts";
 import { randomRunFaults } from "./random-runs.ts";
 import { regressions } from "./regressions.ts";
@@ -12,6 +13,7 @@ import { stateMachineFaults } from "./state-machine.ts";
 export const checkerFaults = [
   ...regressions,
   ...engineFaults,
+  ...livenessFaults,
   ...stateMachineFaults,
   ...shrinkingFaults,
   ...randomRunFaults,

@@ -13,6 +13,7 @@ import {
   check,
   endsOnlyWhen,
   eventually,
+  eventuallyAlways,
   leadsTo,
   type Property,
   type System,
@@ -22,7 +23,15 @@ import {
 import type { Counterexample } from "../../src/analysis/result.ts";
 import { fingerprint } from "../engine/fingerprint.ts";
 import { Cluster } from "../oracle/faults/cluster.ts";
-import { canAvoid, distancesIn, endsOf, type Graph, graphOf, type Vertex } from "../oracle/faults/graph.ts";
+import {
+  canAvoid,
+  canKeepLosing,
+  distancesIn,
+  endsOf,
+  type Graph,
+  graphOf,
+  type Vertex,
+} from "../oracle/faults/graph.ts";
 import { type Sight, sightText } from "../oracle/faults/snapshots.ts";
 import type { FaultyPlan } from "./faulty-plans.ts";
 import { definitionOf, type Local } from "./faulty-systems.ts";
@@ -202,6 +211,7 @@ class Comparison {
       [eventually("eventually", once.ofView), canAvoid(initial, once.ofSight)],
       [alwaysEventually("infinitely often", often.ofView), canAvoid(vertices, often.ofSight)],
       [leadsTo("leads to", from.ofView, to.ofView), canAvoid(triggers, to.ofSight)],
+      [eventuallyAlways("lasting", often.ofView), canKeepLosing(vertices, often.ofSight)],
     ]);
   }
 

@@ -10,6 +10,7 @@ import {
   check,
   endsOnlyWhen,
   eventually,
+  eventuallyAlways,
   leadsTo,
   type Property,
   type System,
@@ -29,7 +30,14 @@ import {
   systemPlans,
 } from "../engine/random-systems.ts";
 import { Actors } from "../oracle/actors.ts";
-import { type Bounded, evaluateEnds, evaluateLiveness, graphOf, type Verdict } from "../oracle/runs.ts";
+import {
+  type Bounded,
+  evaluateEnds,
+  evaluateLasting,
+  evaluateLiveness,
+  graphOf,
+  type Verdict,
+} from "../oracle/runs.ts";
 import { textOf } from "../oracle/texts.ts";
 import { transitions } from "../oracle/transitions.ts";
 import { sameInAllModes } from "./random-runs.ts";
@@ -109,12 +117,26 @@ async function livenessIn<State, View>(
   const isExempt = sees("unless", seed % 2 === 0 ? 4 : ALL);
   const exemptions = { isExempt, upTo };
   const about = { unless: isExempt, upTo };
-  const claims: [Property<View>, Verdict][] = [
+  const claims: Claim<View>[] = [
     [eventually("eventually", isMet, about), evaluateLiveness(graph, { isMet, ...exemptions })],
     [leadsTo("leads to", from, isMet, about), evaluateLiveness(graph, { from, isMet, ...exemptions })],
     [alwaysEventually("always", isMet, about), evaluateLiveness(graph, { from: () => true, isMet, ...exemptions })],
     [endsOnlyWhen("ends", from, { upTo }), evaluateEnds(graph, from, upTo)],
   ];
+  await requireVerdicts(system, claims);
+  // These are simulated apart, because their violations would end the runs that the fixed cases rely on.
+  const lasting = [isMet, (view: View) => !isMet(view)].map(
+    (goal, at): Claim<View> => [
+      eventuallyAlways(`lasting ${at}`, goal, about),
+      evaluateLasting(graph, { isMet: goal, ...exemptions }),
+    ],
+  );
+  await requireVerdicts(system, lasting);
+}
+
+type Claim<View> = readonly [Property<View>, Verdict];
+
+async function requireVerdicts<View>(system: () => System<View>, claims: readonly Claim<View>[]): Promise<void> {
   for (const [property, expected] of claims) {
     const { properties } = await check({ name: "random", parameters: {}, system: system(), properties: [property] });
     assert.equal(properties[0]?.status, expected, property.name);

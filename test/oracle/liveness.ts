@@ -6,17 +6,21 @@ import { type Arrow, dutyOf, type Fairness, type Graph } from "../check/liveness
 
 export function isKept(graph: Graph, fairness: Fairness): boolean {
   const steps = realSteps(graph);
-  const open = closure(beginnings(graph), steps, (state) => !graph.goal.includes(state));
+  const isMissed = (state: number) => !graph.goal.includes(state);
+  const open = closure(beginnings(graph), steps, (state) => isLasting(graph) || isMissed(state));
   const inside = steps.filter(([from, , to]) => open.has(from) && open.has(to));
-  if ([...open].some((state) => isFair(graph, fairness, new Set([state]), []))) return false;
+  if ([...open].some((state) => isMissed(state) && isFair(graph, fairness, new Set([state]), []))) return false;
   for (let set = 1; set < 2 ** inside.length; set++) {
     const taken = inside.filter((_, at) => (set >> at) & 1);
     const states = new Set(taken.flatMap(([from, , to]) => [from, to]));
     const isLoop = [...states].every((state) => closure([state], taken, () => true).size === states.size);
-    if (isLoop && isFair(graph, fairness, states, taken)) return false;
+    if (isLoop && [...states].some(isMissed) && isFair(graph, fairness, states, taken)) return false;
   }
   return true;
 }
+
+/** Whether a violating loop may pass through the goal. */
+const isLasting = ({ promise }: Graph) => promise === "eventuallyAlways";
 
 /** Removes stuttering steps. */
 function realSteps({ steps }: Graph): readonly Arrow[] {
@@ -28,7 +32,7 @@ function beginnings(graph: Graph): readonly number[] {
   const { initial = [0], promise, from = [] } = graph;
   if (promise === "eventually") return initial;
   const reachable = [...closure(initial, realSteps(graph), () => true)];
-  return promise === "alwaysEventually" ? reachable : reachable.filter((state) => from.includes(state));
+  return promise === "leadsTo" ? reachable.filter((state) => from.includes(state)) : reachable;
 }
 
 function closure(starts: readonly number[], steps: readonly Arrow[], isIn: (state: number) => boolean): Set<number> {
@@ -62,7 +66,10 @@ interface Run {
   readonly loop?: { readonly start: number; readonly seen: readonly number[]; readonly taken: readonly Arrow[] };
 }
 
-/** Returns the length of a shortest counterexample, among either all runs or only the finite ones. */
+/**
+ * Returns the length of a shortest counterexample, among either all runs or only the finite ones. Its loop begins in a
+ * state that lacks the goal.
+ */
 export function shortestBreak(graph: Graph, fairness: Fairness, which: "any" | "ending"): number {
   const steps = realSteps(graph);
   const { goal } = graph;
@@ -87,7 +94,7 @@ export function shortestBreak(graph: Graph, fairness: Fairness, which: "any" | "
         .flatMap((step): Run[] => {
           const to = step[2];
           if (run.loop === undefined) return [after(to, run.isOpen, false)];
-          if (goal.includes(to)) return [];
+          if (goal.includes(to) && !isLasting(graph)) return [];
           const { start, seen: states, taken } = run.loop;
           return [{ at: to, isOpen: true, loop: { start, seen: joined(states, to), taken: joined(taken, step) } }];
         }),

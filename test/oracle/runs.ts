@@ -81,6 +81,19 @@ export function evaluateLiveness<View>(graph: Graph<View>, { from, isMet, isExem
   return waiting.size === 0 || hasFairRun(withoutGoal, waiting) ? "held" : "unknown";
 }
 
+/** Checks that every fair run eventually stays in states that satisfy the goal or are exempt. */
+export function evaluateLasting<View>(graph: Graph<View>, claim: Omit<Promise<View>, "from">): Verdict {
+  const { isMet, isExempt, upTo } = claim;
+  const viewAt = (text: string) => (graph.get(text) as Place<View>).view;
+  const all = new Set(graph.keys());
+  if (hasFairRun(graph, all, (text) => !isMet(viewAt(text)) && !isExempt(viewAt(text)))) return "violated";
+  const isCut = ({ bounds }: Arrow) => bounds.some((bound) => !upTo.includes(bound));
+  if ([...graph.values()].some(({ view, happenings }) => !isExempt(view) && happenings.some(isCut))) return "unknown";
+  // It is vacuous if no run keeps the goal, or if even the weaker claim that the goal recurs is vacuous.
+  if (!hasFairRun(graph, all, (text) => isMet(viewAt(text)))) return "unknown";
+  return evaluateLiveness(graph, { ...claim, from: () => true });
+}
+
 /** Checks that runs terminate only in acceptable states. */
 export function evaluateEnds<View>(
   graph: Graph<View>,
@@ -101,13 +114,13 @@ function closure(graph: Graph<unknown>, starts: readonly string[], isIn: (text: 
 }
 
 /**
- * Whether a fair run can stay within these states forever. Such a run eventually stays within one strongly connected
- * component.
+ * Whether a fair run can stay within these states forever, and visit a recurring one infinitely often. Such a run
+ * eventually stays within one strongly connected component.
  */
-function hasFairRun(graph: Graph<unknown>, states: ReadonlySet<string>): boolean {
+function hasFairRun(graph: Graph<unknown>, states: ReadonlySet<string>, isRecurring = (_: string) => true): boolean {
   const happeningsIn = (text: string) => graph.get(text)?.happenings ?? [];
   const left = new Set(states);
-  for (const start of states) {
+  for (const start of [...states].filter(isRecurring)) {
     if (!happeningsIn(start).some(({ fair }) => fair)) return true;
     if (!left.has(start)) continue;
     const after = closure(graph, [start], (text) => states.has(text));
@@ -127,7 +140,7 @@ function hasFairRun(graph: Graph<unknown>, states: ReadonlySet<string>): boolean
     if (strong.size === 0) return true;
     // A run that stays here without taking such a step must avoid the states in which it is enabled.
     const isFree = (text: string) => !happeningsIn(text).some(({ deed }) => strong.has(deed));
-    if (hasFairRun(graph, new Set([...together].filter(isFree)))) return true;
+    if (hasFairRun(graph, new Set([...together].filter(isFree)), isRecurring)) return true;
   }
   return false;
 }

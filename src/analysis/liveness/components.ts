@@ -12,8 +12,11 @@ const FIRST_COMPONENT = 0x7fffffff;
 
 export type Components = ReturnType<typeof componentsOf>;
 
-/** Analyses the runs that stay within a set of states, ignoring any steps that lead into `leftOut`. */
-export function componentsOf<State>(open: OpenStates<State>, isWithin: States, leftOut?: States) {
+/**
+ * Analyses the runs that stay within a set of states and visit `recurring` infinitely often, ignoring any steps that
+ * lead into `leftOut`.
+ */
+export function componentsOf<State>(open: OpenStates<State>, isWithin: States, recurring: States, leftOut?: States) {
   const { graph } = open;
   const { search } = graph;
   /** For each state: 0 if it is unvisited, its DFS index while it is being visited, and then its component number. */
@@ -68,6 +71,7 @@ export function componentsOf<State>(open: OpenStates<State>, isWithin: States, l
   function* classify(states: readonly number[]): Generator<undefined> {
     component--;
     for (const state of states) marks[state] = component;
+    if (!states.some(recurring)) return;
     if (states.length === 1) {
       const due = graph.dueIn(states[0]!, leftOut);
       if (due === undefined) fair.add(component);

@@ -1,7 +1,8 @@
 /**
  * Finds a counterexample to a liveness property. It is a lasso: a path to some state (the stem), followed by a loop
  * back to that state that repeats forever. If the loop is empty, the run terminates. Several loop entry points are
- * tried in order to keep the total length short.
+ * tried in order to keep the total length short. The entry point is always an open state, which makes any fair loop
+ * through it a violation of a lasting goal.
  */
 import { memoised } from "../../base/memo.ts";
 import type { KnownEvent } from "../../engine/traits.ts";
@@ -18,10 +19,10 @@ export function* lassoOf<State>(open: OpenStates<State>): Generator<undefined, L
   if (open.left === 0) return undefined;
   if (open.hasEnd)
     for (const { state, path } of open.inOrder(open.isLive)) {
-      if (graph.dueIn(state) === undefined) return { stem: path(), loop: [] };
+      if (open.isOpen(state) && graph.dueIn(state) === undefined) return { stem: path(), loop: [] };
       yield;
     }
-  const components = componentsOf(open, open.isLive);
+  const components = componentsOf(open, open.isLive, open.isOpen);
   if ((yield* components.search("end")) !== "fair") return undefined;
   let best: Lasso | undefined;
   let length = Number.POSITIVE_INFINITY;
@@ -29,7 +30,7 @@ export function* lassoOf<State>(open: OpenStates<State>): Generator<undefined, L
   for (const { state, depth, path } of open.inOrder(open.isLive)) {
     if (depth >= length || tried === MOST_STARTS) break;
     yield;
-    if (!components.isFair(state)) continue;
+    if (!open.isOpen(state) || !components.isFair(state)) continue;
     tried++;
     const loop = loopFrom(graph, components, state, length - depth);
     if (loop === undefined) continue;

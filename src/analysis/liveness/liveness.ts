@@ -1,8 +1,8 @@
 /**
  * Decides progress properties after an exhaustive search: `possible`, and the liveness properties `eventually`,
- * `leadsTo` and `alwaysEventually`. Sweeps over the state graph, shared by all properties, discharge states based on
- * their successors, which usually accounts for all of them. Any states that remain for a liveness property are searched
- * for a fair infinite run (components.ts, lasso.ts).
+ * `leadsTo`, `alwaysEventually` and `eventuallyAlways`. Sweeps over the state graph, shared by all properties,
+ * discharge states based on their successors, which usually accounts for all of them. Any states that remain for a
+ * liveness property are searched for a fair infinite run (components.ts, lasso.ts).
  */
 import { performance } from "node:perf_hooks";
 import type { Eventual, Possible } from "../../define/liveness.ts";
@@ -24,6 +24,8 @@ const STRIDE = 32;
 const WORTHWHILE = 0.1;
 
 export const NEVER_TRIGGERED = "it is never triggered in a state that is not exempt";
+
+const anyState = () => true;
 
 export class ProgressCheck<State> {
   readonly all: readonly OpenStates<State>[] = [];
@@ -123,6 +125,11 @@ function discharge<State>(graph: StateGraph<State>, open: readonly OpenStates<St
     if (each.property.kind === "possible") {
       if (!next.every(each.isLive)) each.dischargePathTo(state);
     } else if (!next.some(each.isLive)) {
+      // A run may stay forever in a state that is not open, so this needs no fairness.
+      if (!each.isOpen(state)) {
+        each.discharge(state);
+        continue;
+      }
       // If fairness forces some event here, every fair run leaves the live states.
       due ??= graph.dueIn(state);
       if (due === undefined) each.hasEnd = true;
@@ -146,11 +153,16 @@ function* outcomeOf<State>(open: OpenStates<State>): Generator<undefined, Livene
   if (lasso !== undefined) return { lasso };
   const { upTo }: Pick<Eventual<State>, "upTo"> = property;
   const isBounded = mayCutOff(open.graph.search.space);
-  // Find the shallowest state where the goal is still pending and a bound not in `upTo` cuts off an event.
+  // Find the shallowest state where the goal is still pending and a bound not in `upTo` cuts off an event. A lasting
+  // goal is pending even where it holds, because it could be lost beyond the bound.
   if (isBounded)
-    for (const { state, depth } of open.inOrder(open.isOpen)) {
+    for (const { state, depth } of open.inOrder(open.isLasting ? anyState : open.isOpen)) {
       const others = open.graph.boundsAt(state).filter((bound) => !upTo.includes(bound));
-      if (others.length > 0) return { status: "unknown", cutOff: { bounds: [...new Set(others)], steps: depth } };
+      if (others.length > 0 && !open.isOpen(state) && open.is("exempt", state)) open.isExempt = true;
+      else if (others.length > 0) {
+        const cutOff = { bounds: [...new Set(others)], steps: depth, ...(!open.isOpen(state) && { goalHolds: true }) };
+        return { status: "unknown", cutOff };
+      }
       yield;
     }
   const bounds = isBounded ? upTo : [];
@@ -177,8 +189,10 @@ function mayCutOff<State>({ system, valuesHad }: Space<State>): boolean {
 /**
  * Returns whether a liveness property that holds, and is triggered in an open state, would still hold if no step led to
  * its goal. If so, it holds only through exemptions, for example because a timer drives every run to an exempt bound.
+ * The same is true of a lasting goal that no fair run keeps, such as a leader that is deposed until the epochs run out.
  */
 function* isKeptWithoutGoal<State>(open: OpenStates<State>) {
-  const components = componentsOf(open, open.isOpen, (state) => open.is("goal", state));
-  return (yield* components.search("first fair")) === "unfair";
+  const isGoal = (state: number) => open.is("goal", state);
+  if ((yield* componentsOf(open, open.isOpen, anyState, isGoal).search("first fair")) === "unfair") return true;
+  return open.isLasting && (yield* componentsOf(open, anyState, isGoal).search("first fair")) !== "fair";
 }

@@ -9,7 +9,7 @@ import { NO_PARENT } from "../../engine/visited.ts";
 import type { PropertyResult } from "../result.ts";
 import { pathTo, type StateGraph, type States } from "../state-graph.ts";
 
-type Goal<State> = Pick<Eventual<State>, "name" | "goal" | "unless" | "from">;
+type Goal<State> = Pick<Eventual<State>, "name" | "goal" | "unless" | "from" | "isLasting">;
 
 /** Returns a property's goal, exemption and trigger as witnesses, so that an evaluator can cache their results. */
 export function witnessesOf<State>({ name, goal, unless, from = () => false }: Goal<State>) {
@@ -35,8 +35,8 @@ export class GoalEvaluator<State> extends Evaluator<State> {
     this.is("goal", rows, base) ? "goal" : this.is("exempt", rows, base) ? "exempt" : "open";
 }
 
-/** Marks for open states, which neither satisfy the goal nor are exempt. All other states are unmarked. */
-const DISCHARGED = 1;
+/** The bits of a state's mark. An open state neither satisfies the goal nor is exempt. */
+const OPEN = 1;
 const LIVE = 2;
 
 /** Special predecessors in `inOrder`: not yet reached, or reached along the search's own parent chain. */
@@ -61,11 +61,13 @@ export type LivenessFinding =
 export class OpenStates<State> {
   readonly property: Possible<State> | Eventual<State>;
   readonly evaluator: GoalEvaluator<State>;
+  /** Whether the goal must stay true. A violating loop then needs only one open state, and may pass through others. */
+  readonly isLasting: boolean;
   /** Undefined until the property is decided. */
   outcome: LivenessFinding | undefined;
   /** The number of live states. */
   left = 0;
-  /** Whether a run may terminate in a live state that has no live successors. */
+  /** Whether a run may terminate in an open state that has no live successors. */
   hasEnd = false;
   /** Whether any state satisfies the goal, is exempt, or triggers the property without being exempt, respectively. */
   isReached = false;
@@ -79,19 +81,21 @@ export class OpenStates<State> {
   constructor(graph: StateGraph<State>, property: Possible<State> | Eventual<State>) {
     this.graph = graph;
     this.property = property;
+    this.isLasting = (property as Goal<State>).isLasting === true;
     this.evaluator = new GoalEvaluator(graph.search.space, property);
     this.marks = new Uint8Array(graph.search.visited.size);
   }
 
-  readonly isOpen = (state: number): boolean => this.marks[state] !== 0;
+  readonly isOpen = (state: number): boolean => (this.marks[state]! & OPEN) !== 0;
 
   /**
-   * Returns whether an open state has yet to be discharged. For `possible`, this means that no path to the goal is
-   * known. For a liveness property, it means that a fair run might stay among such states forever.
+   * Returns whether a state has yet to be discharged. For `possible`, this means that no path to the goal is known.
+   * For a liveness property, it means that a violating run might stay among such states forever. Only open states are
+   * live, unless the goal is lasting.
    */
-  readonly isLive = (state: number): boolean => this.marks[state] === LIVE;
+  readonly isLive = (state: number): boolean => (this.marks[state]! & LIVE) !== 0;
 
-  is(which: "goal" | "triggered", state: number): boolean {
+  is(which: "goal" | "exempt" | "triggered", state: number): boolean {
     const { visited, space } = this.graph.search;
     return this.evaluator.is(which, visited.rows, state * space.layout.words);
   }
@@ -113,8 +117,8 @@ export class OpenStates<State> {
     if (kind === "exempt") this.isExempt = true;
     // A property that is exempt wherever it is triggered requires nothing.
     else if (!this.isTriggered && this.triggers(state)) this.isTriggered = true;
-    if (kind === "open") {
-      this.marks[state] = LIVE;
+    if (kind === "open" || this.isLasting) {
+      this.marks[state] = kind === "open" ? OPEN | LIVE : LIVE;
       this.left++;
     } else if (this.property.kind === "possible") this.dischargePathTo(parents[state]!);
   }
@@ -126,7 +130,7 @@ export class OpenStates<State> {
   }
 
   discharge(state: number): void {
-    this.marks[state] = DISCHARGED;
+    this.marks[state]! &= ~LIVE;
     this.left--;
   }
 

@@ -1,5 +1,13 @@
 /** Small graphs for liveness tests. States are numbers, and all edges with the same label form one action. */
-import { alwaysEventually, type Checkable, type Eventual, eventually, leadsTo, transitionSystem } from "synod";
+import {
+  alwaysEventually,
+  type Checkable,
+  type Eventual,
+  eventually,
+  eventuallyAlways,
+  leadsTo,
+  transitionSystem,
+} from "synod";
 
 /**
  * The fairness assumption: none (`nothing`), some step is taken while any is enabled (`something`, WF(Next) in TLA+),
@@ -16,7 +24,7 @@ export interface Graph {
   readonly steps: readonly Arrow[];
   /** Actions that are exempt from fairness. */
   readonly free?: readonly string[];
-  readonly promise: "eventually" | "leadsTo" | "alwaysEventually";
+  readonly promise: "eventually" | "leadsTo" | "alwaysEventually" | "eventuallyAlways";
   /** The states that trigger `leadsTo`. */
   readonly from?: readonly number[];
   readonly goal: readonly number[];
@@ -59,5 +67,7 @@ function promiseOf({ promise, from = [], goal }: Graph): Eventual<Place> {
       return leadsTo("kept", ({ at }) => from.includes(at), isGoal);
     case "alwaysEventually":
       return alwaysEventually("kept", isGoal);
+    case "eventuallyAlways":
+      return eventuallyAlways("kept", isGoal);
   }
 }

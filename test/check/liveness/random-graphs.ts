@@ -33,10 +33,17 @@ function randomGraph(seed: number): Graph {
   };
 }
 
-export async function compareRandomGraphs(count: number): Promise<void> {
+/** The same graph with a lasting goal. It holds in most states, or else the property would nearly always fail. */
+export function lastingGraph(seed: number): Graph {
+  const { steps, goal, ...rest } = randomGraph(seed);
+  const states = new Set([0, ...steps.map(([, , to]) => to)]);
+  return { ...rest, steps, promise: "eventuallyAlways", goal: [...states].filter((state) => !goal.includes(state)) };
+}
+
+export async function compareRandomGraphs(count: number, graphFor = randomGraph): Promise<void> {
   const found = { kept: 0, ending: 0, looping: 0 };
   for (let seed = 0; seed < count; seed++) {
-    const graph = randomGraph(seed);
+    const graph = graphFor(seed);
     for (const fairness of FAIRNESS) {
       const { status, counterexample } = await tracked(graph, fairness);
       const about = `${fairness} ${JSON.stringify(graph)}`;

@@ -83,14 +83,21 @@ export function endsOf({ initial }: Graph, steps: readonly { event: AnyEvent; at
 /** Returns whether a weakly fair run with infinitely many ticks starts in one of the vertices and avoids a goal. */
 export function canAvoid(from: readonly Vertex[], isGoal: (sight: Sight) => boolean): boolean {
   const starts = from.filter(({ sight }) => !isGoal(sight));
-  return componentsOf(closureOf(starts, ({ to }) => !isGoal(to.sight))).some((component) => {
-    const vertices = [...component];
-    const inner = vertices.flatMap(({ edges }) => edges.filter(({ to }) => component.has(to)));
-    const met = new Set(inner.flatMap(({ duty, cancels = [] }) => [duty, ...cancels]));
-    const isNeglected = ({ duty }: Edge) =>
-      duty !== undefined && !met.has(duty) && vertices.every(({ edges }) => edges.some((edge) => edge.duty === duty));
-    return inner.some(isTick) && !vertices[0]?.edges.some(isNeglected);
-  });
+  return componentsOf(closureOf(starts, ({ to }) => !isGoal(to.sight))).some(isFair);
+}
+
+/** Returns whether a fair run in which time goes on can lack the goal infinitely often. */
+export function canKeepLosing(all: readonly Vertex[], isGoal: (sight: Sight) => boolean): boolean {
+  return componentsOf(new Set(all)).some((each) => [...each].some(({ sight }) => !isGoal(sight)) && isFair(each));
+}
+
+function isFair(component: ReadonlySet<Vertex>): boolean {
+  const vertices = [...component];
+  const inner = vertices.flatMap(({ edges }) => edges.filter(({ to }) => component.has(to)));
+  const met = new Set(inner.flatMap(({ duty, cancels = [] }) => [duty, ...cancels]));
+  const isNeglected = ({ duty }: Edge) =>
+    duty !== undefined && !met.has(duty) && vertices.every(({ edges }) => edges.some((edge) => edge.duty === duty));
+  return inner.some(isTick) && !vertices[0]?.edges.some(isNeglected);
 }
 
 /** Returns the strongly connected components of a subgraph, by Kosaraju's algorithm. */

@@ -1,0 +1,71 @@
+/** Faults in `eventuallyAlways`. Each is caught by `npm test`. */
+import type { CaughtByTest } from "./fault.ts";
+
+const test = "test/check/liveness/eventually-always.test.ts";
+
+export const livenessFaults: readonly CaughtByTest[] = [
+  {
+    what: "the search for a loop that loses a lasting goal left out the states in which the goal holds",
+    file: "src/analysis/liveness/open-states.ts",
+    right: 'kind === "open" || this.isLasting',
+    wrong: 'kind === "open"',
+    test,
+    name: "a leadership that flaps",
+  },
+  {
+    what: "a lasting goal was said to rely on the fairness of a step that only leaves a loop within the goal",
+    file: "src/analysis/liveness/components.ts",
+    right: "if (!states.some(recurring)) return;",
+    wrong: "",
+    test,
+    name: "a goal may be lost before it lasts",
+  },
+  {
+    what: "a lasting goal held although a bound cut off the step that loses it",
+    file: "src/analysis/liveness/liveness.ts",
+    right: "open.isLasting ? anyState : open.isOpen",
+    wrong: "open.isOpen",
+    test,
+    name: "a bound leaves the property undecided",
+  },
+  {
+    what: "a bound left a lasting goal undecided in an exempt state",
+    file: "src/analysis/liveness/liveness.ts",
+    right: '!open.isOpen(state) && open.is("exempt", state)',
+    wrong: "false",
+    test,
+    name: "upTo and unless exempt a run",
+  },
+  {
+    what: "a lasting goal held although no run kept it",
+    file: "src/analysis/liveness/liveness.ts",
+    right: "return open.isLasting && (yield*",
+    wrong: "return false && (yield*",
+    test,
+    name: "vacuous if every run flaps",
+  },
+  {
+    what: "a lasting goal held only because `unless` exempted a bound at which the goal was true",
+    file: "src/analysis/liveness/liveness.ts",
+    right: "open.isExempt = true;",
+    wrong: "open.isExempt ||= false;",
+    test,
+    name: "vacuous if every run flaps",
+  },
+  {
+    what: "random runs forgot their earlier states whenever they reached a lasting goal",
+    file: "src/simulate/liveness.ts",
+    right: "if (!property.isLasting) monitor.visits.clear();",
+    wrong: "monitor.visits.clear();",
+    test,
+    name: "random runs find a loop that passes through the goal",
+  },
+  {
+    what: "a replay accepted a loop that loses a lasting goal, because the loop also reaches it",
+    file: "src/trace/whole-run.ts",
+    right: "if (!property.isLasting) {",
+    wrong: "{",
+    test,
+    name: "a replayed loop is a violation",
+  },
+];
