@@ -7,7 +7,7 @@ import { type AnsweredRead, knowing, NO_READS, Reading, readIn, seen } from "./r
 import { isKnown, type Log, requestList, SequentialMachine, slotsBetween } from "./sequential.ts";
 import { differenceIn } from "./states.ts";
 
-/** Adds a claim to those that wait to be judged. */
+/** Adds a claim to those that wait to be checked. */
 export function claimed(history: MachineHistory, claim: Claim): MachineHistory {
   const { waiting } = history;
   return waiting.some((each) => sameValue(each, claim)) ? history : { ...history, waiting: [...waiting, claim] };
@@ -25,6 +25,9 @@ function waitingDisputeIn({ waiting, decided }: MachineHistory): Breach | undefi
   return undefined;
 }
 
+const hasUndecidedExecution = ({ waiting, next }: MachineHistory) =>
+  waiting.some(({ node, fact }) => fact.type === "executed" && fact.slot < (next.get(node) ?? 0));
+
 export class Claims {
   private readonly settings: Settings;
   private readonly machine: SequentialMachine;
@@ -34,12 +37,12 @@ export class Claims {
     this.machine = new SequentialMachine(settings.program, settings.firstSlot);
   }
 
-  /** Judges the waiting claims for which enough of the log is known. Judging one can make another ready. */
+  /** Checks the waiting claims for which enough of the log is known. Checking one can make another ready. */
   settled(history: MachineHistory): MachineHistory {
     if (history.waiting.length === 0 || this.lacksCommand(history)) return history;
     for (const claim of history.waiting) {
-      const judged = this.judged({ ...history, waiting: history.waiting.filter((each) => each !== claim) }, claim);
-      if (judged !== undefined) return this.settled(judged);
+      const checked = this.checked({ ...history, waiting: history.waiting.filter((each) => each !== claim) }, claim);
+      if (checked !== undefined) return this.settled(checked);
     }
     return history;
   }
@@ -58,10 +61,10 @@ export class Claims {
     return reply === undefined || this.lacksCommand(history) ? undefined : this.unconfirmed(history, reply);
   }
 
-  /** Returns whether a reply waits for its decision although no replica is ahead of the decisions. */
+  /** Returns whether a reply waits for its decision although no replica holds an execution that is ahead of the log. */
   hasBaselessReply(history: MachineHistory): boolean {
-    const types = history.waiting.map(({ fact }) => fact.type);
-    return types.includes("answered") && !types.includes("executed") && !this.lacksCommand(history);
+    const isWaiting = history.waiting.some(({ fact }) => fact.type === "answered");
+    return isWaiting && !hasUndecidedExecution(history) && !this.lacksCommand(history);
   }
 
   /** Returns the guarantee that requires the slots of a claim to be decided. */
@@ -90,8 +93,10 @@ export class Claims {
     const isOpen = history.decided.has(slot) ? "is not executed by any replica" : "is not decided";
     if (fact.type !== "answered") {
       const deed = fact.type === "executed" ? "executed" : `${fact.type} a state that covers`;
-      const hint = "if a node records `decided` in a later step, pass lateDecisions: true";
-      return { message: `${node} ${deed} slot ${slot}, which ${isOpen}; ${hint}`, node, slot };
+      const hint = history.decided.has(slot)
+        ? ""
+        : "; if a node records `decided` in a later step, pass lateDecisions: true";
+      return { message: `${node} ${deed} slot ${slot}, which ${isOpen}${hint}`, node, slot };
     }
     if (read !== undefined) return new Reading(this.machine, history, read, fact).breach(node);
     const reply = `${node} got a reply to request ${fact.id}, which`;
@@ -103,7 +108,9 @@ export class Claims {
       const message = `${reply} was refused in slot ${last}; record \`answered\` only for a reply that reports success`;
       return { message, earlier: [{ type: "executed", slot: last }], slot: last };
     }
-    const hint = "if it is a read that takes no slot, record `submitted` with readOnly: true";
+    const hint = hasUndecidedExecution(history)
+      ? "if it is certain to be decided, record `decided` in the step that makes it so"
+      : "if it is a read that takes no slot, record `submitted` with readOnly: true";
     return { message: `${reply} cannot have been executed: slot ${slot} ${isOpen}; ${hint}`, slot };
   }
 
@@ -114,16 +121,16 @@ export class Claims {
   }
 
   /** Compares a claim with the sequential machine. Returns undefined if it must wait. */
-  private judged(history: MachineHistory, { node, fact, read, order }: Claim): MachineHistory | undefined {
-    if (fact.type === "executed") return this.judgedExecution(history, fact, node, order);
+  private checked(history: MachineHistory, { node, fact, read, order }: Claim): MachineHistory | undefined {
+    if (fact.type === "executed") return this.checkedExecution(history, fact, node, order);
     if (fact.type === "answered")
-      return read === undefined ? this.judgedReply(history, fact, node) : this.judgedRead(history, fact, read);
+      return read === undefined ? this.checkedReply(history, fact, node) : this.checkedRead(history, fact, read);
     if (fact.next > this.machine.endOf(history)) return undefined;
     const breach = this.differenceIn(history, fact, node, slotsBetween(this.settings.firstSlot, fact.next));
     return breaking(history, firstChecked(this.settings, "gc-safety", "in-order-execution", "exactly-once"), breach);
   }
 
-  private judgedReply(history: MachineHistory, { id, reply }: Answered, node: string): MachineHistory | undefined {
+  private checkedReply(history: MachineHistory, { id, reply }: Answered, node: string): MachineHistory | undefined {
     const { executions } = this.machine.run(history);
     const execution = executions.find((each) => each.id === id);
     if (execution === undefined) return undefined;
@@ -137,7 +144,7 @@ export class Claims {
     });
   }
 
-  private judgedRead(history: MachineHistory, fact: Answered, read: AnsweredRead): MachineHistory | undefined {
+  private checkedRead(history: MachineHistory, fact: Answered, read: AnsweredRead): MachineHistory | undefined {
     const position = new Reading(this.machine, history, read, fact).position();
     if (position === undefined) return undefined;
     return this.shown({ ...history, reads: { ...NO_READS, ...history.reads, hasAnswered: true } }, fact.id, position);
@@ -153,7 +160,7 @@ export class Claims {
   }
 
   /** The state of a replica that is out of order may be that of its own order, or that of the log up to this slot. */
-  private judgedExecution(before: MachineHistory, fact: Executed, node: string, order: Claim["order"]) {
+  private checkedExecution(before: MachineHistory, fact: Executed, node: string, order: Claim["order"]) {
     const { firstSlot, lateDecisions } = this.settings;
     const { slot, id } = fact;
     const history = this.withRefusals(before, fact, node);
@@ -166,13 +173,13 @@ export class Claims {
     const mayBeConfirmed = order !== undefined && (!areKnown(order) || (lateDecisions && !areKnown(inOrder)));
     if (known.length === 0 || (mayBeConfirmed && !isConfirmed)) return undefined;
     const dispute = id === undefined ? undefined : disputeOf(node, "executed", slot, id, history.decided.get(slot));
-    const judged = breaking(history, firstChecked(this.settings, "agreement"), dispute);
+    const checked = breaking(history, firstChecked(this.settings, "agreement"), dispute);
     const guarantee = firstChecked(this.settings, "exactly-once", "in-order-execution");
-    const witnessed = slot > firstSlot ? { ...judged, hasExecutedTwo: true } : judged;
+    const witnessed = slot > firstSlot ? { ...checked, hasExecutedTwo: true } : checked;
     return isConfirmed ? witnessed : breaking(witnessed, guarantee, differences[0]);
   }
 
-  /** The first replica to execute a slot tells which of its requests are refused, and the others must agree. */
+  /** The first replica to execute a slot determines which of its requests are refused, and the others must agree. */
   private withRefusals(before: MachineHistory, fact: Executed, node: string): MachineHistory {
     const { slot: last, first = last, refused: listed = [] } = fact;
     const slots = slotsBetween(first, last + 1);

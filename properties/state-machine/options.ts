@@ -86,10 +86,10 @@ export function settingsFrom(options: StateMachineOptions, others: readonly unkn
   if (GUARANTEES.every((name) => without.includes(name))) throw refuse("leaves out every guarantee");
   if (reads && without.includes("exactly-once")) throw refuse("cannot check `reads` without exactly-once");
   if (quorum > 0 && without.includes("gc-safety") && without.includes("agreement"))
-    throw refuse("cannot check `quorum` without both gc-safety and agreement");
+    throw refuse("needs gc-safety or agreement to check `quorum`");
   return settings;
 }
 
-/** Returns the first of these guarantees that is not left out. A rule that several promise is reported under that one. */
+/** Returns the first of these guarantees that is not left out. A rule that several include is reported under that one. */
 export const firstChecked = ({ without }: Settings, ...guarantees: readonly Guarantee[]) =>
   guarantees.find((each) => !without.includes(each));

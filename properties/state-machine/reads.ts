@@ -12,7 +12,7 @@ export interface Read {
   readonly command?: unknown;
   /** The earliest position that it may return. */
   readonly floor: number;
-  /** The requests that were answered before it was submitted, but whose positions are not known yet. */
+  /** The requests that were answered before it was submitted, but whose positions are not known yet, once per reply. */
   readonly after: readonly string[];
 }
 
@@ -45,16 +45,20 @@ export function opened(reads: Reads, { id, command }: Submitted, after: readonly
   return { ...reads, open: new Map(reads.open).set(id, read), closed: without(reads.closed, id) };
 }
 
-/** Ends a read. Its floor is forgotten, because it would split one state of the protocol into many. */
+/**
+ * Ends a read. Its floor is forgotten, because it would split one state of the protocol into many. So a further reply
+ * only has to be some state of the log, and is seen to be stale in the runs in which it arrives first.
+ */
 export function closed(reads: Reads, id: string, read: Read): Reads {
   const forgotten = { ...read, floor: 0, after: [] };
   return { ...reads, open: without(reads.open, id), closed: new Map(reads.closed).set(id, forgotten) };
 }
 
-/** Tells a read the position of a request, in case it was answered before the read was submitted. */
+/** Gives a read the position of a request, in case it was answered before the read was submitted. */
 export function knowing<Each extends Read>(read: Each, id: string, position: number): Each {
-  if (!read.after.includes(id)) return read;
-  return { ...read, floor: Math.max(read.floor, position), after: read.after.filter((each) => each !== id) };
+  const at = read.after.indexOf(id);
+  if (at < 0) return read;
+  return { ...read, floor: Math.max(read.floor, position), after: read.after.filter((_, each) => each !== at) };
 }
 
 /** Notes that the reply to a request has shown a position. */

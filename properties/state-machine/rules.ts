@@ -42,7 +42,7 @@ export class Rules {
   after(history: MachineHistory, fact: Fact, node: string): MachineHistory {
     const noted = this.claims.settled(this.noted(history, fact, node));
     if (noted.storage === undefined) return noted;
-    return { ...noted, storage: storageAfter(noted.storage, fact, node, noted.decided, this.settings.quorum) };
+    return { ...noted, storage: storageAfter(noted.storage, fact, node, noted.decided, this.settings) };
   }
 
   /** Returns the violation of a guarantee at the end of a step. */
@@ -120,7 +120,7 @@ export class Rules {
     const history = { ...before, submitted: new Map(submitted).set(id, command) };
     if (!readOnly || reads === undefined) return history;
     const answered = waiting.flatMap((claim) => (claim.fact.type === "answered" ? [claim.fact.id] : []));
-    return { ...history, reads: opened(reads, fact, [...new Set(answered)].sort()) };
+    return { ...history, reads: opened(reads, fact, answered.sort()) };
   }
 
   private decided(history: MachineHistory, slot: number, content: SlotContent, node: string): MachineHistory {

@@ -44,8 +44,11 @@ export type Choice = (id: string, slot: number, isFirst: boolean) => boolean;
 
 export const slotsBetween = (first: number, end: number) => Array.from({ length: end - first }, (_, at) => first + at);
 
-/** Returns whether the log says what executing a slot does. */
-export const isKnown = ({ decided, refused }: Log, slot: number) => decided.has(slot) && (refused?.has(slot) ?? true);
+/** Returns whether the log determines what executing a slot does. */
+export function isKnown({ decided, refused }: Log, slot: number): boolean {
+  const ids = decided.get(slot);
+  return ids !== undefined && (ids.length === 0 || (refused?.has(slot) ?? true));
+}
 
 export class SequentialMachine {
   private readonly program: SequentialProgram;

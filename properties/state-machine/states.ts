@@ -8,7 +8,7 @@ export interface StateClaim {
   readonly node: string;
   readonly fact: Executed | Snapshot;
   readonly slots: readonly number[];
-  /** A protocol that does not promise exactly-once may execute its duplicates. */
+  /** A protocol that does not guarantee exactly-once may execute its duplicates. */
   readonly allowsDuplicates: boolean;
 }
 

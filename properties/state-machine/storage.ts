@@ -4,14 +4,19 @@
  */
 import { sameValue } from "synod";
 import { type Breach, contentText, type Fact, idsIn } from "./facts.ts";
+import type { Settings } from "./options.ts";
 import type { Log } from "./sequential.ts";
 
 type Decisions = Log["decided"];
 
 interface Disk {
-  /** The node has discarded the slots before this one, or has had a snapshot of them. Other rules judge those. */
-  readonly base: number;
   readonly entries: Decisions;
+  /** The first slot after its snapshot. */
+  readonly covered: number;
+  /** It has discarded the slots before this one. They count as kept, because gc-safety requires a snapshot of them. */
+  readonly discarded: number;
+  /** The disk that this one has replaced. */
+  readonly former?: Disk;
 }
 
 export interface Storage {
@@ -22,43 +27,58 @@ export interface Storage {
 
 export const NO_STORAGE: Storage = { disks: new Map(), droppedBy: new Map() };
 
-const EMPTY: Disk = { base: 0, entries: new Map() };
+const EMPTY: Disk = { entries: new Map(), covered: 0, discarded: 0 };
 
-function written(disk: Disk, fact: Fact): Disk {
+function written(disk: Disk, fact: Fact, { without }: Settings): Disk {
   const within = (first: number, end: number) =>
     new Map([...disk.entries].filter(([slot]) => first <= slot && slot < end));
-  const compacted = (base: number) => (base > disk.base ? { base, entries: within(base, Infinity) } : disk);
   switch (fact.type) {
     case "stored":
-      return fact.slot < disk.base ? disk : { ...disk, entries: new Map(disk.entries).set(fact.slot, idsIn(fact.id)) };
+      return { ...disk, entries: new Map(disk.entries).set(fact.slot, idsIn(fact.id)) };
     case "truncated":
       return { ...disk, entries: within(0, fact.from) };
     case "snapshotted":
+      return { ...disk, covered: Math.max(disk.covered, fact.next) };
     case "restored":
-      return compacted(fact.next);
-    case "discarded":
-      return compacted(fact.before);
+      return { ...disk, covered: fact.next };
+    case "discarded": {
+      const discarded = without.includes("gc-safety") ? 0 : Math.max(disk.discarded, fact.before);
+      return { ...disk, entries: within(fact.before, Infinity), discarded };
+    }
+    case "replaced": {
+      const { former, ...own } = disk;
+      return sameValue(own, EMPTY) ? disk : { ...EMPTY, former: disk };
+    }
     default:
       return disk;
   }
 }
 
 function keepersOf(disks: Storage["disks"], decided: Decisions, slot: number): string[] {
-  const keeps = ({ base, entries }: Disk) => slot < base || sameValue(entries.get(slot), decided.get(slot));
+  const keeps = ({ entries, covered, discarded, former }: Disk): boolean =>
+    slot < Math.max(covered, discarded) ||
+    sameValue(entries.get(slot), decided.get(slot)) ||
+    (former !== undefined && keeps(former));
   return [...disks].flatMap(([node, disk]) => (keeps(disk) ? [node] : [])).sort();
 }
 
-export function storageAfter(storage: Storage, fact: Fact, node: string, decided: Decisions, quorum: number): Storage {
+export function storageAfter(
+  storage: Storage,
+  fact: Fact,
+  node: string,
+  decided: Decisions,
+  settings: Settings,
+): Storage {
   const before = storage.disks.get(node) ?? EMPTY;
-  const after = written(before, fact);
-  if (after === before) return storage;
+  const after = written(before, fact, settings);
+  if (sameValue(after, before)) return storage;
   const disks = new Map(storage.disks).set(node, after);
   const droppedBy = new Map<number, string>();
   for (const slot of decided.keys()) {
     const keepers = keepersOf(disks, decided, slot);
     const hasDropped = keepers.length < keepersOf(storage.disks, decided, slot).length;
     const culprit = hasDropped ? node : storage.droppedBy.get(slot);
-    if (culprit !== undefined && keepers.length < quorum) droppedBy.set(slot, culprit);
+    if (culprit !== undefined && keepers.length < settings.quorum) droppedBy.set(slot, culprit);
   }
   return { disks, droppedBy };
 }

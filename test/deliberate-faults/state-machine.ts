@@ -61,7 +61,7 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
       "{ node, fact: { ...fact, slot: 99 } })",
     ],
     ["a replica may not execute in its own order", "{ node, fact, order })", "{ node, fact })"],
-    ["a read need not see a reply that waits for its decision", "[...new Set(answered)].sort()", "[]"],
+    ["a read need not see a reply that waits for its decision", "answered.sort()", "[]"],
   ],
   "claims.ts": [
     [
@@ -94,7 +94,7 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
   ],
   "sequential.ts": [
     ["a refused request is executed", "refused?.get(slot)?.includes(id) || ", ""],
-    ["a reply may come before a refusal is ruled out", " && (refused?.has(slot) ?? true)", ""],
+    ["a reply may come before a refusal is ruled out", "(refused?.has(slot) ?? true)", "true"],
     ["a write may be submitted as a read", "if (sameValue(result.state, state)) return", "return"],
   ],
   "reads.ts": [
@@ -110,7 +110,14 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
   "storage.ts": [
     ["a truncation loses nothing", "entries: within(0, fact.from)", "entries: disk.entries"],
     ["any entry counts as a copy", "sameValue(entries.get(slot), decided.get(slot))", "entries.has(slot)"],
-    ["a snapshot does not count as a copy", "slot < base || ", ""],
+    ["a snapshot does not count as a copy", "Math.max(covered, discarded)", "discarded"],
+    [
+      "a snapshot that a restart does not find counts as a copy",
+      "covered: fact.next }",
+      "covered: Math.max(disk.covered, fact.next) }",
+    ],
+    ["a discarded slot counts as a copy without gc-safety", 'without.includes("gc-safety") ? 0', "false ? 0"],
+    ["a replaced disk is blamed on the protocol", "former !== undefined && keeps(former)", "false"],
     ["one copy less than a quorum is enough", "=> keepers.length < quorum)", "=> keepers.length < quorum - 1)"],
     ["an entry may be decided without a quorum", "if (unstored === undefined) return", "return"],
   ],

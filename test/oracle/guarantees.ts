@@ -6,6 +6,7 @@ import { isDeepStrictEqual as same } from "node:util";
 import type { Fact, Guarantee, SlotContent, StateMachineOptions } from "synod/properties";
 
 export type Recorded = Fact & { readonly node: string };
+type Decision = Extract<Fact, { type: "decided" }>;
 export type Options = StateMachineOptions<unknown, string> &
   Required<Pick<StateMachineOptions<unknown, string>, "program">>;
 
@@ -27,7 +28,8 @@ export function violatedBy(facts: readonly Recorded[], options: Options, isEnd =
   const content = (slot: number) => listOf(decision(slot)?.id ?? null);
   const slotsOf = ({ slot, first = slot }: { slot: number; first?: number }) => range(first, slot + 1);
   const outcome = (slot: number) => all("executed").find((fact) => slotsOf(fact).includes(slot));
-  const isKnown = (slot: number) => decision(slot) !== undefined && (!options.refusals || outcome(slot) !== undefined);
+  const isKnown = (slot: number) =>
+    decision(slot) !== undefined && (!options.refusals || content(slot).length === 0 || outcome(slot) !== undefined);
 
   function execute(slots: readonly number[], withDuplicates = false) {
     const done: { id: string; slot: number; reply: unknown; state: unknown }[] = [];
@@ -119,7 +121,9 @@ export function violatedBy(facts: readonly Recorded[], options: Options, isEnd =
   if (hasDiscardedTooMuch(facts, options)) blame("gc-safety");
 
   for (const fact of all("decided").filter((each) => each === decision(each.slot))) {
-    const counts = range(facts.indexOf(fact), facts.length).map((at) => copiesOf(fact, facts.slice(0, at + 1)));
+    const counts = range(facts.indexOf(fact), facts.length).map((at) =>
+      copiesOf(fact, facts.slice(0, at + 1), without),
+    );
     if ((counts.at(-1) ?? 0) >= quorum) continue;
     if (counts.some((count, at) => count < (counts[at - 1] ?? 0))) blame("gc-safety", "agreement");
     else blame("agreement", "gc-safety");
@@ -152,14 +156,27 @@ function hasDiscardedTooMuch(facts: readonly Recorded[], options: Options): bool
   });
 }
 
-function copiesOf({ slot, id }: { slot: number; id: SlotContent }, facts: readonly Recorded[]): number {
-  return nodesIn(facts).filter((node) => {
-    const own = facts.filter((each) => each.node === node);
-    if (own.some((fact) => ("next" in fact && fact.next > slot) || ("before" in fact && fact.before > slot)))
-      return true;
-    const last = own.findLast(
-      (fact) => (fact.type === "stored" && fact.slot === slot) || (fact.type === "truncated" && fact.from <= slot),
+function copiesOf({ slot, id }: Decision, facts: readonly Recorded[], without: readonly Guarantee[]): number {
+  const isOnDisk = (written: readonly Recorded[]) => {
+    const snapshot = written.findLast((fact) => fact.type === "restored" || ("next" in fact && fact.next > slot));
+    const isDiscarded = (fact: Recorded) => fact.type === "discarded" && fact.before > slot;
+    const entry = written.findLast(
+      (fact) =>
+        (fact.type === "stored" && fact.slot === slot) ||
+        (fact.type === "truncated" && fact.from <= slot) ||
+        isDiscarded(fact),
     );
-    return last?.type === "stored" && same(listOf(last.id), listOf(id));
+    return (
+      (snapshot !== undefined && "next" in snapshot && snapshot.next > slot) ||
+      (!without.includes("gc-safety") && written.some(isDiscarded)) ||
+      (entry?.type === "stored" && same(listOf(entry.id), listOf(id)))
+    );
+  };
+  return nodesIn(facts).filter((node) => {
+    const disks: Recorded[][] = [[]];
+    for (const fact of facts.filter((each) => each.node === node))
+      if (fact.type === "replaced") disks.push([]);
+      else disks.at(-1)?.push(fact);
+    return disks.some(isOnDisk);
   }).length;
 }

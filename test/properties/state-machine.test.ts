@@ -285,6 +285,22 @@ describe("a violation names its guarantee", () => {
       [...STORED, [0, truncated(1)]],
       QUORUM,
     ],
+    [
+      "gc-safety: node 0 has dropped request a",
+      [...STORED, [0, snapshotted(2, "ab"), truncated(0)], [0, restored(0, "")]],
+      QUORUM,
+    ],
+    ["agreement: node 0 has dropped request a", [...STORED, [0, discarded(1)]], { ...QUORUM, without: ["gc-safety"] }],
+    [
+      'exactly-once: node 2 made a stale read: q returned ["a"]',
+      [
+        SUBMITTED,
+        [0, read("r"), answered("r", "a"), read("r"), answered("r", "ab")],
+        [2, read("q"), answered("q", "a")],
+        ...DECIDED,
+      ],
+      LATE_READS,
+    ],
     ["gc-safety: node 0 has dropped request a", [...STORED, [0, stored(0, "b")]], QUORUM],
     ["agreement: node 0 has dropped request b", [...STORED, [0, truncated(1)]], { ...QUORUM, without: ["gc-safety"] }],
     [
@@ -360,7 +376,12 @@ describe("the guarantees hold with", () => {
     ],
     ["an entry that is written again in the same step", [...STORED, [0, truncated(1), stored(1, "b")]], QUORUM],
     ["entries that a snapshot takes the place of", [...STORED, [0, truncated(0), restored(2, "ab")]], QUORUM],
-    ["entries on a disk that is replaced", [...STORED, [0, { type: "replaced" }]], QUORUM],
+    ["entries on a disk that is replaced", [...STORED, [0, { type: "replaced" }, truncated(0)]], QUORUM],
+    [
+      "a no-op that no replica executes, with refusals",
+      [SUBMITTED, [1, decided(0, null), decided(1, "a"), executed(1, "a"), answered("a", "a")]],
+      { ...REFUSALS, without: ["in-order-execution", "gc-safety"] },
+    ],
     ["a repeated submission and decision", [...COMPLETE, SUBMITTED, [2, decided(0, "a")]]],
     [
       "a no-op and a duplicate",
@@ -512,7 +533,7 @@ test.each<[string, unknown]>([
   ["needs true or false as `reads`", { reads: 1 }],
   ["needs a number of nodes as `quorum`", { quorum: 0 }],
   ["cannot check `reads` without exactly-once", { reads: true, without: ["exactly-once"] }],
-  ["cannot check `quorum`", { quorum: 2, without: ["agreement", "gc-safety"] }],
+  ["needs gc-safety or agreement", { quorum: 2, without: ["agreement", "gc-safety"] }],
   ["needs an array of guarantees", { without: ["snapshots"] }],
   [
     "leaves out every guarantee",
@@ -527,6 +548,16 @@ test.each<[string, Step[], StateMachineOptions?]>([
   [
     "a reply is accepted before",
     [...COMPLETE, [0, submitted("c"), answered("c", "abc")], [0, decided(2, "c")]],
+    { lateDecisions: true },
+  ],
+  [
+    "a reply is accepted before",
+    [
+      ...COMPLETE,
+      [1, submitted("c"), executed(2, "abc"), answered("c", "abc")],
+      [1, restored(2, "ab")],
+      [0, decided(2, "c")],
+    ],
     { lateDecisions: true },
   ],
 ])("what may go unchecked gets a warning: %s", async (warning, script, options) => {
