@@ -25,6 +25,20 @@ function waitingDisputeIn({ waiting, decided }: MachineHistory): Breach | undefi
   return undefined;
 }
 
+/** Whatever is decided later, only one of two different states after the same slot can be right. */
+function divergenceIn({ waiting }: MachineHistory): Breach | undefined {
+  const executions = waiting.flatMap(({ node, fact, order }) =>
+    fact.type === "executed" && !order ? { ...fact, node } : [],
+  );
+  for (const { node, slot, state } of executions) {
+    const first = executions.find((each) => each.slot === slot);
+    if (first === undefined || sameValue(first.state, state)) continue;
+    const message = `after slot ${slot}, ${node} has ${textOf(state)}, but ${first.node} had ${textOf(first.state)}`;
+    return { message, earlier: [{ type: "executed", slot }], node, slot };
+  }
+  return undefined;
+}
+
 const hasUndecidedExecution = ({ waiting, next }: MachineHistory) =>
   waiting.some(({ node, fact }) => fact.type === "executed" && fact.slot < (next.get(node) ?? 0));
 
@@ -52,7 +66,8 @@ export class Claims {
     if (guarantee === "agreement") return waitingDisputeIn(history);
     const isOverdue = (claim: Claim) => this.guaranteeOf(claim) === guarantee && !this.mayWait(history, claim);
     const overdue = history.waiting.find(isOverdue);
-    return overdue && this.unconfirmed(history, overdue);
+    if (overdue !== undefined) return this.unconfirmed(history, overdue);
+    return guarantee === "exactly-once" && this.settings.lateDecisions ? divergenceIn(history) : undefined;
   }
 
   /** Returns a reply that the log does not explain so far. It is a violation if the run ends here. */
@@ -95,7 +110,7 @@ export class Claims {
       const deed = fact.type === "executed" ? "executed" : `${fact.type} a state that covers`;
       const hint = history.decided.has(slot)
         ? ""
-        : "; if a node records `decided` in a later step, pass lateDecisions: true";
+        : "; if a node records `decided` in a later step, pass lateDecisions: true, which excuses a slot that is never decided";
       return { message: `${node} ${deed} slot ${slot}, which ${isOpen}${hint}`, node, slot };
     }
     if (read !== undefined) return new Reading(this.machine, history, read, fact).breach(node);

@@ -20,8 +20,8 @@ export interface StateMachineOptions<State = unknown, Command = never> {
   readonly replicas?: number;
   /**
    * Lets a node record a decision in a later step than the one in which the slot is executed. An execution or a
-   * snapshot is checked then, and never if no decision follows. A reply must have its decision when a run ends, which
-   * the added property `exactly-once-at-the-end` checks.
+   * snapshot is checked then, and if no decision follows, executions are only compared with each other. A reply must
+   * have its decision when a run ends, which the added property `exactly-once-at-the-end` checks.
    */
   readonly lateDecisions?: boolean;
   /** Allows reads that take no slot, which are `submitted` with `readOnly: true`. A stale one violates exactly-once. */
@@ -84,9 +84,10 @@ export function settingsFrom(options: StateMachineOptions, others: readonly unkn
   if (!Array.isArray(without) || !without.every((name) => GUARANTEES.includes(name)))
     throw refuse("needs an array of guarantees as `without`", `Choose from ${GUARANTEES.join(", ")}.`);
   if (GUARANTEES.every((name) => without.includes(name))) throw refuse("leaves out every guarantee");
-  if (reads && without.includes("exactly-once")) throw refuse("cannot check `reads` without exactly-once");
+  if (reads && without.includes("exactly-once"))
+    throw refuse("cannot check `reads` without exactly-once", "Remove it from `without`.");
   if (quorum > 0 && without.includes("gc-safety") && without.includes("agreement"))
-    throw refuse("needs gc-safety or agreement to check `quorum`");
+    throw refuse("needs gc-safety or agreement to check `quorum`", "Remove one of them from `without`.");
   return settings;
 }
 

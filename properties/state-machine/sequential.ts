@@ -23,6 +23,8 @@ export interface Log {
   readonly decided: ReadonlyMap<number, readonly string[]>;
   /** With the option `refusals`: the refused requests of each slot that some replica has executed. */
   readonly refused?: ReadonlyMap<number, readonly string[]>;
+  /** With the option `reads`: the reads, by id. One that falls back to the log takes a slot, but changes nothing. */
+  readonly reads?: Readonly<Record<"open" | "closed", ReadonlyMap<string, unknown>>>;
 }
 
 export interface Execution {
@@ -72,11 +74,12 @@ export class SequentialMachine {
   }
 
   runSlots(log: Log, slots: readonly number[], executes: Choice = (_id, _slot, isFirst) => isFirst): Run {
-    const { submitted, decided, refused } = log;
+    const { submitted, decided, refused, reads } = log;
     const executions = new Map<string, Execution>();
     let state = this.program.initial;
     for (const slot of slots)
       for (const id of decided.get(slot) ?? []) {
+        if (reads?.open.has(id) || reads?.closed.has(id)) continue;
         if (refused?.get(slot)?.includes(id) || !executes(id, slot, !executions.has(id))) continue;
         const result = this.applied(state, submitted.has(id) ? submitted.get(id) : id);
         state = result.state;

@@ -71,6 +71,7 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
     ],
     ["an execution behind a gap may contradict its decision", "return waitingDisputeIn(history)", "return undefined"],
     ["two executions of an undecided slot may differ", "contents.set(fact.slot, idsIn(fact.id));", ""],
+    ["replicas may diverge in undecided slots", "? divergenceIn(history)", "? undefined"],
     ["a late decision is refused", "|| !hasClients) return lateDecisions;", "|| !hasClients) return false;"],
     ["an answered request may stay undecided", "return reply === undefined ||", "return true ||"],
     ["any reply is right", "if (sameValue(reply, execution.reply))", "if (execution)"],
@@ -93,6 +94,7 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
     ["a duplicate may never be executed", "&& isExplainedBy(() => true)", "&& false"],
   ],
   "sequential.ts": [
+    ["a read in a slot changes the state", "if (reads?.open.has(id) || reads?.closed.has(id)) continue;", ""],
     ["a refused request is executed", "refused?.get(slot)?.includes(id) || ", ""],
     ["a reply may come before a refusal is ruled out", "(refused?.has(slot) ?? true)", "true"],
     ["a write may be submitted as a read", "if (sameValue(result.state, state)) return", "return"],

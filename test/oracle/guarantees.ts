@@ -60,20 +60,23 @@ export function violatedBy(facts: readonly Recorded[], options: Options, isEnd =
     if (!same(listOf(id ?? null), listOf(held?.id ?? null))) blame("agreement");
   }
 
-  const progress = new Map<string, { next: number; done: number[] }>();
+  const progress = new Map<string, { next: number; done: number[]; hasStrayed?: boolean }>();
+  const unconfirmed: { slot: number; state: unknown }[] = [];
   for (const fact of facts) {
-    const { next, done } = progress.get(fact.node) ?? { next: firstSlot, done: [] };
+    const { next, done, hasStrayed = false } = progress.get(fact.node) ?? { next: firstSlot, done: [] };
     if (fact.type === "replaced") progress.delete(fact.node);
     if (fact.type === "restored") progress.set(fact.node, { next: fact.next, done: range(firstSlot, fact.next) });
     if (fact.type !== "executed") continue;
     const own = [...new Set([...done, ...slotsOf(fact)])];
-    progress.set(fact.node, { next: fact.slot + 1, done: own });
+    const isInOrder = !hasStrayed && slotsOf(fact)[0] === next;
+    progress.set(fact.node, { next: fact.slot + 1, done: own, hasStrayed: !isInOrder });
     if (slotsOf(fact)[0] !== next) blame("in-order-execution");
     const orders = [range(firstSlot, fact.slot + 1), own];
     const known = orders.filter((slots) => slots.every(isKnown));
     if (!known.some((slots) => gives(slots, fact.state))) {
       const mustWait = !known.includes(own) || (lateDecisions && known.length < orders.length);
       if (mustWait && !lateDecisions) blame("in-order-execution");
+      if (mustWait && lateDecisions && isInOrder) unconfirmed.push(fact);
       if (mustWait) continue;
       blame("exactly-once", "in-order-execution");
     }
@@ -83,6 +86,9 @@ export function violatedBy(facts: readonly Recorded[], options: Options, isEnd =
       for (const id of content(slot).filter((each) => !log.some((done) => done.id === each && done.slot < slot)))
         if (refused.includes(id) !== (outcome(slot)?.refused ?? []).includes(id)) blame("agreement");
   }
+
+  for (const { slot, state } of unconfirmed)
+    if (unconfirmed.some((other) => other.slot === slot && !same(other.state, state))) blame("exactly-once");
 
   for (const { next, state } of [...all("snapshotted"), ...all("restored")]) {
     if (next > end && !lateDecisions) blame("gc-safety", "in-order-execution");

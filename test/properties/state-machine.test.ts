@@ -200,7 +200,12 @@ describe("a violation names its guarantee", () => {
     ],
     [
       "agreement: node 2 executed request b in slot 0, which already holds request a",
-      [SUBMITTED, [1, executed(0, "a", { id: "a" })], [2, executed(0, "b", { id: "b" })]],
+      [SUBMITTED, [1, executed(0, "a", { id: "a" })], [2, executed(0, "a", { id: "b" })]],
+      { lateDecisions: true },
+    ],
+    [
+      'exactly-once: after slot 0, node 2 has ["b"], but node 1 had ["a"] (see step 2)',
+      [SUBMITTED, [1, executed(0, "a")], [2, executed(0, "b")]],
       { lateDecisions: true },
     ],
     [
@@ -338,6 +343,11 @@ describe("a violation names its guarantee", () => {
 describe("the guarantees hold with", () => {
   test.each<[string, Step[], StateMachineOptions?]>([
     ["a complete run", COMPLETE],
+    [
+      "a read that falls back to the log",
+      [...COMPLETE, [1, read("r"), decided(2, "r"), executed(2, "ab"), answered("r", "ab")]],
+      READS,
+    ],
     ["an older snapshot after a newer one", [...COMPLETE, [1, snapshotted(1, "a")]]],
     [
       "a reply before its decision",
