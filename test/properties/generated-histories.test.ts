@@ -1,4 +1,5 @@
 // `replicatedStateMachine` agrees with a naive judge on generated histories, with every option.
+import type { Address } from "synod";
 import { type MachineHistory, replicatedStateMachine } from "synod/properties";
 import { expect, test } from "vitest";
 import { type Options, type Recorded, violatedBy } from "../oracle/guarantees.ts";
@@ -13,7 +14,8 @@ function verdictOfHistory(steps: readonly Recorded[][], options: Options): Verdi
   const { observers, properties } = replicatedStateMachine(options);
   let stateMachine: MachineHistory = observers.stateMachine.initial;
   for (const [step, facts] of steps.entries()) {
-    for (const { node, ...fact } of facts) stateMachine = observers.stateMachine.observe(stateMachine, fact, node);
+    for (const { node, ...fact } of facts)
+      stateMachine = observers.stateMachine.observe(stateMachine, fact, node as Address);
     const failed = properties.filter((each) => each.kind === "always" && each.check({ observed: { stateMachine } }));
     if (failed.length > 0) return { step, violated: failed.map(({ name }) => name).sort() };
   }
