@@ -2,15 +2,21 @@
 import { canonicalText } from "synod";
 import { type Culprit, type Explicandum, OrderSearch, type Placed } from "./find-order.ts";
 import type { SequentialObject } from "./sequential-object.ts";
+import { isRefused } from "./timed-operation.ts";
 
 /** A message shows only this many operations from the end of an order. The evidence contains all of them. */
 const SHOWN = 8;
+
+const ON_ERRORS =
+  "if this result is an error, omit it, and record refused: true if the operation certainly had no effect, " +
+  "or omit returnedAt if that is unknown";
 
 /** `all` are the operations of the history, including the refused ones. */
 export function messageOn<State, Call, Result>(
   culprit: Culprit<Call, Result>,
   all: readonly Explicandum<Call, Result>[],
   object: SequentialObject<State, Call, Result>,
+  hasTimestamps: boolean,
 ): string {
   const { operation, expected, order } = culprit;
   const { call } = operation;
@@ -19,15 +25,16 @@ export function messageOn<State, Call, Result>(
   const which = (shown.length > SHOWN ? ["…", ...shown.slice(-SHOWN)] : shown).join(", ");
   // `show` may leave out a result, typically that of a write or an error that the object never returns.
   const isHidden = [expected, undefined].some(
-    (other) => other !== result && object.show(call, other) === object.show(call, result),
+    (other) => other !== result && ifValid(() => object.show(call, other)) === object.show(call, result),
   );
   const spelled = (value: Result) => (isHidden ? ` with the result ${textOf(value)}` : "");
   const refused = refusedCauseOf(culprit, all, object);
+  const mayBeError = isHidden && hasTimestamps && !refused && !object.isRead?.(call);
   return [
     `no order of the operations explains ${sentence(object, { operation, result })}${spelled(result)}`,
     `there is one for ${object.show(call, expected)}${spelled(expected)}: ${which}`,
     ...(refused ? [`${sentence(object, refused)} would explain it, but was refused`] : []),
-    ...(isHidden && !refused ? ["if the operation was refused and had no effect, record it with refused: true"] : []),
+    ...(mayBeError ? [ON_ERRORS] : []),
   ].join("; ");
 }
 
@@ -56,10 +63,10 @@ function refusedCauseOf<State, Call, Result>(
     ({ operation: { call, invokedAt } }) => invokedAt <= end && ifValid(() => object.partOf?.(call) === part),
   );
   const others = relevant
-    .filter(({ operation }) => !operation.refused)
+    .filter(({ operation }) => !isRefused(operation))
     .map((each) => ((each.operation.returnedAt ?? end) > end ? { ...each, mustHappen: false } : each));
   const suspects = relevant
-    .filter(({ operation: { call, refused } }) => refused && ifValid(() => !object.isRead?.(call)))
+    .filter(({ operation }) => isRefused(operation) && ifValid(() => !object.isRead?.(operation.call)))
     .sort((a, b) => b.operation.invokedAt - a.operation.invokedAt);
   for (const suspect of suspects.slice(0, SUSPECTS)) {
     const search = new OrderSearch(object, [...others, suspect]);

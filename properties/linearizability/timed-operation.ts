@@ -16,7 +16,7 @@ export interface TimedOperation<Call, Result> {
   readonly result?: Result;
   /**
    * Marks a definite failure (`:fail` in Jepsen): the operation has had no effect and never will. It is left out of
-   * every order, and its `result` is ignored.
+   * every order. Omit its `result`: an operation that has one is checked whatever this field says.
    */
   readonly refused?: boolean;
   /** A timestamp from any clock that all clients share. Operations that meet at the same timestamp are concurrent. */
@@ -27,12 +27,16 @@ export interface TimedOperation<Call, Result> {
   readonly client?: string;
 }
 
+/** A history may have a field `refused` with a meaning of its own, so only `true` without a result counts. */
+export const isRefused = ({ refused, result }: TimedOperation<unknown, unknown>) =>
+  refused === true && result === undefined;
+
 /**
  * Returns whether an operation has a result. A `result` field set to `undefined` counts only if the operation has
- * completed, and the result of a refused operation never counts.
+ * completed and was not refused.
  */
 export function hasResult<Call, Result>(operation: TimedOperation<Call, Result>): boolean {
-  if (operation.refused) return false;
+  if (isRefused(operation)) return false;
   return operation.result !== undefined || ("result" in operation && operation.returnedAt !== undefined);
 }
 

@@ -5,11 +5,11 @@
 import { canonicalText, type Fields, SynodError, validateFields } from "synod";
 import { hasReturned, type Operation } from "./history.ts";
 import type { SequentialObject } from "./sequential-object.ts";
-import { hasResult, type RecordedHistory, type TimedOperation } from "./timed-operation.ts";
+import { hasResult, isRefused, type RecordedHistory, type TimedOperation } from "./timed-operation.ts";
 
 /** The times are checked by `timed`. `call` may be `undefined` if the object has only one operation. */
 const TIMED: Fields = {
-  optional: { call: "a value", result: "a value", invokedAt: "a value", returnedAt: "a value", refused: "a boolean" },
+  optional: { call: "a value", result: "a value", invokedAt: "a value", returnedAt: "a value", refused: "a value" },
   // A field such as `reused` is no error. A misspelled `refused` gets the warning of `lostResults`.
   harmless: ["client", "refused"],
 };
@@ -42,7 +42,7 @@ function validateTimed<Call, Result>(history: readonly TimedOperation<Call, Resu
       hint: unknown.length > 0 ? `Is it in ${unknown.join(" or ")}?` : "If the time is not known, write Infinity.",
     });
   }
-  const possible = history.filter(({ refused }) => !refused);
+  const possible = history.filter((operation) => !isRefused(operation));
   const lost = lostResults(possible, hasResult, TIMED);
   const hasBareReturn = possible.some((operation) => Number.isFinite(operation.returnedAt) && !hasResult(operation));
   return lost.length === 0 && hasBareReturn ? [BARE_RETURN] : lost;

@@ -34,7 +34,7 @@ interface Monitor<State> {
   /** The pending wait for the goal, with the depth at which it began. */
   wait?: { readonly since: number } | undefined;
   /**
-   * The first depth of each fingerprint at which the goal was pending, in this wait. For a lasting goal it covers the
+   * The first depth of each fingerprint at which the goal was pending, in this wait. For a persistent goal it covers the
    * earlier waits of the run too, because a cycle may pass through the goal.
    */
   readonly visits: Map<number, number>;
@@ -124,7 +124,7 @@ export class RunProgress<State> {
     if (!isLiveness<State>(property))
       return this.mayBeAtEnd() && !evaluator.decides(GOAL) && !evaluator.decides(EXEMPT) && this.isAtEnd();
     const begun = () => {
-      if (!property.isLasting) monitor.visits.clear();
+      if (!property.isPersistent) monitor.visits.clear();
       return { since: depth };
     };
     if (depth === 0) {
@@ -174,7 +174,7 @@ export class RunProgress<State> {
 
 /** Returns whether a later cycle may include the current state, even if the goal holds in it. */
 function spansWaits<State>({ property, visits }: Monitor<State>): boolean {
-  return visits.size > 0 && isLiveness<State>(property) && property.isLasting === true;
+  return visits.size > 0 && isLiveness<State>(property) && property.isPersistent === true;
 }
 
 const isFair = ({ fairness }: Move) => Boolean(fairness);

@@ -210,8 +210,8 @@ function withoutThrowing<State>(property: Property<State>, steps: number): Prope
 function evaluate<State>(property: Property<State>, before: State, after: State): unknown {
   if (!isEvaluable(property))
     return (
-      // The exemption of a lasting goal matters even where the goal holds.
-      (isGoal(property, after) && !(isLiveness(property) && property.isLasting)) ||
+      // The exemption of a persistent goal matters even where the goal holds.
+      (isGoal(property, after) && !(isLiveness(property) && property.isPersistent)) ||
       isExempt(property, after) ||
       (isLiveness(property) && isTriggered(property, after)) ||
       missingIn(property, after)

@@ -110,8 +110,8 @@ export function livenessViolation<State>(
     return isGoal(property, state) || isExempt(property, state);
   };
   const unmet = states.slice(loop).findLast((values) => !isMet(values));
-  if (unmet === undefined) return `the goal ${property.isLasting ? "stays true" : "is reached infinitely often"}`;
-  if (!property.isLasting) {
+  if (unmet === undefined) return `the goal ${property.isPersistent ? "stays true" : "is reached infinitely often"}`;
+  if (!property.isPersistent) {
     const met = states.findLastIndex(isMet);
     if (met >= loop) return "the goal is reached infinitely often";
     const isOpen =
@@ -146,7 +146,7 @@ export function livenessViolation<State>(
   const advice = mayBeFair ? ". Mark steps that must eventually happen with fair: true" : "";
   const neverDone = `. Always enabled, but never taken: ${never.slice(0, UNDONE).join("; ")}${more}${advice}`;
   const reason = missing === undefined ? "" : `: ${missing.message}`;
-  const ending = endingText(steps.length - loop, never.length, repeatingIn(system, end), property.isLasting);
+  const ending = endingText(steps.length - loop, never.length, repeatingIn(system, end), property.isPersistent);
   return {
     message: `${ending}${reason}${never.length === 0 ? "" : neverDone}`,
     details: { goal: property.name, neverDone: never, ...missing?.details },
@@ -169,9 +169,14 @@ function repeatingIn(system: System<unknown>, values: Values): string | undefine
 }
 
 /** Describes how a run ends, given the length of its loop and the number of events that are never taken. */
-function endingText(loopLength: number, neverDone: number, repeating: string | undefined, isLasting = false): string {
-  // A run may well have reached a lasting goal, and lost it.
-  const [inLoop, atEnd] = isLasting ? ["does not stay true", "is false"] : ["is never reached", "is not reached"];
+function endingText(
+  loopLength: number,
+  neverDone: number,
+  repeating: string | undefined,
+  isPersistent = false,
+): string {
+  // A run may well have reached a persistent goal, and lost it.
+  const [inLoop, atEnd] = isPersistent ? ["does not stay true", "is false"] : ["is never reached", "is not reached"];
   if (loopLength > 0) return `this loop repeats forever, and the goal ${inLoop}`;
   if (repeating !== undefined) return `${repeating} can repeat forever without a change, and the goal ${atEnd}`;
   const last = neverDone === 0 ? "no step is enabled" : "fairness requires no further step";

@@ -7,7 +7,7 @@ import { type Arrow, dutyOf, type Fairness, type Graph } from "../check/liveness
 export function isKept(graph: Graph, fairness: Fairness): boolean {
   const steps = realSteps(graph);
   const isMissed = (state: number) => !graph.goal.includes(state);
-  const open = closure(beginnings(graph), steps, (state) => isLasting(graph) || isMissed(state));
+  const open = closure(beginnings(graph), steps, (state) => isPersistent(graph) || isMissed(state));
   const inside = steps.filter(([from, , to]) => open.has(from) && open.has(to));
   if ([...open].some((state) => isMissed(state) && isFair(graph, fairness, new Set([state]), []))) return false;
   for (let set = 1; set < 2 ** inside.length; set++) {
@@ -20,7 +20,7 @@ export function isKept(graph: Graph, fairness: Fairness): boolean {
 }
 
 /** Whether a violating loop may pass through the goal. */
-const isLasting = ({ promise }: Graph) => promise === "eventuallyAlways";
+const isPersistent = ({ promise }: Graph) => promise === "eventuallyAlways";
 
 /** Removes stuttering steps. */
 function realSteps({ steps }: Graph): readonly Arrow[] {
@@ -94,7 +94,7 @@ export function shortestBreak(graph: Graph, fairness: Fairness, which: "any" | "
         .flatMap((step): Run[] => {
           const to = step[2];
           if (run.loop === undefined) return [after(to, run.isOpen, false)];
-          if (goal.includes(to) && !isLasting(graph)) return [];
+          if (goal.includes(to) && !isPersistent(graph)) return [];
           const { start, seen: states, taken } = run.loop;
           return [{ at: to, isOpen: true, loop: { start, seen: joined(states, to), taken: joined(taken, step) } }];
         }),

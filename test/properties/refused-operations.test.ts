@@ -34,9 +34,25 @@ test("the value of a refused write can be read once a retry has written it", () 
   expect(judgeHistory([refused("3"), retry, read("3")], cell).verdict).toBe("linearizable");
 });
 
-test("the result of a refused operation is ignored", () => {
-  const history = [{ ...refused("3"), ...error }, read("nil")];
+test("a refused operation may have a time of return", () => {
+  const history = [{ ...refused("3"), returnedAt: 3 }, read("nil")];
   expect(judgeHistory(history, cell)).toEqual({ verdict: "linearizable", order: [read("nil")] });
+});
+
+test("a field `refused` hides no result, and may have another meaning", () => {
+  const acknowledged = { ...refused("3"), result: { kind: "written" }, returnedAt: 3 } as const;
+  expect(judgeHistory([acknowledged, read("nil")], cell).verdict).toBe("not linearizable");
+  expect(judgeHistory([{ ...read("nil"), refused: "no" as never }], cell).verdict).toBe("linearizable");
+});
+
+test("a stale read gets no advice to omit it, and `show` need not accept a missing result", () => {
+  const terse = {
+    ...cell,
+    show: (call: { kind: string }, result?: object) => call.kind + Object.keys(result as object).length,
+  };
+  expect(explain([read("3")], terse)?.message).toMatch(/^no order(?!.*omit)/);
+  const listing = { ...cell, show: (_: unknown, result?: object) => Object.values(result as object).join(" ") };
+  expect(judgeHistory([read("3")], listing).verdict).toBe("not linearizable");
 });
 
 test("a later violation does not hide the refused write", () => {
@@ -65,6 +81,7 @@ test("the message spells out two results that the object shows alike", () => {
   expect(explain([{ ...write("3"), ...error }, read("nil")], cell)?.message).toBe(
     'no order of the operations explains write 3 by b with the result {"kind":"refused"}; ' +
       'there is one for write 3 with the result {"kind":"written"}: write 3 by b; ' +
-      "if the operation was refused and had no effect, record it with refused: true",
+      "if this result is an error, omit it, and record refused: true if the operation certainly had no effect, " +
+      "or omit returnedAt if that is unknown",
   );
 });

@@ -112,9 +112,8 @@ test("a refused operation needs no result, and may have fields that describe the
   expect(findOrder([refused], cell)).toEqual([]);
 });
 
-test("rejects a `refused` that is not a boolean, and warns of a misspelled one", () => {
+test("warns of a misspelled `refused`", () => {
   const emitted = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  expect(() => checkHistory([{ ...write, refused: "no" }, staleRead])).toThrow(error("SYN006", "refused"));
   checkHistory([{ ...write, refusd: true }, staleRead]);
   expect(emitted.mock.calls).toEqual([[expect.stringMatching(/with refusd .* refused: true/), "SynodWarning"]]);
 });

@@ -2,7 +2,7 @@
  * Finds a counterexample to a liveness property. It is a lasso: a path to some state (the stem), followed by a loop
  * back to that state that repeats forever. If the loop is empty, the run terminates. Several loop entry points are
  * tried in order to keep the total length short. The entry point is always an open state, which makes any fair loop
- * through it a violation of a lasting goal.
+ * through it a violation of a persistent goal.
  */
 import { memoised } from "../../base/memo.ts";
 import type { KnownEvent } from "../../engine/traits.ts";

@@ -153,10 +153,10 @@ function* outcomeOf<State>(open: OpenStates<State>): Generator<undefined, Livene
   if (lasso !== undefined) return { lasso };
   const { upTo }: Pick<Eventual<State>, "upTo"> = property;
   const isBounded = mayCutOff(open.graph.search.space);
-  // Find the shallowest state where the goal is still pending and a bound not in `upTo` cuts off an event. A lasting
+  // Find the shallowest state where the goal is still pending and a bound not in `upTo` cuts off an event. A persistent
   // goal is pending even where it holds, because it could be lost beyond the bound.
   if (isBounded)
-    for (const { state, depth } of open.inOrder(open.isLasting ? anyState : open.isOpen)) {
+    for (const { state, depth } of open.inOrder(open.isPersistent ? anyState : open.isOpen)) {
       const others = open.graph.boundsAt(state).filter((bound) => !upTo.includes(bound));
       if (others.length > 0 && !open.isOpen(state) && open.is("exempt", state)) open.isExempt = true;
       else if (others.length > 0) {
@@ -168,11 +168,13 @@ function* outcomeOf<State>(open: OpenStates<State>): Generator<undefined, Livene
   const bounds = isBounded ? upTo : [];
   const restsOn = [...open.restsOn].sort();
   if ((open.isExempt || bounds.length > 0) && (yield* isKeptWithoutGoal(open))) {
-    const end =
-      bounds.length === 0
-        ? "be exempt"
-        : `reach the bound ${bounds.join(" or ")} (give its timers fair: false, or use calmRuns)`;
-    const saysNothing = `it would hold even if the goal were never reached, as every run would ${end}`;
+    // An unfair timer that keeps undoing a persistent goal would pass, since the runs in which it fires are exempt.
+    const advice = open.isPersistent
+      ? "remove the bound, so that a loop can show"
+      : "give its timers fair: false, or use calmRuns";
+    const end = bounds.length === 0 ? "be exempt" : `reach the bound ${bounds.join(" or ")} (${advice})`;
+    const missed = open.isPersistent ? "never stayed true" : "were never reached";
+    const saysNothing = `it would hold even if the goal ${missed}, as every run would ${end}`;
     return { status: "unknown", saysNothing };
   }
   return { status: "held", restsOn, ...(!open.isTriggered && { saysNothing: NEVER_TRIGGERED }) };
@@ -189,10 +191,10 @@ function mayCutOff<State>({ system, valuesHad }: Space<State>): boolean {
 /**
  * Returns whether a liveness property that holds, and is triggered in an open state, would still hold if no step led to
  * its goal. If so, it holds only through exemptions, for example because a timer drives every run to an exempt bound.
- * The same is true of a lasting goal that no fair run keeps, such as a leader that is deposed until the epochs run out.
+ * The same is true of a persistent goal that no fair run keeps, such as a leader that is deposed until the epochs run out.
  */
 function* isKeptWithoutGoal<State>(open: OpenStates<State>) {
   const isGoal = (state: number) => open.is("goal", state);
   if ((yield* componentsOf(open, open.isOpen, anyState, isGoal).search("first fair")) === "unfair") return true;
-  return open.isLasting && (yield* componentsOf(open, anyState, isGoal).search("first fair")) !== "fair";
+  return open.isPersistent && (yield* componentsOf(open, anyState, isGoal).search("first fair")) !== "fair";
 }

@@ -9,7 +9,7 @@ import { NO_PARENT } from "../../engine/visited.ts";
 import type { PropertyResult } from "../result.ts";
 import { pathTo, type StateGraph, type States } from "../state-graph.ts";
 
-type Goal<State> = Pick<Eventual<State>, "name" | "goal" | "unless" | "from" | "isLasting">;
+type Goal<State> = Pick<Eventual<State>, "name" | "goal" | "unless" | "from" | "isPersistent">;
 
 /** Returns a property's goal, exemption and trigger as witnesses, so that an evaluator can cache their results. */
 export function witnessesOf<State>({ name, goal, unless, from = () => false }: Goal<State>) {
@@ -62,7 +62,7 @@ export class OpenStates<State> {
   readonly property: Possible<State> | Eventual<State>;
   readonly evaluator: GoalEvaluator<State>;
   /** Whether the goal must stay true. A violating loop then needs only one open state, and may pass through others. */
-  readonly isLasting: boolean;
+  readonly isPersistent: boolean;
   /** Undefined until the property is decided. */
   outcome: LivenessFinding | undefined;
   /** The number of live states. */
@@ -81,7 +81,7 @@ export class OpenStates<State> {
   constructor(graph: StateGraph<State>, property: Possible<State> | Eventual<State>) {
     this.graph = graph;
     this.property = property;
-    this.isLasting = (property as Goal<State>).isLasting === true;
+    this.isPersistent = (property as Goal<State>).isPersistent === true;
     this.evaluator = new GoalEvaluator(graph.search.space, property);
     this.marks = new Uint8Array(graph.search.visited.size);
   }
@@ -117,7 +117,7 @@ export class OpenStates<State> {
     if (kind === "exempt") this.isExempt = true;
     // A property that is exempt wherever it is triggered requires nothing.
     else if (!this.isTriggered && this.triggers(state)) this.isTriggered = true;
-    if (kind === "open" || this.isLasting) {
+    if (kind === "open" || this.isPersistent) {
       this.marks[state] = kind === "open" ? OPEN | LIVE : LIVE;
       this.left++;
     } else if (this.property.kind === "possible") this.dischargePathTo(parents[state]!);

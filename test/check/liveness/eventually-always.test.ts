@@ -65,7 +65,7 @@ test("random runs find a loop that passes through the goal, even if the goal is 
   expect(failures.map(({ counterexample }) => [counterexample.loop, counterexample.steps.length])).toEqual([[0, 2]]);
 });
 
-test("random runs violate exactly the lasting goals that do not hold on random graphs", async () => {
+test("random runs violate exactly the persistent goals that do not hold on random graphs", async () => {
   const wrong: string[] = [];
   for (const graph of Array.from({ length: 15 }, (_, seed) => lastingGraph(seed)))
     for (const fairness of FAIRNESS) {

@@ -33,7 +33,7 @@ function randomGraph(seed: number): Graph {
   };
 }
 
-/** The same graph with a lasting goal. It holds in most states, or else the property would nearly always fail. */
+/** The same graph with a persistent goal. It holds in most states, or else the property would nearly always fail. */
 export function lastingGraph(seed: number): Graph {
   const { steps, goal, ...rest } = randomGraph(seed);
   const states = new Set([0, ...steps.map(([, , to]) => to)]);
