@@ -91,6 +91,6 @@ export function settingsFrom(options: StateMachineOptions, others: readonly unkn
   return settings;
 }
 
-/** Returns the first of these guarantees that is not left out. A rule that several include is reported under that one. */
+/** Returns the first of these guarantees that is not left out, under which a rule that they share is reported. */
 export const firstChecked = ({ without }: Settings, ...guarantees: readonly Guarantee[]) =>
   guarantees.find((each) => !without.includes(each));

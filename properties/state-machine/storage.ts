@@ -104,7 +104,7 @@ export function lostIn(storage: Storage, decided: Decisions, quorum: number): Br
   return { message, earlier: [{ type: "decided", slot }], node, slot };
 }
 
-/** Returns an entry that lacked a quorum when it was decided, such as one that was dropped after it was acknowledged. */
+/** Returns an entry that lacked a quorum when it was decided, perhaps because a node had dropped it before. */
 export function unstoredIn(storage: Storage, decided: Decisions, quorum: number): Breach | undefined {
   const unstored = shortagesIn(storage, decided, quorum).find(({ node }) => node === undefined);
   if (unstored === undefined) return undefined;
