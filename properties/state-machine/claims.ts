@@ -7,6 +7,9 @@ import { type AnsweredRead, knowing, NO_READS, Reading, readIn, seen } from "./r
 import { isKnown, type Log, requestList, SequentialMachine, slotsBetween } from "./sequential.ts";
 import { differenceIn } from "./states.ts";
 
+const ON_LATE_DECISIONS =
+  "; if a node records `decided` in a later step, pass lateDecisions: true, which excuses a slot that is never decided";
+
 /** Adds a claim to those that wait to be checked. */
 export function claimed(history: MachineHistory, claim: Claim): MachineHistory {
   const { waiting } = history;
@@ -108,9 +111,7 @@ export class Claims {
     const isOpen = history.decided.has(slot) ? "is not executed by any replica" : "is not decided";
     if (fact.type !== "answered") {
       const deed = fact.type === "executed" ? "executed" : `${fact.type} a state that covers`;
-      const hint = history.decided.has(slot)
-        ? ""
-        : "; if a node records `decided` in a later step, pass lateDecisions: true, which excuses a slot that is never decided";
+      const hint = history.decided.has(slot) ? "" : ON_LATE_DECISIONS;
       return { message: `${node} ${deed} slot ${slot}, which ${isOpen}${hint}`, node, slot };
     }
     if (read !== undefined) return new Reading(this.machine, history, read, fact).breach(node);

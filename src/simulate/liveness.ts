@@ -34,8 +34,8 @@ interface Monitor<State> {
   /** The pending wait for the goal, with the depth at which it began. */
   wait?: { readonly since: number } | undefined;
   /**
-   * The first depth of each fingerprint at which the goal was pending, in this wait. For a persistent goal it covers the
-   * earlier waits of the run too, because a cycle may pass through the goal.
+   * The first depth of each fingerprint at which the goal was pending, in this wait. For a persistent goal it covers
+   * the earlier waits of the run too, because a cycle may pass through the goal.
    */
   readonly visits: Map<number, number>;
   /** The length of each wait that ended by reaching the goal. */

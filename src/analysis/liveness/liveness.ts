@@ -191,7 +191,7 @@ function mayCutOff<State>({ system, valuesHad }: Space<State>): boolean {
 /**
  * Returns whether a liveness property that holds, and is triggered in an open state, would still hold if no step led to
  * its goal. If so, it holds only through exemptions, for example because a timer drives every run to an exempt bound.
- * The same is true of a persistent goal that no fair run keeps, such as a leader that is deposed until the epochs run out.
+ * The same is true of a persistent goal that no fair run keeps, such as a leader deposed until the epochs run out.
  */
 function* isKeptWithoutGoal<State>(open: OpenStates<State>) {
   const isGoal = (state: number) => open.is("goal", state);
