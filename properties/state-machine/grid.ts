@@ -3,7 +3,7 @@
  * not keep who recorded a fact, nor in which step.
  */
 import type { ObserverTable, RecordedEvent } from "synod";
-import { type Fact, idsIn, type SlotContent } from "./facts.ts";
+import { type AnyFact, idsIn, type SlotContent } from "./facts.ts";
 import type { Guarantee, Settings } from "./options.ts";
 
 /** The cell in which a guarantee is violated, as far as it is known. */
@@ -29,7 +29,7 @@ interface Line {
 const MOST_SLOTS = 12;
 
 export function gridOf(
-  events: readonly RecordedEvent<Fact>[],
+  events: readonly RecordedEvent<AnyFact>[],
   wrong: readonly WrongCell[],
   settings: Settings,
 ): ObserverTable {
@@ -60,8 +60,8 @@ export function gridOf(
 }
 
 /** A request that nobody has submitted is marked at the node that decided it first, which the history does not know. */
-function columnOf({ guarantee, node, slot }: WrongCell, events: readonly RecordedEvent<Fact>[]): string {
-  const isDecision = ({ event }: RecordedEvent<Fact>) => event?.type === "decided" && event.slot === slot;
+function columnOf({ guarantee, node, slot }: WrongCell, events: readonly RecordedEvent<AnyFact>[]): string {
+  const isDecision = ({ event }: RecordedEvent<AnyFact>) => event?.type === "decided" && event.slot === slot;
   return node ?? (guarantee === "integrity" ? events.find(isDecision)?.node : undefined) ?? "no single node";
 }
 
@@ -80,7 +80,7 @@ class Log {
   }
 
   /** Returns the last slot to which the fact adds a line. Events for other observers are ignored. */
-  add(fact: Fact, step: number): number | undefined {
+  add(fact: AnyFact, step: number): number | undefined {
     const line = (kind: Line["kind"], first: number, end: number, text: string) => {
       if (first >= end) return undefined;
       this.lines.push({ kind, first, end, step, text });

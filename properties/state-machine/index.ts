@@ -9,13 +9,13 @@ import {
   sometimes,
   violation,
 } from "synod";
-import { type Breach, type Fact, factIn, needsQuorum } from "./facts.ts";
+import { type AnyFact, type Breach, factIn, needsQuorum } from "./facts.ts";
 import { gridOf } from "./grid.ts";
 import type { MachineHistory } from "./history.ts";
 import { GUARANTEES, type Guarantee, type Settings, type StateMachineOptions, settingsFrom } from "./options.ts";
 import { Rules } from "./rules.ts";
 
-export type { Fact, SlotContent } from "./facts.ts";
+export type { Fact, SlotContent, StorageFact } from "./facts.ts";
 export type { MachineHistory } from "./history.ts";
 export type { Guarantee, StateMachineOptions } from "./options.ts";
 export { requestList, type SequentialProgram } from "./sequential.ts";
@@ -28,7 +28,7 @@ export interface ObservedMachine {
 /** What `replicatedStateMachine` adds to a model. */
 export interface StateMachineChecks {
   /** For `actorSystem`. */
-  readonly observers: { readonly stateMachine: Observer<MachineHistory, Fact> };
+  readonly observers: { readonly stateMachine: Observer<MachineHistory, AnyFact> };
   /** The guarantees, and a witness for each. */
   readonly properties: readonly Property<ObservedMachine>[];
 }
@@ -36,10 +36,10 @@ export interface StateMachineChecks {
 interface Description {
   readonly about: string;
   /** The facts that a trace shows. */
-  readonly shows: readonly Fact["type"][];
+  readonly shows: readonly AnyFact["type"][];
   readonly witness: string;
   /** The fact without which the witness cannot be reached. */
-  readonly needs: Fact["type"];
+  readonly needs: AnyFact["type"];
   isReached(history: MachineHistory): boolean;
 }
 
@@ -103,7 +103,7 @@ export function replicatedStateMachine<State, Command = string>(
   };
   const checked = GUARANTEES.filter((name) => !settings.without.includes(name));
   const hasLateReplies = settings.lateDecisions && checked.includes("exactly-once");
-  const tabulate = (history: MachineHistory, events: readonly RecordedEvent<Fact>[]) => {
+  const tabulate = (history: MachineHistory, events: readonly RecordedEvent<AnyFact>[]) => {
     const wrong = checked.map((guarantee) => ({ guarantee, ...rules.breachOf(history, guarantee) }));
     return gridOf(events, wrong, settings);
   };
@@ -147,7 +147,7 @@ function invariantFor(
 }
 
 /** Returns the facts that a trace shows because of an option. */
-function optionalFactsOf(guarantee: Guarantee, { reads, quorum }: Settings): Fact["type"][] {
+function optionalFactsOf(guarantee: Guarantee, { reads, quorum }: Settings): AnyFact["type"][] {
   if (guarantee === "exactly-once") return reads ? ["submitted"] : [];
   const isOfStorage = guarantee === "agreement" || guarantee === "gc-safety";
   return isOfStorage && quorum > 0 ? ["decided", "stored", "truncated"] : [];

@@ -6,9 +6,9 @@ import { SynodError, sameValue } from "synod";
 import { Claims, claimed } from "./claims.ts";
 import {
   type Answered,
+  type AnyFact,
   type Breach,
   type Executed,
-  type Fact,
   idsIn,
   type SlotContent,
   type Snapshot,
@@ -39,7 +39,7 @@ export class Rules {
     };
   }
 
-  after(history: MachineHistory, fact: Fact, node: string): MachineHistory {
+  after(history: MachineHistory, fact: AnyFact, node: string): MachineHistory {
     const noted = this.claims.settled(this.noted(history, fact, node));
     if (noted.storage === undefined) return noted;
     return { ...noted, storage: storageAfter(noted.storage, fact, node, noted.decided, this.settings) };
@@ -53,7 +53,7 @@ export class Rules {
     return history.broken[guarantee] ?? uncovered ?? lost ?? this.claims.overdueIn(history, guarantee);
   }
 
-  private noted(history: MachineHistory, fact: Fact, node: string): MachineHistory {
+  private noted(history: MachineHistory, fact: AnyFact, node: string): MachineHistory {
     switch (fact.type) {
       case "submitted":
         return this.submitted(history, fact, node);

@@ -3,7 +3,7 @@
  * a follower that was not part of the majority overwrite a committed entry.
  */
 import { sameValue } from "synod";
-import { type Breach, contentText, type Fact, idsIn } from "./facts.ts";
+import { type AnyFact, type Breach, contentText, idsIn } from "./facts.ts";
 import type { Settings } from "./options.ts";
 import type { Log } from "./sequential.ts";
 
@@ -29,7 +29,7 @@ export const NO_STORAGE: Storage = { disks: new Map(), droppedBy: new Map() };
 
 const EMPTY: Disk = { entries: new Map(), covered: 0, discarded: 0 };
 
-function written(disk: Disk, fact: Fact, { without }: Settings): Disk {
+function written(disk: Disk, fact: AnyFact, { without }: Settings): Disk {
   const within = (first: number, end: number) =>
     new Map([...disk.entries].filter(([slot]) => first <= slot && slot < end));
   switch (fact.type) {
@@ -64,7 +64,7 @@ function keepersOf(disks: Storage["disks"], decided: Decisions, slot: number): s
 
 export function storageAfter(
   storage: Storage,
-  fact: Fact,
+  fact: AnyFact,
   node: string,
   decided: Decisions,
   settings: Settings,

@@ -3,7 +3,9 @@
  * all the facts again for every question, and tries every position for every read.
  */
 import { isDeepStrictEqual as same } from "node:util";
-import type { Fact, Guarantee, SlotContent, StateMachineOptions } from "synod/properties";
+import type { Guarantee, Fact as LogFact, SlotContent, StateMachineOptions, StorageFact } from "synod/properties";
+
+type Fact = LogFact | StorageFact;
 
 export type Recorded = Fact & { readonly node: string };
 type Decision = Extract<Fact, { type: "decided" }>;

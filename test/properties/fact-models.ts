@@ -1,8 +1,15 @@
 /** Small models that record the facts of `replicatedStateMachine`, for the tests of their reports. */
 import { actorSystem, bag, type Checkable, type Context, check, defineNode, fifo } from "synod";
-import { type Fact, replicatedStateMachine, type StateMachineOptions } from "synod/properties";
+import {
+  type Fact as LogFact,
+  replicatedStateMachine,
+  type StateMachineOptions,
+  type StorageFact,
+} from "synod/properties";
 import { pictureOf } from "../../src/report/page/picture-of.ts";
 import { replay } from "../steps.ts";
+
+type Fact = LogFact | StorageFact;
 
 /** A node and what it records. */
 export type Step = readonly [node: number, ...facts: Fact[]];

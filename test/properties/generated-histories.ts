@@ -1,6 +1,8 @@
 /** Generates the facts of a plausible protocol, with random options and an occasional mistake. */
-import { type Fact, type Guarantee, requestList } from "synod/properties";
+import { type Guarantee, type Fact as LogFact, requestList, type StorageFact } from "synod/properties";
 import { listOf, type Options, type Recorded, range } from "../oracle/guarantees.ts";
+
+type Fact = LogFact | StorageFact;
 
 const GUARANTEES: Guarantee[] = ["agreement", "integrity", "in-order-execution", "exactly-once", "gc-safety"];
 const NODES = ["node 0", "node 1", "node 2"];

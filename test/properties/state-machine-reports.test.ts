@@ -1,6 +1,6 @@
 // Reports on `replicatedStateMachine` show the log and the facts, and not the fields of its observer.
 import { check } from "synod";
-import type { Fact, StateMachineOptions } from "synod/properties";
+import type { Fact, StateMachineOptions, StorageFact } from "synod/properties";
 import { describe, expect, test } from "vitest";
 import type { Picture } from "../../src/report/page/picture.ts";
 import { pictureOf } from "../../src/report/page/picture-of.ts";
@@ -86,7 +86,7 @@ describe("the grid", () => {
   });
 
   test("shows refused requests, and stored entries until they are truncated", () => {
-    const stored = (slot: number, id: string): Fact => ({ type: "stored", slot, id });
+    const stored = (slot: number, id: string): StorageFact => ({ type: "stored", slot, id });
     const script: Step[] = [
       [0, stored(0, "b"), stored(0, "a"), stored(1, "b")],
       [0, { type: "truncated", from: 1 }, decided(0, "a"), { type: "executed", slot: 0, state: [], refused: ["a"] }],

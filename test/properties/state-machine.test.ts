@@ -1,7 +1,15 @@
 // Each rule of the history of `replicatedStateMachine`, on a script of facts. A step is a node and what it records.
 import { actorSystem, check, defineNode, fifo } from "synod";
-import { type Fact, replicatedStateMachine, requestList, type StateMachineOptions } from "synod/properties";
+import {
+  type Fact as LogFact,
+  replicatedStateMachine,
+  requestList,
+  type StateMachineOptions,
+  type StorageFact,
+} from "synod/properties";
 import { describe, expect, test } from "vitest";
+
+type Fact = LogFact | StorageFact;
 
 type Step = readonly [node: number, ...facts: Fact[]];
 
