@@ -5,8 +5,7 @@
  */
 
 import type { Findings } from "../analysis/findings.ts";
-import { isReached } from "../define/evaluate.ts";
-import type { Property } from "../define/property.ts";
+import { ignoringExceptionsIn } from "../define/ignoring-exceptions.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
 import { SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
@@ -31,31 +30,4 @@ export async function afterFirstStates<State>(
     if (isOfModel && violated.length > 0 && first.stoppedBy === undefined) return first;
     throw thrown;
   }
-}
-
-/** Makes some properties, such as those that an explicit search has decided, skip the states in which they throw. */
-export function ignoringExceptionsIn<State>(
-  decided: readonly string[],
-  properties: readonly Property<State>[],
-): Property<State>[] {
-  return properties.map((property) => (decided.includes(property.name) ? ignoringExceptions(property) : property));
-}
-
-function ignoringExceptions<State>(property: Property<State>): Property<State> {
-  if (property.kind === "sometimes")
-    return { ...property, check: orElse(false, (state: State) => isReached(property, state)) };
-  if (property.kind !== "always" && property.kind !== "step") return property;
-  const { check, each } = property;
-  const members = each && { count: orElse(0, each.count), check: orElse(undefined, each.check) };
-  return { ...property, check: orElse(undefined, check), each: members } as Property<State>;
-}
-
-function orElse<Result>(fallback: Result, evaluate: (...args: never) => Result) {
-  return (...args: unknown[]): Result => {
-    try {
-      return evaluate(...(args as never));
-    } catch {
-      return fallback;
-    }
-  };
 }

@@ -71,8 +71,8 @@ export const engineFaults: readonly CaughtByTest[] = [
   {
     what: "an exception in a guided run was dropped if a property other than the expected one had failed",
     file: "src/check/scheduler.ts",
-    right: "random.exception !== undefined && !isFinal(all)",
-    wrong: "random.exception !== undefined && violatedIn(all).length === 0",
+    right: "exception !== undefined && !isFinal(all)",
+    wrong: "exception !== undefined && violatedIn(all).length === 0",
     test: "test/check/random-runs.test.ts",
     name: "an exception that only guided runs reach",
   },

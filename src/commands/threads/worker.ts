@@ -3,9 +3,8 @@
  * runs.
  */
 import { startHeartbeat } from "../../base/running.ts";
-import { joinRounds, type RoundsInput } from "../../check/random-round.ts";
 import { type Mutant, madeRow } from "../../mutants/seeded/seeded.ts";
-import { joinSimulation, type SimulationInput } from "../../simulate/round.ts";
+import { joinRounds, type RoundsInput } from "../../simulate/driver.ts";
 import { givenData } from "../../threads/thread.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
 import { type SearchInput, searchOne } from "../check.ts";
@@ -15,15 +14,13 @@ import { choose, entriesFor, sameAmong } from "../selection.ts";
 import type { RunsInput } from "../simulate.ts";
 import type { News } from "./side-by-side.ts";
 
-type Input = SearchInput | SeededInput | SourceInput | SimulationInput | RoundsInput;
+type Input = SearchInput | SeededInput | SourceInput | RoundsInput;
 
 async function join(input: Input): Promise<void> {
   if ("plan" in input) {
     const { folder, options, ...wanted } = input.model as RunsInput;
-    await joinSimulation(async () => sameAmong(await choose(folder, options, "sound"), wanted).build());
-  } else if ("checked" in input) {
-    const { folder, options, ...wanted } = input.checked as RunsInput;
-    await joinRounds(async () => sameAmong(await choose(folder, options), wanted).build());
+    const which = input.plan.purpose === "simulation" ? "sound" : "all";
+    await joinRounds(async () => sameAmong(await choose(folder, options, which), wanted).build());
   } else if ("effort" in input) {
     const mutants = mutantsFor(await entriesFor(input.folder, input.options), input.options);
     joinPool<unknown, News>((at, send, signal) =>

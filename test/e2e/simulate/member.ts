@@ -1,8 +1,8 @@
 /** A worker thread for parallel.test.ts. It joins a simulation of basic Paxos and can be made to crash. */
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
-import { joinSimulation } from "../../../src/simulate/round.ts";
+import { joinRounds } from "../../../src/simulate/driver.ts";
 
-await joinSimulation(async (given) => {
+await joinRounds(async (given) => {
   const { diesAfter } = given as { readonly diesAfter: number };
   const model = basicPaxos();
   const [first, ...others] = model.properties;

@@ -7,6 +7,7 @@ import { type SimulationResult, simulate } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { bundled } from "../../bundled.ts";
+import { overflow } from "../../check/overflow.ts";
 import { temporaryFolder } from "../../folder.ts";
 
 const entry = pathToFileURL(await bundled(new URL("./member.ts", import.meta.url), temporaryFolder("crew")));
@@ -24,7 +25,7 @@ const options = { seed: 1, runs: 1000, depth: 8 };
 const alone = await simulate(basicPaxos(), options);
 
 test("another thread takes over the unfinished runs of a crashed thread", async () => {
-  const together = await simulate(basicPaxos(), { ...options, crew: crewOf(1, 60) });
+  const together = await simulate(basicPaxos(), { ...options, crew: crewOf(2, 60) });
   expect(found(together)).toEqual(found(alone));
   expect(together.engine.threads).toBe(1);
 });
@@ -33,6 +34,13 @@ test("continues without threads that cannot load the model", async () => {
   const crew = { ...crewOf(2), entry: new URL("./nowhere.ts", import.meta.url) };
   const together = await simulate(basicPaxos(), { ...options, crew });
   expect(found(together)).toEqual(found(alone));
+});
+
+test("a failure in the first round does not wait for the threads to load", async () => {
+  const neverReady = new URL("data:text/javascript,setInterval(() => {}, 1000)");
+  const crew = { ...crewOf(2), entry: neverReady };
+  const result = await simulate(overflow({ room: 2 }), { seed: 1, strategy: "uniform", crew });
+  expect(result.verdict).toBe("violated");
 });
 
 test("an interrupt stops all threads and counts their completed runs", async () => {

@@ -1,0 +1,223 @@
+/**
+ * Drives the random runs of `simulate` and `check`. This thread and workers execute rounds in any order, and the caller
+ * reads them in the order of the plan. Workers therefore save time, but do not change what the caller reads.
+ */
+import { once } from "node:events";
+import { performance } from "node:perf_hooks";
+import { setImmediate, setTimeout } from "node:timers";
+import { sum } from "../base/numbers.ts";
+import { isAskedToEnd, lookingAt } from "../base/running.ts";
+import type { Checkable } from "../define/model.ts";
+import type { StoppedTimer } from "../define/system.ts";
+import { heapIsFull } from "../engine/limits.ts";
+import { givenData } from "../threads/thread.ts";
+import type { WorkerOptions } from "../threads/worker-options.ts";
+import { joinPool, WorkerPool } from "../threads/worker-pool.ts";
+import type { Subject } from "./checked-walk.ts";
+import {
+  type MetFailure,
+  type Plan,
+  prepareRounds,
+  type Round,
+  type RoundExecutor,
+  type Run,
+  roundsIn,
+} from "./round.ts";
+
+/** How many milliseconds to work before yielding to the event loop, so that messages can be delivered. */
+const SLICE = 50;
+/** How many milliseconds workers have to return their unfinished rounds after a stop request. */
+const GRACE = 5000;
+/** The number of rounds by which workers may be ahead of the current one. */
+const MOST_AHEAD = 256;
+
+export interface Extent {
+  readonly runs: number;
+  readonly steps: number;
+}
+
+export function extentOf(runs: readonly Run[], before: Extent = { runs: 0, steps: 0 }): Extent {
+  return { runs: before.runs + runs.length, steps: before.steps + sum(runs.map(({ steps }) => steps)) };
+}
+
+/** The data passed to a worker at startup. */
+export interface RoundsInput {
+  /** Identifies the model. */
+  readonly model: unknown;
+  readonly plan: Plan;
+  /** The end of the time limit, as a Unix timestamp in milliseconds. */
+  readonly deadline: number;
+}
+
+/** A message from a worker. */
+type Report = Round & { readonly isHeapFull: boolean };
+
+export class Driver<State> {
+  /** Whether a worker's heap has been nearly full. */
+  isOutOfMemory = false;
+  private readonly plan: Plan;
+  private readonly begin: (nth: number) => RoundExecutor<State>;
+  /** The current round, which is the first that the caller has not taken, and how many of its runs it has taken. */
+  private nth = 0;
+  private runsTaken = 0;
+  /** The totals of the rounds before it. */
+  private before: Extent = { runs: 0, steps: 0 };
+  /** The current round and the later ones, as far as any thread has executed them. */
+  private readonly rounds = new Map<number, Round>();
+  /** The last round that this thread has begun. */
+  private own: RoundExecutor<State> | undefined;
+  private pool: WorkerPool<Report, Report> | undefined;
+  private endWait: (() => void) | undefined;
+
+  /** This thread abandons its run when `isOver` returns true. */
+  constructor(subject: Subject<State>, plan: Plan, isOver: () => boolean) {
+    this.plan = plan;
+    this.begin = prepareRounds(subject, plan, isOver);
+  }
+
+  get isAtEnd(): boolean {
+    return this.nth >= roundsIn(this.plan);
+  }
+
+  /** The runs and steps of all threads. */
+  get extent(): Extent {
+    return [...this.rounds.values()].reduce((before, { runs }) => extentOf(runs, before), this.before);
+  }
+
+  /** The failures in the current round and beyond it, in order. Earlier runs, which may fail too, may be unfinished. */
+  get failuresAhead(): MetFailure[] {
+    const runs = [...this.rounds.values()].flatMap(({ runs }) => runs);
+    return runs.flatMap(({ failures }) => failures).sort((a, b) => a.run - b.run);
+  }
+
+  get areWorkersLoading(): boolean {
+    return this.pool?.isLoading === true;
+  }
+
+  /** Returns the timers that only the timeout budget may have kept from firing in this thread's runs. */
+  stoppedTimers(): readonly StoppedTimer[] {
+    return this.own?.runner.checked.stoppedTimers() ?? [];
+  }
+
+  /** Returns the next round of the plan, if it has ended. */
+  takeRound(): Round | undefined {
+    const round = this.rounds.get(this.nth);
+    if (!round?.hasEnded) return undefined;
+    this.before = extentOf(round.runs, this.before);
+    this.rounds.delete(this.nth++);
+    this.runsTaken = 0;
+    // The pool may forget the result, which has arrived through `onEnd`.
+    void this.pool?.piece(round.nth);
+    this.pool?.extendTo(this.horizon);
+    return round;
+  }
+
+  /** Returns the next run of the plan, if it has been executed. */
+  takeRun(): Run | undefined {
+    const run = this.rounds.get(this.nth)?.runs[this.runsTaken];
+    if (run === undefined) return this.takeRound() && this.takeRun();
+    this.runsTaken++;
+    return run;
+  }
+
+  /** Executes a run. Call it if there is none to take. While a worker has the current round, it plays a later one. */
+  playRun(): void {
+    this.ownRound().playRun();
+  }
+
+  /** Executes the current round for one time slice, or waits if a worker has it. It never skips ahead. */
+  async playOrWait(): Promise<void> {
+    if (this.pool?.inProgress.has(this.nth)) await this.wait();
+    else if (!this.rounds.get(this.nth)?.hasEnded) playSlice(this.ownRound());
+  }
+
+  /** Waits until a worker ends a round, but for at most one time slice. */
+  wait(): Promise<void> {
+    return new Promise((resolve) => {
+      this.endWait = resolve;
+      setTimeout(resolve, SLICE).unref();
+    });
+  }
+
+  /** Lets workers take the rounds that follow the current one. Only the first call has an effect. */
+  startWorkers(crew: WorkerOptions, secondsLeft: number): void {
+    const data: RoundsInput = { model: crew.data, plan: this.plan, deadline: Date.now() + 1000 * secondsLeft };
+    const receive = (nth: number, report: Report) => {
+      this.rounds.set(nth, report);
+      this.isOutOfMemory ||= report.isHeapFull;
+    };
+    this.pool ??= new WorkerPool({ ...crew, data }, this.horizon, {
+      first: this.nth + 1,
+      onNews: receive,
+      onEnd: (nth, report) => {
+        if (report !== undefined) receive(nth, report);
+        this.endWait?.();
+      },
+    });
+  }
+
+  /** Ends the rounds of all threads early, and returns those that the caller has not taken, in order. */
+  async endRounds(): Promise<Round[]> {
+    const end = performance.now() + GRACE;
+    this.own?.end();
+    this.pool?.stop();
+    while (this.pool?.inProgress.size && performance.now() < end) await this.wait();
+    return [...this.rounds.values()].filter(({ hasEnded }) => hasEnded).sort((a, b) => a.nth - b.nth);
+  }
+
+  /** Frees the memory of this thread's round, and stops the workers. What has been found stays known. */
+  async dismiss(): Promise<void> {
+    const { pool } = this;
+    this.own = undefined;
+    this.pool = undefined;
+    await pool?.dismiss();
+  }
+
+  /** The first round that workers must not begin yet. */
+  private get horizon(): number {
+    return Math.min(this.nth + MOST_AHEAD, roundsIn(this.plan));
+  }
+
+  /** Returns the round for this thread. The current one comes first, even if a worker has begun it and given up. */
+  private ownRound(): RoundExecutor<State> {
+    const { own, pool } = this;
+    const isDelegated = pool?.inProgress.has(this.nth) === true;
+    if (own !== undefined && !own.round.hasEnded && (isDelegated || own.round.nth === this.nth)) return own;
+    const nth = isDelegated ? pool.next : this.nth;
+    // This keeps the workers from beginning it too.
+    void pool?.piece(nth);
+    this.own = this.begin(nth);
+    this.rounds.set(nth, this.own.round);
+    return this.own;
+  }
+}
+
+function playSlice<State>(executor: RoundExecutor<State>): void {
+  const end = performance.now() + SLICE;
+  while (!executor.round.hasEnded && performance.now() < end) executor.playRun();
+}
+
+/** The worker entry point. Executes rounds for the driver that started the worker, and reports their progress. */
+export async function joinRounds(find: (model: unknown) => Promise<Checkable>): Promise<void> {
+  const { model: given, plan, deadline } = givenData() as RoundsInput;
+  const model = await find(given);
+  lookingAt(model.name, (deadline - Date.now()) / 1000);
+  const begin = prepareRounds(model, plan, () => isAskedToEnd() || Date.now() > deadline);
+  joinPool<Report, Report>(async (nth, report, signal) => {
+    const executor = begin(nth);
+    const { round } = executor;
+    while (!signal.aborted) {
+      playSlice(executor);
+      if (round.hasEnded) break;
+      report({ ...round, isHeapFull: heapIsFull() });
+      await new Promise(setImmediate);
+    }
+    executor.end();
+    const last = round.runs.at(-1);
+    // An exception cannot be sent to another thread, so the driver has to repeat the round.
+    if (last?.end === "thrown") throw last.thrown;
+    // A round that a limit has cut short must not pass for a whole one, so it is returned only on request.
+    if (last?.end === "left" && !signal.aborted) await once(signal, "abort");
+    return { ...round, isHeapFull: heapIsFull() };
+  });
+}

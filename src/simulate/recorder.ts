@@ -1,0 +1,76 @@
+/** Records what a simulation reports about one thread's runs, apart from their failures. */
+import { threadId } from "node:worker_threads";
+import { losesEvidence } from "../analysis/lost-evidence.ts";
+import { memoised } from "../base/memo.ts";
+import { sum } from "../base/numbers.ts";
+import { isLiveness } from "../define/property.ts";
+import type { Subject } from "./checked-walk.ts";
+import type { Part } from "./conclusion.ts";
+import type { RoundCoverage } from "./coverage.ts";
+import { CoverageRecorder } from "./coverage-recorder.ts";
+import { type RunEnd, Runner, type RunnerOptions } from "./runner.ts";
+import { GUIDED } from "./strategies.ts";
+import { type Waited, WaitTally } from "./waits.ts";
+
+export interface Statistics {
+  readonly coverage: RoundCoverage;
+  /** Only the first round has warnings, so the number of threads cannot affect them. */
+  readonly warnings: readonly string[];
+  /** The thread id, and that thread's findings over all its rounds so far. */
+  readonly thread: number;
+  readonly part: Omit<Part, "goalTimes"> & { readonly goalTimes: ReadonlyMap<string, Waited> };
+}
+
+export class Recorder<State> {
+  /** The runner whose runs are recorded. */
+  readonly runner: Runner<State>;
+  private readonly coverage: CoverageRecorder<unknown>;
+  private readonly waits: ReadonlyMap<string, WaitTally>;
+  private readonly reached = new Map<string, number>();
+  private readonly enabled = new Map<string, number>();
+
+  constructor(subject: Subject<State>, options: RunnerOptions) {
+    this.runner = new Runner(subject, { ...options, watch: (walk) => this.coverage.note(walk) });
+    this.coverage = new CoverageRecorder<unknown>(subject.system);
+    this.waits = new Map(subject.properties.filter(isLiveness).map(({ name }) => [name, new WaitTally()]));
+  }
+
+  endRun(run: number, end: RunEnd): void {
+    const { checked, strategy } = this.runner;
+    this.coverage.endRun(end === "left");
+    if (end === "left") return;
+    // A guided run skips from one state to another, so its waits would say nothing about typical runs.
+    for (const { property, met, wait } of strategy === GUIDED ? [] : checked.progress.monitors)
+      this.waits.get(property.name)?.addRun(met, wait && checked.walk.depth - wait.since);
+    for (const { property, isDecided } of checked.evaluator.properties)
+      if (property.kind === "sometimes" && isDecided) memoised(this.reached, property.name, () => run + 1);
+  }
+
+  endRound({ nth, number }: { readonly nth: number; readonly number: number }): Statistics {
+    const { checked } = this.runner;
+    for (const action of checked.walk.exercised) memoised(this.enabled, action, () => number);
+    const { part } = this;
+    return { coverage: this.coverage.take(), warnings: nth === 0 ? checked.warnings() : [], thread: threadId, part };
+  }
+
+  private get part(): Statistics["part"] {
+    const { properties } = this.runner.checked.evaluator;
+    const { monitors } = this.runner.checked.progress;
+    const evaluations = new Map(properties.map(({ property, evaluations }) => [property.name, evaluations]));
+    for (const { property, evaluator } of monitors)
+      evaluations.set(property.name, sum(evaluator.properties.map((each) => each.evaluations)));
+    return {
+      evaluations,
+      goalTimes: new Map([...this.waits].map(([name, { waited }]) => [name, waited])),
+      empty: namesOf(properties.filter(({ isEmpty }) => isEmpty)),
+      losing: namesOf(properties.filter(losesEvidence)),
+      untriggered: namesOf(monitors.filter(({ property, isTriggered }) => isLiveness(property) && !isTriggered)),
+      reached: new Map(this.reached),
+      enabled: new Map(this.enabled),
+    };
+  }
+}
+
+function namesOf(statuses: readonly { readonly property: { readonly name: string } }[]): Set<string> {
+  return new Set(statuses.map(({ property }) => property.name));
+}
