@@ -8,7 +8,7 @@ import { decides, isExempt, isGoal, isTriggered, missingIn, WHOLE } from "../def
 import type { Evidence } from "../define/evidence.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
 import type { SetTo } from "../define/parameters.ts";
-import { always, isEvaluable, isLiveness, type Property, step, violation } from "../define/property.ts";
+import { always, isEvaluable, isLiveness, type Property, step } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { describeEvent } from "./describe.ts";
@@ -16,7 +16,7 @@ import { withHistory } from "./history.ts";
 import { choicesIn } from "./interpret.ts";
 import { evidenceAtEnd, type Replay, type ReplayedStep, replay, type TraceStep } from "./replay.ts";
 import { type Events, type Retraced, retrace } from "./retrace.ts";
-import { mayHappen, nothingThrows, ownReasonOf, throwing, thrownIn } from "./throwing.ts";
+import { asViolation, type Judge, mayHappen, nothingThrows, ownReasonOf, throwing, thrownIn } from "./throwing.ts";
 import type { Trace } from "./trace-file.ts";
 
 /** Identifies the random run that found a failure. */
@@ -33,6 +33,16 @@ export interface ExceptionRun extends SetTo, Pick<Replay, "start" | "steps" | "r
   readonly thrownAt: readonly Site[];
   readonly random?: Chance | undefined;
   readonly initial: number;
+  /** Set if this run is the result of shrinking. */
+  readonly shrinking?: Shrinking | undefined;
+}
+
+interface Shrinking {
+  /** The number of steps in the run as it was found. */
+  readonly before: number;
+  /** Whether a search proved that no shorter run throws the exception. */
+  readonly isShortest: boolean;
+  readonly stoppedBy?: "time" | "memory" | "interrupted" | undefined;
 }
 
 export class ModelError extends SynodError {
@@ -149,15 +159,15 @@ export interface Subject {
 export function subjectOf<State>(
   model: Checkable<State>,
   { property: name, verdict, steps }: Pick<Trace, "property" | "verdict" | "steps">,
+  judge = asViolation,
 ): Subject {
-  if (verdict === "step threw")
-    return {
-      model: { ...model, system: throwing(model.system), properties: [nothingThrows] },
-      property: nothingThrows,
-    };
+  if (verdict === "step threw") {
+    const property = nothingThrows(judge);
+    return { model: { ...model, system: throwing(model.system), properties: [property] }, property };
+  }
   const property = propertyNamed(model, name);
   if (verdict !== "property threw") return { model, property };
-  const quiet = withoutThrowing(property, steps.length);
+  const quiet = withoutThrowing(property, steps.length, judge);
   return { model: { ...model, properties: [quiet] }, property: quiet };
 }
 
@@ -198,11 +208,12 @@ function ignoredAfter(system: System<unknown>, { initial, steps }: Start): Repla
  * Returns a property asserting that `property` does not throw at the end of a run. A step property is also called with
  * the same state twice, as it would be for a stuttering step.
  */
-function withoutThrowing<State>(property: Property<State>, steps: number): Property<State> {
+function withoutThrowing<State>(property: Property<State>, steps: number, judge = asViolation): Property<State> {
   const { name, kind } = property;
-  if (kind !== "step" || steps === 0) return always(name, (state) => thrownBy(() => evaluate(property, state, state)));
+  if (kind !== "step" || steps === 0)
+    return always(name, (state) => thrownBy(() => evaluate(property, state, state), judge));
   return step(name, (before, after) =>
-    thrownBy(() => [evaluate(property, before, after), evaluate(property, after, after)]),
+    thrownBy(() => [evaluate(property, before, after), evaluate(property, after, after)], judge),
   );
 }
 
@@ -219,11 +230,11 @@ function evaluate<State>(property: Property<State>, before: State, after: State)
   return decides(property, WHOLE, { before, after, begin: () => {}, hasChanged: () => true });
 }
 
-function thrownBy(run: () => unknown): Evidence | undefined {
+function thrownBy(run: () => unknown, judge: Judge): Evidence | undefined {
   try {
     run();
     return undefined;
   } catch (thrown) {
-    return violation(reasonOf(thrown), { thrown });
+    return judge(thrown);
   }
 }

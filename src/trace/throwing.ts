@@ -3,7 +3,9 @@
  * can then be replayed and shrunk like runs that end in a violation.
  */
 
+import { authorIn, type Site } from "../base/site.ts";
 import { askingFor, type Event, sameEvent } from "../define/event.ts";
+import type { Evidence } from "../define/evidence.ts";
 import { type Always, always, violation } from "../define/property.ts";
 import type { Asked, Effect, Group, System } from "../define/system.ts";
 import { reasonOf, SynodError } from "../errors.ts";
@@ -16,7 +18,7 @@ const MARK = `threw ${Math.random()} `;
 const thrown = new Map<Value, unknown>();
 
 function markOf(failure: unknown): Value {
-  const mark = MARK + reasonOf(failure);
+  const mark = `${MARK}${reasonOf(failure)} ${identityOf(failure)}`;
   thrown.set(mark, failure);
   return mark;
 }
@@ -35,6 +37,27 @@ export function thrownIn(values: Values) {
 export function ownReasonOf(failure: unknown): string {
   if (!(failure instanceof SynodError)) return reasonOf(failure);
   return failure.cause === undefined ? "" : reasonOf(failure.cause);
+}
+
+/**
+ * Returns a key that is equal for exceptions of the same kind from the same place. Their messages may differ, since a
+ * message often quotes the state. It stands in for the place only if the stack has no user code.
+ */
+export function identityOf(failure: unknown): string {
+  const [kind, own] = failure instanceof SynodError ? [failure.kind, failure.cause ?? failure] : ["", failure];
+  const place = own instanceof Error ? innermostCalls(String(own.stack)) : [];
+  return JSON.stringify([kind, place.length > 0 ? place : reasonOf(own).replace(/\d+/g, "0")]);
+}
+
+/** Returns the innermost consecutive frames of user code. One is not enough, because assertions may share a helper. */
+function innermostCalls(stack: string): Site[] {
+  const calls: Site[] = [];
+  for (const line of stack.split("\n")) {
+    const site = authorIn(line);
+    if (site !== undefined) calls.push(site);
+    else if (calls.length > 0) break;
+  }
+  return calls;
 }
 
 /** Removes exceptions from a sequence of states, treating a step that throws as changing nothing. */
@@ -61,9 +84,17 @@ export function throwing(system: System<unknown>): System<Aftermath> {
   };
 }
 
-export const nothingThrows: Always<Aftermath> = always("nothing-throws", ({ thrown: found }) =>
-  found === undefined ? undefined : violation(reasonOf(found.failure), { thrown: found.failure }),
-);
+/** Turns an exception into the evidence of a violation. */
+export type Judge = (thrown: unknown) => Evidence;
+
+export const asViolation: Judge = (failure) => violation(reasonOf(failure), { thrown: failure });
+
+/** The name of the property that a step violates by throwing. */
+export const NOTHING_THROWS = "nothing-throws";
+
+export function nothingThrows(judge: Judge): Always<Aftermath> {
+  return always(NOTHING_THROWS, ({ thrown: found }) => found && judge(found.failure));
+}
 
 function catching(group: Group): Group {
   const expand = (values: Values, asked: Asked = () => true): readonly Effect[] => {

@@ -3,7 +3,7 @@
 import type { Counterexample } from "../../analysis/result.ts";
 import { quoted, withText } from "../../base/shell.ts";
 import type { ExceptionRun } from "../../trace/exception.ts";
-import { nothingThrows } from "../../trace/throwing.ts";
+import { NOTHING_THROWS } from "../../trace/throwing.ts";
 import { type Files, fileName, savedSteps, type Trace, versionOf } from "../../trace/trace-file.ts";
 import { writable } from "../json.ts";
 import { type ErrorData, type Result, TOOL } from "../run.ts";
@@ -33,7 +33,7 @@ export function traceOf(
 }
 
 export function exceptionTraceOf(name: string, error: ErrorData, run: ExceptionRun, origin: Origin = {}): Trace {
-  const { parameters, property = nothingThrows.name, random } = run;
+  const { parameters, property = NOTHING_THROWS, random } = run;
   const evidence = { message: error.message, details: { code: error.code } };
   const verdict = run.property === undefined ? "step threw" : "property threw";
   return { ...traceOf({ name, parameters }, { ...run, property, evidence }, { ...origin, random }), verdict };

@@ -1,0 +1,117 @@
+/**
+ * Shrinks runs that end in an exception of the model. Such a run violates the property that nothing throws (see
+ * `subjectOf`), so the usual passes apply. Only the same exception counts: one of the same kind from the same place.
+ */
+import { reproduced } from "../analysis/counterexample.ts";
+import type { Checkable } from "../define/model.ts";
+import { withFinalProperties } from "../define/property-list.ts";
+import { type ExceptionRun, ModelError, type Subject, subjectOf, ThrownAfter, withTrace } from "../trace/exception.ts";
+import type { Events } from "../trace/retrace.ts";
+import { asViolation, identityOf, NOTHING_THROWS } from "../trace/throwing.ts";
+import type { Trace } from "../trace/trace-file.ts";
+import { type Candidate, candidatesOf, violable } from "./candidates.ts";
+import { Runs } from "./runs.ts";
+import { type Effort, type Failure, type ShrinkOptions, type Shrunk, shrinkWith } from "./shrink.ts";
+
+/** A run whose last step throws, or at whose end a property throws. */
+type Throwing = Failure & Pick<Trace, "verdict">;
+
+/**
+ * Returns an error like the given one, with a shrunk run. It never throws, because that would hide the exception:
+ * if shrinking fails, it returns the given error.
+ */
+export async function shrinkException<State>(
+  model: Checkable<State>,
+  error: ModelError,
+  options: ShrinkOptions & Effort,
+): Promise<ModelError> {
+  try {
+    const whole = withFinalProperties(model);
+    const shrunk = await shrinkThrowing(whole, throwingOf(error.run), options);
+    if (shrunk === undefined) return error;
+    const { isShortest, stoppedBy, evidence } = shrunk;
+    return withRun(whole, error, new ThrownAfter(evidence.details.thrown, shrunk), { isShortest, stoppedBy });
+  } catch {
+    return error;
+  }
+}
+
+/** Like `shrinkException`, but synchronous. Its work is limited by counts, so its result is always the same. */
+export function shrinkExceptionSync<State>(model: Checkable<State>, error: ModelError): ModelError {
+  try {
+    const whole = withFinalProperties(model);
+    const { model: watched, property } = sameException(whole, throwingOf(error.run));
+    const simplest = simplestFailure(watched, { ...error.run, violated: property });
+    const { evidence } = reproduced(watched.system.fresh(), property, simplest);
+    return withRun(whole, error, new ThrownAfter(evidence.details.thrown, simplest), { isShortest: false });
+  } catch {
+    return error;
+  }
+}
+
+/** Shrinks a run that ends in an exception. Returns undefined if it no longer does. */
+export function shrinkThrowing<State>(
+  model: Checkable<State>,
+  run: Throwing,
+  options: ShrinkOptions & Effort,
+): Promise<Shrunk | undefined> {
+  return shrinkWith(sameException(model, run).model, run, options, skip);
+}
+
+const skip = () => {};
+
+function throwingOf({ property, initial, steps }: ExceptionRun): Throwing {
+  if (property === undefined) return { property: NOTHING_THROWS, verdict: "step threw", initial, steps };
+  return { property, verdict: "property threw", initial, steps };
+}
+
+/**
+ * Returns the subject that only the run's own exception violates. Its property rethrows any other, which rejects the
+ * candidate, because a replay would end there.
+ */
+function sameException<State>(model: Checkable<State>, run: Throwing): Subject {
+  const any = subjectOf(model, run);
+  const wanted = identityAtEnd(any, run);
+  if (wanted === undefined) return any;
+  return subjectOf(model, run, (thrown) => {
+    if (identityOf(thrown) !== wanted) throw thrown;
+    return asViolation(thrown);
+  });
+}
+
+/** Returns the identity of the exception that ends a run, if there is one. The model may have changed since. */
+function identityAtEnd({ model, property }: Subject, { initial, steps }: Events): string | undefined {
+  if (model.system.initial[initial] === undefined) return undefined;
+  const runs = new Runs(model.system.fresh(), violable(model), initial);
+  const given = runs.stepsOf(steps);
+  const run = runs.run(given, "exact") ?? runs.run(given);
+  return run && identityOf(reproduced(model.system.fresh(), property, { ...run, initial }).evidence.details.thrown);
+}
+
+/** Moves to the first candidate that still fails, for as long as there is one. */
+function simplestFailure<State>(model: Checkable<State>, given: Candidate<State>): Candidate<State> {
+  const firstFailure = (from: Candidate<State>) => {
+    for (const candidate of candidatesOf(model, from)) if (candidate.violated !== undefined) return candidate;
+    return undefined;
+  };
+  let best = given;
+  for (let next = firstFailure(best); next !== undefined; next = firstFailure(best)) best = next;
+  return best;
+}
+
+/** Returns the error of a shrunk run, or the original if a replay of that run ends in another one. */
+function withRun<State>(
+  model: Checkable<State>,
+  original: ModelError,
+  thrown: ThrownAfter,
+  certainty: Pick<Shrunk, "isShortest"> & { readonly stoppedBy?: Shrunk["stoppedBy"] | undefined },
+): ModelError {
+  const error = withTrace(model, thrown);
+  if (!(error instanceof ModelError) || placeOf(error) !== placeOf(original)) return original;
+  const { random, steps, shrinking } = original.run;
+  const before = shrinking?.before ?? steps.length;
+  return new ModelError(error, { ...error.run, random, shrinking: { ...certainty, before } });
+}
+
+/** An error from a worker thread has lost its stack, so this uses what its run records. */
+const placeOf = ({ kind, run }: ModelError): string => JSON.stringify([kind, run.property, run.thrownAt[0]]);
