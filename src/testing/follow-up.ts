@@ -1,6 +1,7 @@
 /** Saves the traces of failed tests, and builds the commands that replay and shrink them. */
 import { relative, resolve, sep } from "node:path";
 import { packageManagerOf } from "../base/package-manager.ts";
+import { quoted } from "../base/shell.ts";
 import { isAuthored, PACKAGE, type Site, type Sites, shippedFile } from "../base/site.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";
@@ -10,6 +11,7 @@ import { digestOf } from "../trace/encoding.ts";
 import { baseOf } from "../trace/saved.ts";
 import { type Files, type Trace, writeTrace } from "../trace/trace-file.ts";
 import { canonicalText } from "../values/value.ts";
+import type { RunningTest } from "./running-test.ts";
 
 /** The trace folder, relative to the tests' working folder. */
 const FOLDER = "reports/traces";
@@ -18,42 +20,80 @@ type Subject = Pick<Checkable, "name" | "definedAt" | "properties" | "addedAt">;
 
 const isSource = import.meta.url.endsWith(".ts");
 
-/** Describes a trace whose property no command can load. */
-export const unreplayableText = (path: string): string =>
-  `The trace: ${path}. To replay it, export the property from a file that is not a test, and pass that with --with.`;
+/** What to change so that a command can load a model or a property. */
+const ADVICE = {
+  model: "export the model from a file that is not a test",
+  property: "export the property from a file that is not a test, and pass that with --with",
+};
+
+/** A saved trace has either commands, or a note on why it has none. */
+interface Saved {
+  readonly path: string;
+  readonly commands?: { readonly replay: string; readonly shrink: string };
+  readonly note?: string;
+}
 
 /**
- * Saves a trace and returns its path and, if its model can be loaded, its commands. The file name includes a digest of
- * `text`, because tests often check one model with many parameter values.
+ * Saves a trace. The file name includes a digest of `text`, because tests often check one model with many parameter
+ * values.
  */
-export function savedTrace(model: Subject, trace: Trace, text: string) {
+export function savedTrace(model: Subject, trace: Trace, text: string, test: RunningTest = {}): Saved {
   const path = `${FOLDER}/${traceFileName(model.name, trace.property, digestOf(text))}`;
-  const files = filesOf(model, trace.property);
-  writeTrace(resolve(path), { ...trace, with: files?.with });
-  if (files === undefined) return { path, commands: undefined };
-  const { exec } = packageManagerOf(process.cwd(), process.env);
+  const files = filesOf(model, trace.property, test);
+  writeTrace(resolve(path), { ...trace, with: typeof files === "string" ? undefined : files.with });
+  if (typeof files === "string")
+    return { path, note: `The trace: ${path}. To use \`synod replay\`, ${ADVICE[files]}.` };
   const lineOf = (command: string) =>
-    replayLine(isSource ? `npm run ${command} --` : `${exec} synod ${command}`, path, files);
+    replayLine(isSource ? `npm run ${command} --` : `${execCommand()} synod ${command}`, path, files);
   return { path, commands: { replay: lineOf("replay"), shrink: lineOf("shrink") } };
 }
 
-/** Returns the files from which a command loads a property and its model, since the project may not declare them. */
-function filesOf({ name, definedAt, properties, addedAt }: Subject, violated: string): Files | undefined {
-  const [definition] = definedAt?.() ?? [];
-  const isShipped = definition?.file.startsWith(PACKAGE);
-  const file = placeOf(definition) ?? (isShipped ? shippedFile(process.cwd(), baseOf(name)) : undefined);
-  const property = properties.find((each) => each.name === violated);
-  if (!property?.isAdded) return { file };
-  const extended = moduleOf(addedAt);
-  if (extended !== undefined) return { file: extended };
-  const own = moduleOf(property.definedAt);
-  return own === undefined ? undefined : { file, with: [own] };
+/** Returns the command that runs a test again. That repeats a search, but not the random runs of fast-check. */
+export function rerunLine({ name, file }: RunningTest): string | undefined {
+  if (name === undefined || file === undefined) return undefined;
+  const command = `${execCommand()} vitest run ${quoted(relative(process.cwd(), file.filepath))}`;
+  // Vitest takes a regular expression. A wildcard for every other character suits any shell and any terminal.
+  return `${command} -t ${quoted(name.replace(/^-|[^\w ,:-]/g, "."))}`;
 }
 
-/** Returns the project's file in which something is defined, unless that is a test, which only Vitest can load. */
-function moduleOf(sites: Sites | undefined): string | undefined {
-  const place = placeOf(sites?.().find(({ file }) => isAuthored(file)));
-  return /\.(?:test|spec)\.\w+$/.test(place ?? "") ? undefined : place;
+const execCommand = () => packageManagerOf(process.cwd(), process.env).exec;
+
+/**
+ * Returns the files from which a command loads a property and its model, since the project may not declare them. If no
+ * command can load one of the two, returns which.
+ */
+function filesOf(model: Subject, violated: string, test: RunningTest): Files | keyof typeof ADVICE {
+  const { name, definedAt, properties, addedAt } = model;
+  const property = properties.find((each) => each.name === violated);
+  const extended = property?.isAdded ? moduleOf(addedAt, test) : undefined;
+  if (extended !== undefined) return { file: extended };
+  // A bare system, or an object that does not come from `defineModel`, has no definition.
+  if (definedAt === undefined || isMadeByTest(definedAt(), test)) return "model";
+  const [definition] = definedAt();
+  const isShipped = definition?.file.startsWith(PACKAGE);
+  const file = placeOf(definition) ?? (isShipped ? shippedFile(process.cwd(), baseOf(name)) : undefined);
+  if (!property?.isAdded) return { file };
+  const own = moduleOf(property.definedAt, test);
+  return own === undefined ? "property" : { file, with: [own] };
+}
+
+/** Returns the project's file in which something is defined, unless a test has made it. */
+function moduleOf(sites: Sites | undefined, test: RunningTest): string | undefined {
+  const stack = sites?.() ?? [];
+  const first = stack.findIndex(({ file }) => isAuthored(file));
+  return first < 0 || isMadeByTest(stack.slice(first), test) ? undefined : placeOf(stack[first]);
+}
+
+/**
+ * Returns whether a test has made a definition, either itself or by calling a function of the project. No command can
+ * load a test. The process's main script counts as one, because loading it would run it again.
+ */
+function isMadeByTest(stack: readonly Site[], test: RunningTest): boolean {
+  for (const { file } of stack) {
+    if (!isAuthored(file)) return false;
+    if (/\.(?:test|spec)\.\w+$/.test(file) || file === test.file?.filepath || file === process.argv[1]) return true;
+  }
+  return false;
 }
 
 /** Returns the path of a file relative to the working folder, if it belongs to the project. */
@@ -70,8 +110,8 @@ export function followUpOf(model: Subject, trace: Trace): Pick<TraceView, "notes
   const { parameters, initial, steps } = trace;
   const run = [parameters, initial, steps.map(({ event, choice }) => ({ event, choice }))];
   try {
-    const { path, commands } = savedTrace(model, trace, canonicalText(run));
-    return commands === undefined ? { notes: [unreplayableText(path)] } : { commands };
+    const { commands = {}, note } = savedTrace(model, trace, canonicalText(run));
+    return { commands, notes: note === undefined ? [] : [note] };
   } catch (failure) {
     return { notes: [`the trace could not be saved: ${reasonOf(failure)}`] };
   }

@@ -2,6 +2,8 @@
 
 /** The subset of Vitest's task type that Synod uses. The fields are optional because they vary between versions. */
 export interface RunningTest {
+  readonly name?: string;
+  readonly file?: { readonly filepath: string };
   /** The timeout in milliseconds. Zero or infinity means no limit. */
   readonly timeout?: number;
   /** Promises that Vitest awaits after the test function. */

@@ -1,4 +1,4 @@
-// A failing matcher prints a command that replays the trace of an added property, wherever that was defined.
+// A failing matcher prints a command that replays a trace of a model or an added property, wherever it was defined.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Scratch } from "./scratch.ts";
 
@@ -8,10 +8,31 @@ const IMPORTS = `import { always, violation } from "synod";
 import { primaryBackup } from "synod/models/primary-backup";
 `;
 
+const counter = (name: string) => `defineModel({
+  name: "${name}",
+  about: "a counter",
+  build: () => ({
+    system: transitionSystem({ initial: { n: 0 }, actions: [{ name: "add", reads: ["n"], next: () => ({ n: 1 }) }] }),
+    properties: [always("zero", ({ n }) => (n > 0 ? violation("${name} fails") : undefined))],
+  }),
+})`;
+const DEFINING = `import { always, defineModel, transitionSystem, violation } from "synod";\n`;
+
 const project = new Scratch({
   "package.json": JSON.stringify({ type: "module", synod: { models: "./stricter.ts" } }),
   "mine.ts": `${IMPORTS}export const mine = ${property("in-a-file")};`,
   "stricter.ts": `${IMPORTS}export const stricter = primaryBackup.withProperties(${property("in-the-model")});`,
+  "factory.ts": `${DEFINING}export const make = () => ${counter("made")};`,
+  "local.test.ts": `${DEFINING}import "synod/vitest";
+import * as fc from "fast-check";
+import { schedules } from "synod/fast-check";
+import { expect, test } from "vitest";
+import { make } from "./factory.ts";
+
+test("stays 0 (always)", () => expect(${counter("local")}).toHold());
+test("factory", () => expect(make()).toHold());
+test("runs", () => fc.assert(fc.property(schedules(${counter("drawn")}()), ({ holds }) => holds)));
+`,
   "added.test.ts": `${IMPORTS}import "synod/vitest";
 import { expect, test } from "vitest";
 import { mine } from "./mine.ts";
@@ -40,7 +61,20 @@ test.each(["in-a-file", "in-the-model"])("the trace of the property %s replays a
 
 test("a property that is defined in the test gets advice instead of a command that would fail", () => {
   expect(printed).not.toMatch(/replay \S*in-the-test/);
-  expect(printed).toMatch(/in-the-test\S*\.json\. To replay it, export the property/);
+  expect(printed).toMatch(/in-the-test\S*\.json\. To use `synod replay`, export the property/);
+});
+
+test.each(["local", "made", "drawn"])("the model %s, which a test defines, gets advice instead", (name) => {
+  expect(printed).not.toMatch(new RegExp(`synod (replay|shrink) \\S*${name}`));
+  const advice = new RegExp(`${name}\\.zero\\S*\\.json\\. To use .synod replay., export the model`);
+  expect(printed.replace(/\s+/g, " ")).toMatch(advice);
+});
+
+test("a matcher prints the command that runs such a test again", async () => {
+  const [, file = "", name = ""] = /replay: npx vitest run (\S+) -t '(stays.*)'/.exec(printed) ?? [];
+  const { text } = await project.run(file, "-t", name);
+  expect(text).toContain("local fails");
+  expect(text).toContain("1 failed | 2 skipped");
 });
 
 test("a property that expects the view but is passed to the matcher gets a hint", () => {
