@@ -97,8 +97,10 @@ export class DiagramRun<State> implements Method {
   /** Returns the findings, or throws the exception that has ended the search. The search must be done. */
   findings(): Findings {
     const { search, exception } = this;
-    if (exception?.thrown instanceof ThrownOnRun)
-      throw new ThrownAfter(exception.thrown.cause, eventsAlong(search.space, exception.thrown.run));
+    if (exception?.thrown instanceof ThrownOnRun) {
+      const { cause, run } = exception.thrown;
+      throw new ThrownAfter(cause, { ...eventsAlong(search.space, run), mayHaveDetours: true });
+    }
     if (exception !== undefined) throw exception.thrown;
     if (this.isUseless) throw tooManyLevels(search.sets.levels.all.length);
     return diagramFindings(search, this.part.properties, this.isPart);

@@ -112,7 +112,7 @@ export async function searchInStages<State>(
     const finding = end === undefined ? find(part, until, { inWholeRun }) : find(part, [end], undefined);
     const own = await finding.catch((thrown: unknown) => {
       if (!(thrown instanceof ThrownAfter) || !passed?.steps.length) throw thrown;
-      throw new ThrownAfter(thrown.thrown, continued(thrown.after));
+      throw new ThrownAfter(thrown.thrown, { ...continued(thrown.after), mayHaveDetours: thrown.mayHaveDetours });
     });
     const found = passed === undefined ? own : joined(passed, own);
     const arrival = own.properties.find((each) => each.name === end)?.counterexample;

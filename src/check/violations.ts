@@ -7,9 +7,18 @@ import type { Findings } from "../analysis/findings.ts";
 import type { Counterexample, PropertyResult } from "../analysis/result.ts";
 import { revised } from "../analysis/revised.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
-import { counterexampleIn, type Effort, type Failure, QUICKLY, shrinkWith } from "../shrink/shrink.ts";
+import { shrinkException } from "../shrink/exception.ts";
+import {
+  counterexampleIn,
+  type Effort,
+  type Failure,
+  QUICKLY,
+  type ShrinkOptions,
+  shrinkWith,
+} from "../shrink/shrink.ts";
 import type { MetFailure } from "../simulate/round.ts";
 import { resolved } from "../simulate/runner.ts";
+import { ModelError, ThrownAfter, withTrace } from "../trace/exception.ts";
 import type { CheckContext } from "./context.ts";
 import type { CheckOptions } from "./options.ts";
 
@@ -128,14 +137,28 @@ export class Violations<State> {
   }
 
   private async shrunk(failure: Failure, effort: Effort): Promise<Shortened | undefined> {
-    const { context } = this;
-    const { signal } = context;
-    const isInterrupted = context.deadline() === "interrupted";
-    const time = isInterrupted ? GRACE : Math.max(GRACE, context.limits().time);
-    const options = { ...effort, time, ...(signal && !isInterrupted && { signal }) };
+    const options = { ...effort, ...limitsIn(this.context) };
     // An error in the shrinker must not replace a violation.
     const ignore = () => undefined;
     const found = await shrinkWith(this.model, failure, options, ignore).catch(ignore);
     return found && { counterexample: counterexampleIn(found), isShortest: found.isShortest, effort };
   }
+}
+
+/** Attaches a trace to an exception of the model, and shrinks it unless it comes from a breadth-first search. */
+export async function withShortTrace<State>(
+  model: Checkable<State>,
+  thrown: unknown,
+  context: CheckContext,
+): Promise<unknown> {
+  const error = withTrace(model, thrown);
+  if (!(error instanceof ModelError && thrown instanceof ThrownAfter && thrown.mayHaveDetours)) return error;
+  return await shrinkException(model, error, { ...THOROUGHLY, ...limitsIn(context) });
+}
+
+/** Returns the limits for shrinking that starts now. */
+function limitsIn(context: CheckContext): ShrinkOptions {
+  const { signal } = context;
+  if (context.deadline() === "interrupted") return { time: GRACE };
+  return { time: Math.max(GRACE, context.limits().time), ...(signal && { signal }) };
 }

@@ -1,8 +1,7 @@
 /**
  * Shrinks the failures of a simulation that its report shows in full. Other runs are only saved, and can be passed to
- * `synod shrink`: one that ends in an exception and, without `--verbose`, those listed as "also violated" and the
- * expected violations of several selected configurations. Each shard shrinks its own failure, so `synod merge` needs no
- * model.
+ * `synod shrink`: without `--verbose`, those listed as "also violated" and the expected violations of several selected
+ * configurations. Each shard shrinks its own failure, so `synod merge` needs no model.
  */
 import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
@@ -11,8 +10,10 @@ import { lookingAt } from "../base/running.ts";
 import { reasonOf } from "../errors.ts";
 import { accountOf } from "../report/account.ts";
 import type { ShownFailure, ShrunkFailure } from "../report/run.ts";
-import { counterexampleIn, QUICKLY, shrinkWith, TIME } from "../shrink/shrink.ts";
+import { shrinkException } from "../shrink/exception.ts";
+import { counterexampleIn, QUICKLY, type ShrinkOptions, shrinkWith, TIME } from "../shrink/shrink.ts";
 import type { SimulationResult } from "../simulate/result.ts";
+import { ModelError } from "../trace/exception.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
 
@@ -20,17 +21,13 @@ import type { Chosen } from "./selection.ts";
 export async function shrunkFailures(
   { name, build }: Chosen,
   result: SimulationResult,
-  { shrinkTime = TIME, limits, verbose }: Options,
+  options: Options,
   signal: AbortSignal,
   onProgress: (seconds: number) => void,
 ): Promise<readonly ShownFailure[]> {
-  if (shrinkTime === 0 || result.verdict !== "violated") return result.failures;
-  const { time = Number.POSITIVE_INFINITY, maxMemory } = limits;
-  const budget = Math.min(shrinkTime, Math.max(0, time - result.seconds));
-  const timeOption = budget < shrinkTime ? "--time" : "--shrink-time";
-  const startedAt = performance.now();
-  const seconds = () => (performance.now() - startedAt) / 1000;
-  lookingAt(name, budget);
+  if (options.shrinkTime === 0 || result.verdict !== "violated") return result.failures;
+  const budget = new Budget(options, result.seconds, signal);
+  const { timeOption } = budget;
 
   async function shrunkOf(original: Counterexample): Promise<ShrunkFailure> {
     let error: string | undefined;
@@ -38,8 +35,7 @@ export async function shrunkFailures(
     const note = (thrown: unknown) => {
       error ??= reasonOf(thrown);
     };
-    const left = { time: Math.max(0, budget - seconds()), ...(maxMemory !== undefined && { maxMemory }), signal };
-    const shrunk = await shrinkWith(build(), original, left, note).catch(note);
+    const shrunk = await shrinkWith(build(), original, budget.left, note).catch(note);
     if (shrunk === undefined) return { counterexample: original, isShortest: false, error };
     const { isShortest, stoppedBy } = shrunk;
     const counterexample = counterexampleIn(shrunk);
@@ -47,18 +43,69 @@ export async function shrunkFailures(
   }
 
   const { failures } = accountOf(result);
-  const shown = (verbose ? failures : failures.slice(0, 1)).filter(({ random }) => random !== undefined);
+  const shown = (options.verbose ? failures : failures.slice(0, 1)).filter(({ random }) => random !== undefined);
   const found = new Map<Counterexample, ShrunkFailure>();
-  const ticker = setInterval(() => onProgress(seconds()), TICK);
-  try {
+  await budget.spend(name, onProgress, async () => {
     for (const { counterexample } of shown) found.set(counterexample, await shrunkOf(counterexample));
-  } finally {
-    clearInterval(ticker);
-  }
+  });
   return result.failures.map((failure) => {
     const shrunk = found.get(failure.counterexample);
     return shrunk === undefined ? failure : { ...failure, shrunk };
   });
+}
+
+/** Returns the error of a simulation that has taken `elapsed` seconds, with its run shrunk. */
+export async function shrunkError(
+  { name, build }: Chosen,
+  { error, elapsed }: { readonly error: ModelError; readonly elapsed: number },
+  options: Options,
+  signal: AbortSignal,
+  onProgress: (seconds: number) => void,
+): Promise<ModelError> {
+  if (options.shrinkTime === 0) return error;
+  const budget = new Budget(options, elapsed, signal);
+  const shrunk = await budget.spend(name, onProgress, () => shrinkException(build(), error, budget.left));
+  const { shrinking } = shrunk.run;
+  if (shrinking?.stoppedBy !== "time") return shrunk;
+  return new ModelError(shrunk, { ...shrunk.run, shrinking: { ...shrinking, timeOption: budget.timeOption } });
+}
+
+/** The interval between progress reports, in milliseconds. */
+const TICK = 100;
+
+/** The time for shrinking: `--shrink-time`, or what the runs have left of `--time` if that is less. */
+class Budget {
+  readonly timeOption: string;
+  private readonly seconds: number;
+  private readonly otherLimits: ShrinkOptions;
+  private readonly startedAt = performance.now();
+
+  constructor({ shrinkTime = TIME, limits }: Options, secondsOfRuns: number, signal: AbortSignal) {
+    const { time = Number.POSITIVE_INFINITY, maxMemory } = limits;
+    this.seconds = Math.min(shrinkTime, Math.max(0, time - secondsOfRuns));
+    this.timeOption = this.seconds < shrinkTime ? "--time" : "--shrink-time";
+    this.otherLimits = { ...(maxMemory !== undefined && { maxMemory }), signal };
+  }
+
+  /** The limits for shrinking that starts now. */
+  get left(): ShrinkOptions {
+    return { ...this.otherLimits, time: Math.max(0, this.seconds - this.elapsed) };
+  }
+
+  /** Does the work for a configuration, and reports its progress. */
+  async spend<T>(name: string, onProgress: (seconds: number) => void, work: () => Promise<T>): Promise<T> {
+    lookingAt(name, this.seconds);
+    const ticker = setInterval(() => onProgress(this.elapsed), TICK);
+    try {
+      return await work();
+    } finally {
+      clearInterval(ticker);
+    }
+  }
+
+  private get elapsed(): number {
+    return (performance.now() - this.startedAt) / 1000;
+  }
 }
 
 /** The seconds in which a trace must be fit to be shown. */
@@ -80,6 +127,3 @@ export async function trimmedFailure(
   if (trimmed === undefined) return asItIs;
   return { counterexample: counterexampleIn(trimmed), isFinal: trimmed.isShortest };
 }
-
-/** The interval between progress reports, in milliseconds. */
-const TICK = 100;

@@ -11,7 +11,8 @@ import { wordsOf } from "../report/parts/failure.ts";
 import { printable } from "../report/parts/layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
 import { replayLine, traceOf } from "../report/trace/trace-of.ts";
-import { type Shrunk, shrink, TIME } from "../shrink/shrink.ts";
+import { shrinkThrowing } from "../shrink/exception.ts";
+import { type ShrinkOptions, type Shrunk, shrink, TIME } from "../shrink/shrink.ts";
 import { reevaluate } from "../trace/exception.ts";
 import { textOfEvents } from "../trace/retrace.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
@@ -28,11 +29,12 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   const { model, property, verdict } = trace;
   const { parameters, changed } = subject.model;
   lookingAt(model, options.limits.time ?? TIME);
-  const shrunk = await shrink(subject.model, trace, {
+  const limits: ShrinkOptions = {
     ...options.limits,
     signal,
     ...(options.verbose && { narrate: (sentence) => stderr.write(`${printable(sentence)}\n`) }),
-  });
+  };
+  const shrunk = await (verdict === "violated" ? shrink(whole, trace, limits) : shrinkThrowing(whole, trace, limits));
   const layout = layoutOf(terminal, options);
   if (shrunk === undefined) {
     await requireGone(named, signal, options);

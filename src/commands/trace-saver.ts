@@ -6,6 +6,7 @@ import { present } from "../report/parts/layout.ts";
 import {
   type Answer,
   type Broken,
+  type Exception,
   errorData,
   type Found,
   isOfRuns,
@@ -16,7 +17,7 @@ import {
 } from "../report/run.ts";
 import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../report/trace/trace-of.ts";
 import type { keepFailure } from "../shrink/keep.ts";
-import { ModelError } from "../trace/exception.ts";
+import { type ExceptionRun, ModelError } from "../trace/exception.ts";
 import type { ReplayedStep } from "../trace/replay.ts";
 import { textOfEvents } from "../trace/retrace.ts";
 import { KEPT } from "../trace/saved.ts";
@@ -60,6 +61,8 @@ interface SavedFiles {
 }
 
 type FilesByProperty = Required<Pick<Found, "traces" | "replays" | "kept" | "pictures" | "explanations">>;
+
+export type SavedError = Pick<Broken, "error" | "exception">;
 
 export class TraceSaver {
   private readonly context: SaverContext;
@@ -134,19 +137,29 @@ export class TraceSaver {
   }
 
   /** Describes the error that aborted a configuration. If model code threw it, also saves the run that led to it. */
-  async saveError(chosen: Chosen, thrown: unknown): Promise<Pick<Broken, "error" | "exception">> {
+  async saveError(chosen: Chosen, thrown: unknown): Promise<SavedError> {
     const { folder } = this.context.terminal;
     const error = errorData(thrown, folder);
     if (!(thrown instanceof ModelError)) return { error };
-    const { run } = thrown;
+    const run: ExceptionRun & Partial<Exception> = thrown.run;
     const trace = exceptionTraceOf(chosen.name, error, run, originOf(folder, chosen));
-    const how = { isKept: chosen.replays === undefined, hasPage: true, isCompared: false };
+    const isShrunk = run.original !== undefined;
+    const how = { isKept: chosen.replays === undefined && !isShrunk, hasPage: true, isCompared: false, isShrunk };
     const { trace: path, replay, picture, kept } = await this.save(chosen, trace, run.steps, how);
     // A merged result already refers to the page that its shard wrote, so do not overwrite that with undefined.
     return {
       error: { ...error, trace: path },
       exception: { ...run, folder, replay, ...(kept && { kept }), ...(picture && { picture }) },
     };
+  }
+
+  /** Saves the shrunk run of an exception next to the original, unless they are the same. */
+  async saveShrunkError(chosen: Chosen, shrunk: ModelError, { error, exception }: SavedError): Promise<SavedError> {
+    const { run } = shrunk;
+    if (exception !== undefined && textOfEvents(exception) === textOfEvents(run))
+      return { error, exception: { ...exception, shrinking: run.shrinking } };
+    const withOriginal = { ...run, original: error.trace, kept: exception?.kept };
+    return await this.saveError(chosen, new ModelError(shrunk, withOriginal));
   }
 
   async end(): Promise<void> {

@@ -118,6 +118,8 @@ export interface Exception extends ExceptionRun {
   readonly folder: string;
   /** The command that replays the trace, if it was saved. */
   readonly replay?: string | undefined;
+  /** The path of the run as it was found, if a shrunk one was saved next to it. */
+  readonly original?: string | undefined;
   /** The path of the trace, if `--save` has kept it as a regression test. */
   readonly kept?: string | undefined;
   /** The path of the HTML page, if it was saved. */

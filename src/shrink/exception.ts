@@ -5,7 +5,15 @@
 import { reproduced } from "../analysis/counterexample.ts";
 import type { Checkable } from "../define/model.ts";
 import { withFinalProperties } from "../define/property-list.ts";
-import { type ExceptionRun, ModelError, type Subject, subjectOf, ThrownAfter, withTrace } from "../trace/exception.ts";
+import {
+  type ExceptionRun,
+  ModelError,
+  type Shrinking,
+  type Subject,
+  subjectOf,
+  ThrownAfter,
+  withTrace,
+} from "../trace/exception.ts";
 import type { Events } from "../trace/retrace.ts";
 import { asViolation, identityOf, NOTHING_THROWS } from "../trace/throwing.ts";
 import type { Trace } from "../trace/trace-file.ts";
@@ -104,13 +112,12 @@ function withRun<State>(
   model: Checkable<State>,
   original: ModelError,
   thrown: ThrownAfter,
-  certainty: Pick<Shrunk, "isShortest"> & { readonly stoppedBy?: Shrunk["stoppedBy"] | undefined },
+  certainty: Omit<Shrinking, "before">,
 ): ModelError {
   const error = withTrace(model, thrown);
   if (!(error instanceof ModelError) || placeOf(error) !== placeOf(original)) return original;
-  const { random, steps, shrinking } = original.run;
-  const before = shrinking?.before ?? steps.length;
-  return new ModelError(error, { ...error.run, random, shrinking: { ...certainty, before } });
+  const { random, steps } = original.run;
+  return new ModelError(error, { ...error.run, random, shrinking: { ...certainty, before: steps.length } });
 }
 
 /** An error from a worker thread has lost its stack, so this uses what its run records. */

@@ -22,7 +22,11 @@ import type { Trace } from "./trace-file.ts";
 /** Identifies the random run that found a failure. */
 export type Chance = { readonly seed: number; readonly run: number; readonly strategy: string };
 
-type Start = Omit<Events, "loop"> & Pick<Replay, "retimed"> & { readonly random?: Chance | undefined };
+interface Start extends Omit<Events, "loop">, Pick<Replay, "retimed"> {
+  readonly random?: Chance | undefined;
+  /** Set if the method that found the run does not find shortest runs. Every random run counts as such. */
+  readonly mayHaveDetours?: boolean;
+}
 
 export interface ExceptionRun extends SetTo, Pick<Replay, "start" | "steps" | "retimed"> {
   /** The name of the model, including its configuration. */
@@ -37,12 +41,14 @@ export interface ExceptionRun extends SetTo, Pick<Replay, "start" | "steps" | "r
   readonly shrinking?: Shrinking | undefined;
 }
 
-interface Shrinking {
+export interface Shrinking {
   /** The number of steps in the run as it was found. */
   readonly before: number;
   /** Whether a search proved that no shorter run throws the exception. */
   readonly isShortest: boolean;
   readonly stoppedBy?: "time" | "memory" | "interrupted" | undefined;
+  /** The command-line option that set the time limit, if that was reached. */
+  readonly timeOption?: string;
 }
 
 export class ModelError extends SynodError {
@@ -69,6 +75,10 @@ export class ThrownAfter extends SynodError {
     super(kind, reasonOf(thrown), { hint, cause: thrown });
     this.thrown = thrown;
     this.after = after;
+  }
+
+  get mayHaveDetours(): boolean {
+    return this.after.mayHaveDetours ?? this.after.random !== undefined;
   }
 
   static override [Symbol.hasInstance](thrown: unknown): thrown is ThrownAfter {

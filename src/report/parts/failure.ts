@@ -4,7 +4,7 @@ import type { CheckResult, Counterexample } from "../../analysis/result.ts";
 import { count, plural, seconds } from "../../base/numbers.ts";
 import type { Evidence } from "../../define/evidence.ts";
 import type { SetTo } from "../../define/parameters.ts";
-import type { Chance, ExceptionRun } from "../../trace/exception.ts";
+import type { Chance, ExceptionRun, Shrinking } from "../../trace/exception.ts";
 import type { Replay } from "../../trace/replay.ts";
 import { textOfEvents } from "../../trace/retrace.ts";
 import type { Retried } from "../../trace/saved.ts";
@@ -13,7 +13,7 @@ import { type Failure, guidedText, reducedText, shortestText, stagesText, states
 import type { Explanation } from "../page/picture.ts";
 import { type Exception, type Found, isOfRuns, placeIn, type Result, type ShrunkFailure } from "../run.ts";
 import { type Layout, PAGE, present, printable, wrapped } from "./layout.ts";
-import { briefSettings, lengthText, type TraceView, traceText } from "./trace-text.ts";
+import { briefSettings, lengthText, type Screen, type TraceView, traceText } from "./trace-text.ts";
 
 export interface Saved extends Pick<Found, "result" | "replays" | "pictures" | "explanations" | "command"> {
   readonly traces?: Found["traces"];
@@ -29,7 +29,7 @@ export function shownOf({ replays, pictures, explanations }: Saved, { counterexa
 }
 
 /** Renders a failure. `more` contains additional notes. */
-export function failureText(saved: Saved, failure: Failure, options: Layout, more: readonly string[] = []): string {
+export function failureText(saved: Saved, failure: Failure, options: Screen, more: readonly string[] = []): string {
   const { result, traces, onScreen } = saved;
   const { shrunk, counterexample: original } = failure;
   const { counterexample, explanation, replay, picture } = shownOf(saved, failure);
@@ -59,15 +59,15 @@ export function failureText(saved: Saved, failure: Failure, options: Layout, mor
 }
 
 /** Renders a counterexample whose report is still to come. `note` says why. */
-export function previewText(model: string, counterexample: Counterexample, note: string, options: Layout): string {
+export function previewText(model: string, counterexample: Counterexample, note: string, options: Screen): string {
   const ending = `violated ${lengthText(counterexample)}`;
   return traceText({ ...counterexample, mark: "✗", model, ending, notes: [note] }, options);
 }
 
-function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure): string {
+function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure | Shrinking): string {
   if (isShortest) return "no shorter trace exists";
   const reasons = {
-    time: `ran out of time (${timeOption})`,
+    time: timeOption === undefined ? "ran out of time" : `ran out of time (${timeOption})`,
     memory: "ran out of memory (--max-memory)",
     interrupted: "was interrupted",
   };
@@ -127,20 +127,28 @@ export function replayText(replayed: Replayed, options: Layout): string {
 export function exceptionText(
   exception: ExceptionRun & Partial<Exception>,
   message: string,
-  options: Layout = PAGE,
+  options: Screen = PAGE,
   more: Pick<TraceView, "notes" | "commands"> = {},
 ): string {
-  const { property, steps, random, replay, picture, thrownAt, folder = process.cwd() } = exception;
+  const { property, steps, random, shrinking, replay, picture, original, thrownAt, folder = process.cwd() } = exception;
   const { subject, verb } = wordsOf(property === undefined ? "step threw" : "property threw", property);
   const view: TraceView = {
     ...exception,
     mark: "✗",
     property: subject,
-    ending: `${verb}after ${plural(steps.length, "step")}`,
+    ending: present(
+      `${verb}after ${plural(steps.length, "step")}`,
+      shrinking && steps.length < shrinking.before && `down from ${count(shrinking.before)}`,
+    ).join(", "),
     evidence: { message },
     thrownAt: placeIn(thrownAt, folder),
-    notes: [random ? chanceText(random) : "", briefSettings(exception), ...(more.notes ?? [])],
-    commands: { replay, page: picture, ...more.commands },
+    notes: present(
+      random && chanceText(random),
+      shrinking && certaintyOf(shrinking),
+      briefSettings(exception),
+      ...(more.notes ?? []),
+    ),
+    commands: { replay, page: picture, original, ...more.commands },
   };
   return traceText(view, options);
 }

@@ -17,6 +17,7 @@ import type { Explanation } from "../page/picture.ts";
 import { abstractStepLines } from "./abstract-steps.ts";
 import type { Layout, Paint, Style } from "./layout.ts";
 import { columnsOf, fitted, flowed, indented, PAGE, padded, present, printable, widest, wrapped } from "./layout.ts";
+import type { ShownRuns } from "./shown-runs.ts";
 import { type Listed, leastRoomFor, sourceTexts, withSources } from "./source-lines.ts";
 
 const COLOURS = { "✓": "green", "◆": "green", "✗": "red", "?": "yellow", "◇": "yellow", "·": "reset" } as const;
@@ -43,7 +44,13 @@ export interface TraceView extends Pick<Replay, "start" | "steps" | "loop" | "re
   readonly commands?: Readonly<Record<string, string | undefined>>;
 }
 
-export function traceText(view: TraceView, options: Layout): string {
+/** The layout of an output that may show several failures. */
+export interface Screen extends Layout {
+  /** If this is given, a run that another configuration has shown is not repeated. */
+  readonly shown?: ShownRuns;
+}
+
+export function traceText(view: TraceView, options: Screen): string {
   const { style, width, verbose = false } = options;
   const { mark, property, model, ending, evidence, explanation, start, thrownAt } = view;
   const { steps, loop, retimed, notes = [], commands = {} } = view;
@@ -58,18 +65,22 @@ export function traceText(view: TraceView, options: Layout): string {
     ...abstractStepLines(evidence?.details, steps.length, options),
     ...afterwardsLines(afterwardsIn(evidence?.details), width),
   ];
-  return [
-    ...title.map((line, index) => `${index === 0 ? "" : "  "}${inColour(mark, line, style)}`),
+  const beginning = indented([start === undefined ? "" : printable(startText(start))], width);
+  const timers = hanging(printable(initialTimersText(steps), 240), width);
+  const reason = [
     ...(breaks.length > 1
       ? breakTexts(breaks).flatMap((text, at) => hanging(text, width, at === 0 ? style.bold : String))
       : indented([printable(evidence?.message ?? "")], width, style.bold)),
-    ...indented([start === undefined ? "" : printable(startText(start))], width),
-    ...(view.isRepeated ? [] : hanging(printable(initialTimersText(steps), 240), width)),
+    ...beginning,
+    ...(view.isRepeated ? [] : timers),
     ...(cause === undefined || breaks.length < 2 ? [] : [""]),
     ...(cause === undefined ? [] : causeTexts(cause).flatMap((text) => hanging(text, width))),
-    "",
-    ...(view.isRepeated ? indented(["the trace is shown above"], width) : run),
-    ...(steps.length > 0 ? [""] : []),
+  ];
+  const body = [...reason, "", ...(view.isRepeated ? indented(["the trace is shown above"], width) : run)];
+  const reference = options.shown?.referenceFor(view, { reason, run: [...beginning, ...timers, ...run] }, width);
+  return [
+    ...title.map((line, index) => `${index === 0 ? "" : "  "}${inColour(mark, line, style)}`),
+    ...(reference ?? [...body, ...(steps.length > 0 ? [""] : [])]),
     // Keep the location on one line so that terminals can turn it into a link.
     ...(thrownAt === undefined ? [] : [`    thrown at ${printable(thrownAt)}`]),
     ...indented([retimed === undefined ? "" : printable(retimedText(retimed), 600)], width, style.yellow),

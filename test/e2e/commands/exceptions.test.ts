@@ -67,6 +67,35 @@ test("shrinks a random run that throws to a shortest one", async () => {
   expect(stdout).toMatch(/no shorter trace exists/);
 });
 
+const buffer = join(import.meta.dirname, "../../fixtures/buffer.ts");
+const SIMULATE = ["simulate", buffer, "--set", "capacity=5", "--seed", "3", "--strategy", "uniform"];
+const ORIGINAL = "reports/traces/buffer.nothing-throws.random.json";
+const SHRUNK = "reports/traces/buffer.nothing-throws.random.shrunk.json";
+
+test("a simulation shows the shrunk run with its seed, and saves both runs", async () => {
+  const { code, stdout, stderr } = await synod(...SIMULATE);
+  const { length } = JSON.parse(readFileSync(join(folder, ORIGINAL), "utf8")).steps;
+  expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining("error SYN010") });
+  for (const text of [`after 6 steps, down from ${length}`, "with seed 3", `replay ${SHRUNK}`, `original: ${ORIGINAL}`])
+    expect(stdout).toContain(text);
+  const replayed = await synod("replay", SHRUNK, buffer);
+  expect(replayed).toMatchObject({ code: 2, stdout: expect.stringContaining("after 6 steps") });
+});
+
+test("--shrink-time 0 shows the run as it was found", async () => {
+  const { code, stdout } = await synod(...SIMULATE, "--shrink-time", "0");
+  expect({ code, stdout }).toEqual({ code: 2, stdout: expect.stringContaining(`replay ${ORIGINAL}`) });
+  expect(stdout).not.toContain("down from");
+});
+
+test("merged simulations show the run that a shard has shrunk", async () => {
+  await synod(...SIMULATE, "--shard", "1/1");
+  rmSync(join(folder, SHRUNK));
+  const { stdout } = await synod("merge", "reports/simulate-shard-1-of-1.json");
+  expect(stdout).toContain("after 6 steps, down from");
+  expect((await synod("replay", SHRUNK, buffer)).code).toBe(2);
+});
+
 test("still checks and reports the other models", async () => {
   const reporters = ["--reporter", "text,junit,github,json"];
   const { code, stdout } = await synod("check", model, lock, ...reporters);

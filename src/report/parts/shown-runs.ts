@@ -1,0 +1,35 @@
+/** Remembers the runs that an output has shown, so that configurations that fail in the same way print it once. */
+import { memoised } from "../../base/memo.ts";
+import { printable } from "../../base/printable.ts";
+import type { Replay } from "../../trace/replay.ts";
+import { textOfEvents } from "../../trace/retrace.ts";
+import { indented } from "./layout.ts";
+
+interface Failure extends Pick<Replay, "steps" | "loop"> {
+  readonly model: string;
+  readonly property: string;
+}
+
+/** The lines that explain a failure, and those that show its run. */
+interface Lines {
+  readonly reason: readonly string[];
+  readonly run: readonly string[];
+}
+
+export class ShownRuns {
+  private readonly first = new Map<string, Pick<Failure, "model" | "property"> & Pick<Lines, "reason">>();
+
+  /**
+   * Returns the lines that replace those of a failure, if another configuration has shown its run. Otherwise, the run
+   * counts as shown from now on. The reason is repeated only if it differs.
+   */
+  referenceFor({ model, property, steps, loop }: Failure, { reason, run }: Lines, width: number): string[] | undefined {
+    if (steps.length === 0) return undefined;
+    // The same events may have other effects with other parameters, and the lines omit the middle of a long run.
+    const key = [textOfEvents({ initial: 0, steps, loop }), ...run].join("\n");
+    const first = memoised(this.first, key, () => ({ model, property, reason }));
+    if (first.model === model) return undefined;
+    const reference = `the same run as above, under ${printable(first.property, 60)} in ${printable(first.model)}`;
+    return [...(first.reason.join("\n") === reason.join("\n") ? [] : reason), ...indented([reference], width)];
+  }
+}
