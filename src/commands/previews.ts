@@ -6,6 +6,7 @@ import type { Counterexample } from "../analysis/result.ts";
 import { printable } from "../base/printable.ts";
 import type { Checkable } from "../define/model.ts";
 import { previewText } from "../report/parts/failure.ts";
+import { ShownRuns } from "../report/parts/shown-runs.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
 import type { StatusLine } from "./status-line.ts";
@@ -24,6 +25,8 @@ export class Previews {
   private readonly shown = new Map<string, Counterexample>();
   private readonly queued = new Map<string, Counterexample>();
   private readonly thrownIn = new Set<string>();
+  /** Separate from those of the report, which must not depend on the timing of previews. */
+  private readonly runs = new ShownRuns();
 
   constructor(terminal: Terminal, options: Options, status: StatusLine) {
     this.terminal = terminal;
@@ -70,7 +73,7 @@ export class Previews {
     const { terminal, options } = this;
     if (!options.isText || this.shown.has(name)) return;
     this.shown.set(name, counterexample);
-    const layout = layoutOf({ ...terminal, stdout: terminal.stderr }, options);
+    const layout = { ...layoutOf({ ...terminal, stdout: terminal.stderr }, options), shown: this.runs };
     this.status.clear();
     terminal.stderr.write(`${previewText(name, counterexample, note, layout)}\n\n`);
   }
