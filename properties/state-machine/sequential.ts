@@ -44,7 +44,11 @@ export interface Run {
 /** Decides whether a request is executed in a slot. The right choice is `isFirst`, and others reconstruct a bug. */
 export type Choice = (id: string, slot: number, isFirst: boolean) => boolean;
 
-export const slotsBetween = (first: number, end: number) => Array.from({ length: end - first }, (_, at) => first + at);
+export function slotsBetween(first: number, end: number): number[] {
+  const slots: number[] = [];
+  for (let slot = first; slot < end; slot++) slots.push(slot);
+  return slots;
+}
 
 /** Returns whether the log determines what executing a slot does. */
 export function isKnown({ decided, refused }: Log, slot: number): boolean {

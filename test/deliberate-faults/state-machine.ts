@@ -6,7 +6,7 @@ type Rule = readonly [what: string, right: string, wrong: string];
 const RULES: Readonly<Record<string, readonly Rule[]>> = {
   "history.ts": [
     ["a decision may change", "held === undefined || sameValue(held, ids)", "true"],
-    ["anything may be decided", "ids.find((each) => !submitted.has(each))", "ids.find(() => false)"],
+    ["anything may be decided", "ids.some(isInvented)", "false"],
   ],
   "options.ts": [
     [
