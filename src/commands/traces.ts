@@ -41,10 +41,12 @@ export function pictureOfTrace(
   notes: Partial<Pick<Picture, "notes" | "stages">> = {},
 ): Picture | undefined {
   try {
-    const whole = build();
+    const built = build();
+    const verdict = trace.verdict === "violated" ? "violated" : "threw";
+    // A violation has already been replayed with the audits, whereas an exception may come from one of them.
+    const whole = verdict === "violated" ? { ...built, system: built.system.fresh("trusting") } : built;
     const { model, property } = subjectOf(whole, trace);
     const run = replay(model.system, trace.initial, steps, trace.loop);
-    const verdict = trace.verdict === "violated" ? "violated" : "threw";
     const shown = { ...run, states: withoutExceptions(run.states) };
     return pictureOf({ model: whole, run: shown, property, verdict, evidence: trace.evidence, ...notes });
   } catch {
