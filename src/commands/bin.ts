@@ -7,10 +7,13 @@ import { setTimeout } from "node:timers";
 import { type EndingSignal, EXIT } from "./exit.ts";
 import { startCommand } from "./threads/overseer.ts";
 
-/** Milliseconds after which the V8 flags below are worth setting, even though they invalidate Node's code cache. */
-const LONG = 500;
+/**
+ * The milliseconds after which the V8 flags below are worth setting, even though they invalidate Node's code cache.
+ * They count from when the command's thread is ready, so that the loader thread starts with that cache on any machine.
+ */
+const LONG = 400;
 
-setTimeout(() => {
+function tuneForLongCommand(): void {
   const { setFlagsFromString } = process.getBuiltinModule("node:v8");
   // Objects allocated by a search are either very short-lived or permanent. A fixed-size nursery collects them just as
   // fast and saves tens of megabytes.
@@ -20,7 +23,7 @@ setTimeout(() => {
   // In a search that lasts a few seconds, the optimising compiler accounts for a quarter of the CPU time. Halving the
   // inlining budget reduces that without slowing down the generated code.
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=500");
-}, LONG).unref();
+}
 
 /** Exits with the error code. Node's default exit codes would be mistaken for "held" or "violated". */
 function giveUp({ message }: Error): never {
@@ -29,7 +32,7 @@ function giveUp({ message }: Error): never {
 }
 process.on("uncaughtException", giveUp);
 
-const command = startCommand();
+const command = startCommand(() => setTimeout(tuneForLongCommand, LONG).unref());
 const endings: readonly EndingSignal[] = ["SIGINT", "SIGTERM"];
 for (const ending of endings) process.on(ending, () => command.signal(ending));
 
