@@ -1,7 +1,10 @@
 /** Lets Node import TypeScript files, by registering tsx. */
 import { readFileSync } from "node:fs";
+import Module, { createRequire } from "node:module";
 import { dirname } from "node:path";
+import { pathToFileURL } from "node:url";
 import { filesAbove } from "../base/files-above.ts";
+import { threadFile } from "../threads/thread.ts";
 import { sparingAddressSpace } from "./address-space.ts";
 import { tsconfigOf } from "./tsconfig.ts";
 
@@ -24,6 +27,7 @@ export async function registerTypeScript(path: string): Promise<void> {
 async function registerTsx(tsconfig: string | undefined): Promise<() => Promise<void>> {
   const { TSX_TSCONFIG_PATH: chosen } = process.env;
   const followed = chosen ?? tsconfig;
+  if (registered === undefined) speedUpEsbuild();
   // Register both loaders, since the project's package.json determines the module format of a .ts file.
   const commonJs = await import("tsx/cjs/api");
   const esModules = await import("tsx/esm/api");
@@ -36,6 +40,13 @@ async function registerTsx(tsconfig: string | undefined): Promise<() => Promise<
     endCommonJs();
     return endEsModules();
   };
+}
+
+/** With `registerHooks`, tsx may need no loader thread, and the hook must not start one. */
+function speedUpEsbuild(): void {
+  if ("registerHooks" in Module) return;
+  const manifest = createRequire(import.meta.url).resolve("tsx/package.json");
+  Module.register(threadFile("esbuild-hooks"), { data: new URL(".", pathToFileURL(manifest)).href });
 }
 
 /** Detects problems for which tsx reports a misleading error, and returns the real cause. */

@@ -1,6 +1,7 @@
 // Behaviour that needs a real process: exit codes, signals, closed pipes, load failures and the replay command.
 import { spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import type { Profiler } from "node:inspector";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -25,13 +26,25 @@ test("writes results to stdout and exits with 0 when all properties hold", async
   });
 });
 
+/** Runs a check that passes, and returns the coverage data of every script that it has loaded. */
+async function scriptsFor(model: string): Promise<Profiler.ScriptCoverage[]> {
+  const scripts = mkdtempSync(join(folder, "scripts"));
+  const env = { NODE_V8_COVERAGE: scripts };
+  const child = spawn(process.execPath, ["dist/cli.cjs", "check", model], { cwd: root, env });
+  expect(await ended(child)).toMatchObject({ code: 0 });
+  return readdirSync(scripts).flatMap((name) => JSON.parse(readFileSync(join(scripts, name), "utf8")).result);
+}
+
 test("loads only the built-in models that are named", async () => {
-  const scripts = join(folder, "scripts");
-  // The coverage data lists every script that was loaded.
-  const { code } = await ended(start(["check", "basic-paxos/alone"], { NODE_V8_COVERAGE: scripts }));
-  const all = readdirSync(scripts).flatMap((name) => JSON.parse(readFileSync(join(scripts, name), "utf8")).result);
+  const all = await scriptsFor("basic-paxos/alone");
   const isLoaded = (model: string) => all.some(({ url }) => url.includes(`/dist/${model}-`));
-  expect([code, isLoaded("basic-paxos"), isLoaded("raft")]).toEqual([0, true, false]);
+  expect([isLoaded("basic-paxos"), isLoaded("raft")]).toEqual([true, false]);
+});
+
+test("loads a TypeScript model without Node's slow scanner of CommonJS exports", async () => {
+  const all = await scriptsFor("test/fixtures/lock.ts/three");
+  const called = all.flatMap(({ functions }) => functions.filter(({ ranges }) => ranges[0]?.count));
+  expect(called.filter(({ functionName }) => functionName === "parseCJS")).toEqual([]);
 });
 
 test("the command printed after a failure works when pasted", async () => {

@@ -37,6 +37,12 @@ test("the main thread loads only a few Node modules", () => {
   expect([...names].sort()).toEqual(["fs", "path", "timers", "timers/promises", "url", "worker_threads"]);
 });
 
+test("the harness has no source map for a report to read, but the models and properties have theirs", () => {
+  const chunks = readdirSync(dist).filter((name) => /^(?:harness|commands|properties|raft)-.*\.js$/.test(name));
+  const mapped = chunks.filter((name) => /^\/\/# sourceMappingURL/m.test(readFileSync(join(dist, name), "utf8")));
+  expect(mapped.map((name) => name.split("-")[0]).sort()).toEqual(["properties", "raft"]);
+});
+
 test("no line of the harness fills a screen, since Node prints the source line of an uncaught exception", () => {
   const harness = readdirSync(dist).find((name) => /^harness-.*\.js$/.test(name)) ?? "";
   const lines = readFileSync(join(dist, harness), "utf8").split("\n");
