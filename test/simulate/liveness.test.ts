@@ -3,6 +3,7 @@
 
 import { endsOnlyWhen, eventually, simulate, transitionSystem, violation } from "synod";
 import { expect, test } from "vitest";
+import { IndependentRuns } from "../../src/simulate/independent-runs.ts";
 import { Runner } from "../../src/simulate/runner.ts";
 import { type Arrow, FAIRNESS, type Graph, modelOf } from "../check/liveness/graphs.ts";
 import { knownGraphs } from "../check/liveness/known-graphs.ts";
@@ -25,10 +26,10 @@ test("a run that may stop shows that a key can be kept forever", async () => {
 
 test("the violations in a run do not depend on earlier runs", () => {
   const { system, properties } = key({ serves: "last" });
-  const runner = new Runner({ system, properties }, { seed: 1, strategy: "uniform", depth: 200 });
+  const runs = new IndependentRuns({ system, properties }, { strategy: "uniform", depth: 200 });
   const lengths = [1, 1, 2, 1].map((seed) => {
-    runner.playAlone(seed);
-    return runner.failures.map(({ schedule }) => schedule.steps.length);
+    runs.play(seed);
+    return runs.runner.failures.map(({ schedule }) => schedule.steps.length);
   });
   expect(lengths[0]).toHaveLength(1);
   expect([lengths[1], lengths[3]]).toEqual([lengths[0], lengths[0]]);

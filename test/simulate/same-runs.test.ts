@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
+import { IndependentRuns } from "../../src/simulate/independent-runs.ts";
 import { ROUND, Runner } from "../../src/simulate/runner.ts";
 import { PORTFOLIO } from "../../src/simulate/strategies.ts";
 import { expectSameRuns } from "./same-runs.ts";
@@ -48,9 +49,10 @@ test("a round does not depend on when or where other rounds run", () => {
 
 test("runs do not depend on the contents of the caches", () => {
   const fresh = roundsOf(runnerOf(multiPaxos.configured("duel"), PORTFOLIO, 5), [0], RUNS_PER_ROUND);
-  const other = runnerOf(multiPaxos.configured("duel"), PORTFOLIO, 5);
-  for (let seed = 0; seed < 50; seed++) other.playAlone(seed);
-  expect(roundsOf(other, [0], RUNS_PER_ROUND)).toEqual(fresh);
+  const other = new IndependentRuns(multiPaxos.configured("duel"), { depth: DEPTH });
+  for (let seed = 0; seed < 50; seed++) other.play(seed);
+  other.runner.startAfresh(5);
+  expect(roundsOf(other.runner, [0], RUNS_PER_ROUND)).toEqual(fresh);
 });
 
 test("the same seed gives a byte-identical result, and a different seed does not", async () => {
@@ -127,10 +129,10 @@ describe("runs after a reset", () => {
 
   test("a run has the same failures after other runs as it has alone", () => {
     const options = { seed: 0, strategy: "uniform", depth: 10, until: ["below 6"] };
-    const runner = () => new Runner({ system, properties: [below(2), below(6)] }, options);
-    const failuresIn = (one: Runner<State>, seed: number) => {
-      one.playAlone(seed);
-      return one.failures.map(({ property, schedule }) => [property.name, schedule]);
+    const runner = () => new IndependentRuns({ system, properties: [below(2), below(6)] }, options);
+    const failuresIn = (one: IndependentRuns<State>, seed: number) => {
+      one.play(seed);
+      return one.runner.failures.map(({ property, schedule }) => [property.name, schedule]);
     };
     const busy = runner();
     const seeds = Array.from({ length: 10 }, (_, seed) => seed);

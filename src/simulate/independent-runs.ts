@@ -1,0 +1,92 @@
+/**
+ * Runs that are each determined by a seed of their own, for a caller that asks for one run at a time. They share their
+ * memoised steps, but nothing that steers a run.
+ */
+import type { System } from "../define/system.ts";
+import { IMPURE, SynodError } from "../errors.ts";
+import type { Subject } from "./checked-walk.ts";
+import { Random } from "./random.ts";
+import { type Failure, Runner, type RunnerOptions } from "./runner.ts";
+import { GUIDED } from "./strategies.ts";
+import { addressesIn } from "./walk/moves.ts";
+import type { Cells } from "./walk/step.ts";
+import type { Schedule } from "./walk/walk.ts";
+
+/** A guided run that stands alone takes this many steps, doubled a random number of times. */
+const STEPS_ALONE = 1000;
+const MOST_DOUBLINGS = 6;
+
+/**
+ * One scheduled run in so many is followed by a campaign. It has these steps in a system of up to so many nodes, and
+ * fewer in a larger one, since the time of a step grows roughly with the cube of the nodes.
+ */
+const CAMPAIGNS = { oneIn: 16, steps: 4000, nodes: 4 };
+
+export interface IndependentRun<State> {
+  readonly schedule: Schedule;
+  readonly failure: Failure<State> | undefined;
+  /** Whether the seed calls for a campaign after the run, even if that was skipped. */
+  readonly hasCampaign: boolean;
+}
+
+export class IndependentRuns<State> {
+  readonly runner: Runner<State>;
+  private readonly scheduled: readonly string[];
+  private readonly hasCampaigns: boolean;
+  private readonly campaignSteps: number;
+
+  /** Throws SYN004 for an invalid strategy or depth. */
+  constructor(model: Subject<State>, options: RunnerOptions) {
+    this.runner = new Runner(model, options);
+    const { strategies } = this.runner;
+    const canFail = model.properties.some(({ kind }) => kind !== "sometimes" && kind !== "possible");
+    this.scheduled = strategies.filter((name) => name !== GUIDED);
+    this.hasCampaigns = canFail && this.scheduled.length > 0 && strategies.includes(GUIDED);
+    this.campaignSteps = campaignStepsFor(model.system);
+  }
+
+  /**
+   * Executes the run of a seed. If its campaign violates a property, that is the run's `failure`, with a schedule of
+   * its own. The other branches of a campaign end anywhere, so they are not returned.
+   */
+  play(seed: number, campaigns: "played" | "skipped" = "played"): IndependentRun<State> {
+    const { runner, scheduled } = this;
+    const random = new Random(seed);
+    const strategy = scheduled.length === 0 ? GUIDED : random.pick(scheduled);
+    runner.startAfresh(seed);
+    const end = runner.playFirst(strategy, random, guidedSteps(random));
+    const { schedule } = runner;
+    const hasCampaign = this.hasCampaigns && end !== "violated" && random.oneIn(CAMPAIGNS.oneIn);
+    if (hasCampaign && campaigns === "played") runner.playBriefCampaign(random, this.campaignSteps);
+    return { schedule, failure: runner.failures[0], hasCampaign };
+  }
+
+  /** Returns the states of a run. Steps that were played are only looked up. Throws SYN023 if one is not enabled. */
+  statesOf({ initial, steps }: Schedule): Cells[] {
+    const { walk } = this.runner.checked;
+    this.runner.makeRoom();
+    walk.start(initial);
+    const states = [walk.cells];
+    for (const step of steps) {
+      const place = walk.placeOf(step);
+      if (place === undefined)
+        throw new SynodError("notReproduced", "a step of a random run is not enabled when the run is repeated", IMPURE);
+      walk.take(...place);
+      states.push(walk.cells);
+    }
+    return states;
+  }
+}
+
+function guidedSteps(random: Random): number {
+  let doublings = 0;
+  while (doublings < MOST_DOUBLINGS && random.oneIn(2)) doublings++;
+  return STEPS_ALONE << doublings;
+}
+
+function campaignStepsFor(system: System<unknown>): number {
+  const nodes = Math.max(CAMPAIGNS.nodes, addressesIn(system).length);
+  return Math.ceil((CAMPAIGNS.steps * cubed(CAMPAIGNS.nodes)) / cubed(nodes));
+}
+
+const cubed = (number: number) => number * number * number;

@@ -1,0 +1,201 @@
+/** The values of `schedules`: a run as a predicate sees it, together with what is needed to shrink and print it. */
+import { reproduced } from "../analysis/counterexample.ts";
+import type { Counterexample } from "../analysis/result.ts";
+import { count, plural } from "../base/numbers.ts";
+import type { Event } from "../define/event.ts";
+import { emitWarnings } from "../define/fields.ts";
+import type { Checkable } from "../define/model.ts";
+import type { System } from "../define/system.ts";
+import { IMPURE, reasonOf, SynodError } from "../errors.ts";
+import { PAGE } from "../report/parts/layout.ts";
+import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
+import { traceOf } from "../report/trace/trace-of.ts";
+import { type Candidate, candidatesOf, violable } from "../shrink/candidates.ts";
+import type { IndependentRun, IndependentRuns } from "../simulate/independent-runs.ts";
+import { resolved } from "../simulate/runner.ts";
+import { type Cells, valuesOf } from "../simulate/walk/step.ts";
+import type { Schedule } from "../simulate/walk/walk.ts";
+import { type Replay, replay } from "../trace/replay.ts";
+import { freeze } from "../values/purity/freeze.ts";
+import { sameValue } from "../values/value.ts";
+import type { Demand } from "./demand.ts";
+import { followUpOf } from "./follow-up.ts";
+
+/** A run of a model. fast-check prints it as a readable trace. */
+export interface Run<State> {
+  readonly events: readonly Event[];
+  /**
+   * The states as properties see them, starting with the initial state. There is one more state than there are events.
+   * Like a property, a predicate must not depend on the order of an object's fields, or of a Map or a Set.
+   */
+  readonly states: readonly State[];
+  /** Whether the run satisfies all of the model's properties. A run stops at its first violation. */
+  readonly holds: boolean;
+  /** The counterexample, if any, confirmed by replaying it through the reducers. */
+  readonly failure: Counterexample | undefined;
+}
+
+/** What all runs of an arbitrary share. */
+export interface Source<State> {
+  readonly model: Checkable<State>;
+  readonly runs: IndependentRuns<State>;
+  readonly demand: Demand;
+}
+
+interface Origin<State> {
+  /** The run that this one is a candidate for. */
+  readonly parent?: Drawn<State>;
+  /** The length of the generated run. */
+  readonly lengthAtFirst: number;
+  /** For a generated run whose seed calls for a campaign, the run that came before the campaign. */
+  readonly scheduled?: Schedule | undefined;
+}
+
+export class Drawn<State> {
+  readonly run: Run<State>;
+  private readonly source: Source<State>;
+  private readonly candidate: Candidate<State>;
+  private readonly origin: Origin<State>;
+  private readonly failure: Counterexample | undefined;
+  /** Whether shrinking has moved on to another run. In verbose mode, fast-check prints such runs too. */
+  private isPassed = false;
+
+  /** Throws SYN023 if the run's violation does not reproduce. */
+  static of<State>(source: Source<State>, { schedule, failure, hasCampaign }: IndependentRun<State>): Drawn<State> {
+    const candidate = { ...(failure?.schedule ?? schedule), loop: failure?.loop, violated: failure?.property };
+    const scheduled = hasCampaign ? schedule : undefined;
+    return new Drawn(source, candidate, { lengthAtFirst: candidate.steps.length, scheduled });
+  }
+
+  private constructor(source: Source<State>, candidate: Candidate<State>, origin: Origin<State>) {
+    const { model, runs, demand } = source;
+    const { system } = model;
+    const { violated, loop, steps } = candidate;
+    const failure = violated && reproduced(system.fresh(), violated, { ...resolved(system.fresh(), candidate), loop });
+    this.source = source;
+    this.candidate = candidate;
+    this.origin = origin;
+    this.failure = failure;
+    // These are computed on first use, but must be the same objects on every read, as plain fields would be.
+    let events: readonly Event[] | undefined;
+    let states: readonly State[] | undefined;
+    this.run = {
+      get failure() {
+        demand.noteVerdict();
+        return failure;
+      },
+      get holds() {
+        demand.noteVerdict();
+        // Warn only here, because a model needs no properties if the predicate examines the events or states.
+        if (violable(model).length === 0) emitWarnings([`${model.name}: ${ALWAYS_HOLDS}`]);
+        return failure === undefined;
+      },
+      get events() {
+        demand.noteSteps();
+        events ??= steps.map(({ event }) => copyOf(event));
+        return events;
+      },
+      get states() {
+        demand.noteSteps();
+        states ??= runs.statesOf(candidate).map((cells) => viewOf(system, cells));
+        return states;
+      },
+      // fast-check calls this to print the value. A trace is saved only for runs that get printed.
+      [Symbol.for("fast-check/toStringMethod")]: () => `\n${this.textOrError()}\n`,
+    };
+  }
+
+  /**
+   * Yields simpler runs. fast-check asks for them once this run has failed, and stops at the first that fails too.
+   * Throws if this is a generated run that does not reproduce.
+   */
+  *simpler(): Generator<Drawn<State>> {
+    const { parent } = this.origin;
+    if (parent !== undefined) parent.isPassed = true;
+    else if (this.failure === undefined) this.auditedReplay();
+    for (const drawn of this.candidates()) {
+      yield drawn;
+      drawn.isPassed = true;
+    }
+  }
+
+  private *candidates(): Generator<Drawn<State>> {
+    const { source } = this;
+    const { scheduled, lengthAtFirst } = this.origin;
+    // A campaign that was skipped is played when a path is replayed, and may then replace the run that failed. The path
+    // still leads back to that run, because it is the first candidate in either case.
+    if (scheduled !== undefined) {
+      const origin = { parent: this, lengthAtFirst: scheduled.steps.length };
+      yield new Drawn(source, { ...scheduled, violated: undefined }, origin);
+    }
+    for (const candidate of candidatesOf(source.model, this.candidate)) {
+      const drawn = this.confirmed(candidate, { parent: this, lengthAtFirst });
+      if (drawn !== undefined) yield drawn;
+    }
+  }
+
+  /** Rejects a candidate that cannot be replayed, because an error here would hide the failure being shrunk. */
+  private confirmed(candidate: Candidate<State>, origin: Origin<State>): Drawn<State> | undefined {
+    try {
+      return new Drawn(this.source, candidate, origin);
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Confirms the states that a predicate has seen, which came from memoised steps. Throws if the model is impure. */
+  private auditedReplay(): Replay {
+    const { model, runs } = this.source;
+    const { initial, steps } = resolved(model.system.fresh(), this.candidate);
+    const replayed = replay(model.system.fresh(), initial, steps);
+    const seen = runs.statesOf(this.candidate).map(valuesOf);
+    if (sameValue(seen, replayed.states)) return replayed;
+    throw new SynodError("notReproduced", "a random run has other states when it is replayed", IMPURE);
+  }
+
+  /** fast-check would swallow an exception, and print the run's fields as if they were confirmed. */
+  private textOrError(): string {
+    try {
+      return this.text();
+    } catch (thrown) {
+      return `the run cannot be replayed: ${reasonOf(thrown)}`;
+    }
+  }
+
+  private text(): string {
+    const { failure } = this;
+    const { model } = this.source;
+    const { parent, lengthAtFirst } = this.origin;
+    const { start, steps } = failure ?? this.auditedReplay();
+    const isSaved = failure !== undefined && !this.isPassed;
+    const { notes = [], commands = {} } = isSaved ? followUpOf(model, traceOf(model, failure)) : {};
+    const ending = failure === undefined ? `of ${plural(steps.length, "step")}` : `violated ${lengthText(failure)}`;
+    const view: TraceView = {
+      mark: "✗",
+      model: model.name,
+      property: failure?.property ?? "a run",
+      ending: steps.length < lengthAtFirst ? `${ending}, down from ${count(lengthAtFirst)}` : ending,
+      evidence: failure?.evidence,
+      start,
+      steps,
+      loop: failure?.loop,
+      notes: [briefSettings(model), ...notes],
+      commands: parent === undefined ? commands : { replay: commands.replay },
+    };
+    return traceText(view, PAGE);
+  }
+}
+
+/** All runs share a walk's events, so a predicate gets a copy whose parts are frozen. */
+const copyOf = (event: Event): Event => ({ ...freeze(event, true) });
+
+/** The values are frozen, and are built only if the predicate reads them. */
+function viewOf<State>(system: System<State>, cells: Cells): State {
+  return system.state((component, projection) => {
+    const { value } = cells[component]!;
+    return projection === undefined ? value : projection.of(value);
+  });
+}
+
+const ALWAYS_HOLDS =
+  "`holds` is always true, because there is no property that a run can violate; pass a model with properties to schedules, or test `events` or `states`";
