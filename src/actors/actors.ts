@@ -155,10 +155,12 @@ export function actorView<R extends Roles, O extends Observers>(
   observers: readonly PlacedObserver[],
   reads: Read,
   typesRead: Set<string>,
+  use?: "snapshot",
 ): ActorState<R, O> {
   const membersOf = (role: string) => nodes.filter((node) => node.role === role);
-  const byRole = roles.map((role) => [role, lazyArray(membersOf(role), reads)]);
-  const observed = withComponents({}, reads, new Map(observers.map(({ name, component }) => [name, component])));
+  const arrayOf = use === "snapshot" ? plainArray : lazyArray;
+  const byRole = roles.map((role) => [role, arrayOf(membersOf(role), reads)]);
+  const observed = use === "snapshot" ? plainObserved(observers, reads) : lazyObserved(observers, reads);
   const collect = (part?: Projection) =>
     nodes.flatMap(({ inbox, identity }) =>
       (reads(inbox, part) as Inbox).map(({ from, message }) => ({ from, to: identity.address, message })),
@@ -170,7 +172,7 @@ export function actorView<R extends Roles, O extends Observers>(
   };
   const network = printedAs({ ofType: (type: string) => ofType(type, read), all }, all);
   comparisons.set(network, (type) => ofType(type, compared));
-  const state = { nodes: Object.fromEntries(byRole), network, observed: printedAsRead(observed) };
+  const state = { nodes: Object.fromEntries(byRole), network, observed };
   readers.set(state, reads);
   return state as unknown as ActorState<R, O>;
 }
@@ -204,6 +206,18 @@ export function sentBetween<M extends Message, T extends M["type"]>(
   const to = (node: Address) => (each: InFlight<Message>) => each.to === node;
   const sent = [...receivers].flatMap((node) => addedTo(old.filter(to(node)), present.filter(to(node))));
   return sent as unknown as readonly InFlight<OfType<M, T>>[];
+}
+
+function plainObserved(observers: readonly PlacedObserver[], reads: Read): object {
+  return Object.freeze(Object.fromEntries(observers.map(({ name, component }) => [name, reads(component)])));
+}
+
+function lazyObserved(observers: readonly PlacedObserver[], reads: Read): object {
+  return printedAsRead(withComponents({}, reads, new Map(observers.map(({ name, component }) => [name, component]))));
+}
+
+function plainArray(members: readonly Node[], reads: Read): readonly Value[] {
+  return members.map(({ local }) => reads(local));
 }
 
 /** Returns an array whose elements are read lazily. */

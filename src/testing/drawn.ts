@@ -5,7 +5,7 @@ import { count, plural } from "../base/numbers.ts";
 import type { Event } from "../define/event.ts";
 import { emitWarnings } from "../define/fields.ts";
 import type { Checkable } from "../define/model.ts";
-import type { System } from "../define/system.ts";
+import type { Read, System } from "../define/system.ts";
 import { IMPURE, reasonOf, SynodError } from "../errors.ts";
 import { PAGE } from "../report/parts/layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
@@ -53,7 +53,7 @@ interface Origin<State> {
 
 export class Drawn<State> {
   readonly run: Run<State>;
-  private readonly source: Source<State>;
+  readonly source: Source<State>;
   private readonly candidate: Candidate<State>;
   private readonly origin: Origin<State>;
   private readonly failure: Counterexample | undefined;
@@ -97,7 +97,7 @@ export class Drawn<State> {
       },
       get states() {
         demand.noteSteps();
-        states ??= runs.statesOf(candidate).map((cells) => viewOf(system, cells));
+        states ??= runs.statesOf(candidate).map((cells) => snapshotOf(system, cells));
         return states;
       },
       // fast-check calls this to print the value. A trace is saved only for runs that get printed.
@@ -189,12 +189,13 @@ export class Drawn<State> {
 /** All runs share a walk's events, so a predicate gets a copy whose parts are frozen. */
 const copyOf = (event: Event): Event => ({ ...freeze(event, true) });
 
-/** The values are frozen, and are built only if the predicate reads them. */
-function viewOf<State>(system: System<State>, cells: Cells): State {
-  return system.state((component, projection) => {
-    const { value } = cells[component]!;
+/** All runs share a walk's values too, but those are frozen already. */
+function snapshotOf<State>(system: System<State>, cells: Cells): State {
+  const read: Read = (component, projection) => {
+    const value = cells[component]?.value;
     return projection === undefined ? value : projection.of(value);
-  });
+  };
+  return system.state(read, "snapshot");
 }
 
 const ALWAYS_HOLDS =
