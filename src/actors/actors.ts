@@ -144,9 +144,12 @@ function messagesOf(type: string, known: typeof read): Projection {
   });
 }
 
-/** Maps each state to its read function, and each network view to the accessor that `sentBetween` uses. */
-const readers = new WeakMap<object, Read>();
-const comparisons = new WeakMap<object, (type: string) => readonly InFlight<Message>[]>();
+/**
+ * The hidden keys of a state's read function, and of the accessor of a network view that `sentBetween` uses. A WeakMap
+ * would be too slow for `schedules`, which builds a state for every step.
+ */
+const READS = Symbol("reads");
+const COMPARED = Symbol("compared");
 
 /** Builds the view of an actor system's state. Message types that are read through it are added to `typesRead`. */
 export function actorView<R extends Roles, O extends Observers>(
@@ -157,9 +160,10 @@ export function actorView<R extends Roles, O extends Observers>(
   typesRead: Set<string>,
   use?: "snapshot",
 ): ActorState<R, O> {
-  const membersOf = (role: string) => nodes.filter((node) => node.role === role);
   const arrayOf = use === "snapshot" ? plainArray : lazyArray;
-  const byRole = roles.map((role) => [role, arrayOf(membersOf(role), reads)]);
+  const membersOf = (role: string) => nodes.filter((node) => node.role === role);
+  const byRole: Record<string, readonly Value[]> = {};
+  for (const role of roles) byRole[role] = arrayOf(membersOf(role), reads);
   const observed = use === "snapshot" ? plainObserved(observers, reads) : lazyObserved(observers, reads);
   const collect = (part?: Projection) =>
     nodes.flatMap(({ inbox, identity }) =>
@@ -171,15 +175,14 @@ export function actorView<R extends Roles, O extends Observers>(
     return collect(messagesOf(type, known));
   };
   const network = printedAs({ ofType: (type: string) => ofType(type, read), all }, all);
-  comparisons.set(network, (type) => ofType(type, compared));
-  const state = { nodes: Object.fromEntries(byRole), network, observed };
-  readers.set(state, reads);
+  Object.defineProperty(network, COMPARED, { value: (type: string) => ofType(type, compared) });
+  const state = Object.defineProperty({ nodes: byRole, network, observed }, READS, { value: reads });
   return state as unknown as ActorState<R, O>;
 }
 
 /** Returns the function that reads a state's components. Throws SYN006 unless the state was passed to a property. */
 export function valuesAt(state: object): (component: number) => Value {
-  const reads = readers.get(state);
+  const reads = (state as { readonly [READS]?: Read } | undefined)?.[READS];
   if (reads !== undefined) return reads;
   throw new SynodError("badDefinition", "a fault-free run can only start from a state that was passed to a property");
 }
@@ -196,7 +199,7 @@ export function sentBetween<M extends Message, T extends M["type"]>(
   type: T,
 ): readonly InFlight<OfType<M, T>>[] {
   const [old, present] = [before, after].map((network) => {
-    const messages = comparisons.get(network);
+    const messages = (network as { readonly [COMPARED]?: (type: string) => InFlight<Message>[] } | undefined)?.[COMPARED];
     if (messages !== undefined) return [...messages(type)];
     throw new SynodError("badDefinition", "sentBetween takes the `network` of two states", {
       hint: "As in: sentBetween(before.network, after.network, …)",
@@ -209,7 +212,9 @@ export function sentBetween<M extends Message, T extends M["type"]>(
 }
 
 function plainObserved(observers: readonly PlacedObserver[], reads: Read): object {
-  return Object.freeze(Object.fromEntries(observers.map(({ name, component }) => [name, reads(component)])));
+  const observed: Record<string, Value> = {};
+  for (const { name, component } of observers) observed[name] = reads(component);
+  return Object.freeze(observed);
 }
 
 function lazyObserved(observers: readonly PlacedObserver[], reads: Read): object {

@@ -51,12 +51,38 @@ interface Origin<State> {
   readonly scheduled?: Schedule | undefined;
 }
 
+const DRAWN = Symbol("drawn");
+
+/**
+ * All runs share these getters. V8 keeps an object's own getter closures, and so all states of its run, until a full
+ * garbage collection, which costs more than generating the run.
+ */
+const FIELDS: Record<keyof Run<unknown>, PropertyDescriptor> = {
+  failure: fieldOf((drawn) => drawn.readFailure()),
+  holds: fieldOf((drawn) => drawn.readHolds()),
+  events: fieldOf((drawn) => drawn.readEvents()),
+  states: fieldOf((drawn) => drawn.readStates()),
+};
+
+function fieldOf(read: (drawn: Drawn<unknown>) => unknown): PropertyDescriptor {
+  return {
+    enumerable: true,
+    configurable: true,
+    get(this: { readonly [DRAWN]: Drawn<unknown> }) {
+      return read(this[DRAWN]);
+    },
+  };
+}
+
 export class Drawn<State> {
   readonly run: Run<State>;
   readonly source: Source<State>;
   private readonly candidate: Candidate<State>;
   private readonly origin: Origin<State>;
   private readonly failure: Counterexample | undefined;
+  /** These are computed on first use, but must be the same objects on every read, as plain fields would be. */
+  private events: readonly Event[] | undefined;
+  private states: readonly State[] | undefined;
   /** Whether shrinking has moved on to another run. In verbose mode, fast-check prints such runs too. */
   private isPassed = false;
 
@@ -68,55 +94,54 @@ export class Drawn<State> {
   }
 
   private constructor(source: Source<State>, candidate: Candidate<State>, origin: Origin<State>) {
-    const { model, runs, demand } = source;
-    const { system } = model;
-    const { violated, loop, steps } = candidate;
-    const failure = violated && reproduced(system.fresh(), violated, { ...resolved(system.fresh(), candidate), loop });
+    const { system } = source.model;
+    const { violated, loop } = candidate;
     this.source = source;
     this.candidate = candidate;
     this.origin = origin;
-    this.failure = failure;
-    // These are computed on first use, but must be the same objects on every read, as plain fields would be.
-    let events: readonly Event[] | undefined;
-    let states: readonly State[] | undefined;
-    this.run = {
-      get failure() {
-        demand.noteVerdict();
-        return failure;
-      },
-      get holds() {
-        demand.noteVerdict();
-        // Warn only here, because a model needs no properties if the predicate examines the events or states.
-        if (violable(model).length === 0) emitWarnings([`${model.name}: ${ALWAYS_HOLDS}`]);
-        return failure === undefined;
-      },
-      get events() {
-        demand.noteSteps();
-        events ??= steps.map(({ event }) => copyOf(event));
-        return events;
-      },
-      get states() {
-        demand.noteSteps();
-        states ??= runs.statesOf(candidate).map((cells) => snapshotOf(system, cells));
-        return states;
-      },
-      // fast-check calls this to print the value. A trace is saved only for runs that get printed.
-      [Symbol.for("fast-check/toStringMethod")]: () => `\n${this.textOrError()}\n`,
-    };
+    this.failure = violated && reproduced(system.fresh(), violated, { ...resolved(system.fresh(), candidate), loop });
+    // fast-check calls this to print the value. A trace is saved only for runs that get printed.
+    const printed = { [Symbol.for("fast-check/toStringMethod")]: () => `\n${this.textOrError()}\n` };
+    this.run = Object.defineProperties(printed, { ...FIELDS, [DRAWN]: { value: this } }) as unknown as Run<State>;
+  }
+
+  readFailure(): Counterexample | undefined {
+    this.source.demand.noteVerdict();
+    return this.failure;
+  }
+
+  readHolds(): boolean {
+    const { model } = this.source;
+    // Warn only here, because a model needs no properties if the predicate examines the events or states.
+    if (violable(model).length === 0) emitWarnings([`${model.name}: ${ALWAYS_HOLDS}`]);
+    return this.readFailure() === undefined;
+  }
+
+  readEvents(): readonly Event[] {
+    this.source.demand.noteSteps();
+    this.events ??= this.candidate.steps.map(({ event }) => copyOf(event));
+    return this.events;
+  }
+
+  readStates(): readonly State[] {
+    const { model, runs, demand } = this.source;
+    demand.noteSteps();
+    this.states ??= runs.statesOf(this.candidate).map((cells) => snapshotOf(model.system, cells));
+    return this.states;
   }
 
   /**
    * Yields simpler runs. fast-check asks for them once this run has failed, and stops at the first that fails too.
-   * Throws if this is a generated run that does not reproduce.
+   * If none does, this is the run that gets reported, so it is confirmed. Throws if the model is impure.
    */
   *simpler(): Generator<Drawn<State>> {
     const { parent } = this.origin;
     if (parent !== undefined) parent.isPassed = true;
-    else if (this.failure === undefined) this.auditedReplay();
     for (const drawn of this.candidates()) {
       yield drawn;
       drawn.isPassed = true;
     }
+    if (this.failure === undefined) this.auditedReplay();
   }
 
   private *candidates(): Generator<Drawn<State>> {
