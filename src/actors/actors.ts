@@ -199,7 +199,9 @@ export function sentBetween<M extends Message, T extends M["type"]>(
   type: T,
 ): readonly InFlight<OfType<M, T>>[] {
   const [old, present] = [before, after].map((network) => {
-    const messages = (network as { readonly [COMPARED]?: (type: string) => InFlight<Message>[] } | undefined)?.[COMPARED];
+    const messages = (network as { readonly [COMPARED]?: (type: string) => InFlight<Message>[] } | undefined)?.[
+      COMPARED
+    ];
     if (messages !== undefined) return [...messages(type)];
     throw new SynodError("badDefinition", "sentBetween takes the `network` of two states", {
       hint: "As in: sentBetween(before.network, after.network, …)",

@@ -2,23 +2,7 @@
 import fc from "fast-check";
 import { always, type Checkable, schedules, simulate, transitionSystem, violation } from "synod";
 import { describe, expect, test } from "vitest";
-
-type Lock = { readonly opened: number };
-
-/** Each of twelve digits must be right, or the lock resets. A uniform run opens it once in 4^12 attempts. */
-function combinationLock(): Checkable<Lock> {
-  const code = [2, 0, 3, 1, 1, 3, 0, 2, 2, 1, 0, 3];
-  const system = transitionSystem<Lock>({
-    initial: { opened: 0 },
-    actions: [0, 1, 2, 3].map((digit) => ({
-      name: `press ${digit}`,
-      reads: ["opened"],
-      next: ({ opened }: Lock) => ({ opened: code[opened] === digit ? opened + 1 : 0 }),
-    })),
-  });
-  const closed = always<Lock>("closed", ({ opened }) => (opened === code.length ? violation("it is open") : undefined));
-  return { name: "lock", parameters: {}, system, properties: [closed] };
-}
+import { combinationLock } from "../fixtures/combination-lock.ts";
 
 const verdictOf = async (model: Checkable, strategy: string, runs: number) =>
   (await simulate(model, { seed: 1, strategy, runs })).verdict;
