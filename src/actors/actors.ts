@@ -1,5 +1,6 @@
 /** Types for actor systems (nodes, a network, fault budgets and observers), and the state that properties see. */
 
+import { Extension } from "../base/extension.ts";
 import { memoised } from "../base/memo.ts";
 import type { Time } from "../define/durations.ts";
 import type { Address, Event, Message, OfType } from "../define/event.ts";
@@ -144,12 +145,35 @@ function messagesOf(type: string, known: typeof read): Projection {
   });
 }
 
-/**
- * The hidden keys of a state's read function, and of the accessor of a network view that `sentBetween` uses. A WeakMap
- * would be too slow for `schedules`, which builds a state for every step.
- */
-const READS = Symbol("reads");
-const COMPARED = Symbol("compared");
+/** Attaches its read function to a state. `schedules` builds a state for every step, so this must be cheap. */
+class StateStamp extends Extension {
+  readonly #reads: Read;
+
+  constructor(state: object, reads: Read) {
+    super(state);
+    this.#reads = reads;
+  }
+
+  static on(state: object): Read | undefined {
+    return #reads in Object(state) ? (state as StateStamp).#reads : undefined;
+  }
+}
+
+type Comparison = (type: string) => readonly InFlight<Message>[];
+
+/** Attaches the accessor that `sentBetween` uses to a network view. */
+class NetworkStamp extends Extension {
+  readonly #comparison: Comparison;
+
+  constructor(network: object, comparison: Comparison) {
+    super(network);
+    this.#comparison = comparison;
+  }
+
+  static on(network: object): Comparison | undefined {
+    return #comparison in Object(network) ? (network as NetworkStamp).#comparison : undefined;
+  }
+}
 
 /** Builds the view of an actor system's state. Message types that are read through it are added to `typesRead`. */
 export function actorView<R extends Roles, O extends Observers>(
@@ -175,14 +199,15 @@ export function actorView<R extends Roles, O extends Observers>(
     return collect(messagesOf(type, known));
   };
   const network = printedAs({ ofType: (type: string) => ofType(type, read), all }, all);
-  Object.defineProperty(network, COMPARED, { value: (type: string) => ofType(type, compared) });
-  const state = Object.defineProperty({ nodes: byRole, network, observed }, READS, { value: reads });
+  new NetworkStamp(network, (type) => ofType(type, compared));
+  const state = { nodes: byRole, network, observed };
+  new StateStamp(state, reads);
   return state as unknown as ActorState<R, O>;
 }
 
 /** Returns the function that reads a state's components. Throws SYN006 unless the state was passed to a property. */
 export function valuesAt(state: object): (component: number) => Value {
-  const reads = (state as { readonly [READS]?: Read } | undefined)?.[READS];
+  const reads = StateStamp.on(state);
   if (reads !== undefined) return reads;
   throw new SynodError("badDefinition", "a fault-free run can only start from a state that was passed to a property");
 }
@@ -199,9 +224,7 @@ export function sentBetween<M extends Message, T extends M["type"]>(
   type: T,
 ): readonly InFlight<OfType<M, T>>[] {
   const [old, present] = [before, after].map((network) => {
-    const messages = (network as { readonly [COMPARED]?: (type: string) => InFlight<Message>[] } | undefined)?.[
-      COMPARED
-    ];
+    const messages = NetworkStamp.on(network);
     if (messages !== undefined) return [...messages(type)];
     throw new SynodError("badDefinition", "sentBetween takes the `network` of two states", {
       hint: "As in: sentBetween(before.network, after.network, …)",

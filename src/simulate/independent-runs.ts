@@ -10,7 +10,7 @@ import { type Failure, Runner, type RunnerOptions } from "./runner.ts";
 import { GUIDED } from "./strategies.ts";
 import { addressesIn } from "./walk/moves.ts";
 import type { Cells } from "./walk/step.ts";
-import type { Schedule } from "./walk/walk.ts";
+import type { Position, Schedule } from "./walk/walk.ts";
 
 /** A guided run that stands alone takes this many steps, doubled a random number of times. */
 const STEPS_ALONE = 1000;
@@ -34,10 +34,15 @@ export class IndependentRuns<State> {
   private readonly scheduled: readonly string[];
   private readonly hasCampaigns: boolean;
   private readonly campaignSteps: number;
+  /** The states of the latest scheduled run, and its steps once it has ended. Most callers ask for these states. */
+  private latest: { readonly states: Cells[]; steps?: Schedule["steps"] } = { states: [] };
 
   /** Throws SYN004 for an invalid strategy or depth. */
-  constructor(model: Subject<State>, options: RunnerOptions) {
-    this.runner = new Runner(model, options);
+  constructor(model: Subject<State>, options: Omit<RunnerOptions, "watch">) {
+    const watch = ({ cells }: Position) => {
+      if (this.runner.strategy !== GUIDED) this.latest.states.push(cells);
+    };
+    this.runner = new Runner(model, { ...options, watch });
     const { strategies } = this.runner;
     const canFail = model.properties.some(({ kind }) => kind !== "sometimes" && kind !== "possible");
     this.scheduled = strategies.filter((name) => name !== GUIDED);
@@ -54,15 +59,18 @@ export class IndependentRuns<State> {
     const random = new Random(seed);
     const strategy = scheduled.length === 0 ? GUIDED : random.pick(scheduled);
     runner.startAfresh(seed);
+    this.latest = { states: [] };
     const end = runner.playFirst(strategy, random, guidedSteps(random));
     const { schedule } = runner;
+    if (strategy !== GUIDED) this.latest.steps = schedule.steps;
     const hasCampaign = this.hasCampaigns && end !== "violated" && random.oneIn(CAMPAIGNS.oneIn);
     if (hasCampaign && campaigns === "played") runner.playBriefCampaign(random, this.campaignSteps);
     return { schedule, failure: runner.failures[0], hasCampaign };
   }
 
-  /** Returns the states of a run. Steps that were played are only looked up. Throws SYN023 if one is not enabled. */
-  statesOf({ initial, steps }: Schedule): Cells[] {
+  /** Returns the states of a run, by repeating its memoised steps if necessary. Throws SYN023 if one is not enabled. */
+  statesOf({ initial, steps }: Schedule): readonly Cells[] {
+    if (steps === this.latest.steps) return this.latest.states;
     const { walk } = this.runner.checked;
     this.runner.makeRoom();
     walk.start(initial);

@@ -102,7 +102,8 @@ export class Drawn<State> {
     this.failure = violated && reproduced(system.fresh(), violated, { ...resolved(system.fresh(), candidate), loop });
     // fast-check calls this to print the value. A trace is saved only for runs that get printed.
     const printed = { [Symbol.for("fast-check/toStringMethod")]: () => `\n${this.textOrError()}\n` };
-    this.run = Object.defineProperties(printed, { ...FIELDS, [DRAWN]: { value: this } }) as unknown as Run<State>;
+    Object.defineProperty(printed, DRAWN, { value: this });
+    this.run = Object.defineProperties(printed, FIELDS) as unknown as Run<State>;
   }
 
   readFailure(): Counterexample | undefined {

@@ -2,6 +2,7 @@
  * An atom is a hash-consed value: equal values are one atom, so results can be memoised on identities. Its hash depends
  * only on the value, and may therefore steer a run. Equality never relies on it.
  */
+import { Extension } from "../../base/extension.ts";
 import { combined } from "../../base/hash.ts";
 import { freeze } from "../../values/purity/freeze.ts";
 import { canonicalText, type Value } from "../../values/value.ts";
@@ -116,15 +117,7 @@ function assembled({ kind, keys, parts, shape }: Atom, valueFor: (part: Atom) =>
   return fields;
 }
 
-/** A base class that lets a subclass add its private fields to an existing object. */
-class Extension {
-  constructor(target: object) {
-    // biome-ignore lint/correctness/noConstructorReturn: this makes `target` the subclass's `this`.
-    return target;
-  }
-}
-
-/** Attaches an atom to its value. Model code cannot see a private field, and it is much faster than a WeakMap. */
+/** Attaches an atom to its value. */
 class Stamp extends Extension {
   readonly #atom: Atom;
 
