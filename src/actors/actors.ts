@@ -1,5 +1,6 @@
 /** Types for actor systems (nodes, a network, fault budgets and observers), and the state that properties see. */
 
+import { Extension } from "../base/extension.ts";
 import { memoised } from "../base/memo.ts";
 import type { Time } from "../define/durations.ts";
 import type { Address, Event, Message, OfType } from "../define/event.ts";
@@ -144,9 +145,35 @@ function messagesOf(type: string, known: typeof read): Projection {
   });
 }
 
-/** Maps each state to its read function, and each network view to the accessor that `sentBetween` uses. */
-const readers = new WeakMap<object, Read>();
-const comparisons = new WeakMap<object, (type: string) => readonly InFlight<Message>[]>();
+/** Attaches its read function to a state. `schedules` builds a state for every step, so this must be cheap. */
+class StateStamp extends Extension {
+  readonly #reads: Read;
+
+  constructor(state: object, reads: Read) {
+    super(state);
+    this.#reads = reads;
+  }
+
+  static on(state: object): Read | undefined {
+    return #reads in Object(state) ? (state as StateStamp).#reads : undefined;
+  }
+}
+
+type Comparison = (type: string) => readonly InFlight<Message>[];
+
+/** Attaches the accessor that `sentBetween` uses to a network view. */
+class NetworkStamp extends Extension {
+  readonly #comparison: Comparison;
+
+  constructor(network: object, comparison: Comparison) {
+    super(network);
+    this.#comparison = comparison;
+  }
+
+  static on(network: object): Comparison | undefined {
+    return #comparison in Object(network) ? (network as NetworkStamp).#comparison : undefined;
+  }
+}
 
 /** Builds the view of an actor system's state. Message types that are read through it are added to `typesRead`. */
 export function actorView<R extends Roles, O extends Observers>(
@@ -155,10 +182,13 @@ export function actorView<R extends Roles, O extends Observers>(
   observers: readonly PlacedObserver[],
   reads: Read,
   typesRead: Set<string>,
+  use?: "snapshot",
 ): ActorState<R, O> {
+  const arrayOf = use === "snapshot" ? plainArray : lazyArray;
   const membersOf = (role: string) => nodes.filter((node) => node.role === role);
-  const byRole = roles.map((role) => [role, lazyArray(membersOf(role), reads)]);
-  const observed = withComponents({}, reads, new Map(observers.map(({ name, component }) => [name, component])));
+  const byRole: Record<string, readonly Value[]> = {};
+  for (const role of roles) byRole[role] = arrayOf(membersOf(role), reads);
+  const observed = use === "snapshot" ? plainObserved(observers, reads) : lazyObserved(observers, reads);
   const collect = (part?: Projection) =>
     nodes.flatMap(({ inbox, identity }) =>
       (reads(inbox, part) as Inbox).map(({ from, message }) => ({ from, to: identity.address, message })),
@@ -169,15 +199,15 @@ export function actorView<R extends Roles, O extends Observers>(
     return collect(messagesOf(type, known));
   };
   const network = printedAs({ ofType: (type: string) => ofType(type, read), all }, all);
-  comparisons.set(network, (type) => ofType(type, compared));
-  const state = { nodes: Object.fromEntries(byRole), network, observed: printedAsRead(observed) };
-  readers.set(state, reads);
+  new NetworkStamp(network, (type) => ofType(type, compared));
+  const state = { nodes: byRole, network, observed };
+  new StateStamp(state, reads);
   return state as unknown as ActorState<R, O>;
 }
 
 /** Returns the function that reads a state's components. Throws SYN006 unless the state was passed to a property. */
 export function valuesAt(state: object): (component: number) => Value {
-  const reads = readers.get(state);
+  const reads = StateStamp.on(state);
   if (reads !== undefined) return reads;
   throw new SynodError("badDefinition", "a fault-free run can only start from a state that was passed to a property");
 }
@@ -194,7 +224,7 @@ export function sentBetween<M extends Message, T extends M["type"]>(
   type: T,
 ): readonly InFlight<OfType<M, T>>[] {
   const [old, present] = [before, after].map((network) => {
-    const messages = comparisons.get(network);
+    const messages = NetworkStamp.on(network);
     if (messages !== undefined) return [...messages(type)];
     throw new SynodError("badDefinition", "sentBetween takes the `network` of two states", {
       hint: "As in: sentBetween(before.network, after.network, …)",
@@ -204,6 +234,20 @@ export function sentBetween<M extends Message, T extends M["type"]>(
   const to = (node: Address) => (each: InFlight<Message>) => each.to === node;
   const sent = [...receivers].flatMap((node) => addedTo(old.filter(to(node)), present.filter(to(node))));
   return sent as unknown as readonly InFlight<OfType<M, T>>[];
+}
+
+function plainObserved(observers: readonly PlacedObserver[], reads: Read): object {
+  const observed: Record<string, Value> = {};
+  for (const { name, component } of observers) observed[name] = reads(component);
+  return Object.freeze(observed);
+}
+
+function lazyObserved(observers: readonly PlacedObserver[], reads: Read): object {
+  return printedAsRead(withComponents({}, reads, new Map(observers.map(({ name, component }) => [name, component]))));
+}
+
+function plainArray(members: readonly Node[], reads: Read): readonly Value[] {
+  return members.map(({ local }) => reads(local));
 }
 
 /** Returns an array whose elements are read lazily. */
