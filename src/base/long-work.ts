@@ -22,6 +22,11 @@ export function pollingWith<T>(mayThrow: (() => void) | undefined, work: () => T
   }
 }
 
+/** Records that Synod's own work is advancing. After a signal it does nothing, so that the command stops promptly. */
+export function noteProgress(): void {
+  if (!isAskedToEnd()) heartbeat();
+}
+
 /** Returns the function that one finite loop must call in each iteration. The first call does not read the clock. */
 export function pacer(): () => void {
   let calls = 0;
@@ -32,7 +37,7 @@ export function pacer(): () => void {
     due ??= now + INTERVAL;
     if (now < due) return;
     due = now + INTERVAL;
-    if (!isAskedToEnd()) heartbeat();
+    noteProgress();
     poll?.();
   };
 }

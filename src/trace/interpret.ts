@@ -1,7 +1,9 @@
 /**
  * A reference interpreter that runs systems on plain values, independently of the engine. It is used to replay
- * counterexamples.
+ * counterexamples. A replay is synchronous, and that of a long run takes seconds, so every step and every view counts as
+ * progress for the watchdog.
  */
+import { noteProgress } from "../base/long-work.ts";
 import type { Views } from "../define/evaluate.ts";
 import { type Address, askingFor, type Event, type Message, sameEvent } from "../define/event.ts";
 import { type Asked, type Effect, type Group, type Read, type System, zoneComponentOf } from "../define/system.ts";
@@ -30,6 +32,7 @@ export type Enabled = { readonly event: Event; readonly after: Values };
 
 /** Returns the enabled steps in definition order. If `asked` is given, steps for other events may be omitted. */
 export function enabledIn({ groups }: System<unknown>, values: Values, asked?: Asked): Enabled[] {
+  noteProgress();
   return groups.flatMap((group) =>
     effectsOf(group, values, asked).map((effect) => ({ event: effect.event, after: applied(effect, values) })),
   );
@@ -37,6 +40,7 @@ export function enabledIn({ groups }: System<unknown>, values: Values, asked?: A
 
 /** Returns the effects of the enabled steps for an event. */
 export function effectsWith(system: System<unknown>, values: Values, event: Event): Effect[] {
+  noteProgress();
   return inEitherTurn(system, event).flatMap((wanted) => {
     const asked = askingFor(wanted);
     const effects = system.groups.flatMap((group) => effectsOf(group, values, asked));
@@ -107,6 +111,7 @@ export function stateOf<State>(system: System<State>, values: Values): State {
 
 /** Returns views of the states before and after a step. For a state property, pass the same state twice. */
 export function viewsOf<State>(system: System<State>, before: Values, after: Values): Views<State> {
+  noteProgress();
   let hasChanged = false;
   const view = (values: Values) =>
     frozen(
