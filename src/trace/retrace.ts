@@ -62,13 +62,15 @@ export const textOfEvents = ({ initial, steps, loop }: Events): string =>
   canonicalText([initial, loop, steps.map(({ event, choice }) => [event, choice])]);
 
 /** A run and its states, starting with the initial one. There is one more state than there are steps. */
-export interface Way extends Omit<Events, "loop"> {
-  readonly states: readonly Values[];
+interface Way {
+  readonly initial: number;
+  readonly steps: TraceStep[];
+  readonly states: Values[];
 }
 
 /**
  * Yields the runs for every prefix of the events, using either the trace's own initial state and choices or all
- * possible ones.
+ * possible ones. A run is valid only until the next is asked for, since copying each would be quadratic.
  */
 function* waysInto(system: System<unknown>, events: Events, kind: "as given" | "any"): Generator<Way> {
   const starts = [...system.initial.keys()].filter((initial) => kind === "any" || initial === events.initial);
@@ -77,19 +79,23 @@ function* waysInto(system: System<unknown>, events: Events, kind: "as given" | "
   yield* ways;
   for (const { event, choice, at } of events.steps) {
     const next = new Map<string, Way>();
-    for (const { initial, steps, states } of ways)
-      for (const [number, { event: enabled, after }] of stepsWith(system, states.at(-1) ?? [], event).entries()) {
-        if (kind === "as given" && number !== choice) continue;
-        const step = {
+    for (const before of ways) {
+      const all = [...stepsWith(system, before.states.at(-1) ?? [], event).entries()];
+      const outcomes = all.filter(([number]) => kind === "any" || number === choice);
+      for (const [number, { event: enabled, after }] of outcomes) {
+        const way =
+          outcomes.length === 1 ? before : { ...before, steps: [...before.steps], states: [...before.states] };
+        way.steps.push({
           event: enabled.kind === "timeout" ? enabled : event,
           choice: number,
           ...(at !== undefined && { at }),
-        };
-        const way = { initial, steps: [...steps, step], states: [...states, after] };
+        });
+        way.states.push(after);
         yield way;
         // Do not merge infinite runs by state, because a liveness violation depends on the whole path.
         next.set(events.loop === undefined ? canonicalText(after) : String(next.size), way);
       }
+    }
     ways = [...next.values()];
     others += Math.max(0, ways.length - 1);
     if (others > MOST_OTHERS)
