@@ -8,7 +8,7 @@ import { Random } from "../simulate/random.ts";
 import { type Schedule, scheduleOf } from "../simulate/walk/walk.ts";
 
 /** The work after which the search ends if it has not led to a shorter run, and in any case, in microseconds. */
-const PATIENCE = 0.6e6;
+const PATIENCE = 0.45e6;
 const MOST_WORK = 2e6;
 /** The work of a step that the shrinker tries on a run that was found. Nearly all of them are memoised. */
 const TRIED_STEP = 3;
@@ -32,7 +32,7 @@ export class OtherRoutes<State> {
     this.checked = new CheckedWalk(subject, { onViolation: () => true }, "none");
   }
 
-  private get work(): number {
+  get work(): number {
     return this.checked.work + this.charged;
   }
 

@@ -1,4 +1,5 @@
 /** The groups of events that delta debugging (Zeller and Hildebrandt, 2002) tries to remove from a run. */
+import { memoised } from "../base/memo.ts";
 import { causeOf } from "../define/event.ts";
 import { canonicalText } from "../values/value.ts";
 import type { Step } from "./runs.ts";
@@ -34,7 +35,9 @@ function* mentions(steps: readonly Step[]): Generator<Removal> {
     const cause = causeOf(event);
     return [event.kind, event.node, ...("message" in cause ? [cause.from, ...fieldsOf(cause.message)] : [])];
   };
-  for (const mention of new Set(steps.flatMap(mentionsOf))) yield (step) => mentionsOf(step).includes(mention);
+  const known = new Map<Step, readonly (string | undefined)[]>();
+  const mentionsIn = (step: Step) => memoised(known, step, mentionsOf);
+  for (const mention of new Set(steps.flatMap(mentionsIn))) yield (step) => mentionsIn(step).includes(mention);
 }
 
 /** Yields every pair of events, provided the schedule is short enough. */

@@ -16,7 +16,7 @@ import { withTrace } from "../trace/exception.ts";
  */
 export type Work<Result> = Generator<void, Result, boolean>;
 
-/** How many milliseconds a search runs between pauses. This does not affect what it finds. */
+/** How many milliseconds a search runs at most between pauses. This does not affect what it finds. */
 const SLICE = 30;
 
 export interface Searched {
@@ -28,7 +28,8 @@ export interface Searched {
 
 /**
  * Searches for a violation in fewer than `length` steps, until `givesUp` returns true at one of the search's
- * checkpoints. Throws a ModelError if a function of the model throws.
+ * checkpoints. It pauses at each of those, which are the same on every machine, and whenever a time slice is over.
+ * Throws a ModelError if a function of the model throws.
  */
 export function* shorterRun<State>(
   { name, parameters, system }: Pick<Checkable<State>, "name" | "parameters" | "system">,
@@ -45,7 +46,7 @@ export function* shorterRun<State>(
     const search = new Search(system, properties, { limits: limits() });
     const mustPause = () => {
       if (givesUp(search)) search.interrupt("states");
-      return search.isDone;
+      return true;
     };
     yield* finish(search, search, [search, ...search.ends], mustPause);
     // Nothing is claimed for a search that was cut short, so it needs no final audit.

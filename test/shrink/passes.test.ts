@@ -6,6 +6,7 @@ import { inCausalOrder } from "../../src/shrink/causal-order.ts";
 import { Runs } from "../../src/shrink/runs.ts";
 import { QUICKLY, shrinkWith } from "../../src/shrink/shrink.ts";
 import type { TraceStep } from "../steps.ts";
+import { blinking, runOf } from "./blinking.ts";
 import { shrink } from "./unhurried.ts";
 
 interface State {
@@ -59,14 +60,16 @@ test("a shorter run that violates only another property is rejected", async () =
 
 test("guided runs find another route if the search is cut short", async () => {
   // Without a limit on steps, the shrinker would spend its whole allowance on looking for a third route.
-  const effort = { time: 1e6, maxStates: 1, maxSteps: 200 };
+  const effort = { time: 1e6, maxStates: 1, maxSteps: 3000 };
   const shrunk = await shrinkWith(twoRoutes(avoiding("safe", "abc", "de")), failureOf("safe", "abc"), effort);
   expect(wordOf(shrunk)).toBe("de");
 });
 
-test("a search without one of the run's actions gets deeper than a search of the whole model", async () => {
-  const model = spelling("abcdefghijklmnop", anyWord, avoiding("safe", "abcabcabc", "bbaababa"));
-  expect(wordOf(await shrink(model, failureOf("safe", "abcabcabc"), { maxStates: 2000 }))).toBe("bbaababa");
+test("random variations replace two events with another one, or move an event to do without a second", async () => {
+  const model = spelling("abcdefx", anyWord, avoiding("safe", "abcdef", "abxef", "eabx"));
+  // These steps are spent before the guided runs begin.
+  const effort = { time: 1e6, maxStates: 1, maxSteps: 4500 };
+  expect(wordOf(await shrinkWith(model, failureOf("safe", "abcdef"), effort))).toBe("eabx");
 });
 
 test.each([
@@ -86,8 +89,24 @@ test("the causal order keeps an order that the violation needs", () => {
   expect(wordOf({ steps: inCausalOrder(runs, steps) })).toBe("ba");
 });
 
-test("the first candidate for fast-check is the result of all passes", () => {
+test("the first candidate for fast-check is the result of all passes if they take little work", () => {
   const violated = avoiding("safe", "abc", "de");
   const [first] = candidatesOf(twoRoutes(violated), { initial: 0, steps: stepsOf("abc"), violated });
   expect([wordOf(first), first?.violated]).toEqual(["de", violated]);
+});
+
+test("the first candidate for a test's own predicate has no detours", () => {
+  const { steps } = runOf(3, ["blink", "blink", "count"]);
+  const [first] = candidatesOf(blinking(10), { initial: 0, steps, violated: undefined });
+  expect(wordOf(first)).toBe("countcountcount");
+});
+
+test("long passes give fast-check their best run after each stage, and the empty run if there is no better one", () => {
+  const model = blinking(200);
+  const from = { ...runOf(200, ["blink", "blink", "blink", "count"]), violated: model.properties[0] };
+  const [first] = candidatesOf(model, from);
+  expect(first?.violated).toBe(from.violated);
+  expect(first?.steps.length).toSatisfy((length) => length > 200 && length <= 400);
+  const [second, third] = candidatesOf(model, first ?? from);
+  expect([second?.steps.length, third?.steps.length]).toEqual([0, 0]);
 });
