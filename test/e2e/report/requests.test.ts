@@ -6,7 +6,7 @@ import { actorSystem, bag, check, defineNode, type Pending, scenario, stepsText 
 import "synod/vitest";
 import { describe, expect, test, vi } from "vitest";
 import { isAuthored } from "../../../src/base/site.ts";
-import { restrictedTo } from "../../../src/define/system.ts";
+import { begunAt } from "../../../src/define/system.ts";
 import { mermaidOf } from "../../../src/report/trace/mermaid.ts";
 import { shivizOf } from "../../../src/report/trace/shiviz.ts";
 import { bankWith } from "../../define/paying.ts";
@@ -256,7 +256,8 @@ describe("source lines", () => {
 
   test("are looked up by a replay, also of a wrapped system, and never by the search", async () => {
     const stack = vi.fn(stackAt("/app/service.ts:7"));
-    const system = restrictedTo(walker([stack, stack]), () => true);
+    const whole = walker([stack, stack]);
+    const system = begunAt(whole, whole.initial[0] ?? []);
     expect((await check({ name: "walker", parameters: {}, system, properties: [] })).distinct).toBe(3);
     expect(stack).not.toHaveBeenCalled();
     expect(walk(system, 1, 1).steps[0]?.calledAt).toEqual({ file: "/app/service.ts", line: 7, column: 1 });
