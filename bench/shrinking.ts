@@ -1,11 +1,15 @@
 /**
  * Measures the shrinker. For every seeded bug that a single run can expose, it generates 20 failing runs of 100 to 300
- * steps and shrinks each one. It takes about 30 minutes and rewrites reports/shrinking.md after every bug.
+ * steps and shrinks each one. It takes about 30 minutes of CPU time, which its worker processes share, and rewrites
+ * reports/shrinking.md after every bug.
  *
- * Usage: `node --conditions=synod-source --import tsx bench/shrinking.ts [--traces 20] [bug name filter]`
+ * Usage: `node --conditions=synod-source --import tsx bench/shrinking.ts [--traces 20] [--workers 2] [filter]`
  */
+import { fork } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { basicPaxos } from "../models/basic-paxos/index.ts";
 import { multiPaxos } from "../models/multi-paxos/index.ts";
@@ -18,7 +22,7 @@ import { table } from "./markdown.ts";
 import { REPORTS } from "./root.ts";
 
 const { values: options, positionals } = parseArgs({
-  options: { traces: { type: "string", default: "20" } },
+  options: { traces: { type: "string", default: "20" }, workers: { type: "string", default: "2" } },
   allowPositionals: true,
 });
 const TRACES = Number(options.traces);
@@ -84,7 +88,8 @@ async function rowOf(model: Model, name: keyof typeof larger, bug: string): Prom
     // Use a fresh system so that no memoised transitions carry over from other runs.
     const model = { ...large, system: large.system.fresh() };
     const startedAt = cpu();
-    const shrunk = await shrinkWith(model, failure, {}, ignore);
+    // With the default time limit, the lengths would depend on the load of the machine.
+    const shrunk = await shrinkWith(model, failure, { time: Number.POSITIVE_INFINITY }, ignore);
     row.seconds.push(cpu() - startedAt);
     row.before.push(failure.steps.length);
     row.after.push(shrunk?.steps.length ?? Number.NaN);
@@ -145,7 +150,7 @@ the shrunk runs.
 
 - **${ratios.length.toLocaleString("en-US")} runs of ${rows.length} bugs.** Shrunk length / optimum: median ${median(ratios).toFixed(2)}, worst ${Math.max(...ratios).toFixed(2)}; ${above(1)} above 1, ${above(1.1)} above 1.1, ${above(1.5)} above 1.5.
 - Bugs with a median ratio above 1.1: ${worstRows.length === 0 ? "none" : worstRows.join(", ")}.${unseen.length === 0 ? "" : ` No long failing run was found for ${unseen.join(" or ")}.`}
-- CPU seconds per shrink: median ${median(seconds).toFixed(2)}, worst ${Math.max(...seconds).toFixed(2)}; ${seconds.filter((each) => each > 1).length} above 1. All runs are shrunk in one process, so the JIT is warm, but no
+- CPU seconds per shrink: median ${median(seconds).toFixed(2)}, worst ${Math.max(...seconds).toFixed(2)}; ${seconds.filter((each) => each > 1).length} above 1. A process shrinks many runs, so the JIT is warm, but no
   memoised transitions carry over between runs.
 - A fixed workload, timed once per bug, took ${Math.min(...yardsticks).toFixed(2)} to ${Math.max(...yardsticks).toFixed(2)} s, median ${median(yardsticks).toFixed(2)}. This shows how much the speed of the machine varied.
 
@@ -171,31 +176,54 @@ ${table(
 )}
 
 A number in parentheses is the optimum in the small space, shown when the large space has a shorter failing run.
-${left.length === 0 ? "" : `\nThis report is incomplete: ${left.length} bugs have not been measured.\n`}`;
+${left === 0 ? "" : `\nThis report is incomplete: ${left} bugs have not been measured.\n`}`;
 }
 
 const [wanted = ""] = positionals;
-const rows: Row[] = [];
-const left = [["basic-paxos", basicPaxos] as const, ["multi-paxos", multiPaxos] as const]
+const bugs = [["basic-paxos", basicPaxos] as const, ["multi-paxos", multiPaxos] as const]
   .flatMap(([name, model]) =>
     model.configurations
       .filter(({ set, expect }) => set !== undefined && "bug" in set && expect !== undefined)
       .map((bug) => ({ name, model: model as unknown as Model, bug: bug.name })),
   )
   .filter(({ name, bug }) => `${name}/${bug}`.includes(wanted));
-while (true) {
-  const next = left.shift();
-  if (next === undefined) break;
-  const row = await rowOf(next.model, next.name, next.bug);
-  if (row === undefined) continue;
-  rows.push(row);
-  process.stderr.write(`${row.name} ${row.after.length}\n`);
-  if (wanted === "") write();
+/** The results in the order of `bugs`. A bug that has nothing to shrink has no row. */
+const results: (Row | undefined)[] = [];
+const waiting = [...bugs.keys()];
+let left = bugs.length;
+
+if (process.send === undefined) {
+  await Promise.all(Array.from({ length: Number(options.workers) }, measureInWorker));
+  if (wanted !== "") process.stdout.write(report());
+} else {
+  process.on("message", async (index: number) => {
+    const { model, name, bug } = bugs[index] as (typeof bugs)[number];
+    process.send?.({ row: await rowOf(model, name, bug) });
+  });
 }
-if (wanted === "") write();
-else process.stdout.write(reportOf(rows));
+
+/** Starts a worker process, and gives it one waiting bug after another. */
+async function measureInWorker(): Promise<void> {
+  const worker = fork(fileURLToPath(import.meta.url), process.argv.slice(2), { serialization: "advanced" });
+  worker.on("exit", (code) => {
+    if (code !== 0) throw new Error("a worker process has failed");
+  });
+  for (let index = waiting.shift(); index !== undefined; index = waiting.shift()) {
+    worker.send(index);
+    const [{ row }] = (await once(worker, "message")) as [{ row: Row | undefined }];
+    results[index] = row;
+    left--;
+    if (row !== undefined) process.stderr.write(`${row.name} ${row.after.join(" ")}\n`);
+    if (wanted === "") write();
+  }
+  worker.disconnect();
+}
+
+function report(): string {
+  return reportOf(results.filter((row) => row !== undefined));
+}
 
 function write(): void {
   mkdirSync(REPORTS, { recursive: true });
-  writeFileSync(join(REPORTS, "shrinking.md"), reportOf(rows));
+  writeFileSync(join(REPORTS, "shrinking.md"), report());
 }
