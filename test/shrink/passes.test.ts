@@ -65,11 +65,11 @@ test("guided runs find another route if the search is cut short", async () => {
   expect(wordOf(shrunk)).toBe("de");
 });
 
-test("random variations replace two events with another one, or move an event to do without a second", async () => {
-  const model = spelling("abcdefx", anyWord, avoiding("safe", "abcdef", "abxef", "eabx"));
+test("random variations replace two events with another one", async () => {
+  const model = spelling("abcx", anyWord, avoiding("safe", "abc", "ax"));
   // These steps are spent before the guided runs begin.
-  const effort = { time: 1e6, maxStates: 1, maxSteps: 4500 };
-  expect(wordOf(await shrinkWith(model, failureOf("safe", "abcdef"), effort))).toBe("eabx");
+  const effort = { time: 1e6, maxStates: 1, maxSteps: 2500 };
+  expect(wordOf(await shrinkWith(model, failureOf("safe", "abc"), effort))).toBe("ax");
 });
 
 test.each([

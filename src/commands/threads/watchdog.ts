@@ -11,7 +11,7 @@ const GRACE = 2000;
 const MODULE_GRACE = 20_000;
 /**
  * The grace period for all other code. It grows with memory use, because a pass over all states, such as a rehash, does
- * too.
+ * too. Most of that code is Synod's own, so the time in which a busy machine runs other processes does not count.
  */
 const OTHER_GRACE = 5000;
 const GRACE_PER_BYTE = 3000 / 2 ** 30;
@@ -38,6 +38,8 @@ interface Observed extends Running {
   /** The time of the thread's last heartbeat, and the process's memory use at that time. */
   readonly beatAt: number;
   readonly memoryAtBeat: number;
+  /** The milliseconds that count against the grace period for other code, since the heartbeat and the deadline. */
+  readonly silence: number;
 }
 
 /** Returns a function that detects a stuck thread. Call it regularly, with `isEnding` set once a signal has arrived. */
@@ -48,16 +50,16 @@ export function watchdogFor(memory: SharedArrayBuffer): (isEnding: boolean) => S
   let checkedAt = Date.now();
   let signalledAt = Number.POSITIVE_INFINITY;
 
+  const isLate = ({ until }: Running, now: number) => now >= Math.min(until, signalledAt);
+
   function overdue(thread: Observed, now: number, used: number): Stuck | undefined {
-    const { subject, what, callSince, beatAt, beats } = thread;
-    const deadline = Math.min(thread.until, signalledAt);
-    if (now < deadline) return undefined;
+    const { subject, what, callSince, beatAt, beats, silence } = thread;
+    if (!isLate(thread, now)) return undefined;
     const isLoading = what.startsWith(LOADING);
     const grace = isLoading && now - idleSince < GRACE ? MODULE_GRACE : GRACE;
     const secondsSince = (time: number) => Math.round((now - time) / 1000);
     if (what !== "" && now - callSince >= grace)
       return { kind: "endless", subject, message: `${what} has not returned after ${secondsSince(callSince)} s` };
-    const silence = now - Math.max(beatAt, deadline);
     if (isLoading || beats === 0 || silence < OTHER_GRACE + GRACE_PER_BYTE * used) return undefined;
     return {
       kind: "endless",
@@ -85,22 +87,27 @@ export function watchdogFor(memory: SharedArrayBuffer): (isEnding: boolean) => S
     const used = process.memoryUsage.rss();
     const { user, system } = process.cpuUsage(cpu);
     cpu = process.cpuUsage();
-    if (user + system >= IDLE) idleSince = now;
+    const isIdle = user + system < IDLE;
+    if (!isIdle) idleSince = now;
+    const spent = isIdle ? now - checkedAt : Math.min(now - checkedAt, (user + system) / 1000);
     // Do not count the time during which the process was suspended against any thread.
     if (now - checkedAt > SUSPENDED) threads = [];
     checkedAt = now;
     if (isEnding) signalledAt = Math.min(signalledAt, now);
-    threads = whatRuns(memory).map((running, slot) => running && observed(running, threads[slot], now, used));
+    threads = whatRuns(memory).map(
+      (running, slot) => running && observed(running, threads[slot], now, used, isLate(running, now) ? spent : 0),
+    );
     return threads.map((thread) => thread && (overdue(thread, now, used) ?? overgrown(thread, used))).find(Boolean);
   };
 }
 
-function observed(running: Running, before: Observed | undefined, now: number, used: number): Observed {
+function observed(running: Running, before: Observed | undefined, now: number, used: number, spent: number): Observed {
   const isSilent = before?.beats === running.beats;
   return {
     ...running,
     callSince: before?.call === running.call ? before.callSince : now,
     beatAt: isSilent ? before.beatAt : now,
     memoryAtBeat: isSilent ? before.memoryAtBeat : used,
+    silence: isSilent ? before.silence + spent : 0,
   };
 }
