@@ -15,7 +15,7 @@ export const STAGE = 0.02 * SECOND;
 export const MOST_STEPS = 1_000_000;
 
 /** The shortest failing run at the end of a stage. That of the last stage is the result of all passes. */
-export interface Stage extends Events {
+interface Stage extends Events {
   readonly isLast: boolean;
 }
 

@@ -62,8 +62,11 @@ export const textOfEvents = ({ initial, steps, loop }: Events): string =>
   canonicalText([initial, loop, steps.map(({ event, choice }) => [event, choice])]);
 
 /** A run and its states, starting with the initial one. There is one more state than there are steps. */
-interface Way {
-  readonly initial: number;
+export interface Way extends Omit<Events, "loop"> {
+  readonly states: readonly Values[];
+}
+
+interface GrowingWay extends Way {
   readonly steps: TraceStep[];
   readonly states: Values[];
 }
@@ -74,11 +77,11 @@ interface Way {
  */
 function* waysInto(system: System<unknown>, events: Events, kind: "as given" | "any"): Generator<Way> {
   const starts = [...system.initial.keys()].filter((initial) => kind === "any" || initial === events.initial);
-  let ways = starts.map((initial): Way => ({ initial, steps: [], states: [startOf(system, initial)] }));
+  let ways = starts.map((initial): GrowingWay => ({ initial, steps: [], states: [startOf(system, initial)] }));
   let others = 0;
   yield* ways;
   for (const { event, choice, at } of events.steps) {
-    const next = new Map<string, Way>();
+    const next = new Map<string, GrowingWay>();
     for (const before of ways) {
       const all = [...stepsWith(system, before.states.at(-1) ?? [], event).entries()];
       const outcomes = all.filter(([number]) => kind === "any" || number === choice);
