@@ -1,7 +1,7 @@
 /**
  * A reference interpreter that runs systems on plain values, independently of the engine. It is used to replay
- * counterexamples. A replay is synchronous, and that of a long run takes seconds, so every step and every view counts as
- * progress for the watchdog.
+ * counterexamples. A replay is synchronous, and that of a long run takes seconds, so every step and every view
+ * counts as progress for the watchdog.
  */
 import { noteProgress } from "../base/long-work.ts";
 import type { Views } from "../define/evaluate.ts";
