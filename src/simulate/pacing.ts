@@ -1,0 +1,102 @@
+/**
+ * Spreads timeouts, faults and actions over a run. Such events are pending from the start and limited by budgets, so a
+ * strategy that ranks them with the deliveries spends the budgets before there is any state to damage.
+ *
+ * In a paced run, the strategy only orders the deliveries. Now and then, and whenever none is left, a spontaneous event
+ * is drawn instead. Some runs add two coincidences that independent draws rarely produce: a timer fires at two nodes at
+ * once, and a node crashes right after it has reacted.
+ */
+import type { Random } from "./random.ts";
+import { type Choose, chosenAmong, type SchedulerView, type Strategy } from "./scheduler.ts";
+import type { Move } from "./walk/moves.ts";
+
+/** One run in so many is left to its strategy, because some bugs need several faults in quick succession. */
+const UNPACED = 4;
+/** One step in so many is spontaneous. Each run draws one of these. */
+const INTERVALS = [4, 6, 10];
+/** The weight of losing a message, where every other sort has 1. A delay usually does as well, and costs no budget. */
+const WEIGHT_OF_LOSS = 1 / 8;
+/** The share of the paced runs that have each of the two coincidences. */
+const COINCIDING = 2 / 3;
+/** The base-2 logarithm of the most reactions before an aimed crash. */
+const BEFORE_CRASH = 5;
+
+/** Returns a strategy that paces most of its runs, and otherwise chooses as the given one does. */
+export function paced(strategy: Strategy): Strategy {
+  return () => {
+    const scheduler = strategy();
+    return (random) => {
+      const choose = scheduler(random);
+      if (random.oneIn(UNPACED)) return choose;
+      const pace = new Pace(random);
+      return (view) => pace.choose(view, choose);
+    };
+  };
+}
+
+type Test = (move: Move) => boolean;
+
+const isAnswer: Test = (move) => !move.isSpontaneous;
+const isCrash: Test = ({ event }) => event.kind === "restart";
+const isLoss: Test = ({ event }) => event.kind === "lose";
+
+class Pace {
+  private readonly random: Random;
+  private readonly interval: number;
+  private readonly pairsTimeouts: boolean;
+  private readonly aimsCrashes: boolean;
+  private reactionsBeforeCrash: number;
+  /** The depth of the last call, and what was decided for it. There are several calls if chosen events do nothing. */
+  private depth = -1;
+  private coincidence: Test | undefined;
+  private isSpontaneous = false;
+
+  constructor(random: Random) {
+    this.random = random;
+    this.interval = random.pick(INTERVALS);
+    this.pairsTimeouts = random.chance(COINCIDING);
+    this.aimsCrashes = random.chance(COINCIDING);
+    this.reactionsBeforeCrash = random.magnitude(BEFORE_CRASH);
+  }
+
+  choose(view: SchedulerView, choose: Choose): number {
+    const { events, last, depth } = view;
+    if (depth > this.depth) {
+      this.depth = depth;
+      this.coincidence = last && this.coincidenceAfter(last);
+      this.isSpontaneous = this.random.oneIn(this.interval);
+    }
+    if (this.coincidence !== undefined && events.some(this.coincidence)) return this.anyOf(events, this.coincidence);
+    const position = this.isSpontaneous || !events.some(isAnswer) ? this.spontaneousAmong(events) : undefined;
+    return position ?? chosenAmong(view, choose, isAnswer);
+  }
+
+  /** Returns a test for the events that should follow a step at once, if there are any. */
+  private coincidenceAfter(last: Move): Test | undefined {
+    const { random } = this;
+    const isFirstTimeout = last.event.kind === "timeout" && this.coincidence === undefined;
+    if (this.pairsTimeouts && isFirstTimeout && random.oneIn(2))
+      return (move) => move.sortHash === last.sortHash && move.actor !== last.actor;
+    const isReaction = last.event.kind === "deliver" || last.event.kind === "act";
+    if (!this.aimsCrashes || !isReaction || --this.reactionsBeforeCrash > 0) return undefined;
+    this.reactionsBeforeCrash = random.magnitude(BEFORE_CRASH);
+    return (move) => isCrash(move) && move.actor === last.actor;
+  }
+
+  /** Draws a sort before an event of that sort, so that a fault is not favoured for having many possible victims. */
+  private spontaneousAmong(events: readonly Move[]): number | undefined {
+    const isAlike = (one: Move, other: Move) => (isLoss(one) ? isLoss(other) : one.sortHash === other.sortHash);
+    const examples: Move[] = [];
+    for (const move of events) {
+      if (isAnswer(move) || (this.aimsCrashes && isCrash(move))) continue;
+      if (!examples.some((example) => isAlike(example, move))) examples.push(move);
+    }
+    if (examples.length === 0) return undefined;
+    const example = examples[this.random.weighted(examples.map((move) => (isLoss(move) ? WEIGHT_OF_LOSS : 1)))]!;
+    return this.anyOf(events, (move) => move.isSpontaneous && isAlike(example, move));
+  }
+
+  private anyOf(events: readonly Move[], passes: Test): number {
+    return events.indexOf(this.random.pick(events.filter(passes)));
+  }
+}
