@@ -1,22 +1,24 @@
 /**
  * The corpora of a campaign. They decide which states are unusual, and from which of them a run continues. A state
- * is offered under keys of five kinds, and each kind has a corpus with its own share of the effort:
+ * is offered under keys of six kinds, and each kind has a corpus with its own share of the effort:
  *
  * - `standing`: a participant's standing among its peers in one field (standings.ts), together with the history;
  * - `loss`: the same, if some participant has lost in a crash what it had in that field;
  * - `step`: a participant's standing in one field, together with what its last step did;
  * - `disks`: how the disks of two nodes differ in all their fields at once, together with the history;
- * - `order`: the order of two numbers within one node (orders.ts).
+ * - `order`: the order of two numbers within one node (orders.ts);
+ * - `change`: what a step did to one participant, and whether one of its numbers fell by more than another one rose.
  *
  * Each kind answers a published bug. In Viewstamped Replication, a recovered replica looks as if nothing had happened,
  * except beside its own state before the crash. In CCF, only a minority holds an entry. In HashiCorp's Raft, a node has
  * voted for a peer with a shorter log, which takes two fields at once. In MongoDB, a commit point is ahead of the same
- * node's log. The history consists of the observers, pauses, cut links, unsynced writes and clocks. Nearly every step
- * changes the clocks, but without them a stale read after a pause takes longer to find. If a run may continue past a
- * violation, states are kept in levels by the number of violated properties.
+ * node's log. In Zeebe, installing a snapshot drops more entries than the snapshot covers. The history consists of the
+ * observers, pauses, cut links, unsynced writes and clocks. Nearly every step changes the clocks, but without them a
+ * stale read after a pause takes longer to find. If a run may continue past a violation, states are kept in levels by
+ * the number of violated properties.
  *
  * Keys for forked logs or for two fields of one node did not find the bug of MongoDB measurably sooner. Neither did
- * removing unused timeouts from the run of a saved state.
+ * treating all standings as new while a rare order holds.
  */
 import { combined, hashOfText } from "../../base/hash.ts";
 import { sum } from "../../base/numbers.ts";
@@ -40,16 +42,17 @@ const KINDS = {
   step: { share: 1, perCost: 3 },
   disks: { share: 5, perCost: 1.5 },
   order: { share: 1, perCost: 1.15 },
+  change: { share: 3, perCost: 2 },
 } as const;
-export type Kind = keyof typeof KINDS;
+type Kind = keyof typeof KINDS;
 const ALL_KINDS = Object.keys(KINDS) as Kind[];
 
 /** The number of levels. Each level gets this many times the effort of the one below it. */
 const LEVELS = 5;
 const PER_LEVEL = 2;
 /**
- * A state with a new standing or order is a lead, which gets some runs at once. Leads get up to half of the runs, the
- * latest first. They are ignored during the first runs of a campaign, in which most standings are new.
+ * A state with a new standing, order or change is a lead, which gets some runs at once. Leads get up to half of the
+ * runs, the latest first. They are ignored during the first runs of a campaign, in which most standings are new.
  */
 const LEADS = { runs: 8, share: 0.5, most: 8, after: 512 };
 /** The number of recent states that are recognised, so that they need not be described again. */
@@ -60,6 +63,12 @@ export interface Observed<Saved> extends Offered<Saved>, Described {
   readonly walk: Walk<unknown>;
   /** The properties that it has violated without ending. */
   readonly violated: readonly { readonly name: string }[];
+}
+
+/** A state to continue from, and the reason for choosing it. */
+export interface Chosen<Saved> {
+  readonly saved: Saved;
+  readonly kind: Kind | "lead";
 }
 
 type Level<Saved extends Kept> = Readonly<Record<Kind, Corpus<Saved>>>;
@@ -94,11 +103,12 @@ export class Corpora<Saved extends Kept> {
       component,
       path: hashOfText(system.components[component]!.name.replace(/\d/g, "")),
     }));
-    this.standings = new Standings(participants, run.walk.initialCells(0), this.comparisons, (standing, hasLoss) => {
-      if (this.offerAs(hasLoss ? "loss" : "standing", this.context, standing)) this.lead = run.save();
-    });
-    this.orders = new Orders((order) => {
-      if (this.offerAs("order", 0, order)) this.lead = run.save();
+    this.standings = new Standings(participants, run.walk.initialCells(0), this.comparisons, (standing, hasLoss) =>
+      this.offerAsLead(hasLoss ? "loss" : "standing", this.context, standing),
+    );
+    this.orders = new Orders({
+      onOrder: (order) => this.offerAsLead("order", 0, order),
+      onBalance: (balance) => this.offerAsLead("change", 0, balance),
     });
   }
 
@@ -111,8 +121,8 @@ export class Corpora<Saved extends Kept> {
     return this.levels.flatMap((level) => Object.values(level ?? {}));
   }
 
-  /** Chooses a state to continue from, if there is any, and returns it with the reason. */
-  choose(random: Random): { readonly saved: Saved; readonly kind: Kind | "lead" } | undefined {
+  /** Chooses a state to continue from, if there is any. */
+  choose(random: Random): Chosen<Saved> | undefined {
     const { lead, leads } = this;
     this.lead = undefined;
     if (lead !== undefined && this.run.runs > LEADS.after) {
@@ -177,6 +187,7 @@ export class Corpora<Saved extends Kept> {
     const participant = participants[number]!;
     const rough = standings.after(this.run, number, inAllFields);
     const step = comparisons.step(participant, walk);
+    this.offerAsLead("change", step, 0);
     for (const standing of rough) this.offerAs("step", step, standing);
     if (participant.bit !== 0 && participant.components.length > 0) this.offerForNode(number);
   }
@@ -193,6 +204,10 @@ export class Corpora<Saved extends Kept> {
       const peer = participants[other]!;
       this.offerAs("disks", this.context, comparisons.disks(node, now, peer, cells[peer.components[0]!] as Atom));
     }
+  }
+
+  private offerAsLead(kind: Kind, first: number, second: number): void {
+    if (this.offerAs(kind, first, second)) this.lead = this.run.save();
   }
 
   private offerAs(kind: Kind, first: number, second: number): boolean {
