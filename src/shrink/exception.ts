@@ -17,9 +17,10 @@ import {
 import type { Events } from "../trace/retrace.ts";
 import { asViolation, identityOf, NOTHING_THROWS } from "../trace/throwing.ts";
 import type { Trace } from "../trace/trace-file.ts";
-import { type Candidate, candidatesOf, violable } from "./candidates.ts";
-import { Runs } from "./runs.ts";
+import { violable } from "./candidates.ts";
+import { Runs, type Shrinkable } from "./runs.ts";
 import { type Effort, type Failure, type ShrinkOptions, type Shrunk, shrinkWith } from "./shrink.ts";
+import { Stages, skip } from "./stages.ts";
 
 /** A run whose last step throws, or at whose end a property throws. */
 type Throwing = Failure & Pick<Trace, "verdict">;
@@ -44,12 +45,16 @@ export async function shrinkException<State>(
   }
 }
 
-/** Like `shrinkException`, but synchronous. Its work is limited by counts, so its result is always the same. */
+/** About half a second of work, which no caller can interrupt. */
+const FEW_STAGES = 25;
+
+/** Like `shrinkException`, but synchronous and brief. Its work is counted, so its result is always the same. */
 export function shrinkExceptionSync<State>(model: Checkable<State>, error: ModelError): ModelError {
   try {
     const whole = withFinalProperties(model);
     const { model: watched, property } = sameException(whole, throwingOf(error.run));
-    const simplest = simplestFailure(watched, { ...error.run, violated: property });
+    const simplest = Stages.of(watched, property as Shrinkable<unknown>, error.run)?.bestAfter(FEW_STAGES);
+    if (simplest === undefined) return error;
     const { evidence } = reproduced(watched.system.fresh(), property, simplest);
     return withRun(whole, error, new ThrownAfter(evidence.details.thrown, simplest), { isShortest: false });
   } catch {
@@ -65,8 +70,6 @@ export function shrinkThrowing<State>(
 ): Promise<Shrunk | undefined> {
   return shrinkWith(sameException(model, run).model, run, options, skip);
 }
-
-const skip = () => {};
 
 function throwingOf({ property, initial, steps }: ExceptionRun): Throwing {
   if (property === undefined) return { property: NOTHING_THROWS, verdict: "step threw", initial, steps };
@@ -96,17 +99,6 @@ function identityAtEnd({ model, property }: Subject, { initial, steps }: Events)
   return run && identityOf(reproduced(model.system.fresh(), property, { ...run, initial }).evidence.details.thrown);
 }
 
-/** Moves to the first candidate that still fails, for as long as there is one. */
-function simplestFailure<State>(model: Checkable<State>, given: Candidate<State>): Candidate<State> {
-  const firstFailure = (from: Candidate<State>) => {
-    for (const candidate of candidatesOf(model, from)) if (candidate.violated !== undefined) return candidate;
-    return undefined;
-  };
-  let best = given;
-  for (let next = firstFailure(best); next !== undefined; next = firstFailure(best)) best = next;
-  return best;
-}
-
 /** Returns the error of a shrunk run, or the original if a replay of that run ends in another one. */
 function withRun<State>(
   model: Checkable<State>,
@@ -115,10 +107,10 @@ function withRun<State>(
   certainty: Omit<Shrinking, "before">,
 ): ModelError {
   const error = withTrace(model, thrown);
-  if (!(error instanceof ModelError) || placeOf(error) !== placeOf(original)) return original;
+  if (!(error instanceof ModelError) || originOf(error) !== originOf(original)) return original;
   const { random, steps } = original.run;
   return new ModelError(error, { ...error.run, random, shrinking: { ...certainty, before: steps.length } });
 }
 
 /** An error from a worker thread has lost its stack, so this uses what its run records. */
-const placeOf = ({ kind, run }: ModelError): string => JSON.stringify([kind, run.property, run.thrownAt[0]]);
+const originOf = ({ kind, run }: ModelError): string => JSON.stringify([kind, run.property, run.thrownAt[0]]);

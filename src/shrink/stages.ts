@@ -54,6 +54,11 @@ export class Stages<State> {
     return finished[index];
   }
 
+  /** Returns the shortest failing run after a number of stages, or after the last one if there are fewer. */
+  bestAfter(count: number): Events {
+    return this.at(count - 1) ?? this.finished.at(-1)!;
+  }
+
   private next(): Stage {
     const { passes } = this;
     const end = passes.work + STAGE;

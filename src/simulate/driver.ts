@@ -106,8 +106,8 @@ export class Driver<State> {
     this.before = extentOf(round.runs, this.before);
     this.rounds.delete(this.nth++);
     this.runsTaken = 0;
-    // The pool may forget the result, which has arrived through `onEnd`.
-    void this.pool?.piece(round.nth);
+    // The result has arrived through `onEnd`.
+    this.pool?.claim(round.nth);
     this.pool?.extendTo(this.horizon);
     return round;
   }
@@ -184,8 +184,7 @@ export class Driver<State> {
     const isDelegated = pool?.inProgress.has(this.nth) === true;
     if (own !== undefined && !own.round.hasEnded && (isDelegated || own.round.nth === this.nth)) return own;
     const nth = isDelegated ? pool.next : this.nth;
-    // This keeps the workers from beginning it too.
-    void pool?.piece(nth);
+    pool?.claim(nth);
     this.own = this.begin(nth);
     this.rounds.set(nth, this.own.round);
     return this.own;
@@ -217,7 +216,10 @@ export async function joinRounds(find: (model: unknown) => Promise<Checkable>): 
     // An exception cannot be sent to another thread, so the driver has to repeat the round.
     if (last?.end === "thrown") throw last.thrown;
     // A round that a limit has cut short must not pass for a whole one, so it is returned only on request.
-    if (last?.end === "left" && !signal.aborted) await once(signal, "abort");
+    if (last?.end === "left" && !signal.aborted) {
+      report({ ...round, hasEnded: false, isHeapFull: heapIsFull() });
+      await once(signal, "abort");
+    }
     return { ...round, isHeapFull: heapIsFull() };
   });
 }

@@ -3,7 +3,6 @@
  * memoised steps, but nothing that steers a run.
  */
 import type { System } from "../define/system.ts";
-import { IMPURE, SynodError } from "../errors.ts";
 import type { Subject } from "./checked-walk.ts";
 import { Random } from "./random.ts";
 import { type Failure, Runner, type RunnerOptions } from "./runner.ts";
@@ -76,10 +75,7 @@ export class IndependentRuns<State> {
     walk.start(initial);
     const states = [walk.cells];
     for (const step of steps) {
-      const place = walk.placeOf(step);
-      if (place === undefined)
-        throw new SynodError("notReproduced", "a step of a random run is not enabled when the run is repeated", IMPURE);
-      walk.take(...place);
+      walk.repeat(step);
       states.push(walk.cells);
     }
     return states;

@@ -3,26 +3,26 @@
  * strategy that ranks them with the deliveries spends the budgets before there is any state to damage.
  *
  * In a paced run, the strategy only orders the deliveries. Now and then, and whenever none is left, a spontaneous event
- * is drawn instead. Some runs add two coincidences that independent draws rarely produce: a timer fires at two nodes at
+ * is drawn instead. Pacing adds two coincidences that independent draws rarely produce: a timer fires at two nodes at
  * once, and a node crashes right after it has reacted.
  */
 import type { Random } from "./random.ts";
-import { type Choose, chosenAmong, type SchedulerView, type Strategy } from "./scheduler.ts";
+import { type Choose, chosenAmong, isAnswer, type SchedulerView, type Strategy } from "./scheduler.ts";
 import type { Move } from "./walk/moves.ts";
 
 /** One run in so many is left to its strategy, because some bugs need several faults in quick succession. */
-const UNPACED = 4;
+const UNPACED = 5;
 /** One step in so many is spontaneous. Each run draws one of these. */
 const INTERVALS = [4, 6, 10];
 /** The weight of losing a message, where every other sort has 1. A delay usually does as well, and costs no budget. */
 const WEIGHT_OF_LOSS = 1 / 8;
-/** The share of the paced runs that have each of the two coincidences. */
-const COINCIDING = 2 / 3;
+/** The share of the paced runs that aim their crashes at a node that has just reacted. */
+const AIMING = 3 / 4;
 /** The base-2 logarithm of the most reactions before an aimed crash. */
-const BEFORE_CRASH = 5;
+const BEFORE_CRASH = 4;
 
 /** Returns a strategy that paces most of its runs, and otherwise chooses as the given one does. */
-export function paced(strategy: Strategy): Strategy {
+export function withPacing(strategy: Strategy): Strategy {
   return () => {
     const scheduler = strategy();
     return (random) => {
@@ -36,14 +36,12 @@ export function paced(strategy: Strategy): Strategy {
 
 type Test = (move: Move) => boolean;
 
-const isAnswer: Test = (move) => !move.isSpontaneous;
 const isCrash: Test = ({ event }) => event.kind === "restart";
 const isLoss: Test = ({ event }) => event.kind === "lose";
 
 class Pace {
   private readonly random: Random;
   private readonly interval: number;
-  private readonly pairsTimeouts: boolean;
   private readonly aimsCrashes: boolean;
   private reactionsBeforeCrash: number;
   /** The depth of the last call, and what was decided for it. There are several calls if chosen events do nothing. */
@@ -54,8 +52,7 @@ class Pace {
   constructor(random: Random) {
     this.random = random;
     this.interval = random.pick(INTERVALS);
-    this.pairsTimeouts = random.chance(COINCIDING);
-    this.aimsCrashes = random.chance(COINCIDING);
+    this.aimsCrashes = random.chance(AIMING);
     this.reactionsBeforeCrash = random.magnitude(BEFORE_CRASH);
   }
 
@@ -75,7 +72,7 @@ class Pace {
   private coincidenceAfter(last: Move): Test | undefined {
     const { random } = this;
     const isFirstTimeout = last.event.kind === "timeout" && this.coincidence === undefined;
-    if (this.pairsTimeouts && isFirstTimeout && random.oneIn(2))
+    if (isFirstTimeout && random.oneIn(2))
       return (move) => move.sortHash === last.sortHash && move.actor !== last.actor;
     const isReaction = last.event.kind === "deliver" || last.event.kind === "act";
     if (!this.aimsCrashes || !isReaction || --this.reactionsBeforeCrash > 0) return undefined;

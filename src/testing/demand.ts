@@ -1,19 +1,19 @@
 /**
  * Decides whether `schedules` plays its campaigns. They take most of its steps and yield only violations of the model's
- * properties, so they are wasted on a predicate that never asks for the verdict. That is decided before a run is
- * generated, from what was read of the earlier ones, so reading a run never changes it.
+ * properties, so a long test does without them if its predicate never asks for the verdict. That is decided before a
+ * run is generated, from what was read of the earlier ones, so reading a run never changes it.
  */
 
-/** How many successive runs must have had their events or states read. */
-const RUNS_AS_EVIDENCE = 8;
-
-/** The bias factor that fast-check passes for the first nine values of a test or a sample. It grows after that. */
-const FIRST_BIAS = 2;
+/**
+ * fast-check's bias factor grows with the logarithm of the number of values that a test has drawn, and is the only sign
+ * of that number. It reaches this value with the 100th, so a test of the default length keeps its campaigns.
+ */
+const BIAS_OF_LONG_TEST = 4;
 
 export class Demand {
   private isVerdictWanted = false;
   private wereStepsRead = false;
-  private runsRead = 0;
+  private lastBias = 0;
 
   /** Notes that `events` or `states` was read. */
   noteSteps(): void {
@@ -26,11 +26,13 @@ export class Demand {
   }
 
   /** Returns whether the next run gets its campaign. Call it once before each run. */
-  next(biasFactor = FIRST_BIAS): "played" | "skipped" {
-    this.runsRead = this.wereStepsRead ? this.runsRead + 1 : 0;
+  next(biasFactor = 0): "played" | "skipped" {
+    // Another test is using the arbitrary, and its runs must depend only on its own seed and predicate.
+    if (biasFactor < this.lastBias) this.isVerdictWanted = false;
+    // Nothing is read while `fc.sample` draws its values.
+    const isIgnoringVerdicts = this.wereStepsRead && !this.isVerdictWanted;
     this.wereStepsRead = false;
-    // An arbitrary may be reused, so at the start of a test the evidence may be about another predicate.
-    const hasEvidence = biasFactor > FIRST_BIAS && this.runsRead >= RUNS_AS_EVIDENCE;
-    return hasEvidence && !this.isVerdictWanted ? "skipped" : "played";
+    this.lastBias = biasFactor;
+    return isIgnoringVerdicts && biasFactor >= BIAS_OF_LONG_TEST ? "skipped" : "played";
   }
 }

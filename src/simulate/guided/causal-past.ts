@@ -10,7 +10,7 @@ import type { Schedule, Walk } from "../walk/walk.ts";
 export function causalPast(walk: Walk<unknown>, { initial, steps }: Schedule): Schedule {
   walk.start(initial);
   const taken = steps.map((step) => {
-    walk.take(...walk.placeOf(step)!);
+    walk.repeat(step);
     return { step, move: walk.last!, sent: walk.sent };
   });
   const nodes = new Set([walk.last!.actor]);

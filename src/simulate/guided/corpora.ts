@@ -42,7 +42,7 @@ const KINDS = {
   step: { share: 1, perCost: 3 },
   disks: { share: 5, perCost: 1.5 },
   order: { share: 1, perCost: 1.15 },
-  change: { share: 3, perCost: 2 },
+  change: { share: 2.5, perCost: 2 },
 } as const;
 type Kind = keyof typeof KINDS;
 const ALL_KINDS = Object.keys(KINDS) as Kind[];

@@ -1,7 +1,7 @@
 /**
  * Compares the numbers within one participant's state: its counters, the sizes of its collections, and the numbers in
- * the last entries of its logs. Standings cannot show that a commit index has run ahead of the same node's log, or that a
- * step has taken more from a log than it has added to a snapshot.
+ * the last entries of its logs. Standings cannot show that a commit index has run ahead of the same node's log, or
+ * that a step has taken more from a log than it has added to a snapshot.
  */
 import { combined } from "../../base/hash.ts";
 import { ARRAY, type Atom, LEAF, MAP, RECORD } from "../walk/atom.ts";
