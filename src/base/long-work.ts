@@ -22,7 +22,7 @@ export function pollingWith<T>(mayThrow: (() => void) | undefined, work: () => T
   }
 }
 
-/** Records that Synod's own work is advancing. After a signal it does nothing, so that the command stops promptly. */
+/** Records that a search or a loop is advancing. After a signal it does nothing, so that the command stops promptly. */
 export function noteProgress(): void {
   if (!isAskedToEnd()) heartbeat();
 }

@@ -17,6 +17,9 @@ import { ModelError } from "../trace/exception.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
 
+/** The result of `trimmedFailure` for each original. Shrinking often ends at the same run. */
+const trimmings = new WeakMap<Counterexample, Counterexample>();
+
 /** Returns the result's failures, with a shrunk counterexample added to those that are shown. They share one budget. */
 export async function shrunkFailures(
   { name, build }: Chosen,
@@ -35,7 +38,10 @@ export async function shrunkFailures(
     const note = (thrown: unknown) => {
       error ??= reasonOf(thrown);
     };
-    const shrunk = await shrinkWith(build(), original, budget.left, note).catch(note);
+    // A simulation does not audit the failures on the way to an expected one.
+    const isAudited = result.expected === undefined || result.expected === original.property;
+    const confirmed = isAudited ? [original, trimmings.get(original) ?? original] : [];
+    const shrunk = await shrinkWith(build(), original, { ...budget.left, confirmed }, note).catch(note);
     if (shrunk === undefined) return { counterexample: original, isShortest: false, error };
     const { isShortest, stoppedBy } = shrunk;
     const counterexample = counterexampleIn(shrunk);
@@ -120,10 +126,12 @@ export async function trimmedFailure(
 ): Promise<{ readonly counterexample: Counterexample; readonly isFinal: boolean }> {
   const asItIs = { counterexample: original, isFinal: true };
   if (shrinkTime === 0 || signal.aborted) return asItIs;
-  const options = { ...QUICKLY, time: Math.min(shrinkTime, TRIMMING), signal };
+  const options = { ...QUICKLY, time: Math.min(shrinkTime, TRIMMING), signal, confirmed: [original] };
   // The shrinking that follows reports any error.
   const ignore = () => undefined;
   const trimmed = await shrinkWith(build(), original, options, ignore).catch(ignore);
   if (trimmed === undefined) return asItIs;
-  return { counterexample: counterexampleIn(trimmed), isFinal: trimmed.isShortest };
+  const counterexample = counterexampleIn(trimmed);
+  trimmings.set(original, counterexample);
+  return { counterexample, isFinal: trimmed.isShortest };
 }

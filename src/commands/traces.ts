@@ -1,6 +1,7 @@
 /** Helpers for the trace files and HTML pages of failures in the `--out` folder. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { replayBehind } from "../analysis/counterexample.ts";
 import type { Checkable } from "../define/model.ts";
 import { pageOf } from "../report/page/page.ts";
 import type { Picture } from "../report/page/picture.ts";
@@ -46,9 +47,11 @@ export function pictureOfTrace(
     // A violation has already been replayed with the audits, whereas an exception may come from one of them.
     const whole = verdict === "violated" ? { ...built, system: built.system.fresh("trusting") } : built;
     const { model, property } = subjectOf(whole, trace);
+    const drawing = { model: whole, property, verdict, evidence: trace.evidence, ...notes } as const;
+    const known = verdict === "violated" ? replayBehind(steps) : undefined;
+    if (known !== undefined) return pictureOf({ ...drawing, run: known, hasHistory: true });
     const run = replay(model.system, trace.initial, steps, trace.loop);
-    const shown = { ...run, states: withoutExceptions(run.states) };
-    return pictureOf({ model: whole, run: shown, property, verdict, evidence: trace.evidence, ...notes });
+    return pictureOf({ ...drawing, run: { ...run, states: withoutExceptions(run.states) } });
   } catch {
     return undefined;
   }

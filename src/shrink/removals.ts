@@ -1,6 +1,7 @@
 /** The groups of events that delta debugging (Zeller and Hildebrandt, 2002) tries to remove from a run. */
-import { noteProgress } from "../base/long-work.ts";
+
 import { memoised } from "../base/memo.ts";
+import { heartbeat } from "../base/running.ts";
 import { causeOf } from "../define/event.ts";
 import { canonicalText } from "../values/value.ts";
 import type { Step } from "./runs.ts";
@@ -32,7 +33,7 @@ function* mentions(steps: readonly Step[]): Generator<Removal> {
       // The order of an interned event's fields depends on which copy was seen first.
       .sort();
   const mentionsOf = ({ event }: Step) => {
-    noteProgress();
+    heartbeat();
     if (event.kind === "action") return fieldsOf(event.args);
     const cause = causeOf(event);
     return [event.kind, event.node, ...("message" in cause ? [cause.from, ...fieldsOf(cause.message)] : [])];

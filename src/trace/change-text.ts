@@ -3,8 +3,8 @@
  * Fields of the same object are grouped, as in `vote: epoch 1 → 2, value a → b`.
  */
 
-import { noteProgress } from "../base/long-work.ts";
 import { printable } from "../base/printable.ts";
+import { heartbeat } from "../base/running.ts";
 import type { Event } from "../define/event.ts";
 import { isRecord } from "../define/views.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
@@ -42,7 +42,7 @@ const TAGS = ["phase", "type", "kind", "role", "state", "status", "tag"];
 /** Returns one phrase per changed object, omitting the name of the acting node. The brief form skips what is gone. */
 export function changesBy(event: Event, changes: readonly Change[], form: "full" | "brief" = "full"): string[] {
   // Every report of a run describes each of its steps, which takes seconds for a long one.
-  noteProgress();
+  heartbeat();
   const actor = event.kind === "action" ? "" : event.node;
   const records = new Map<string, Change[]>();
   for (const change of changes) {

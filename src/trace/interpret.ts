@@ -1,9 +1,10 @@
 /**
  * A reference interpreter that runs systems on plain values, independently of the engine. It is used to replay
- * counterexamples. A replay is synchronous, and that of a long run takes seconds, so every step and every view
- * counts as progress for the watchdog.
+ * counterexamples. A replay is synchronous, and that of a long run takes seconds, so every step and every view is a
+ * heartbeat for the watchdog. That holds after a signal too, since a failure must be replayed to be reported.
  */
 import { noteProgress } from "../base/long-work.ts";
+import { heartbeat } from "../base/running.ts";
 import type { Views } from "../define/evaluate.ts";
 import { type Address, askingFor, type Event, type Message, sameEvent } from "../define/event.ts";
 import { type Asked, type Effect, type Group, type Read, type System, zoneComponentOf } from "../define/system.ts";
@@ -40,7 +41,7 @@ export function enabledIn({ groups }: System<unknown>, values: Values, asked?: A
 
 /** Returns the effects of the enabled steps for an event. */
 export function effectsWith(system: System<unknown>, values: Values, event: Event): Effect[] {
-  noteProgress();
+  heartbeat();
   return inEitherTurn(system, event).flatMap((wanted) => {
     const asked = askingFor(wanted);
     const effects = system.groups.flatMap((group) => effectsOf(group, values, asked));
@@ -91,6 +92,7 @@ export function choicesIn(system: System<unknown>, values: Values) {
 
 /** Returns the enabled steps for an event, indexed by choice. */
 export function stepsWith(system: System<unknown>, values: Values, event: Event): Enabled[] {
+  heartbeat();
   return inEitherTurn(system, event).flatMap((wanted) =>
     enabledIn(system, values, askingFor(wanted)).filter((each) => sameEvent(each.event, wanted)),
   );
@@ -111,7 +113,7 @@ export function stateOf<State>(system: System<State>, values: Values): State {
 
 /** Returns views of the states before and after a step. For a state property, pass the same state twice. */
 export function viewsOf<State>(system: System<State>, before: Values, after: Values): Views<State> {
-  noteProgress();
+  heartbeat();
   let hasChanged = false;
   const view = (values: Values) =>
     frozen(
@@ -124,9 +126,10 @@ export function viewsOf<State>(system: System<State>, before: Values, after: Val
         return seenIn(values);
       }),
     );
+  const first = view(before);
   return {
-    before: view(before),
-    after: view(after),
+    before: first,
+    after: after === before ? first : view(after),
     begin: () => {
       hasChanged = false;
     },

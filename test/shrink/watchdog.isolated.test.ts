@@ -5,19 +5,24 @@ import { watchdogFor } from "../../src/commands/threads/watchdog.ts";
 import { shrinkWith } from "../../src/shrink/shrink.ts";
 import { blinking, runOf } from "./blinking.ts";
 
-const calls = vi.hoisted(() => ({ sinceHeartbeat: 0, most: 0 }));
+const calls = vi.hoisted(() => ({ sinceHeartbeat: 0, most: 0, isEnding: false }));
 
 vi.mock("../../src/base/running.ts", async (original) => ({
   ...(await original<object>()),
   heartbeat() {
     calls.sinceHeartbeat = 0;
   },
+  isAskedToEnd: () => calls.isEnding,
   whatRuns: () => [{ subject: "silent", what: "", until: 0, call: 0, beats: 1 }],
 }));
 
 afterEach(() => void vi.restoreAllMocks());
 
-test("executing and replaying a long run keeps up the heartbeat", async () => {
+test.each([
+  ["before", false],
+  ["after", true],
+])("executing and replaying a long run keeps up the heartbeat %s a signal", async (_, isEnding) => {
+  Object.assign(calls, { most: 0, isEnding });
   const model = blinking(300, () => {
     calls.most = Math.max(calls.most, ++calls.sinceHeartbeat);
   });

@@ -215,13 +215,14 @@ function stepLines(steps: readonly ReplayedStep[], layout: Layout, marked?: read
       at >= steps.length - LAST ||
       marked.some((step) => Math.abs(step - 1 - at) <= 1),
   );
-  const rows = rowsOf(steps, layout);
+  const rowOf = rowMakerFor(steps, layout);
   /** The rows to print, and the lengths of the gaps between them. */
   const entries: (Row | number)[] = [];
-  for (let at = 0; at < rows.length; ) {
+  for (let at = 0; at < steps.length; ) {
     const next = isShown.indexOf(true, at);
     const isGap = next - at >= FEWEST;
-    entries.push(...(isGap ? [next - at] : rows.slice(at, next + 1)));
+    if (isGap) entries.push(next - at);
+    else entries.push(...steps.slice(at, next + 1).map((step, offset) => rowOf(step, at + offset)));
     at = isGap ? next : next + 1;
   }
   const printed = entries.filter((entry) => typeof entry !== "number");
@@ -280,13 +281,14 @@ function linesOf(row: Row, column: number | undefined, { style, width }: Layout)
   return [padded(event.join(""), column) + first, ...rest.map((line) => margin + line), ...comments];
 }
 
-function rowsOf(steps: readonly ReplayedStep[], layout: Layout): Row[] {
+/** The columns are as wide as all steps need, but only those that are printed are formatted. */
+function rowMakerFor(steps: readonly ReplayedStep[], layout: Layout): (step: ReplayedStep, index: number) => Row {
   const actors = actorsOf(steps).map((actor) => fitted(actor, Math.floor(layout.width * WHO_SHARE)));
   const column = widest(actors);
   const times = steps.map(({ at }) => (at === undefined ? "" : timeText(at) + GAP));
   const timeColumn = widest(times);
   const sources = sourceTexts(steps.map(({ calledAt }) => calledAt));
-  return steps.map((step, index) => {
+  return (step, index) => {
     const { what, details } = eventWords(inLanes(step.shown, step.lanes));
     const number = String(index + 1).padStart(NUMBER);
     return {
@@ -298,7 +300,7 @@ function rowsOf(steps: readonly ReplayedStep[], layout: Layout): Row[] {
       abstract: step.history?.abstract ?? [],
       source: sources[index],
     };
-  });
+  };
 }
 
 /** Pads the senders so that the arrows line up. */
