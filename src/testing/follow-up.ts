@@ -16,8 +16,6 @@ import type { RunningTest } from "./running-test.ts";
 /** The trace folder, relative to the tests' working folder. */
 const FOLDER = "reports/traces";
 
-type Subject = Pick<Checkable, "name" | "definedAt" | "properties" | "addedAt">;
-
 const isSource = import.meta.url.endsWith(".ts");
 
 /** What to change so that a command can load a model or a property. */
@@ -37,7 +35,7 @@ interface Saved {
  * Saves a trace. The file name includes a digest of `text`, because tests often check one model with many parameter
  * values.
  */
-export function savedTrace(model: Subject, trace: Trace, text: string, test: RunningTest = {}): Saved {
+export function savedTrace(model: Checkable, trace: Trace, text: string, test: RunningTest = {}): Saved {
   const path = `${FOLDER}/${traceFileName(model.name, trace.property, digestOf(text))}`;
   const files = filesOf(model, trace.property, test);
   writeTrace(resolve(path), { ...trace, with: typeof files === "string" ? undefined : files.with });
@@ -62,8 +60,10 @@ const execCommand = () => packageManagerOf(process.cwd(), process.env).exec;
  * Returns the files from which a command loads a property and its model, since the project may not declare them. If no
  * command can load one of the two, returns which.
  */
-function filesOf(model: Subject, violated: string, test: RunningTest): Files | keyof typeof ADVICE {
+function filesOf(model: Checkable, violated: string, test: RunningTest): Files | keyof typeof ADVICE {
   const { name, definedAt, properties, addedAt } = model;
+  if (isAltered(model)) return "model";
+  if (hasReplaced(model, violated)) return "property";
   const property = properties.find((each) => each.name === violated);
   const extended = property?.isAdded ? moduleOf(addedAt, test) : undefined;
   if (extended !== undefined) return { file: extended };
@@ -75,6 +75,20 @@ function filesOf(model: Subject, violated: string, test: RunningTest): Files | k
   if (!property?.isAdded) return { file };
   const own = moduleOf(property.definedAt, test);
   return own === undefined ? "property" : { file, with: [own] };
+}
+
+/** Returns whether a command that loads the model's definition would get another system, or not find it. */
+function isAltered({ asBuilt, name, parameters, system }: Checkable): boolean {
+  if (asBuilt === undefined) return false;
+  return system !== asBuilt.system || name !== asBuilt.name || parameters !== asBuilt.parameters;
+}
+
+/** Returns whether a property was put into the model after it was built, perhaps under the name of one of its own. */
+function hasReplaced({ asBuilt, properties }: Checkable, name: string): boolean {
+  const named = (wanted: string) => properties.find((each) => each.name === wanted);
+  // The companions of a refinement are created anew for every check.
+  const property = named(named(name)?.companionOf ?? name);
+  return asBuilt !== undefined && property !== undefined && !asBuilt.properties.includes(property);
 }
 
 /** Returns the project's file in which something is defined, unless a test has made it. */
@@ -106,7 +120,7 @@ function placeOf(site: Site | undefined): string | undefined {
  * Saves the trace of a fast-check run. Its seed is not enough, because it would produce a different run once the model
  * changes.
  */
-export function followUpOf(model: Subject, trace: Trace): Pick<TraceView, "notes" | "commands"> {
+export function followUpOf(model: Checkable, trace: Trace): Pick<TraceView, "notes" | "commands"> {
   const { parameters, initial, steps } = trace;
   const run = [parameters, initial, steps.map(({ event, choice }) => ({ event, choice }))];
   try {

@@ -33,6 +33,17 @@ test("stays 0 (always)", () => expect(${counter("local")}).toHold());
 test("factory", () => expect(make()).toHold());
 test("runs", () => fc.assert(fc.property(schedules(${counter("drawn")}()), ({ holds }) => holds)));
 `,
+  "kept.ts": `${DEFINING}export const kept = ${counter("kept")};\nexport const other = ${counter("other")};`,
+  "altered.test.ts": `${DEFINING}import "synod/vitest";
+import * as fc from "fast-check";
+import { schedules } from "synod/fast-check";
+import { expect, test } from "vitest";
+import { kept, other } from "./kept.ts";
+
+const properties = [always("zero", () => violation("stricter"))];
+test("properties", () => fc.assert(fc.property(schedules({ ...kept(), properties }), ({ holds }) => holds)));
+test("system", () => expect({ ...other(), system: kept().system }).toHold());
+`,
   "added.test.ts": `${IMPORTS}import "synod/vitest";
 import { expect, test } from "vitest";
 import { mine } from "./mine.ts";
@@ -67,6 +78,15 @@ test("a property that is defined in the test gets advice instead of a command th
 test.each(["local", "made", "drawn"])("the model %s, which a test defines, gets advice instead", (name) => {
   expect(printed).not.toMatch(new RegExp(`synod (replay|shrink) \\S*${name}`));
   const advice = new RegExp(`${name}\\.zero\\S*\\.json\\. To use .synod replay., export the model`);
+  expect(printed.replace(/\s+/g, " ")).toMatch(advice);
+});
+
+test.each([
+  ["kept", "property"],
+  ["other", "model"],
+])("an altered instance of %s gets the advice to export the %s", (name, what) => {
+  expect(printed).not.toMatch(new RegExp(`synod (replay|shrink) \\S*${name}`));
+  const advice = new RegExp(`${name}\\.zero\\S*\\.json\\. To use .synod replay., export the ${what}`);
   expect(printed.replace(/\s+/g, " ")).toMatch(advice);
 });
 
