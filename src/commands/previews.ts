@@ -17,6 +17,8 @@ export function isPreviewed({ expect }: Checkable, { isText, verbose }: Options,
   return isText && (expect === undefined || configurations === 1 || verbose);
 }
 
+const AHEAD = "finishing the earlier runs, which may give another trace; Ctrl-C ends that";
+
 export class Previews {
   private readonly terminal: Terminal;
   private readonly options: Options;
@@ -36,10 +38,16 @@ export class Previews {
 
   /** Shows a violation for which a shorter trace is being sought, or that a worker has found ahead of its turn. */
   show({ name }: Chosen, counterexample: Counterexample, isAhead = false): void {
-    const note = isAhead
-      ? "finishing the earlier runs, which may give another trace; Ctrl-C ends that"
-      : "looking for a shorter trace; Ctrl-C ends that and saves the best one";
+    const note = isAhead ? AHEAD : "looking for a shorter trace; Ctrl-C ends that and saves the best one";
     this.print(name, counterexample, note);
+  }
+
+  /**
+   * Names a violation that a worker of a simulation has found ahead of its turn. Its run is too long to show, and must
+   * not be shrunk before the result is safe from a call that never returns.
+   */
+  announce({ name }: Chosen, { property, evidence }: Counterexample): void {
+    this.status.keep(`${name}  ${printable(property)} is violated: ${printable(evidence.message)}\n    ${AHEAD}`);
   }
 
   /** Shows an exception in a random run, while the search looks for an earlier failure. */

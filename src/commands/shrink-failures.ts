@@ -9,13 +9,21 @@ import type { Counterexample } from "../analysis/result.ts";
 import { lookingAt } from "../base/running.ts";
 import { reasonOf } from "../errors.ts";
 import { accountOf } from "../report/account.ts";
-import type { ShownFailure, ShrunkFailure } from "../report/run.ts";
+import type { ShownFailure, ShownResult, ShrunkFailure } from "../report/run.ts";
 import { shrinkException } from "../shrink/exception.ts";
 import { counterexampleIn, QUICKLY, type ShrinkOptions, shrinkWith, TIME } from "../shrink/shrink.ts";
 import type { SimulationResult } from "../simulate/result.ts";
 import { ModelError } from "../trace/exception.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
+
+/** Returns the runs that are to be shrunk. A saved failure is shown as it is. */
+function shownRuns(result: SimulationResult, { verbose, shrinkTime }: Options): readonly Counterexample[] {
+  if (shrinkTime === 0 || result.verdict !== "violated") return [];
+  const { failures } = accountOf(result);
+  const shown = verbose ? failures : failures.slice(0, 1);
+  return shown.filter(({ random }) => random !== undefined).map(({ counterexample }) => counterexample);
+}
 
 /** Returns the result's failures, with a shrunk counterexample added to those that are shown. They share one budget. */
 export async function shrunkFailures(
@@ -25,7 +33,8 @@ export async function shrunkFailures(
   signal: AbortSignal,
   onProgress: (seconds: number) => void,
 ): Promise<readonly ShownFailure[]> {
-  if (options.shrinkTime === 0 || result.verdict !== "violated") return result.failures;
+  const shown = shownRuns(result, options);
+  if (shown.length === 0) return result.failures;
   const budget = new Budget(options, result.seconds, signal);
   const { timeOption } = budget;
 
@@ -42,16 +51,25 @@ export async function shrunkFailures(
     return { counterexample, isShortest, stoppedBy, ...(stoppedBy === "time" && { timeOption }), error };
   }
 
-  const { failures } = accountOf(result);
-  const shown = (options.verbose ? failures : failures.slice(0, 1)).filter(({ random }) => random !== undefined);
   const found = new Map<Counterexample, ShrunkFailure>();
   await budget.spend(name, onProgress, async () => {
-    for (const { counterexample } of shown) found.set(counterexample, await shrunkOf(counterexample));
+    for (const counterexample of shown) found.set(counterexample, await shrunkOf(counterexample));
   });
   return result.failures.map((failure) => {
     const shrunk = found.get(failure.counterexample);
     return shrunk === undefined ? failure : { ...failure, shrunk };
   });
+}
+
+/** Returns the result with its runs as they were found, and with the error that has ended their shrinking. */
+export function withShrinkingError(result: ShownResult, options: Options, error: string): ShownResult {
+  const shown = shownRuns(result, options);
+  const failures = result.failures.map((failure) => {
+    const { counterexample } = failure;
+    if (!shown.includes(counterexample)) return failure;
+    return { ...failure, shrunk: { counterexample, isShortest: false, error } };
+  });
+  return { ...result, failures };
 }
 
 /** Returns the error of a simulation that has taken `elapsed` seconds, with its run shrunk. */
@@ -76,7 +94,7 @@ const TICK = 100;
 /** The time for shrinking: `--shrink-time`, or what the runs have left of `--time` if that is less. */
 class Budget {
   readonly timeOption: string;
-  private readonly seconds: number;
+  readonly seconds: number;
   private readonly otherLimits: ShrinkOptions;
   private readonly startedAt = performance.now();
 
@@ -111,19 +129,20 @@ class Budget {
 /** The seconds in which a trace must be fit to be shown. */
 const TRIMMING = 1;
 
-/** Removes the needless events from a failure. `isFinal` is set if no costly shrinking will follow. */
-export async function trimmedFailure(
-  { build }: Chosen,
-  original: Counterexample,
-  { shrinkTime = TIME }: Options,
+/** Returns a result's first failure without its needless events, unless no costly shrinking is left to wait for. */
+export async function previewOf(
+  { name, build }: Chosen,
+  result: SimulationResult,
+  options: Options,
   signal: AbortSignal,
-): Promise<{ readonly counterexample: Counterexample; readonly isFinal: boolean }> {
-  const asItIs = { counterexample: original, isFinal: true };
-  if (shrinkTime === 0 || signal.aborted) return asItIs;
-  const options = { ...QUICKLY, time: Math.min(shrinkTime, TRIMMING), signal };
+): Promise<Counterexample | undefined> {
+  const [original] = shownRuns(result, options);
+  if (original === undefined || signal.aborted) return undefined;
+  const budget = new Budget(options, result.seconds, signal);
+  const limits = { ...QUICKLY, ...budget.left, time: Math.min(budget.seconds, TRIMMING) };
+  lookingAt(name, budget.seconds);
   // The shrinking that follows reports any error.
   const ignore = () => undefined;
-  const trimmed = await shrinkWith(build(), original, options, ignore).catch(ignore);
-  if (trimmed === undefined) return asItIs;
-  return { counterexample: counterexampleIn(trimmed), isFinal: trimmed.isShortest };
+  const trimmed = await shrinkWith(build(), original, limits, ignore).catch(ignore);
+  return trimmed === undefined || trimmed.isShortest ? undefined : counterexampleIn(trimmed);
 }

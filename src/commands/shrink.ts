@@ -6,13 +6,15 @@ import { basename, join, resolve } from "node:path";
 import { count, plural, seconds } from "../base/numbers.ts";
 import { lookingAt } from "../base/running.ts";
 import { check } from "../check/check.ts";
+import { withFinalProperties } from "../define/property-list.ts";
+import { reasonOf } from "../errors.ts";
 import { replayJson } from "../report/json.ts";
-import { wordsOf } from "../report/parts/failure.ts";
+import { shrinkingErrorText, wordsOf } from "../report/parts/failure.ts";
 import { printable } from "../report/parts/layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
 import { replayLine, traceOf } from "../report/trace/trace-of.ts";
 import { shrinkThrowing } from "../shrink/exception.ts";
-import { type ShrinkOptions, type Shrunk, shrink, TIME } from "../shrink/shrink.ts";
+import { type ShrinkOptions, type Shrunk, shrinkWith, TIME } from "../shrink/shrink.ts";
 import { reevaluate } from "../trace/exception.ts";
 import { textOfEvents } from "../trace/retrace.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
@@ -34,7 +36,15 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
     signal,
     ...(options.verbose && { narrate: (sentence) => stderr.write(`${printable(sentence)}\n`) }),
   };
-  const shrunk = await (verdict === "violated" ? shrink(whole, trace, limits) : shrinkThrowing(whole, trace, limits));
+  let error: string | undefined;
+  // The violation is established, so an error in a shorter run must not replace it.
+  const note = (thrown: unknown) => {
+    error ??= reasonOf(thrown);
+  };
+  const shrunk =
+    verdict === "violated"
+      ? await shrinkWith(withFinalProperties(whole), trace, limits, note)
+      : await shrinkThrowing(whole, trace, limits);
   const layout = layoutOf(terminal, options);
   if (shrunk === undefined) {
     await requireGone(named, signal, options);
@@ -56,6 +66,7 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   const drawn = plain && (await compared(plain, terminal, options, named, { initial: shrunk.initial, run: shrunk }));
   const picture = drawn && isNew ? savePage(folder, path, { ...drawn, replay }) : undefined;
   if (!options.isText) {
+    if (error !== undefined) stderr.write(`warning: ${printable(shrinkingErrorText(error))}\n`);
     const run = { ...shrunk, model, parameters, property, evidence: shorter.evidence };
     stdout.write(replayJson("shrink", exitCode, run, terminal.folder, shrunk, isNew ? path : undefined));
     return exitCode;
@@ -70,7 +81,7 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
     property: about,
     model,
     ending: `${verb}${lengthText(shrunk)}, ${before}`,
-    notes: [effort, certaintyOf(shrunk), briefSettings({ parameters, changed })],
+    notes: [effort, certaintyOf(shrunk), shrinkingErrorText(error), briefSettings({ parameters, changed })],
     commands: { replay, page: picture },
   };
   stdout.write(`${traceText(view, layout)}\n`);

@@ -60,9 +60,9 @@ interface SavedFiles {
   kept?: string;
 }
 
-type FilesByProperty = Required<Pick<Found, "traces" | "replays" | "kept" | "pictures" | "explanations">>;
+type FilesByProperty = Pick<Found, "traces" | "replays" | "kept" | "pictures" | "explanations">;
 
-export type SavedError = Pick<Broken, "error" | "exception">;
+type SavedError = Pick<Broken, "error" | "exception">;
 
 export class TraceSaver {
   private readonly context: SaverContext;
@@ -113,7 +113,7 @@ export class TraceSaver {
         return {
           trace: traces.get(property),
           replay: replays.get(property),
-          picture: pictures.get(property),
+          picture: pictures?.get(property),
           explanation,
         };
       }

@@ -76,7 +76,7 @@ export interface ShrunkFailure {
   readonly stoppedBy?: Shrunk["stoppedBy"] | undefined;
   /** The option that set the time limit, if that was reached. */
   readonly timeOption?: string;
-  /** The first error in a run that the shrinker tried. Such runs are skipped. */
+  /** The first error in a run that the shrinker tried. Such a run is skipped, unless it never ends. */
   readonly error?: string | undefined;
   readonly explanation?: Explanation | undefined;
   /** The paths of the trace and its page, and the command that replays it. */

@@ -49,6 +49,8 @@ export interface Shrinking {
   readonly stoppedBy?: "time" | "memory" | "interrupted" | undefined;
   /** The command-line option that set the time limit, if that was reached. */
   readonly timeOption?: string;
+  /** The error that ended the shrinking, such as a call that did not return. */
+  readonly error?: string;
 }
 
 export class ModelError extends SynodError {

@@ -108,9 +108,7 @@ const exitCode = await main(process.argv.slice(2), {
     // Import lazily, since most commands do not read from the keyboard.
     lines: () => process.getBuiltinModule("node:readline").createInterface({ input: process.stdin }),
   }),
-  previous: previousResults(input, RESUMABLE.includes(process.argv[2] ?? ""), (outcome) =>
-    send({ kind: "found", outcome }),
-  ),
+  previous: previousResults(input, RESUMABLE.includes(process.argv[2] ?? ""), send),
 });
 process.off("exit", onExit);
 send({ kind: "ended", exitCode });

@@ -3,7 +3,7 @@ import { memoised } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { AnyOutcome } from "../../report/run.ts";
 import { hintOnAddressSpace } from "../address-space.ts";
-import type { CommandInput, Lost } from "./overseer.ts";
+import type { CommandInput, Lost, OutcomeMessage } from "./overseer.ts";
 
 export type PreviousResults = ReturnType<typeof previousResults>;
 
@@ -11,7 +11,7 @@ export type PreviousResults = ReturnType<typeof previousResults>;
 export function previousResults(
   { found, lost }: Pick<CommandInput, "found" | "lost">,
   goesOn: boolean,
-  send: (outcome: AnyOutcome) => void,
+  send: (message: OutcomeMessage) => void,
 ) {
   const errors = new Map(lost.map((each) => [each.subject, errorOf(each)]));
   const last = lost.at(-1);
@@ -21,12 +21,14 @@ export function previousResults(
     found: new Map(found.map((outcome) => [outcome.name, outcome])),
     /** The errors that killed earlier threads, keyed by configuration. */
     lost: errors,
+    /** The outcomes whose failures those threads were shrinking, keyed by configuration. */
+    unshrunk: new Map(lost.flatMap(({ subject, unshrunk }) => (unshrunk ? [[subject, unshrunk] as const] : []))),
     /** An error that would recur in a new thread, so the command must stop. */
     fatal: last !== undefined && !(goesOn && isNew) ? errorOf(last) : undefined,
     /** Records an outcome in case another thread has to take over. */
-    keep(outcome: AnyOutcome): void {
+    keep(kind: OutcomeMessage["kind"], outcome: AnyOutcome): void {
       try {
-        send(plain(outcome) as typeof outcome);
+        send({ kind, outcome: plain(outcome) as AnyOutcome });
       } catch {
         // Evidence may contain values that cannot be cloned. In that case a replacement thread repeats the search.
       }
@@ -45,10 +47,11 @@ function errorOf({ kind, message, hint }: Lost): SynodError {
 }
 
 /**
- * Copies a value for `postMessage`, skipping getters. The getters resolve source locations, which is slow. A shared
- * part stays shared, because a state may refer to one object millions of times.
+ * Copies a value for `postMessage`, skipping functions and getters. The getters resolve source locations, which is
+ * slow. A shared part stays shared, because a state may refer to one object millions of times.
  */
 function plain(value: unknown, copies = new Map<unknown, unknown>()): unknown {
+  if (typeof value === "function") return undefined;
   if (Array.isArray(value)) return memoised(copies, value, () => value.map((item) => plain(item, copies)));
   if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
   return memoised(copies, value, () => {

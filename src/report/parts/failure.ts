@@ -74,14 +74,16 @@ function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure | Shri
   return stoppedBy === undefined ? "a shorter trace may exist" : `shrinking ${reasons[stoppedBy]}`;
 }
 
+export const shrinkingErrorText = (error: string | undefined): string =>
+  error === undefined ? "" : `error while shrinking: ${error}`;
+
 /** Describes how a failure was found. */
 function notesOn(result: Result, { counterexample, random, shrunk }: Failure): string[] {
   const { saved } = counterexample;
   if (isOfRuns(result)) {
     const how = random ? chanceText(random) : `saved in ${saved}; no run with seed ${result.seed} found it`;
     const effort = `${plural(result.steps, "step")} in ${seconds(result.seconds)}`;
-    const error = shrunk?.error && `error while shrinking: ${shrunk.error}`;
-    return present(how, present(effort, shrunk && certaintyOf(shrunk)).join(", "), error);
+    return present(how, present(effort, shrunk && certaintyOf(shrunk)).join(", "), shrinkingErrorText(shrunk?.error));
   }
   if (result.replayOf !== undefined) return [`saved in ${saved}, and replayed with its parameters`];
   const { kind, isShortest } = result.properties.find(({ name }) => name === counterexample.property) ?? {};
@@ -141,10 +143,12 @@ export function exceptionText(
       shrinking && steps.length < shrinking.before && `down from ${count(shrinking.before)}`,
     ).join(", "),
     evidence: { message },
+    isError: true,
     thrownAt: placeIn(thrownAt, folder),
     notes: present(
       random && chanceText(random),
       shrinking && certaintyOf(shrinking),
+      shrinkingErrorText(shrinking?.error),
       briefSettings(exception),
       ...(more.notes ?? []),
     ),

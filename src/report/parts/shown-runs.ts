@@ -8,6 +8,7 @@ import { indented } from "./layout.ts";
 interface Failure extends Pick<Replay, "steps" | "loop"> {
   readonly model: string;
   readonly property: string;
+  readonly isError?: boolean;
 }
 
 /** The lines that explain a failure, and those that show its run. */
@@ -21,15 +22,18 @@ export class ShownRuns {
 
   /**
    * Returns the lines that replace those of a failure, if another configuration has shown its run. Otherwise, the run
-   * counts as shown from now on. The reason is repeated only if it differs.
+   * counts as shown from now on. The reason is repeated only if it differs. An error refers only to the same error.
    */
-  referenceFor({ model, property, steps, loop }: Failure, { reason, run }: Lines, width: number): string[] | undefined {
+  referenceFor(failure: Failure, { reason, run }: Lines, width: number): string[] | undefined {
+    const { model, property, steps, loop, isError = false } = failure;
     if (steps.length === 0) return undefined;
     // The same events may have other effects with other parameters, and the lines omit the middle of a long run.
-    const key = [textOfEvents({ initial: 0, steps, loop }), ...run].join("\n");
+    const key = [textOfEvents({ initial: 0, steps, loop }), ...run, ...(isError ? reason : [])].join("\n");
     const first = memoised(this.first, key, () => ({ model, property, reason }));
     if (first.model === model) return undefined;
-    const reference = `the same run as above, under ${printable(first.property, 60)} in ${printable(first.model)}`;
+    const reference = isError
+      ? `the same error and run as above, in ${printable(first.model)}`
+      : `the same run as above, under ${printable(first.property, 60)} in ${printable(first.model)}`;
     return [...(first.reason.join("\n") === reason.join("\n") ? [] : reason), ...indented([reference], width)];
   }
 }

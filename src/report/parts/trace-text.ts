@@ -39,6 +39,8 @@ export interface TraceView extends Pick<Replay, "start" | "steps" | "loop" | "re
   readonly thrownAt?: string | undefined;
   /** Whether the steps are left out, because the reader has just seen them. */
   readonly isRepeated?: boolean;
+  /** Whether the run ends in an error rather than a violation. */
+  readonly isError?: boolean;
   readonly notes?: readonly string[];
   /** Commands and file paths, keyed by label, such as `replay`. */
   readonly commands?: Readonly<Record<string, string | undefined>>;

@@ -72,10 +72,10 @@ test("an exception in a random run is shown while the search goes on", async () 
 
 test("after a miss, the report says how to go on, and then mentions the growth", async () => {
   const stop = new AbortController();
-  const checking = () => run(folder, ["check", OVERFLOW, "--set", "room=40"], { signal: stop.signal });
+  const checking = () => run(folder, ["check", OVERFLOW, "--set", "room=40", "--strict"], { signal: stop.signal });
   const { stdout } = await withTurns([...times(3, "explicit"), "random"], checking, (turn) => turn > 4 && stop.abort());
   expect(stdout).toMatch(
-    /random\s+runs?\s.*with\s+seed\s+1.*synod simulate .*--set room=40 --seed 2.*--shard 1\/4.*fastest growing/s,
+    /random\s+runs?\s.*with\s+seed\s+1.*synod simulate .*--set room=40 --strict --seed 2.*--shard 1\/4.*fastest growing/s,
   );
 });
 

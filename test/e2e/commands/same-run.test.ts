@@ -22,3 +22,11 @@ test("a later configuration refers to the first one with its run, and keeps its 
   expect(faster).toContain("count: 1 → 3");
   expect(readFileSync(join(folder, "reports/check.junit.xml"), "utf8").match(/count: 1 → 2/g)).toHaveLength(3);
 });
+
+test("an error refers only to the same error", async () => {
+  const names = ["twice/spare", "twice/reworded"].map((name) => `${model}/${name}`);
+  const { stdout } = await run(folder, ["check", model, ...names, "--set", "throws=true"]);
+  const [, , spare, reworded] = stdout.split(/^✗ /m);
+  expect(spare).toContain("the same error and run as above, in twice\n");
+  expect(reworded).toContain("count: 1 → 2");
+});

@@ -79,6 +79,14 @@ test("an exception in a shorter run is mentioned, but does not replace the viola
   expect(failure.shrunk).toMatchObject({ steps: 4, isShortest: false });
 });
 
+test("`synod shrink` also keeps the violation, and mentions the exception", async () => {
+  const { folder } = await simulated("--set", "fragile=true", "--shrink-time", "0");
+  const { code, stdout } = await run(folder, ["shrink", ORIGINAL, SIMULATE[1] ?? ""]);
+  expect(code).toBe(1);
+  expect(stdout).toMatch(/violated after 4 steps, down from .*error while shrinking: .*b is missing/s);
+  expect(jsonIn(folder, SHRUNK).steps).toHaveLength(4);
+});
+
 test("merge shows and saves the run that a shard shrank", async () => {
   const folder = newFolder();
   for (const shard of ["1/2", "2/2"]) await run(folder, [...SIMULATE, "--shard", shard, "--out", "shards"]);
