@@ -3,7 +3,6 @@
  * counterexamples. A replay is synchronous, and that of a long run takes seconds, so every step and every view is a
  * heartbeat for the watchdog. That holds after a signal too, since a failure must be replayed to be reported.
  */
-import { noteProgress } from "../base/long-work.ts";
 import { heartbeat } from "../base/running.ts";
 import type { Views } from "../define/evaluate.ts";
 import { type Address, askingFor, type Event, type Message, sameEvent } from "../define/event.ts";
@@ -33,7 +32,6 @@ export type Enabled = { readonly event: Event; readonly after: Values };
 
 /** Returns the enabled steps in definition order. If `asked` is given, steps for other events may be omitted. */
 export function enabledIn({ groups }: System<unknown>, values: Values, asked?: Asked): Enabled[] {
-  noteProgress();
   return groups.flatMap((group) =>
     effectsOf(group, values, asked).map((effect) => ({ event: effect.event, after: applied(effect, values) })),
   );

@@ -116,19 +116,19 @@ test("the coverage report fits the line width", async () => {
   const lines = coverageLines(coverage, { ...PAGE, width: 70 });
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(70);
   expect(lines.join("\n")).toMatchInlineSnapshot(`
-    "    coverage: 7,122 new states per 1,000 runs at the end,
+    "    coverage: 5,678 new states per 1,000 runs at the end,
         28 % of the states in a run are new,
-        at least 13.6k states are reachable by such runs
-        states by number of runs: 64: 2.39k  128: 2.96k  192: 3.42k
-        256: 3.85k  320: 5.06k  384: 5.53k  448: 5.96k  500: 6.34k
-        accept    acceptor 3.74k
-        accepted  proposer proposing 3.13k,
+        at least 12.1k states are reachable by such runs
+        states by number of runs: 64: 895  128: 1.53k  192: 2.09k
+        256: 2.61k  320: 4.17k  384: 4.48k  448: 4.82k  500: 5.19k
+        accept    acceptor 2.90k
+        accepted  proposer proposing 2.33k,
                   never proposer preparing or proposer
-        learn     learner 1.24k
-        prepare   acceptor 3.07k
-        promise   proposer preparing 2.15k,
+        learn     learner 893
+        prepare   acceptor 2.77k
+        promise   proposer preparing 1.95k,
                   never proposer proposing or proposer
-        start     proposer 1.08k,
+        start     proposer 1.17k,
                   never proposer proposing or proposer preparing"
   `);
 });

@@ -176,7 +176,7 @@ test("some runs save their only crash for a rare step with several syncs", async
 });
 
 test("schedules finds decides-without-own-vote for most seeds with its default settings", () =>
-  expectSchedulesToFind("decides-without-own-vote", [21, 22, 23]));
+  expectSchedulesToFind("decides-without-own-vote", [21, 22, 23, 24, 25, 26, 27]));
 
 test("random runs compute a derived number about once for each source", async () => {
   const sources: string[] = [];
