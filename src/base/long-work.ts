@@ -22,11 +22,6 @@ export function pollingWith<T>(mayThrow: (() => void) | undefined, work: () => T
   }
 }
 
-/** Records that a search or a loop is advancing. After a signal it does nothing, so that the command stops promptly. */
-export function noteProgress(): void {
-  if (!isAskedToEnd()) heartbeat();
-}
-
 /** Returns the function that one finite loop must call in each iteration. The first call does not read the clock. */
 export function pacer(): () => void {
   let calls = 0;
@@ -37,7 +32,7 @@ export function pacer(): () => void {
     due ??= now + INTERVAL;
     if (now < due) return;
     due = now + INTERVAL;
-    noteProgress();
+    if (!isAskedToEnd()) heartbeat();
     poll?.();
   };
 }

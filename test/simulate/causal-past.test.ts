@@ -22,7 +22,7 @@ const ping = (from: number, to: number): Event => ({
 });
 
 function pastOf(...events: Event[]): Event[] {
-  const walk = new Walk(actorSystem({ nodes: { peer: [peer, peer, peer] }, network: bag() }));
+  const walk = new Walk(actorSystem({ nodes: { peer: [peer, peer, peer] }, network: bag({ noop: "leave" }) }));
   const { steps } = causalPast(walk, { initial: 0, steps: events.map((event) => ({ event, choice: 0 })) });
   return steps.map(({ event }) => event);
 }

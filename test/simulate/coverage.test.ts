@@ -116,19 +116,19 @@ test("the coverage report fits the line width", async () => {
   const lines = coverageLines(coverage, { ...PAGE, width: 70 });
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(70);
   expect(lines.join("\n")).toMatchInlineSnapshot(`
-    "    coverage: 5,678 new states per 1,000 runs at the end,
-        28 % of the states in a run are new,
-        at least 12.1k states are reachable by such runs
-        states by number of runs: 64: 895  128: 1.53k  192: 2.09k
-        256: 2.61k  320: 4.17k  384: 4.48k  448: 4.82k  500: 5.19k
-        accept    acceptor 2.90k
-        accepted  proposer proposing 2.33k,
+    "    coverage: 6,478 new states per 1,000 runs at the end,
+        29 % of the states in a run are new,
+        at least 15.3k states are reachable by such runs
+        states by number of runs: 64: 2.13k  128: 2.79k  192: 3.44k
+        256: 3.97k  320: 5.43k  384: 5.82k  448: 6.23k  500: 6.59k
+        accept    acceptor 3.61k
+        accepted  proposer proposing 2.96k,
                   never proposer preparing or proposer
-        learn     learner 893
-        prepare   acceptor 2.77k
-        promise   proposer preparing 1.95k,
+        learn     learner 1.09k
+        prepare   acceptor 3.52k
+        promise   proposer preparing 2.45k,
                   never proposer proposing or proposer
-        start     proposer 1.17k,
+        start     proposer 1.39k,
                   never proposer proposing or proposer preparing"
   `);
 });

@@ -2,7 +2,7 @@
 import { always, simulate, violation } from "synod";
 import { expect, test } from "vitest";
 import type { Options } from "../../src/commands/options.ts";
-import { shrunkFailures, trimmedFailure } from "../../src/commands/shrink-failures.ts";
+import { previewOf, shrunkFailures } from "../../src/commands/shrink-failures.ts";
 import { pictureOfTrace } from "../../src/commands/traces.ts";
 import { traceOf } from "../../src/report/trace/trace-of.ts";
 import { replay } from "../../src/trace/replay.ts";
@@ -61,6 +61,6 @@ test("shrinking does not audit the run that the preview has already confirmed", 
     return takeCalls();
   };
   const withoutPreview = await callsOfShrinking();
-  for (const { counterexample } of result.failures) await trimmedFailure(chosen, counterexample, options, signal);
+  await previewOf(chosen, result, options, signal);
   expect(await callsOfShrinking()).toBe(withoutPreview - ofAudit);
 });
