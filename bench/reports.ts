@@ -21,21 +21,44 @@ interface Section {
 /** A report is either written by one command, or put together from sections. */
 type Recipe = { readonly command: string } | { readonly title: string; readonly sections: readonly Section[] };
 
+const AGAINST = "--against ../synod-0.4.0";
+
 const RANDOM_RUNS: readonly Section[] = [
   {
-    title: "Time to the first failure",
+    title: "The published bugs",
     about:
-      "The CPU time of `simulate` on one thread until any property fails, without start-up and shrinking, for the\n" +
-      "published bugs and for twenty bugs among five servers. Each figure is a median over nine seeds that the search was\n" +
-      "not tuned with. A miss takes over 20 seconds, and counts as 20 in the mean. The other version is 0.3.0, and the\n" +
-      "two take turns. [Another report](answers.md#failures) covers the whole commands.",
-    command: `${FROM_SOURCE} bench/random-runs.ts first-failure --against ../synod-0.3.0`,
+      "The CPU time of the whole command `synod simulate` on one thread, without shrinking. Each figure is a median over\n" +
+      "nine seeds that the search was not tuned with. The other version is commit 7e4e5635, and the two take turns. A miss\n" +
+      "counts as the time limit in the mean. [Another report](answers.md#failures) covers `synod check`.",
+    command: `node --import tsx bench/simulate.ts published --seconds 10 ${AGAINST}`,
+  },
+  {
+    title: "Beside a hand-written scheduler",
+    about: "The same measure for three bugs of a small Raft. The scheduler lets fast-check pick the steps of a plain class.",
+    command: `node --import tsx bench/simulate.ts quick --seconds 10 ${AGAINST}`,
+  },
+  {
+    title: "A snapshot that is overtaken",
+    about: "The same measure for a bug of Raft that needs 17 steps, with two messages that arrive late.",
+    command: `node --import tsx bench/simulate.ts snapshot --seconds 90 ${AGAINST}`,
+  },
+  {
+    title: "The speed of `schedules`",
+    about:
+      "Steps per CPU second, as medians of nine interleaved seeds. For a predicate that reads `states`, only the steps that\n" +
+      "it sees count. For one that reads `holds`, those of the guided runs count too.",
+    command: `${FROM_SOURCE} bench/fast-check.ts speed --seconds 2 --row portfolio`,
+  },
+  {
+    title: "The seeded bugs that `schedules` finds",
+    about: "How many tests with the default settings fail for each seeded bug of `replicated-log`.",
+    command: `${FROM_SOURCE} bench/fast-check.ts bugs ${AGAINST}`,
   },
   {
     title: "A plain fast-check loop",
     about:
-      "The same measure for the published bugs, with one seed and a limit of 10 seconds. The loop runs the same reducers\n" +
-      "and properties, and each generated number picks a pending event.",
+      "The CPU time to find each published bug, without start-up, with one seed and a limit of 10 seconds. The loop runs\n" +
+      "the same reducers and properties, and each generated number picks a pending event.",
     command: `${FROM_SOURCE} bench/random-runs.ts published --by fast-check --seeds 1 --seconds 10`,
   },
   {

@@ -41,7 +41,7 @@ export async function countBugs(roots: readonly string[], seeds: readonly number
     rows.push(cells);
     console.error(cells.join(" | "));
   }
-  const titles = roots.flatMap((root) => [root === ROOT ? "found here" : `found in ${root}`, "CPU s"]);
+  const titles = roots.flatMap((root) => [root === ROOT ? "found here" : "by the other version", "CPU s"]);
   const total = [`all ${bugs.length * seeds.length} tests`, ...checkouts.flatMap(cellsOf)];
   console.log(table(columnsOf(`${seeds.length} tests of ${runs} runs each`, ...titles), [...rows, total]));
 }
