@@ -34,7 +34,8 @@ const RANDOM_RUNS: readonly Section[] = [
   },
   {
     title: "Beside a hand-written scheduler",
-    about: "The same measure for three bugs of a small Raft. The scheduler lets fast-check pick the steps of a plain class.",
+    about:
+      "The same measure for three bugs of a small Raft. The scheduler lets fast-check pick the steps of a plain class.",
     command: `node --import tsx bench/simulate.ts quick --seconds 10 ${AGAINST}`,
   },
   {

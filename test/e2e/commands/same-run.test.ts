@@ -6,7 +6,7 @@ import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
 
 const folder = temporaryFolder("same-run");
-const model = join(import.meta.dirname, "same-run.ts");
+const model = join(import.meta.dirname, "same-run.fixture.ts");
 
 test("a later configuration refers to the first one with its run, and keeps its replay command", async () => {
   const { code, stdout } = await run(folder, ["check", model, "--reporter", "text,junit"]);
