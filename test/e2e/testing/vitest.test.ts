@@ -137,7 +137,7 @@ function plain(text: string): string {
   return settled(text, scratch.folder)
     .replaceAll(/ {3}Start at .*\n {3}Duration .*\n/g, "")
     .replaceAll(/^ (RUN) .*$/gm, " $1")
-    .replaceAll(/^ ❯ .*\.\.\/src\/.*\n/gm, "")
+    .replaceAll(/^ ❯ .*\.\.\/(?:src|dist)\/.*\n/gm, "")
     .replaceAll(/ \d+ms$/gm, "");
 }
 
