@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { examples, sources } from "../../e2e/docs/fast-check-examples.ts";
 import { temporaryFolder } from "../../folder.ts";
-import { examples, sources } from "./fast-check-examples.ts";
 
 const root = join(import.meta.dirname, "../../..");
 
