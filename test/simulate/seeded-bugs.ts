@@ -16,7 +16,6 @@ export const rare = [
   "multi-paxos/single-ballot-var",
   "multi-paxos/accept-no-bump",
   "multi-paxos/stale-promise",
-  "multi-paxos/stale-memory",
   "multi-paxos/destroyed-five-quorum",
   "multi-paxos/members-count-at-once",
   "multi-paxos/vectors-on-promises-only",
