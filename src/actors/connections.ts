@@ -8,7 +8,7 @@ import type { Inbox, Network } from "../define/network.ts";
 import type { Effect } from "../define/system.ts";
 import { sameValue } from "../values/value.ts";
 import type { Node } from "./actors.ts";
-import { type ActorGroup, faultGroup, layered, type ReadLayer } from "./layer.ts";
+import { type ActorGroup, faultGroup, layered, type ReadLayer, withoutExternalEvents } from "./layer.ts";
 import { linkOf } from "./partitions.ts";
 import { dropping, trafficOf } from "./traffic.ts";
 
@@ -41,7 +41,7 @@ export function withConnections(groups: readonly ActorGroup[], system: Connected
     return sameValue(before, after) ? effect : { ...effect, writes: [...effect.writes, [component, after]] };
   };
   const inboxes = nodes.map(({ inbox }) => inbox);
-  const all: readonly ActorGroup[] = [...groups, { group: resets }];
+  const all: readonly ActorGroup[] = [...groups, { group: withoutExternalEvents(resets) }];
   return all.map((each) => ({
     ...each,
     group: layered(each.group, { reads: each.crashes ? [component, ...inboxes] : [component], rewritten }),

@@ -42,6 +42,7 @@ export function layered(group: Group, { reads: more, inner = () => group, named,
   return {
     name: group.name,
     reads,
+    ...(group.hasNoExternalEvents && { hasNoExternalEvents: true }),
     expand(values, given) {
       const { read, nameOf, own, asked } = within(values, given);
       return inner(read)
@@ -63,6 +64,9 @@ export function layered(group: Group, { reads: more, inner = () => group, named,
     }),
   };
 }
+
+/** Marks a group whose steps only handle messages, or end a fault. */
+export const withoutExternalEvents = (group: Group): Group => ({ ...group, hasNoExternalEvents: true });
 
 /** Returns a group whose steps run no model code. */
 export function faultGroup(

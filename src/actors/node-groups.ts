@@ -6,7 +6,7 @@ import type { Value } from "../values/value.ts";
 import { nodeFaults, UnsyncedCrashes } from "./crashes.ts";
 import type { Unsynced } from "./disk.ts";
 import { type Budget, mayStrike } from "./faults.ts";
-import type { ActorGroup } from "./layer.ts";
+import { type ActorGroup, withoutExternalEvents } from "./layer.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { groupOf, type Result, spending } from "./results.ts";
 import { budgetAgainstTimers, warnOfStoppedTimers } from "./sequential/stopped-timers.ts";
@@ -44,7 +44,7 @@ function freeSteps(steps: NodeSteps, budgets: readonly Budget[]): NodeGroup[] {
       kinds,
     };
   };
-  const delivering: NodeGroup = { group: deliveries, node, steps, kinds: ["deliver"] };
+  const delivering: NodeGroup = { group: withoutExternalEvents(deliveries), node, steps, kinds: ["deliver"] };
   // Timers with durations read the zone, which the actions should not have to do.
   if (steps.timers.areTimed)
     return [delivering, own("actions", ["act"]), { ...own("timers", ["timeout"]), firesTimers: true }];
@@ -61,7 +61,7 @@ function faultySteps(steps: NodeSteps, budgets: readonly Budget[]): NodeGroup[] 
       const { fault } = budget;
       if (fault === "pause" || fault === "partition") return [];
       if (fault === "loss" || fault === "duplication")
-        return [{ group: spendingGroup(steps, budget), steps, kinds: undefined }];
+        return [{ group: withoutExternalEvents(spendingGroup(steps, budget)), steps, kinds: undefined }];
       const crashes = fault === "restart";
       const common = { node, steps, kinds: [fault], crashes };
       if (!crashes || disk === undefined) return [{ ...common, group: spendingGroup(steps, budget) }];

@@ -4,12 +4,12 @@
  */
 
 import { memoised } from "../base/memo.ts";
-import { type Address, type Event, linksCutBy, NETWORK } from "../define/event.ts";
+import { type Address, type Event, linksCutBy, NETWORK, sameEvent } from "../define/event.ts";
 import type { Effect } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
 import type { Node } from "./actors.ts";
 import type { Budget } from "./faults.ts";
-import { type ActorGroup, faultGroup, layered } from "./layer.ts";
+import { type ActorGroup, faultGroup, layered, withoutExternalEvents } from "./layer.ts";
 import { dropping } from "./traffic.ts";
 
 /** The cut links, sorted. */
@@ -22,7 +22,7 @@ export const linkOf = (from: Address, to: Address) => `${from} → ${to}`;
 /** The number of splits doubles with each node. */
 const MOST_SPLIT = 12;
 
-const HEAL: Event = Object.freeze({ kind: "heal", node: NETWORK });
+const HEAL: Event = Object.freeze({ kind: "heal", node: NETWORK, sameEvent });
 
 export function withPartitions(
   groups: readonly ActorGroup[],
@@ -51,7 +51,14 @@ export function withPartitions(
     });
     return { ...each, group };
   });
-  return [...partitioned, { group: cutting }, ...(budget.heals === false ? [] : [{ group: healing }])];
+  const heals = budget.heals === false ? [] : [{ group: withoutExternalEvents(healing) }];
+  return [...partitioned, { group: cutting }, ...heals];
+}
+
+/** Returns whether a budget allows a partition with these sides. */
+export function allowsPartition(nodes: readonly Node[], budget: Budget, event: Event): boolean {
+  const isOneWay = budget.shape === "one-way";
+  return sidesOf(nodes, budget).some((sides) => sameEvent(partitionOf(sides, isOneWay).event, event));
 }
 
 type Sides = readonly [readonly Node[], readonly Node[]];

@@ -45,6 +45,7 @@ export function started(steps: readonly NodeSteps[], before: readonly Value[]) {
   const report: Group = {
     name: "start",
     reads: [],
+    hasNoExternalEvents: true,
     expand: () => [],
     cutOffs: () => cutOffs,
     alsoEnabled: () => handlers,

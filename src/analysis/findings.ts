@@ -18,13 +18,22 @@ import { fieldsAmong } from "../values/value.ts";
 import { counterexampleOf, endlessCounterexampleOf, type Found, stepsTo } from "./counterexample.ts";
 import { doubtsAbout, sampleIn } from "./doubts.ts";
 import { boundsOf, withoutFalsePasses } from "./gaps.ts";
-import { exploredBy, growthIn } from "./growth.ts";
+import { growthIn } from "./growth.ts";
 import type { ProgressCheck } from "./liveness/liveness.ts";
 import { withheldWarnings } from "./lost-evidence.ts";
 import type { CheckResult, Growth, PropertyResult, WitnessResult } from "./result.ts";
 import { slownessOf } from "./slowness.ts";
 
-type Reported = "properties" | "witnesses" | "stages" | "bounds" | "warnings" | "engine" | "delays" | "guided";
+type Reported =
+  | "properties"
+  | "witnesses"
+  | "stages"
+  | "bounds"
+  | "warnings"
+  | "engine"
+  | "delays"
+  | "guided"
+  | "external";
 
 export interface Findings extends Pick<CheckResult, Reported> {
   readonly coverage: Coverage;
@@ -62,7 +71,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
   return {
     coverage,
     stoppedBy: stoppedBy ?? progress.stoppedBy,
-    growth: stoppedBy && growthIn(exploredBy(search)),
+    growth: stoppedBy && growthIn(space),
     reduction: search.reduction?.resultFor(search),
     properties,
     witnesses: witnessResults(search),
@@ -84,7 +93,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
       relayouts: search.relayouts.count,
       threads: 1,
     },
-    delays: { relayouts: search.relayouts.seconds, ...slownessOf(exploredBy(search), evaluator, search.guard.seconds) },
+    delays: { relayouts: search.relayouts.seconds, ...slownessOf(space, evaluator, search.guard.seconds) },
   };
 }
 
@@ -121,6 +130,10 @@ export function withDistances(findings: Findings, known: readonly WitnessResult[
 /** The warning for a violation that a limit has left without a counterexample. */
 export function withoutTrace(property: string): string {
   return `${property} fails in some state, but the search stopped before it had a trace`;
+}
+
+export function knowsViolationWithoutTrace({ properties, warnings }: Findings): boolean {
+  return properties.some(({ name }) => warnings.includes(withoutTrace(name)));
 }
 
 type PropertyStatus = Pick<

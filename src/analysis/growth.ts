@@ -8,11 +8,8 @@ import { count } from "../base/numbers.ts";
 import type { Inbox } from "../define/network.ts";
 import { type Bound, type Component, type System, zoneComponentOf } from "../define/system.ts";
 import { isRecord } from "../define/views.ts";
-import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import { Inboxes } from "../engine/inboxes.ts";
 import type { Domain } from "../engine/interner.ts";
-import { transpositionsOf } from "../engine/reduce/transpositions.ts";
-import { Search } from "../engine/search.ts";
 import type { Learned, Space } from "../engine/space.ts";
 import type { Value } from "../values/value.ts";
 import type { Growth } from "./result.ts";
@@ -29,8 +26,6 @@ const MOST_ADVICE = 4;
 /** How long a search runs, in seconds, before growth is first reported. */
 const FIRST_REPORT = 30;
 
-const REDUCE = "search with --reduce: it gives the same verdicts and may need fewer states";
-
 /** How to shrink each kind of internal component. */
 const INTERNAL: Readonly<Record<NonNullable<Component["internal"]>, string>> = {
   zone: "run fewer timers at once: enable a timer only while it can have an effect",
@@ -44,21 +39,8 @@ const FEWER_EVENTS = "use fewer nodes or smaller parameters, so that the nodes r
 
 type Grown = Omit<Growth, "advice">;
 
-/** The values that a search has met, and whether `--reduce` could be added to it. */
-export interface Explored<State> {
-  readonly space: Space<State>;
-  readonly canReduce: boolean;
-}
-
-export function exploredBy<State>(search: Search<State> | DiagramSearch<State>): Explored<State> {
-  if (!(search instanceof Search)) return { space: search.space, canReduce: false };
-  const { space, reduction, liveness, ends } = search;
-  const hasInternals = space.system.components.some(({ internal }) => internal !== undefined);
-  return { space, canReduce: reduction === undefined && !hasInternals && liveness.length + ends.length === 0 };
-}
-
 /** Finds the part of the state that took the most values, or returns undefined if none stands out. */
-export function growthIn<State>({ space, canReduce }: Explored<State>): Growth | undefined {
+export function growthIn<State>(space: Space<State>): Growth | undefined {
   const { system, valuesHad: valuesOf, learned } = space;
   const { components } = system;
   const most = (growthsOf: (component: Component, domain: Domain) => readonly Grown[]) =>
@@ -82,7 +64,6 @@ export function growthIn<State>({ space, canReduce }: Explored<State>): Growth |
     return hasNodes ? inNodes(growth, components, valuesOf(at).at(-1)) : inVariables(growth);
   };
   const advice = [
-    ...(canReduce && transpositionsOf(system).permutations > 1 ? [REDUCE] : []),
     shrinking(),
     ...(internal === "zone" && system.assumptions?.delay !== undefined ? [NO_DELAY] : []),
     ...(hasNodes && hasEndlessTimers(space) ? ["limit timeouts, as in faults: { timeout: 2 }"] : []),
@@ -104,14 +85,14 @@ function hasEndlessTimers({ covered, system }: Space<unknown>): boolean {
   );
 }
 
-/** Reports growth during a long search, each time the elapsed time has doubled. */
+/** Tells when a long search gives advice, which is each time that the elapsed time has doubled. */
 export class LongSearch {
   private due = FIRST_REPORT;
 
-  growthIfDue<State>(search: Search<State> | DiagramSearch<State>, seconds: number): Growth | undefined {
-    if (seconds < this.due) return undefined;
+  isDue(seconds: number): boolean {
+    if (seconds < this.due) return false;
     this.due = 2 * seconds;
-    return growthIn(exploredBy(search));
+    return true;
   }
 }
 

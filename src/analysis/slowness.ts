@@ -1,7 +1,7 @@
 /** Finds out what made a search slow: a property that ran too often, or a part of the state with too many values. */
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";
 import type { Space } from "../engine/space.ts";
-import { type Explored, growthIn } from "./growth.ts";
+import { growthIn } from "./growth.ts";
 import type { Delays, SlowProperty } from "./result.ts";
 
 /** The shortest evaluation time worth reporting, and the duration from which a search is slow, in seconds. */
@@ -10,13 +10,13 @@ export const SLOW = 30;
 
 /** Returns the slowest property and, if the search took `seconds` and was slow, the largest part of the state. */
 export function slownessOf<State>(
-  explored: Explored<State>,
+  space: Space<State>,
   evaluator: Evaluator<State>,
   seconds: number,
 ): Pick<Delays, "slowest" | "properties" | "largest"> {
-  const slowest = slowestIn(explored.space, evaluator);
+  const slowest = slowestIn(space, evaluator);
   const properties = evaluator.properties.reduce((sum, { elapsed }) => sum + elapsed / 1000, 0);
-  const largest = seconds < SLOW ? undefined : growthIn(explored);
+  const largest = seconds < SLOW ? undefined : growthIn(space);
   return { ...(slowest && { slowest, properties }), ...(largest && { largest }) };
 }
 

@@ -3,6 +3,7 @@ import type { Progressing } from "../analysis/result.ts";
 import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { Limits } from "../engine/limits.ts";
 import type { Search } from "../engine/search.ts";
+import type { Allowance } from "./allowance.ts";
 
 /** How long to work before yielding to the event loop, in milliseconds. */
 export const SLICE = 50;
@@ -12,19 +13,24 @@ export type Deadline = "time" | "interrupted";
 
 export interface CheckContext {
   readonly signal?: AbortSignal | undefined;
+  /** The work that is left for searching. A search that has spent it stops as it would at the time limit. */
+  readonly allowance: Allowance;
   /** Returns the limits for a search that starts now. The time limit applies to the check as a whole. */
   limits(): Limits;
   /** Returns the reason why the check must end now, if there is one. */
   deadline(): Deadline | undefined;
   /** Reports progress and yields to the event loop. */
-  pause<State>(search: Search<State> | DiagramSearch<State>, guided?: Progressing["guided"]): Promise<void>;
+  pause<State>(
+    search: Search<State> | DiagramSearch<State>,
+    more?: Pick<Progressing, "guided" | "level">,
+  ): Promise<void>;
 }
 
 /** What a search looks for. */
 export interface Goal {
   /** The properties that must all be violated before it stops. By default, any violation stops it. */
   readonly until?: readonly string[] | undefined;
-  /** Whether it is one stage of a staged search, whose runs may continue in the full model. */
+  /** Whether it is one stage of a staged search or is confined, so that its runs may continue in the full model. */
   readonly isPart?: boolean;
 }
 

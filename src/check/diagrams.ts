@@ -80,14 +80,21 @@ export class DiagramRun<State> implements Method {
   /** Stops the search as a limit does. If it is building the first run to a violation, it goes on for a moment. */
   async stop(limit: LimitKind): Promise<void> {
     if (!this.isDone) this.search.stop(limit);
-    await this.finish();
+    await this.advanceTo(Number.POSITIVE_INFINITY);
   }
 
   /** Searches to the end, without taking turns. `onPause` is called between time slices. */
   async finish(onPause?: () => Promise<void>): Promise<void> {
+    const { allowance } = this.context;
+    await this.advanceTo(allowance.left, onPause);
+    await this.stop("time");
+    allowance.spend(this.work);
+  }
+
+  private async advanceTo(target: number, onPause?: () => Promise<void>): Promise<void> {
     const { context, search } = this;
-    while (!this.isDone) {
-      this.advance(Number.POSITIVE_INFINITY);
+    for (let isOver = this.isDone; !isOver; isOver ||= this.isDone) {
+      isOver = this.advance(target);
       await onPause?.();
       await context.pause(search);
       if (context.signal?.aborted && !this.isDone) search.interrupt();

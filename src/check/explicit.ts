@@ -66,11 +66,13 @@ export class ExplicitRun<State> implements Method {
   /** Searches to the end, without taking turns. Returns undefined if the search is void. */
   async finish(): Promise<Findings | undefined> {
     const { context } = this;
+    const { allowance } = context;
     while (!this.isDone) {
-      this.advance(Number.POSITIVE_INFINITY);
+      if (this.advance(allowance.left)) this.stop("time");
       await context.pause(this.search);
       if (context.signal?.aborted) this.stop("interrupted");
     }
+    allowance.spend(this.work);
     return this.isVoid ? undefined : this.findings();
   }
 

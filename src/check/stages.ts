@@ -27,7 +27,7 @@ export type Find<State> = (
 ) => Promise<Findings>;
 
 /** The last stage, or the whole search if there are no stages. */
-interface LastStage {
+export interface LastStage {
   /** Extends a counterexample so that it starts from the model's initial state. */
   inWholeRun(counterexample: Counterexample): Counterexample;
 }

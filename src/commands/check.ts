@@ -3,12 +3,13 @@
 import { settledBy, withSaved } from "../analysis/conclusion.ts";
 import type { Counterexample } from "../analysis/result.ts";
 import { lookingAt } from "../base/running.ts";
-import { check } from "../check/check.ts";
+import { checkWithin } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
 import { accountOf } from "../report/account.ts";
 import { threadFile } from "../threads/thread.ts";
 import { retriedOn, type SavedFailure } from "../trace/saved.ts";
 import { recordImports } from "./imports.ts";
+import { confinedBy, withSurroundings } from "./near.ts";
 import type { Options } from "./options.ts";
 import { isPreviewed, type Previews } from "./previews.ts";
 import { needsStatistics } from "./reporters.ts";
@@ -76,7 +77,8 @@ function searchesOf(
   return {
     end: searches.end,
     async find(wanted, onProgress) {
-      if (wanted.replays !== undefined) return replayed(wanted, wanted.replays);
+      if (wanted.replays !== undefined)
+        return await replayed(wanted, wanted.replays, { ...limits, signal, onProgress });
       const at = chosen.indexOf(wanted);
       const found = await searches.piece(at, onProgress);
       const { inconclusive } = found.result;
@@ -88,16 +90,21 @@ function searchesOf(
 }
 
 /**
- * Searches one configuration. Saved failures that still fail are added to the result; the rest are returned as `gone`.
+ * Searches one configuration. Saved failures that still fail are added to the result; the rest are returned as `gone`,
+ * after a search of the runs near them if that is needed.
  */
 export async function searchOne(chosen: Chosen, input: SearchInput, { onViolation, ...more }: CheckOptions) {
   const { folder, options, saved, names } = input;
   lookingAt(chosen.name, options.limits.time);
   const model = chosen.build();
-  const retried = retriedOn(model, savedOf(saved, folder, chosen));
+  const own = savedOf(saved, folder, chosen);
+  const retried = retriedOn(model, own);
   const isShown = isPreviewed(model, options, names.length);
-  const statistics = needsStatistics(options);
-  const found = await check(model, { statistics, ...options.limits, ...more, ...(isShown && { onViolation }) });
+  const confined = confinedBy(options, folder, model, chosen);
+  const statistics = confined === undefined && needsStatistics(options);
+  const wanted = { ...options.limits, ...more, ...(isShown && { onViolation }) };
+  const found = await checkWithin(model, { statistics, ...wanted }, confined);
   const gone = settledBy(found, retried).filter(({ outcome }) => outcome !== "fails");
-  return { result: withSaved(found, retried), gone };
+  const answer = { result: withSaved(found, retried), gone };
+  return options.near === undefined ? await withSurroundings(answer, chosen, own, wanted) : answer;
 }

@@ -1,6 +1,6 @@
 /** The command-line options. Each is declared once, and the declaration drives both parsing and the help text. */
 import { isDeepStrictEqual, parseArgs } from "node:util";
-import { ENGINES } from "../check/options.ts";
+import { ENGINES, MOST_EXTERNAL } from "../check/options.ts";
 import { suggestion } from "../define/names.ts";
 import type { SetTo } from "../define/parameters.ts";
 import { SynodError } from "../errors.ts";
@@ -54,6 +54,8 @@ const seed = wholeNumber(0, SEEDS - 1, "a whole number below 2^32");
 const servers = wholeNumber(1, 9, "a number of servers from 1 to 9");
 const clients = wholeNumber(1, 100, "a number of clients from 1 to 100");
 const threads = wholeNumber(1, 64, "a number of threads from 1 to 64");
+
+const externalEvents = wholeNumber(0, MOST_EXTERNAL, `a number of events from 0 to ${MOST_EXTERNAL}`);
 
 const engine = valueReader(ENGINES.join(" or "), (text) => ENGINES.find((name) => name === text.trim()));
 
@@ -151,6 +153,18 @@ const OPTIONS = {
   from: option("--from WITNESS", "start counting at this witness", "costs", last, "the initial state"),
   to: option("--to WITNESS", "stop counting at this witness; repeatable", "costs", names, "every witness"),
   full: option("--full", "include the large configurations", "check simulate mutants", isGiven),
+  near: option(
+    "--near TRACE",
+    "confirm a fix: keep the external events of a trace, and try all schedules",
+    "check",
+    last,
+  ),
+  external: option(
+    "--external N",
+    "allow at most N timeouts, actions and faults, besides those of --near",
+    "check",
+    externalEvents,
+  ),
   ...LIMITS,
   shrinkTime: option("--shrink-time T", "time for shrinking a failure, or 0 for none", "simulate", timeOrZero, "10s"),
   workers: option("--workers N", "number of threads", "check simulate mutants", threads, "one per core for long jobs"),
@@ -201,7 +215,9 @@ function assignment(text: string): [string, string] {
  * These options affect results, so a command that does not support one must reject it. Other unsupported options are
  * ignored with a warning.
  */
-const ESSENTIAL = "set with properties from to reduce merge shard save strict format reporters".split(" ");
+const ESSENTIAL = "set with properties near external from to reduce merge shard save strict format reporters".split(
+  " ",
+);
 
 type Values<Table extends Readonly<Record<string, Option>>> = {
   readonly [Name in keyof Table]: ReturnType<Table[Name]["read"]>;

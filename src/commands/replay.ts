@@ -5,10 +5,13 @@
 import { resolve } from "node:path";
 import { withText } from "../base/shell.ts";
 import type { Checkable } from "../define/model.ts";
+import { isEvaluable } from "../define/property.ts";
 import { SynodError } from "../errors.ts";
 import { explanationOf } from "../report/explanation.ts";
 import { replayJson } from "../report/json.ts";
 import { type Replayed, replayText } from "../report/parts/failure.ts";
+import { present } from "../report/parts/layout.ts";
+import { nearLine } from "../report/trace/trace-of.ts";
 import { type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
 import { baseOf } from "../trace/saved.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
@@ -17,19 +20,43 @@ import { EXIT } from "./exit.ts";
 import { loadModels, modelNamed } from "./models.ts";
 import type { Options } from "./options.ts";
 import { Comparison } from "./revision/comparison.ts";
+import { settingsText } from "./selection.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 
 export async function replayCommand(terminal: Terminal, options: Options): Promise<number> {
   const named = await traceNamed("replay", terminal.folder, options);
-  const reevaluated = reevaluate(named.whole, named.subject, named.trace, options.limits.maxStates);
+  const nearCommand = nearCommandFor(named, terminal, options);
+  const reevaluated = reevaluatedWithHint(named, options, nearCommand);
   if (reevaluated.exception !== undefined) throw reevaluated.exception;
   const replayed = replayedFrom(named, reevaluated);
   const exitCode = replayed.evidence === undefined ? EXIT.held : EXIT.violated;
   if (options.isText) {
     const shown = await compared(replayed, terminal, options, named, reevaluated);
-    terminal.stdout.write(`${replayText(shown, layoutOf(terminal, options))}\n`);
+    terminal.stdout.write(`${replayText(shown, layoutOf(terminal, options), nearCommand)}\n`);
   } else terminal.stdout.write(replayJson("replay", exitCode, replayed, terminal.folder));
   return exitCode;
+}
+
+/** Returns the command that confirms the fix of a trace. There is none for liveness, which it cannot decide. */
+function nearCommandFor(named: NamedTrace, terminal: Terminal, { set }: Options): string | undefined {
+  const { path, trace, subject } = named;
+  if (trace.wasFine || !isEvaluable(subject.property)) return undefined;
+  return nearLine(terminal.replay, path, named, settingsText(set));
+}
+
+/** A fix usually makes a step of the trace impossible, so that error names the command too. */
+function reevaluatedWithHint(
+  { whole, subject, trace }: NamedTrace,
+  { limits }: Options,
+  nearCommand: string | undefined,
+) {
+  try {
+    return reevaluate(whole, subject, trace, limits.maxStates);
+  } catch (thrown) {
+    if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled" || nearCommand === undefined) throw thrown;
+    const hint = present(thrown.hint, `If a fix is the reason, confirm it with: ${nearCommand}`).join(" ");
+    throw new SynodError(thrown.kind, thrown.message, { hint });
+  }
 }
 
 export function replayedFrom({ whole, subject, trace }: NamedTrace, { run, evidence }: Reevaluated): Replayed {

@@ -4,10 +4,12 @@
  */
 import { performance } from "node:perf_hooks";
 import { resultOfSaved } from "../analysis/conclusion.ts";
+import type { CheckOptions } from "../check/options.ts";
 import type { Checkable, Model } from "../define/model.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import type { Answer } from "../report/run.ts";
 import { baseOf, isAbout, KEPT, type Retried, retriedOn, type SavedFailure, savedIn } from "../trace/saved.ts";
+import { withSurroundings } from "./near.ts";
 import type { Options } from "./options.ts";
 import type { Chosen, Entry } from "./selection.ts";
 import { savedOf } from "./traces.ts";
@@ -68,8 +70,9 @@ function builtFor(model: Model, { trace }: SavedFailure): Checkable {
 const defaultsOf = ({ parameters }: Model) =>
   Object.fromEntries(Object.entries(parameters).map(([name, parameter]) => [name, parameter.default]));
 
-/** Replays the saved failure of an entry. Throws a ModelError if it ends in an exception. */
-export function replayed({ name, build }: Chosen, saved: SavedFailure): Answer {
+/** Replays the saved failure of an entry, and searches the runs near it. Throws a ModelError for an exception. */
+export async function replayed(chosen: Chosen, saved: SavedFailure, options: CheckOptions): Promise<Answer> {
+  const { name, build } = chosen;
   const startedAt = performance.now();
   const { path, trace } = saved;
   const conclude = (model: Pick<Checkable, "parameters"> & Partial<Checkable>, retried: Retried) => ({
@@ -79,7 +82,8 @@ export function replayed({ name, build }: Chosen, saved: SavedFailure): Answer {
   const known = { path, property: trace.property };
   try {
     const model = build();
-    return conclude(model, retriedOn(model, [saved])[0] ?? { ...known, outcome: "fixed" });
+    const answer = conclude(model, retriedOn(model, [saved])[0] ?? { ...known, outcome: "fixed" });
+    return await withSurroundings(answer, chosen, [saved], options);
   } catch (thrown) {
     // The model no longer accepts the value of a parameter.
     if (!(thrown instanceof SynodError) || thrown.kind !== "badParameter") throw thrown;

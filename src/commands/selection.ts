@@ -5,6 +5,7 @@ import { addedTo, type Checkable, type Model, withWarnings } from "../define/mod
 import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
 import { baseOf, type SavedFailure } from "../trace/saved.ts";
+import { readTrace, type Trace } from "../trace/trace-file.ts";
 import { additionsIn, leftOutOf, nothingAdded, withAdditions } from "./additions.ts";
 import { partsOf, type Word } from "./model-argument.ts";
 import { loadModels, modelNamed } from "./models.ts";
@@ -123,6 +124,8 @@ export async function choose(folder: string, options: Options, which: "all" | "s
 /** Like `choose`, but also returns the models that are selected as a whole, and their `simulateOnly` configurations. */
 export async function selectionOf(folder: string, options: Options, which: "all" | "sound" = "all") {
   const { words, set, full, properties } = options;
+  if (options.near !== undefined)
+    return { chosen: await chosenNear(folder, options, options.near), simulateOnly: [], models: [] };
   const hasSettings = Object.keys(set).length > 0;
   const named = await entriesFor(folder, options);
   if (words.length === 0 && hasSettings && named.length > 1) throw modelNeededFor(set, named);
@@ -155,6 +158,34 @@ export async function selectionOf(folder: string, options: Options, which: "all"
   throw new SynodError("noModels", problem, { hint: "Name a configuration; `synod list <model>` lists them all." });
 }
 
+/**
+ * Selects the models for `--near`. The default is the trace's own, and one without a configuration gets the parameters
+ * of the trace, as in `synod replay`.
+ */
+async function chosenNear(folder: string, options: Options, path: string): Promise<Chosen[]> {
+  const { words, properties } = options;
+  const trace = readTrace(resolve(folder, path));
+  const named = await entriesFor(folder, { ...options, words: words.length > 0 ? words : [baseOf(trace.model)] });
+  const isOwn = ({ model }: Entry) => model.modelName === baseOf(trace.model);
+  // A file may export other models too.
+  const isAsked = (entry: Entry) => isOwn(entry) || named.length === words.length || !named.some(isOwn);
+  const entries = named.filter(isAsked);
+  const chosen = entries.map((entry) => {
+    const name = nameAmong(entries, entry, folder);
+    if (entry.configuration !== undefined) return chosenFrom(entry, name, options);
+    const set = { ...changedIn(trace, entry.model), ...options.set };
+    return chosenFrom(entry, isOwn(entry) && entries.length === 1 ? trace.model : name, { ...options, set });
+  });
+  return properties.length === 0 ? chosen : withOnly(chosen, properties);
+}
+
+/** Returns the parameters of a trace that the model has, and that differ from its defaults. */
+function changedIn(trace: Trace, { parameters }: Model): Options["set"] {
+  const isChanged = ([name, value]: [string, unknown]) =>
+    Object.hasOwn(parameters, name) && parameters[name]?.default !== value;
+  return Object.fromEntries(Object.entries(trace.parameters).filter(isChanged));
+}
+
 /** The example names a model that has the parameters, if there is one. */
 function modelNeededFor(set: Options["set"], entries: readonly Entry[]): SynodError {
   const fitting = entries.find(({ model }) => Object.keys(set).every((name) => name in model.parameters));
@@ -163,7 +194,7 @@ function modelNeededFor(set: Options["set"], entries: readonly Entry[]): SynodEr
   });
 }
 
-const settingsText = (set: Options["set"]): string =>
+export const settingsText = (set: Options["set"]): string =>
   Object.entries(set)
     .map(([parameter, value]) => ` --set ${parameter}=${value}`)
     .join("");

@@ -17,7 +17,7 @@ import type { Terminal } from "./terminal.ts";
 export function shardReporter(
   command: ShardFile["command"],
   { folder }: Terminal,
-  { shard, set, properties, limits, ...options }: Options,
+  { shard, set, properties, near, external, limits, ...options }: Options,
   all: readonly Chosen[],
   chosen: readonly Chosen[],
 ): readonly NamedReporter[] {
@@ -26,7 +26,7 @@ export function shardReporter(
   const file = shardFileName(command, part, of);
   const names = all.map((each) => ({ name: each.name, file: each.file, with: each.with }));
   const share = chosen.map((each) => all.indexOf(each));
-  const whole = { part, share, of, all: names, asked: { set, properties, ...limits } };
+  const whole = { part, share, of, all: names, asked: { set, properties, near, external, ...limits } };
   const extent = command === "check" ? `: ${share.length} of ${plural(all.length, "configuration")}` : "";
   const print = `shard ${part} of ${of}${extent}, for synod merge in ${join(options.out, file)}\n`;
   const isPrinted = options.isText && !options.quiet;

@@ -3,8 +3,8 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { printable } from "../base/printable.ts";
 import {
   type Survey as Data,
-  FROM_A_LATER_STATE,
   modelIn,
+  RESTRICTED,
   SIMULATE_ONLY,
   type Status,
   type Surveyed,
@@ -20,7 +20,7 @@ const KINDS: readonly (readonly [status: Status, one: string, more?: string])[] 
   ["failed", "failed"],
   ["open", "inconclusive or vacuous"],
   ["held", "held"],
-  ["partial", `held ${FROM_A_LATER_STATE}`],
+  ["partial", `held ${RESTRICTED}`],
   ["caught", "bug caught", "bugs caught"],
 ];
 
@@ -196,7 +196,7 @@ function Configuration({ surveyed, model, meanings }: ConfigurationOf) {
   const { name, status, words, about, changed, command, states, zones, depth, seconds, isReduced, violations } =
     surveyed;
   const [isOpen, open] = useState(false);
-  const holds = surveyed.from === undefined ? "holds" : `holds from ${printable(surveyed.from, 100)}`;
+  const holds = `holds${surveyed.extent ?? ""}`;
   const figures = [
     ...(states === undefined ? [] : [`${number(states)} ${isReduced ? "states (reduced)" : "states"}`]),
     ...(zones === undefined ? [] : [`${number(zones)} ${zones === 1 ? "zone" : "zones"}`]),

@@ -1,7 +1,7 @@
 /** The final summary of a command that ran several configurations, and the per-model lines of the overview. */
 import { stripVTControlCharacters } from "node:util";
 import { count, plural, seconds, sum, withSeparators } from "../base/numbers.ts";
-import { FROM_A_LATER_STATE, SIMULATE_ONLY } from "./page/survey.ts";
+import { RESTRICTED, SIMULATE_ONLY } from "./page/survey.ts";
 import { columnsOf, flowed, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import {
   type AnyOutcome,
@@ -54,7 +54,7 @@ export function endingText(ending: Ending, { style, width }: Layout): string {
   const { held, partial, caught, replayed, troubled } = tallyOf(outcomes);
   const counts = present(
     held > 0 && `${count(held)} ${command === "check" ? "held" : "without a failure"}`,
-    partial > 0 && `${count(partial)} held ${FROM_A_LATER_STATE}`,
+    partial > 0 && `${count(partial)} held ${RESTRICTED}`,
     caught > 0 && `${plural(caught, "bug")} caught`,
     replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
     left > 0 && `${count(left)} not ${PAST[command]}`,
@@ -108,7 +108,7 @@ export function modelLine(end: Omit<Ending, "seconds">, model: string, column: n
   const { held, partial, caught, replayed, troubled } = tallyOf(end.outcomes);
   const counts = present(
     held > 0 && `${count(held).padStart(3)} held`,
-    partial > 0 && `${count(partial)} held ${FROM_A_LATER_STATE}`,
+    partial > 0 && `${count(partial)} held ${RESTRICTED}`,
     caught > 0 && `${plural(caught, "bug")} caught`,
     replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
     ...troubled.map(({ label, names }) => `${count(names.length)} ${label}`),

@@ -3,10 +3,10 @@
  * first.
  */
 import type { CheckResult } from "../analysis/result.ts";
-import { accountOf } from "./account.ts";
+import { accountOf, fromText } from "./account.ts";
 import { surveyPage } from "./page/page.ts";
 import { type CoveredPhases, modelIn, type Surveyed, type SurveyedModel } from "./page/survey.ts";
-import { type CheckRun, isFound, type Outcome, originOf, type Report, resultsIn, statusOf, verdictOn } from "./run.ts";
+import { type CheckRun, isFound, type Outcome, type Report, resultsIn, statusOf, verdictOn } from "./run.ts";
 import { troublesOf, troublesOfRun } from "./trouble.ts";
 
 export function htmlReporter(run: CheckRun): Report {
@@ -42,7 +42,7 @@ function surveyed(outcome: Outcome): Surveyed {
     ...subject,
     status: statusOf(result),
     words,
-    from: originOf(result),
+    extent: fromText(result),
     states,
     zones,
     depth,

@@ -6,6 +6,7 @@ import { reasonOf } from "../errors.ts";
 import type { Shrunk } from "../shrink/shrink.ts";
 import { type SimulatedProperty, typicalOf } from "../simulate/result.ts";
 import { decoded, replacer, withTypes } from "../trace/encoding.ts";
+import { coveredText } from "./external.ts";
 import type { Replayed } from "./parts/failure.ts";
 import type { AnyOutcome, CommandRun, Report, Setting, ShownResult, ShrunkFailure } from "./run.ts";
 import { goneIn, isFound, isOfRuns, placeIn, TOOL, verdictOn } from "./run.ts";
@@ -36,7 +37,7 @@ export function documentText(contents: object): string {
   return `${JSON.stringify({ reportVersion: REPORT_VERSION, tool: TOOL, ...contents }, withTypes, 2)}\n`;
 }
 
-type OwnFields = Partial<Pick<CheckResult, "stages"> & Pick<ShownResult, "failures" | "coverage">>;
+type OwnFields = Partial<Pick<CheckResult, "stages" | "external"> & Pick<ShownResult, "failures" | "coverage">>;
 
 /** Result fields that the document omits or represents differently. */
 const LEFT_OUT = ["definedAt", "changed", "covered", "enabled", "neverEnabled", "delays", "rounds", "seconds", "rate"];
@@ -48,7 +49,7 @@ function resultData(outcome: AnyOutcome): object {
   const gone = goneIn(outcome);
   // Filter by key without reading the values, because source locations are computed by slow getters.
   const names = Object.keys(result).filter((name) => !LEFT_OUT.includes(name)) as (keyof typeof result)[];
-  const { stages = [], failures, coverage }: OwnFields = result;
+  const { stages = [], failures, coverage, external }: OwnFields = result;
   const curve = coverage?.curve.map(({ runs, states }) => [runs, states]);
   return {
     ...Object.fromEntries(names.flatMap((name) => (Number.isNaN(result[name]) ? [] : [[name, result[name]]]))),
@@ -70,6 +71,7 @@ function resultData(outcome: AnyOutcome): object {
       return { property, run, strategy, ...original, shrunk: shrunk && shrunkData(shrunk) };
     }),
     ...(coverage && { coverage: { ...coverage, curve } }),
+    ...(external && { external: { ...external, covered: coveredText(external) || undefined } }),
     stages: stages.length > 0 ? stages : undefined,
     warnings: warnings.length > 0 ? warnings : undefined,
     savedFailures: gone.length > 0 ? gone : undefined,

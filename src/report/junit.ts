@@ -5,6 +5,7 @@
 import { ifKnown } from "../base/numbers.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { accountOf, assumptionsText, fromText, reducedText } from "./account.ts";
+import { coveredText } from "./external.ts";
 import { SIMULATE_ONLY } from "./page/survey.ts";
 import { failureText } from "./parts/failure.ts";
 import { PAGE, printable } from "./parts/layout.ts";
@@ -103,6 +104,7 @@ function propertiesXml(result: Result): string[] {
     ? { seed: result.seed, runs: result.runs, steps: result.steps, strategy: result.strategy, depth }
     : {
         from: originOf(result),
+        covered: result.external && coveredText(result.external),
         states: result.exactDistinct ?? result.distinct,
         zones: result.zones,
         assumptions: assumptionsText(result) || undefined,

@@ -163,13 +163,16 @@ export function originOf(result: Result): string | undefined {
   return isOfRuns(result) ? undefined : (result.stages.at(-1)?.reach ?? result.startsFrom);
 }
 
+/** Returns how the external events of a search were limited, if they were. */
+export const externalIn = (result: Result) => (isOfRuns(result) ? undefined : result.external);
+
 /** Returns the path of a saved failure, if a result is that of its replay. */
 export const replayIn = (result: Result): string | undefined => (isOfRuns(result) ? undefined : result.replayOf);
 
 export function statusOf(result: Result): Status {
   if (!result.asExpected) return result.verdict === "inconclusive" ? "open" : "failed";
   if (result.expected !== undefined) return "caught";
-  return originOf(result) === undefined ? "held" : "partial";
+  return (originOf(result) ?? externalIn(result)) === undefined ? "held" : "partial";
 }
 
 /** Returns the saved failures that no longer fail or can no longer be replayed to the end. */

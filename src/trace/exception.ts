@@ -183,6 +183,9 @@ export function subjectOf<State>(
   return { model: { ...model, properties: [quiet] }, property: quiet };
 }
 
+/** The part of a trace that is needed to replay it. */
+export type FailingRun = Pick<Trace, "property" | "verdict" | "initial" | "steps" | "loop" | "random" | "with">;
+
 export interface Reevaluated extends Retraced {
   /** The exception that ends the run in the current model, with its trace. */
   readonly exception?: unknown;
@@ -192,7 +195,7 @@ export interface Reevaluated extends Retraced {
 export function reevaluate<State>(
   whole: Checkable<State>,
   { model: { system }, property }: Subject,
-  trace: Trace,
+  trace: FailingRun,
   mostStates?: number,
 ): Reevaluated {
   const withRun = (thrown: unknown, { initial, steps }: Start, retimed?: string) =>

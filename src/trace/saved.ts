@@ -9,7 +9,7 @@ import type { Evidence } from "../define/evidence.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
-import { reevaluate, subjectOf } from "./exception.ts";
+import { type FailingRun, reevaluate, subjectOf } from "./exception.ts";
 import type { Replay } from "./replay.ts";
 import { readTrace, type Trace } from "./trace-file.ts";
 
@@ -24,10 +24,17 @@ export interface SavedFailure {
 
 export type Retried = { readonly path: string; readonly property: string } & (
   | ({ readonly outcome: "fails"; readonly evidence: Evidence; readonly initial: number } & Omit<Replay, "states">)
-  | { readonly outcome: "fixed" }
+  | { readonly outcome: "fixed"; readonly near?: Surroundings }
   /** The trace can no longer be replayed to the end, so its outcome is unknown. */
-  | { readonly outcome: "lost"; readonly reason: string }
+  | { readonly outcome: "lost"; readonly reason: string; readonly near?: Surroundings }
 );
+
+/** The outcome of searching the runs near a saved failure that no complete search covers. */
+export interface Surroundings {
+  /** The highest level that was exhausted, or null if none was. */
+  readonly level: number | null;
+  readonly isVacuous: boolean;
+}
 
 /** Replaying more traces than this would take longer than the search. */
 const MOST_TRACES = 1000;
@@ -83,7 +90,8 @@ export function isAbout({ model: name, parameters }: Trace, model: Pick<Checkabl
 /** Strips the configuration from a model name. */
 export const baseOf = (name: string): string => name.split("/")[0] ?? name;
 
-function retry<State>(model: Checkable<State>, { path, trace }: SavedFailure): Retried {
+/** Replays one failure. Throws a ModelError if it ends in an exception. */
+export function retry<State>(model: Checkable<State>, { path, trace }: { path: string; trace: FailingRun }): Retried {
   const known = { path, property: trace.property };
   try {
     const { initial, run, evidence, exception } = reevaluate(model, subjectOf(model, trace), trace);
@@ -108,6 +116,6 @@ function retry<State>(model: Checkable<State>, { path, trace }: SavedFailure): R
   }
 }
 
-function neededFor(trace: Trace, { kind }: SynodError): string {
+function neededFor(trace: FailingRun, { kind }: SynodError): string {
   return kind === "unknownProperty" && trace.with !== undefined ? `; it was saved using${withText(trace.with)}` : "";
 }

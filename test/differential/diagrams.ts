@@ -10,6 +10,7 @@ import { fingerprint } from "../engine/fingerprint.ts";
 import { textOf } from "../oracle/texts.ts";
 import { type LivenessPlan, withBounds } from "./liveness.ts";
 import { about, type Plan } from "./subjects.ts";
+import { Allowance } from "../../src/check/allowance.ts";
 
 /** Larger state spaces are compared up to the last depth that fits within this limit. */
 const MAX_STATES = 1_000;
@@ -95,7 +96,7 @@ export async function withDiagrams<State>(
   maxDepth: number,
 ): Promise<CheckResult> {
   const collectAt = (live: number) => (collects ? 1.2 * live : Number.POSITIVE_INFINITY);
-  const context = { limits: () => limitsFrom({ maxDepth }), deadline: () => undefined, pause: async () => {} };
+  const context = { limits: () => limitsFrom({ maxDepth }), deadline: () => undefined, allowance: Allowance.unlimited(), pause: async () => {} };
   const run = new DiagramRun(model, { until, collectAt, ...settings }, context);
   await run.finish();
   return resultOf(model, run.findings(), 0);

@@ -24,7 +24,7 @@ function flooded() {
 
 test("growth is reported without building an inbox of every length", () => {
   const { space } = flooded();
-  expect(growthIn({ space, canReduce: false })).toMatchObject({ took: "lengths", count: STATES + 1, message: "ping" });
+  expect(growthIn(space)).toMatchObject({ took: "lengths", count: STATES + 1, message: "ping" });
   expect(space.valuesHad(1).length).toBeLessThan(STATES / 10);
 });
 

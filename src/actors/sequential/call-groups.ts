@@ -2,6 +2,7 @@
 
 import type { Group } from "../../define/system.ts";
 import { type Budget, mayStrike } from "../faults.ts";
+import { withoutExternalEvents } from "../layer.ts";
 import type { NodeSteps } from "../node-steps.ts";
 import { groupOf, spending } from "../results.ts";
 import { crashes, losses } from "./call-faults.ts";
@@ -17,11 +18,12 @@ export function callsAmong(steps: readonly NodeSteps[], budgets: readonly Budget
   });
   const faulty = budgets.flatMap((budget) => {
     const struck = pairs.filter(({ hasFaults, server }) => hasFaults && mayStrike(budget, server.node));
-    if (budget.calls) return calling.flatMap((caller) => disconnectionsOf(caller, struck, budget));
+    if (budget.calls)
+      return calling.flatMap((caller) => disconnectionsOf(caller, struck, budget)).map(withoutExternalEvents);
     if (budget.fault !== "restart") return [];
     return struck.filter(({ caller, server }) => caller !== server).map((calls) => crashesDuring(calls, budget));
   });
-  return [...pairs.map(freeSteps), ...faulty];
+  return [...pairs.map(freeSteps).map(withoutExternalEvents), ...faulty];
 }
 
 const nameOf = ({ caller, server }: Calls) =>

@@ -10,7 +10,7 @@ import type { Event } from "../../define/event.ts";
 import type { Effect, Group } from "../../define/system.ts";
 import type { Node } from "../actors.ts";
 import type { Budget } from "../faults.ts";
-import { faultGroup, layered } from "../layer.ts";
+import { faultGroup, layered, withoutExternalEvents } from "../layer.ts";
 import type { Timed } from "./timed.ts";
 import { canRunOut, clockUpdate, type Zone } from "./zone.ts";
 
@@ -81,5 +81,5 @@ export function pausesOf({ identity }: Node, component: number, budget: Budget, 
       ]);
     });
   });
-  return [pausing, resuming, expiring];
+  return [pausing, withoutExternalEvents(resuming), withoutExternalEvents(expiring)];
 }

@@ -16,7 +16,7 @@ import {
   proofOf,
   type Status,
 } from "../../mutants/result.ts";
-import { FROM_A_LATER_STATE } from "../page/survey.ts";
+import { RESTRICTED } from "../page/survey.ts";
 import { present } from "../parts/layout.ts";
 import type { SourceRun } from "./run.ts";
 
@@ -63,7 +63,7 @@ function listed(names: readonly string[], most: number): string {
 export function omissionsOf({ plan, unfinished }: SourceRun): string[] {
   return present(
     plan.tooLarge && `Left out as too large (see --max-states): ${plan.tooLarge.join(", ")}.`,
-    plan.partial && `Checked only ${FROM_A_LATER_STATE}: ${listed(plan.partial, 3)}.`,
+    plan.partial && `Checked only ${RESTRICTED}: ${listed(plan.partial, 3)}.`,
     unfinished !== undefined && `The time limit left ${plural(unfinished, "mutant")} unfinished.`,
   );
 }

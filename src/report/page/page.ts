@@ -7,13 +7,13 @@ import { join } from "node:path";
 import { PACKAGE } from "../../base/site.ts";
 import type { Exploration } from "./exploring.ts";
 import type { Picture } from "./picture.ts";
-import { type Drawn, FROM_A_LATER_STATE, type Survey } from "./survey.ts";
+import { type Drawn, RESTRICTED, type Survey } from "./survey.ts";
 
 export const pageOf = (run: Picture): string => pageText(`${run.property} – ${run.model}`, { run });
 
 export function surveyPage(check: Survey): string {
   const isPartial = check.verdict === "held" && check.configurations.some(({ status }) => status === "partial");
-  return pageText(`Synod: ${check.verdict}${isPartial ? `, in part ${FROM_A_LATER_STATE}` : ""}`, { check });
+  return pageText(`Synod: ${check.verdict}${isPartial ? `, partly ${RESTRICTED}` : ""}`, { check });
 }
 
 export const explorePage = (of: Exploration): string => pageText(`${of.model} – Synod`, { exploration: of });

@@ -44,7 +44,8 @@ export interface CoveredPhases {
 
 /**
  * - `held`: every property holds in the full state space.
- * - `partial`: every property holds in the runs that continue from a stage's witness or from a prepared state.
+ * - `partial`: every property holds in the runs that continue from a stage's witness or from a prepared state, or in
+ *   those with limited external events.
  * - `caught`: the expected property caught a seeded bug.
  * - `failed`: a property was violated, an expected violation was not found, or an error occurred.
  * - `open`: the result is inconclusive or vacuous.
@@ -52,7 +53,7 @@ export interface CoveredPhases {
 export type Status = "held" | "partial" | "caught" | "failed" | "open";
 
 /** How every report labels the count of `partial` results, and explains why it skipped a configuration. */
-export const FROM_A_LATER_STATE = "from a later state";
+export const RESTRICTED = "in a restricted search";
 export const SIMULATE_ONLY = "only for synod simulate";
 
 export interface Surveyed {
@@ -60,8 +61,8 @@ export interface Surveyed {
   readonly name: string;
   readonly status: Status;
   readonly words: string;
-  /** The witness or prepared state from which the search was exhaustive. */
-  readonly from?: string | undefined;
+  /** The words that limit a claim to the runs that were searched, after a space. */
+  readonly extent?: string | undefined;
   readonly about: string;
   /** The parameters that differ from their defaults, such as `servers=5`. */
   readonly changed: readonly string[];

@@ -7,13 +7,14 @@ import type { SetTo } from "../../define/parameters.ts";
 import type { Chance, ExceptionRun, Shrinking } from "../../trace/exception.ts";
 import type { Replay } from "../../trace/replay.ts";
 import { textOfEvents } from "../../trace/retrace.ts";
-import type { Retried } from "../../trace/saved.ts";
+import type { Retried, Surroundings } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
 import { type Failure, guidedText, reducedText, shortestText, stagesText, statesText, zonesText } from "../account.ts";
+import { foundText } from "../external.ts";
 import type { Explanation } from "../page/picture.ts";
 import { type Exception, type Found, isOfRuns, placeIn, type Result, type ShrunkFailure } from "../run.ts";
-import { type Layout, PAGE, present, printable, wrapped } from "./layout.ts";
-import { briefSettings, lengthText, type Screen, type TraceView, traceText } from "./trace-text.ts";
+import { indented, type Layout, PAGE, present, printable, wrapped } from "./layout.ts";
+import { briefSettings, commandLines, lengthText, type Screen, type TraceView, traceText } from "./trace-text.ts";
 
 export interface Saved extends Pick<Found, "result" | "replays" | "pictures" | "explanations" | "command"> {
   readonly traces?: Found["traces"];
@@ -86,6 +87,8 @@ function notesOn(result: Result, { counterexample, random, shrunk }: Failure): s
     return present(how, present(effort, shrunk && certaintyOf(shrunk)).join(", "), shrinkingErrorText(shrunk?.error));
   }
   if (result.replayOf !== undefined) return [`saved in ${saved}, and replayed with its parameters`];
+  const { external } = result;
+  if (external?.isReplay && saved === external.trace) return [foundText(external)];
   const { kind, isShortest } = result.properties.find(({ name }) => name === counterexample.property) ?? {};
   const isSampled = isShortest === false && result.guided !== undefined;
   const states = result.zones === undefined ? statesText(result) : `${statesText(result)} (${zonesText(result)})`;
@@ -94,6 +97,8 @@ function notesOn(result: Result, { counterexample, random, shrunk }: Failure): s
   const searched = isSkipped ? "decision diagrams do not search for it" : `the search found none in ${effort}`;
   const found = saved === undefined ? effort : `saved in ${saved}; ${searched}`;
   const reduced = result.reduction === undefined ? reducedText(result) : "reduced";
+  if (external !== undefined && saved === undefined)
+    return [foundText(external), present(found, shortestText(result, counterexample)).join(", "), reduced];
   if (isShortest === false && saved === undefined) return [found, waitText(result), reduced, stagesText(result)];
   return [present(found, shortestText(result, counterexample)).join(", "), reduced, stagesText(result)];
 }
@@ -107,6 +112,8 @@ function waitText({ engine }: CheckResult): string {
 const chanceText = ({ run, seed, strategy }: Chance): string =>
   `run ${count(run)} with seed ${seed}, strategy ${strategy}`;
 
+const TO_CONFIRM = "to confirm the fix with other schedules";
+
 export interface Replayed extends SetTo, Pick<Replay, "start" | "steps" | "loop" | "retimed"> {
   readonly model: string;
   readonly property: string;
@@ -116,13 +123,15 @@ export interface Replayed extends SetTo, Pick<Replay, "start" | "steps" | "loop"
   readonly wasFine?: boolean | undefined;
 }
 
-export function replayText(replayed: Replayed, options: Layout): string {
+/** `nearCommand` searches the runs near the trace. It is shown if the trace no longer fails. */
+export function replayText(replayed: Replayed, options: Layout, nearCommand?: string): string {
   const { evidence, steps, wasFine = false } = replayed;
   const view = { ...replayed, notes: [briefSettings(replayed)] };
   if (evidence !== undefined)
     return traceText({ ...view, mark: "✗", ending: `violated ${lengthText(replayed)}` }, options);
   const ending = `holds after ${plural(steps.length, "step")}${wasFine ? "" : ": this trace no longer fails"}`;
-  return traceText({ ...view, mark: "✓", ending, loop: undefined }, options);
+  const next = wasFine ? [] : commandLines(TO_CONFIRM, nearCommand, options.width);
+  return [traceText({ ...view, mark: "✓", ending, loop: undefined }, options), ...next].join("\n");
 }
 
 /** Renders an exception in model code as the trace that led to it, ending with the step that threw. */
@@ -163,15 +172,28 @@ export function wordsOf(verdict: Trace["verdict"], property = ""): { readonly su
   return { subject: property, verb: verdict === "violated" ? "violated " : "threw " };
 }
 
-/** Lists the saved failures that no longer fail or can no longer be replayed to the end. */
-export function goneText(gone: readonly Retried[], { style, width }: Layout): string {
+/**
+ * Lists the saved failures that no longer fail or can no longer be replayed to the end. `nearCommandFor` returns the
+ * command that searches the runs near one of them.
+ */
+export function goneText(gone: readonly Retried[], layout: Layout, nearCommandFor: (path: string) => string): string {
+  const { style, width } = layout;
   const lines = gone.flatMap((each) => {
     const file = printable(each.path);
-    if (each.outcome === "lost")
-      return wrapped(`? ${file} can no longer be replayed to the end: ${printable(each.reason)}`, width).map(
-        style.yellow,
-      );
-    return wrapped(`✓ ${file} no longer violates ${printable(each.property)}: fixed`, width).map(style.green);
+    const near = each.outcome === "fails" ? undefined : each.near;
+    const heading =
+      each.outcome === "lost"
+        ? wrapped(`? ${file} can no longer be replayed to the end: ${printable(each.reason)}`, width).map(style.yellow)
+        : wrapped(`✓ ${file} no longer violates ${printable(each.property)}: fixed`, width).map(style.green);
+    if (near === undefined) return heading;
+    const command = commandLines("to search further", nearCommandFor(each.path), width);
+    return [...heading, ...indented([surroundingsText(near)], width, style.dim), ...command];
   });
   return lines.join("\n");
+}
+
+function surroundingsText({ level, isVacuous }: Surroundings): string {
+  if (isVacuous) return "the search of the runs near it is vacuous";
+  if (level === null) return "the search of the runs near it found no violation, but did not finish";
+  return `no run near it fails, up to level ${count(level)}`;
 }

@@ -42,6 +42,12 @@ export function exceptionTraceOf(name: string, error: ErrorData, run: ExceptionR
 /** Returns a file name such as `basic-paxos.duel.agreement.json`. */
 export const traceFileName = (...names: readonly string[]): string => `${names.map(fileName).join(".")}.json`;
 
+/** Returns the command that searches the runs near a trace. `replay` is the command that replays traces. */
+export function nearLine(replay: string, trace: string, files: Files, settings = ""): string {
+  const model = files.file === undefined ? "" : ` ${quoted(files.file)}`;
+  return `${replay.replace("replay", "check")}${model} --near ${quoted(trace)}${settings}${withText(files.with)}`;
+}
+
 /** Returns the command that replays a trace, shell-quoting the paths where necessary. */
 export function replayLine(command: string, trace: string, files: Files): string {
   const model = files.file === undefined ? "" : ` ${quoted(files.file)}`;

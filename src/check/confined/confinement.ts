@@ -1,0 +1,94 @@
+/**
+ * Confines a system to the runs whose external events the automaton accepts. The automaton's state is one more budget,
+ * so the result is an ordinary system, which every engine can search. It only lacks steps, and so each of its runs is a
+ * run of the whole system.
+ */
+import { memoised } from "../../base/memo.ts";
+import type { Event } from "../../define/event.ts";
+import { externalEventsIn } from "../../define/external.ts";
+import { type Asked, type Effect, type Group, type System, splittingOf } from "../../define/system.ts";
+import type { AuditMode } from "../../values/purity/audit.ts";
+import { canonicalText, type Value } from "../../values/value.ts";
+import { Automaton, type Remaining } from "./automaton.ts";
+
+export class Confinement {
+  private readonly automaton: Automaton;
+  /** The texts of the external events that have been enabled. */
+  private readonly enabled = new Set<string>();
+  private readonly texts = new WeakMap<Event, readonly string[]>();
+
+  /** `saved` has only external events. Up to `additions` others may happen. */
+  constructor(saved: readonly Event[], additions: number) {
+    const texts = saved.map((event) => canonicalText(event));
+    this.automaton = new Automaton(texts, additions);
+  }
+
+  /** Returns whether a search of the confined system has found an external event enabled. */
+  wasEnabled(event: Event): boolean {
+    return this.enabled.has(canonicalText(event));
+  }
+
+  confine<State>(system: System<State>, mode?: AuditMode): System<State> {
+    const { wiring: _, splitting: __, ...rest } = system;
+    const component = system.components.length;
+    // The reductions call an unaudited copy with values that no run may have.
+    const enabled = mode === "trusting" ? undefined : this.enabled;
+    const groups = system.groups.map((group) =>
+      group.hasNoExternalEvents ? group : this.confinedGroup(group, component, enabled),
+    );
+    const splitting = splittingOf(system);
+    const canSplit = splitting?.inboxes.every(({ deliveries }) => groups[deliveries] === system.groups[deliveries]);
+    return {
+      ...rest,
+      components: [...system.components, { name: "external events", isBudget: true, show: () => undefined }],
+      initial: system.initial.map((values) => [...values, this.automaton.initial]),
+      groups,
+      ...(splitting && canSplit && { splitting: { ...splitting, groups: groups.map(({ expand }) => expand) } }),
+      fresh: (mode, noop) => this.confine(system.fresh(mode, noop), mode),
+    };
+  }
+
+  private confinedGroup(group: Group, component: number, enabled: Set<string> | undefined): Group {
+    const { name, reads, alsoEnabled } = group;
+    const charged = new WeakMap<Effect, Map<Remaining, Effect>>();
+    const charge = (effect: Effect, state: Remaining): Effect | [] => {
+      const events = this.textsOf(effect.event);
+      if (events.length === 0) return effect;
+      const next = this.after(state, effect.event);
+      if (next === undefined) return [];
+      for (const event of events) enabled?.add(event);
+      const byState = memoised(charged, effect, () => new Map());
+      return memoised(byState, next, () => ({ ...effect, writes: [...effect.writes, [component, next]] }));
+    };
+    const stateIn = (values: readonly Value[]) => values.at(-1) as Remaining;
+    const ownValues = (values: readonly Value[]) => values.slice(0, -1);
+    return {
+      name,
+      reads: [...reads, component],
+      expand: (values, asked) =>
+        group
+          .expand(ownValues(values), this.allowedIn(stateIn(values), asked))
+          .flatMap((effect) => charge(effect, stateIn(values))),
+      cutOffs: (values, asked) => group.cutOffs?.(ownValues(values), this.allowedIn(stateIn(values), asked)) ?? [],
+      ...(alsoEnabled && {
+        alsoEnabled: (values, asked) => alsoEnabled(ownValues(values), this.allowedIn(stateIn(values), asked)),
+      }),
+    };
+  }
+
+  /** Narrows a filter, so that the handler of an event that is not allowed neither runs nor reaches a bound. */
+  private allowedIn(state: Remaining, asked: Asked | undefined): Asked {
+    const isAllowed = (event: Event) => this.after(state, event) !== undefined && asked?.(event) !== false;
+    return asked?.within === undefined ? isAllowed : Object.assign(isAllowed, { within: asked.within });
+  }
+
+  private after(state: Remaining, event: Event): Remaining | undefined {
+    let next: Remaining | undefined = state;
+    for (const text of this.textsOf(event)) if (next !== undefined) next = this.automaton.after(next, text);
+    return next;
+  }
+
+  private textsOf(event: Event): readonly string[] {
+    return memoised(this.texts, event, () => externalEventsIn(event).map((each) => canonicalText(each)));
+  }
+}

@@ -1,0 +1,31 @@
+/** Decides which of the options that shrink a search apply to a model. */
+import type { Remedy } from "../analysis/result.ts";
+import { isEnding, isLiveness } from "../define/property.ts";
+import type { System } from "../define/system.ts";
+import type { Part } from "../engine/reduce/reduction.ts";
+import { transpositionsOf } from "../engine/reduce/transpositions.ts";
+import type { CheckOptions, Engine } from "./options.ts";
+
+/** Returns the options that a search could be given in addition to its own. */
+export function remediesFor<State>(part: Part<State>, { reduce }: CheckOptions, isConfined: boolean): Remedy[] {
+  const { system } = part;
+  const remedies: Remedy[] = [];
+  if (!reduce && whyInFull(part, undefined) === undefined && hasSomethingToReduce(system)) remedies.push("reduce");
+  // Without messages, every step is an external event, so a limit on them would only be one on the depth.
+  if (!isConfined && system.components.some(({ inboxOf }) => inboxOf !== undefined)) remedies.push("external");
+  return remedies;
+}
+
+function hasSomethingToReduce(system: System<unknown>): boolean {
+  const mayDropMessages = system.components.some(({ inboxOf, isOrdered }) => inboxOf !== undefined && !isOrdered);
+  return mayDropMessages || transpositionsOf(system).permutations > 1;
+}
+
+/** Returns the reason, if any, why reduction cannot be used, such as a property that depends on runs it might omit. */
+export function whyInFull<State>({ system, properties }: Part<State>, engine: Engine | undefined): string | undefined {
+  if (engine === "diagrams") return "decision diagrams hold the full state space";
+  if (system.components.some(({ internal }) => internal !== undefined))
+    return "the reductions do not cover time, unsynced writes, partitions or disconnections";
+  const found = properties.find((each) => isLiveness(each) || isEnding(each));
+  return found && `${found.name} ${isLiveness(found) ? "is a liveness property" : "checks terminal states"}`;
+}

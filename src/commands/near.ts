@@ -1,0 +1,79 @@
+/** The confined searches of `synod check`: the one that its options ask for, and those around saved failures. */
+import { performance } from "node:perf_hooks";
+import { isPartial } from "../analysis/conclusion.ts";
+import type { CheckResult } from "../analysis/result.ts";
+import { lookingAt } from "../base/running.ts";
+import { Allowance } from "../check/allowance.ts";
+import { type Confined, checkWithin } from "../check/check.ts";
+import { allowancesFor } from "../check/confined/levels.ts";
+import { requireSafety, scopeFrom, scopeOf } from "../check/confined/scope.ts";
+import type { CheckOptions } from "../check/options.ts";
+import type { Checkable } from "../define/model.ts";
+import { isEvaluable } from "../define/property.ts";
+import { SECOND } from "../engine/costs.ts";
+import type { Checked } from "../report/run.ts";
+import type { Retried, SavedFailure } from "../trace/saved.ts";
+import type { Options } from "./options.ts";
+import type { Chosen } from "./selection.ts";
+
+/** Resolves `--near` and `--external`. Throws SYN002 and SYN006 if the search could not answer what is asked. */
+export function confinedBy(options: Options, folder: string, model: Checkable, chosen: Chosen): Confined | undefined {
+  const scope = scopeFrom(options, chosen.whole?.() ?? model, folder);
+  if (scope === undefined) return undefined;
+  requireSafety(model.properties.filter(({ name }) => options.properties.includes(name)));
+  return { scope, allowances: allowancesFor(options.limits.time) };
+}
+
+/** The work for the surroundings of one saved failure, and for those of all saved failures of a configuration. */
+const FOR_ONE = 4 * SECOND;
+const FOR_ALL = 20 * SECOND;
+
+type Answer = Pick<Checked, "result" | "gone">;
+
+/**
+ * Searches the runs near each saved failure that no longer fails, unless the answer already covers them. A violation
+ * there becomes the result, and anything else is only noted. These searches together get the time limit once more,
+ * because the check itself may have used all of it.
+ */
+export async function withSurroundings(
+  answer: Answer,
+  { name, build }: Chosen,
+  saved: readonly SavedFailure[],
+  options: CheckOptions,
+): Promise<Answer> {
+  const uncovered = answer.gone.filter((retried) => !isCovered(retried, answer.result));
+  if (uncovered.length === 0 || answer.result.verdict === "violated") return answer;
+  const model = build();
+  const guarded = saved.filter((each) => uncovered.some(({ path }) => path === each.path) && canGuard(model, each));
+  const end = performance.now() / 1000 + (options.time ?? Number.POSITIVE_INFINITY);
+  lookingAt(name, options.time);
+  let { gone } = answer;
+  for (const { path, trace } of guarded) {
+    if (options.signal?.aborted) break;
+    const allowance = new Allowance(Math.min(FOR_ONE, FOR_ALL / guarded.length));
+    const confined = {
+      scope: scopeOf({ ...trace, path }, undefined),
+      allowances: { first: allowance, higher: allowance },
+    };
+    const time = Math.max(0, end - performance.now() / 1000);
+    const result = await checkWithin(model, { ...options, time }, confined);
+    if (result.verdict === "violated") return { result, gone: gone.filter((each) => each.path !== path) };
+    const near = { level: result.external?.level ?? null, isVacuous: result.inconclusive?.kind === "vacuous" };
+    gone = gone.map((each) => (each.path === path ? { ...each, near } : each));
+  }
+  return { result: answer.result, gone };
+}
+
+function isCovered({ property }: Retried, result: CheckResult): boolean {
+  if (isPartial(result) || result.replayOf !== undefined) return false;
+  const { inconclusive, properties } = result;
+  return (
+    inconclusive?.kind !== "limit" || properties.some(({ name, status }) => name === property && status === "held")
+  );
+}
+
+/** A confined search decides only safety. A run that was saved without a failure has no fix to confirm. */
+function canGuard({ properties }: Checkable, { trace }: SavedFailure): boolean {
+  if (trace.wasFine) return false;
+  return trace.verdict === "step threw" || properties.some((each) => each.name === trace.property && isEvaluable(each));
+}

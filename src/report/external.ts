@@ -1,0 +1,65 @@
+/** Says what a search with limited external events has covered, and which options may let a search finish. */
+import { isSafety } from "../analysis/conclusion.ts";
+import type { CheckResult, ExternalResult, Remedy } from "../analysis/result.ts";
+import { count, plural } from "../base/numbers.ts";
+import { present, printable } from "./parts/layout.ts";
+
+const MEANING = "timeouts, actions, and faults of nodes or links";
+
+const traceText = ({ trace }: ExternalResult) => (trace === undefined ? "the trace" : printable(trace, 200));
+const listText = (events: readonly string[]) => printable(events.join("; "), 600);
+
+/** Returns the words that limit a claim, such as `near traces/a.json at level 1`. */
+export function scopeText(external: ExternalResult, level = external.level ?? external.searched): string {
+  return external.near
+    ? `near ${traceText(external)} at level ${count(level)}`
+    : `with at most ${plural(level, "external event")}`;
+}
+
+/** Returns the sentence on the runs that were exhausted. It is empty if none were. */
+export function coveredText({ near, events, level }: ExternalResult): string {
+  if (level === null) return "";
+  if (!near) return `searched every run with at most ${plural(level, "external event")} (${MEANING}), and no other`;
+  const added = level === 0 ? "none added" : `up to ${count(level)} added anywhere`;
+  const kept = `the trace's ${plural(events.length, "external event")} (${MEANING})`;
+  return `searched every schedule of the messages for ${kept}, in their order, with any left out and ${added}`;
+}
+
+/** Returns what a result without a violation leaves open. */
+export function openTexts({ external, properties, inconclusive }: CheckResult): string[] {
+  if (external === undefined) return [];
+  const { level, searched, neverEnabled, missing } = external;
+  const undecided = properties.filter((each) => !isSafety(each)).map(({ name }) => name);
+  const idle = neverEnabled.filter((event) => !missing.includes(event));
+  return present(
+    level !== searched && `level ${count(searched)} was not exhausted`,
+    idle.length > 0 && `in the trace, but never enabled: ${listText(idle)}`,
+    undecided.length > 0 &&
+      inconclusive?.kind !== "unjudged" &&
+      `liveness is undecided: ${printable(undecided.join(", "), 600)}`,
+  );
+}
+
+/** Explains why the runs near a trace cannot stand for it. */
+export function lostTraceText({ missing }: ExternalResult): string {
+  const problem =
+    missing.length > 0
+      ? `the model no longer has these events of the trace: ${listText(missing)}`
+      : "none of the external events of the trace was ever enabled";
+  return `${problem}; use --external N without --near, which does not depend on the trace`;
+}
+
+/** Says where a violation was found. */
+export function foundText(external: ExternalResult): string {
+  if (external.isReplay) return `${traceText(external)} still fails, so nothing was searched`;
+  return `found ${scopeText(external, external.searched)}`;
+}
+
+const REMEDIES: Readonly<Record<Remedy, string>> = {
+  reduce: "add --reduce, which gives the same verdicts and may need fewer states",
+  external: "add --external 2, which covers only the runs with at most 2 timeouts, actions and faults, then raise it",
+};
+
+export function remedyTexts(remedies: readonly Remedy[] = []): string[] {
+  return remedies.map((remedy, at) => `${at === 0 ? "to finish," : "or"} ${REMEDIES[remedy]}`);
+}
