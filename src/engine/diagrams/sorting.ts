@@ -1,0 +1,55 @@
+/** Sorts ranges of typed arrays. Most ranges are short, and for those a native sort is slower than insertion. */
+import { endianness } from "node:os";
+
+/** Up to this many items are sorted by insertion. */
+const FEW = 24;
+/** The half of a 64-bit integer that is more significant. */
+const HIGH = endianness() === "LE" ? 1 : 0;
+
+/** Sorts the first `count` labels. */
+export function sortLabels(labels: Int32Array, count: number): void {
+  if (count > FEW) {
+    labels.subarray(0, count).sort();
+    return;
+  }
+  for (let at = 1; at < count; at++) {
+    const label = labels[at]!;
+    let hole = at;
+    for (; hole > 0 && labels[hole - 1]! > label; hole--) labels[hole] = labels[hole - 1]!;
+    labels[hole] = label;
+  }
+}
+
+/** Sorts edges by their labels. An edge is a label followed by a child. */
+export class EdgeSorter {
+  private scratch = new Int32Array(0);
+
+  sort(edges: Int32Array, from: number, to: number): void {
+    if (to - from <= 2 * FEW) sortByInsertion(edges, from, to);
+    else this.sortNatively(edges, from, to);
+  }
+
+  /** Sorts each edge as one 64-bit integer, which needs no comparison function. */
+  private sortNatively(edges: Int32Array, from: number, to: number): void {
+    const size = to - from;
+    if (size > this.scratch.length) this.scratch = new Int32Array(2 * size);
+    const { scratch } = this;
+    for (let at = 0; at < size; at++) scratch[at ^ HIGH] = edges[from + at]!;
+    new BigUint64Array(scratch.buffer, 0, size / 2).sort();
+    for (let at = 0; at < size; at++) edges[from + at] = scratch[at ^ HIGH]!;
+  }
+}
+
+function sortByInsertion(edges: Int32Array, from: number, to: number): void {
+  for (let at = from + 2; at < to; at += 2) {
+    const label = edges[at]!;
+    const child = edges[at + 1]!;
+    let hole = at;
+    for (; hole > from && edges[hole - 2]! > label; hole -= 2) {
+      edges[hole] = edges[hole - 2]!;
+      edges[hole + 1] = edges[hole - 1]!;
+    }
+    edges[hole] = label;
+    edges[hole + 1] = child;
+  }
+}
