@@ -1,6 +1,6 @@
 // What the store of decision diagrams remembers about its nodes. A mistake here shows only in a few large searches.
 import { expect, test } from "vitest";
-import { CLOSURE, END, Handle, Store } from "../../src/engine/diagrams/store.ts";
+import { CLOSURE, EMPTY, END, Handle, Store } from "../../src/engine/diagrams/store.ts";
 
 const newStore = () => new Store({ poll: () => {}, collectAt: () => 0 });
 
@@ -31,4 +31,31 @@ test("garbage collection invalidates cached results", () => {
   // Another node takes the offset of its result.
   setOf(store, 5);
   expect(store.union(three.node, four.node)).toBe(setOf(store, 3, 4));
+});
+
+/** Every set of paths with two levels, as a number whose bits stand for the six paths. */
+const MASKS = Array.from({ length: 64 }, (_, mask) => mask);
+
+function setWithBits(store: Store, mask: number): number {
+  const bits = [0, 1, 2, 3, 4, 5].filter((bit) => (mask >> bit) & 1);
+  return bits.reduce((set, bit) => store.union(set, store.setOf([bit % 2, bit % 3])), EMPTY);
+}
+
+test("the subset test is exact, whether or not its result is cached", () => {
+  const store = newStore();
+  const sets = MASKS.map((mask) => setWithBits(store, mask));
+  const pairs = MASKS.flatMap((some) => MASKS.map((all) => [some, all] as const));
+  const isWrong = ([some, all]: readonly [number, number]) =>
+    store.isSubset(sets[some]!, sets[all]!) !== ((some & all) === some);
+  expect(pairs.flatMap((pair) => [pair, pair]).filter(isWrong)).toEqual([]);
+});
+
+test("equal sets have the same node after garbage collection", () => {
+  const store = newStore();
+  const handles = MASKS.map((mask) => new Handle(setWithBits(store, mask)));
+  const live = MASKS.filter((mask) => mask % 3 === 0);
+  store.collect(new Set(live.map((mask) => handles[mask]!)));
+  const rebuilt = MASKS.map((mask) => setWithBits(store, mask));
+  expect(live.map((mask) => rebuilt[mask])).toEqual(live.map((mask) => handles[mask]!.node));
+  expect(new Set(rebuilt).size).toBe(MASKS.length);
 });

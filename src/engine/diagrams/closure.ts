@@ -2,7 +2,7 @@
 import { Image, TARGETS } from "./image.ts";
 import { Relation } from "./relation.ts";
 import type { Sets } from "./sets.ts";
-import { EDGES, EMPTY, END, type Handle, MISS, type Store } from "./store.ts";
+import { EDGES, EMPTY, END, type Handle } from "./store.ts";
 import type { Sweep } from "./sweep.ts";
 import type { Work } from "./work.ts";
 
@@ -23,12 +23,12 @@ export function* isClosed(sets: Sets, set: Handle, sample: readonly Int32Array[]
  */
 function leaksOf({ store, relation }: Sets, sweep: Sweep): Work<number> {
   const image = new Image(store, new Relation(relation.changes), TARGETS);
-  const kind = store.newKind();
   return sweep.run((node, position) => {
     const { words } = store;
     let leaks = false;
     const arrive = (label: number, child: number) => {
-      leaks ||= !isSubset(store, kind, child, store.childOf(node, label));
+      // Saturation skips what `isSubset` accepts, so that test and its cached results must not be used here.
+      leaks ||= store.minus(child, store.childOf(node, label)) !== EMPTY;
     };
     for (let at = node + EDGES, end = store.endOf(node); at < end; at += 2) {
       leaks ||= sweep.resultFor(words[at + 1]!) !== EMPTY;
@@ -36,15 +36,4 @@ function leaksOf({ store, relation }: Sets, sweep: Sweep): Work<number> {
     }
     return leaks ? END : EMPTY;
   });
-}
-
-function isSubset(store: Store, kind: number, some: number, all: number): boolean {
-  if (some === all) return true;
-  if (all === EMPTY) return false;
-  if (store.recall(kind, some, all) !== MISS) return true;
-  const { words } = store;
-  for (let at = some + EDGES, end = store.endOf(some); at < end; at += 2)
-    if (!isSubset(store, kind, words[at + 1]!, store.childOf(all, words[at]!))) return false;
-  store.remember(kind, some, all, END);
-  return true;
 }

@@ -44,8 +44,9 @@ export class Saturation {
     }
   }
 
-  /** Starts to close a node at the next level, unless its closure is known. */
+  /** Starts to close a node at the next level, unless its closure is known. EMPTY adds nothing. */
   private descend(node: number): void {
+    if (node === EMPTY) return;
     const { store } = this;
     const closure = this.position >= this.relation.lastStart ? node : store.words[node + CLOSURE]!;
     if (closure === EMPTY) this.frames[++this.position]!.begin(store, node);
@@ -119,13 +120,16 @@ class Frame {
     this.lastArrival[label] = this.arrivals.push(set, this.lastArrival[label]!) - 1;
   }
 
-  /** Moves on to the next label, and returns the union of its arrivals. */
+  /** Moves on to the next label, and returns the union of those of its arrivals that have new states. */
   takeArrivals(store: Store): number {
     const { arrivals } = this;
     const base = store.top;
     this.label = this.dequeue();
+    const closed = this.closed[this.label]!;
     for (let at = this.lastArrival[this.label]!; at !== 0; at = arrivals[at]!) {
-      store.push(0, arrivals[at - 1]!);
+      const set = arrivals[at - 1]!;
+      // The closure of a subset of a closed set has no new states.
+      if (!store.isSubset(set, closed)) store.push(0, set);
       arrivals[at - 1] = EMPTY;
     }
     this.lastArrival[this.label] = 0;

@@ -5,9 +5,13 @@
  *
  * To build a node, note `top`, `push` its edges, and call `make`. Operations nest, because each leaves the stack as it
  * found it.
+ *
+ * An operation spends most of its time waiting for memory, above all for the hash table. A new node usually has a new
+ * child, which is still in the processor's cache. The first node whose youngest child is `c` is therefore *filed* in
+ * the header of `c`, and only later ones go into the table. If nothing is filed with `c`, no such node exists.
  */
-import { endianness } from "node:os";
 import { grown } from "../memory.ts";
+import { EdgeSorter } from "./sorting.ts";
 
 /** The empty set, and the node at which every path ends. */
 export const EMPTY = 0;
@@ -15,8 +19,8 @@ export const END = 1;
 /** The result of a lookup that misses the cache. */
 export const MISS = -1;
 
-/** A node's header holds its number of edges, its hash, its closure (saturation.ts) and a mark for traversals. */
-const HASH = 1;
+/** A node's header holds its number of edges, the parent filed with it, its closure (saturation.ts) and a mark. */
+const PARENT = 1;
 export const CLOSURE = 2;
 const MARK = 3;
 export const EDGES = 4;
@@ -26,6 +30,7 @@ const FIRST_NODE = 4;
 const UNION = 1;
 const MINUS = 2;
 const INTERSECTION = 3;
+const SUBSET = 4;
 
 const FIRST_SLOTS = 1 << 10;
 /** The cache grows to this many entries, and beyond that only with the live nodes, up to a limit. */
@@ -35,10 +40,6 @@ const MOST_CACHED = 1 << 26;
 const MOST_WORDS = 2 ** 31 - 1;
 /** Limits are checked once in this many operations. It must be a power of two. */
 const POLL_INTERVAL = 1 << 12;
-/** Up to this many edges are sorted by insertion. */
-const FEW = 24;
-/** The half of a 64-bit integer that is more significant. */
-const HIGH = endianness() === "LE" ? 1 : 0;
 
 /** Something that refers to nodes. While it is held, garbage collection keeps them, and tells it where they move. */
 export interface Root {
@@ -73,12 +74,14 @@ export class Store {
   work = 0;
   private end = FIRST_NODE;
   private nodes = 0;
-  private table = new Int32Array(FIRST_SLOTS);
+  /** The nodes that are not filed with a child. An entry holds the hash of a node, and the node. */
+  private table = new Int32Array(2 * FIRST_SLOTS);
+  private entries = 0;
   /** A lossy cache of results. An entry holds the kind of operation, two operands and the result. */
   private cache: Int32Array = new Int32Array(4 * FIRST_SLOTS);
-  private kinds = INTERSECTION;
+  private kinds = SUBSET;
   private stack: Int32Array = new Int32Array(1 << 10);
-  private sorting = new Int32Array(0);
+  private readonly sorter = new EdgeSorter();
   private live = 0;
   private readonly options: StoreOptions;
 
@@ -101,23 +104,32 @@ export class Store {
 
   /** Returns the node with the edges pushed since `base`, which must be sorted. */
   make(base: number): number {
-    const { stack, words, table } = this;
-    const size = this.top - base;
-    if (size === 0) return EMPTY;
+    if (this.top === base) return EMPTY;
+    const node = this.findOrAdd(base);
     this.top = base;
-    const hash = hashOf(stack, base, base + size);
+    return node;
+  }
+
+  private findOrAdd(base: number): number {
+    const youngest = youngestOf(this.stack, base, this.top);
+    // END has no header.
+    if (youngest === END) return this.findOrAddInTable(base);
+    const parent = this.words[youngest + PARENT]!;
+    if (parent !== EMPTY) return this.hasEdgesSince(parent, base) ? parent : this.findOrAddInTable(base);
+    const node = this.add(base);
+    this.words[youngest + PARENT] = node;
+    return node;
+  }
+
+  private findOrAddInTable(base: number): number {
+    const { table } = this;
+    const hash = hashOf(this.stack, base, this.top);
     const mask = table.length - 1;
-    let slot = hash & mask;
-    for (; table[slot] !== EMPTY; slot = (slot + 1) & mask) {
-      const node = table[slot]!;
-      if (words[node + HASH] !== hash || 2 * words[node]! !== size) continue;
-      let at = 0;
-      while (at < size && words[node + EDGES + at] === stack[base + at]) at++;
-      if (at === size) return node;
-    }
-    const node = this.add(base, size, hash);
-    table[slot] = node;
-    if (2 * ++this.nodes > mask) this.enlargeTables();
+    let slot = (hash << 1) & mask;
+    for (; table[slot + 1] !== EMPTY; slot = (slot + 2) & mask)
+      if (table[slot] === hash && this.hasEdgesSince(table[slot + 1]!, base)) return table[slot + 1]!;
+    const node = this.add(base);
+    this.enter(hash, node);
     return node;
   }
 
@@ -130,36 +142,48 @@ export class Store {
     return at === size;
   }
 
-  private add(base: number, size: number, hash: number): number {
+  private add(base: number): number {
     const node = this.end;
+    const size = this.top - base;
     const end = node + EDGES + size;
-    if (end > MOST_WORDS) this.options.poll(true);
-    if (end > this.words.length) this.words = grown(this.words, Math.min(2 * end, MOST_WORDS));
+    if (end > this.words.length) this.enlargeWords(end);
     const { words, stack } = this;
     words[node] = size >> 1;
-    words[node + HASH] = hash;
+    words[node + PARENT] = EMPTY;
     words[node + CLOSURE] = EMPTY;
     words[node + MARK] = 0;
     for (let at = 0; at < size; at++) words[node + EDGES + at] = stack[base + at]!;
     this.end = end;
+    // Entries stay valid where they are, and half of them are found again.
+    if (4 * ++this.nodes === this.cache.length && this.nodes < CACHED) this.cache = grown(this.cache, 8 * this.nodes);
     return node;
   }
 
-  private enlargeTables(): void {
-    this.table = new Int32Array(2 * this.table.length);
-    this.fillTable();
-    // Entries stay valid where they are, and half of them are found again.
-    const entries = Math.min(this.table.length / 2, CACHED);
-    if (4 * entries > this.cache.length) this.cache = grown(this.cache, 4 * entries);
+  private enlargeWords(end: number): void {
+    if (end > MOST_WORDS) this.options.poll(true);
+    this.words = grown(this.words, Math.min(2 * end, MOST_WORDS));
   }
 
-  private fillTable(): void {
-    const { table, words } = this;
-    const mask = table.length - 1;
+  /** Adds a node to the table, which stays less than half full. */
+  private enter(hash: number, node: number): void {
+    const { table } = this;
+    insert(table, hash, node);
+    if (4 * ++this.entries < table.length) return;
+    this.table = new Int32Array(2 * table.length);
+    for (let at = 0; at < table.length; at += 2)
+      if (table[at + 1] !== EMPTY) insert(this.table, table[at]!, table[at + 1]!);
+  }
+
+  /** Files all nodes again, as `make` would. Children precede their parents, so each header is reset before its use. */
+  private fileAll(): void {
+    const { words } = this;
+    this.table.fill(EMPTY);
+    this.entries = 0;
     for (let node = FIRST_NODE; node < this.end; node = this.endOf(node)) {
-      let slot = words[node + HASH]! & mask;
-      while (table[slot] !== EMPTY) slot = (slot + 1) & mask;
-      table[slot] = node;
+      words[node + PARENT] = EMPTY;
+      const youngest = youngestOf(words, node + EDGES, this.endOf(node));
+      if (youngest !== END && words[youngest + PARENT] === EMPTY) words[youngest + PARENT] = node;
+      else this.enter(hashOf(words, node + EDGES, this.endOf(node)), node);
     }
   }
 
@@ -167,8 +191,7 @@ export class Store {
   makeSorted(base: number): number {
     const { top } = this;
     if (top - base <= 2) return this.make(base);
-    if (top - base <= 2 * FEW) this.sortByInsertion(base);
-    else this.sortNatively(base);
+    this.sorter.sort(this.stack, base, top);
     let out = base;
     for (let from = base; from < top; out += 2) {
       const label = this.stack[from]!;
@@ -181,31 +204,6 @@ export class Store {
     }
     this.top = out;
     return this.make(base);
-  }
-
-  private sortByInsertion(base: number): void {
-    const { stack, top } = this;
-    for (let at = base + 2; at < top; at += 2) {
-      const label = stack[at]!;
-      const child = stack[at + 1]!;
-      let hole = at;
-      for (; hole > base && stack[hole - 2]! > label; hole -= 2) {
-        stack[hole] = stack[hole - 2]!;
-        stack[hole + 1] = stack[hole - 1]!;
-      }
-      stack[hole] = label;
-      stack[hole + 1] = child;
-    }
-  }
-
-  /** Sorts each edge as one 64-bit integer, which needs no comparison function. */
-  private sortNatively(base: number): void {
-    const size = this.top - base;
-    if (size > this.sorting.length) this.sorting = new Int32Array(2 * size);
-    const { stack, sorting } = this;
-    for (let at = 0; at < size; at++) sorting[at ^ HIGH] = stack[base + at]!;
-    new BigUint64Array(sorting.buffer, 0, size / 2).sort();
-    for (let at = 0; at < size; at++) stack[base + at] = sorting[at ^ HIGH]!;
   }
 
   private unionOfRange(from: number, to: number): number {
@@ -247,16 +245,18 @@ export class Store {
     if ((++this.work & (POLL_INTERVAL - 1)) === 0) this.options.poll(false);
   }
 
+  /** Nodes that were built together tend to be visited together, so their entries for one operation are neighbours. */
   private slotOf(kind: number, a: number, b: number): number {
-    const mixed = Math.imul(a, 0x9e3779b1) ^ Math.imul(b, 0x85ebca6b) ^ Math.imul(kind, 0x27d4eb2f);
+    const mixed = Math.imul(b, 0x85ebca6b) ^ Math.imul(kind, 0x27d4eb2f);
     const hash = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
-    return ((hash ^ (hash >>> 15)) << 2) & (this.cache.length - 1);
+    return (((a >> 2) + (hash >>> 6)) << 2) & (this.cache.length - 1);
   }
 
   union(a: number, b: number): number {
     if (a === b || b === EMPTY) return a;
     if (a === EMPTY) return b;
-    if (a > b) return this.union(b, a);
+    // The younger operand goes first, since it is the one that `slotOf` keeps near its neighbours.
+    if (a < b) return this.union(b, a);
     const known = this.recall(UNION, a, b);
     if (known !== MISS) return known;
     const { words, top: base } = this;
@@ -309,6 +309,23 @@ export class Store {
       if (child !== EMPTY) this.push(words[at]!, child);
     }
     return this.remember(INTERSECTION, a, b, this.make(base));
+  }
+
+  /** Unlike `minus`, this builds no nodes, and stops at the first path that `all` lacks. */
+  isSubset(some: number, all: number): boolean {
+    if (some === all || some === EMPTY) return true;
+    const { words } = this;
+    if (all === EMPTY || words[some]! > words[all]!) return false;
+    const known = this.recall(SUBSET, some, all);
+    if (known !== MISS) return known === END;
+    const endAll = this.endOf(all);
+    let holds = true;
+    for (let i = some + EDGES, j = all + EDGES, end = this.endOf(some); holds && i < end; i += 2) {
+      while (j < endAll && words[j]! < words[i]!) j += 2;
+      holds = j < endAll && words[j] === words[i] && this.isSubset(words[i + 1]!, words[j + 1]!);
+    }
+    this.remember(SUBSET, some, all, holds ? END : EMPTY);
+    return holds;
   }
 
   /** Returns the child of a node for a label, or EMPTY if it has none. */
@@ -416,7 +433,6 @@ export class Store {
       if (words[node + MARK] === 0) continue;
       for (let at = node + EDGES, last = this.endOf(node); at < last; at += 2) words[at + 1] = moved(words[at + 1]!);
       words[node + CLOSURE] = moved(words[node + CLOSURE]!);
-      words[node + HASH] = hashOf(words, node + EDGES, this.endOf(node));
     }
     this.compact();
   }
@@ -446,9 +462,23 @@ export class Store {
     const cached = Math.min(2 ** Math.floor(Math.log2(2 * this.live)), 4 * MOST_CACHED);
     if (cached > this.cache.length) this.cache = new Int32Array(cached);
     else this.cache.fill(0);
-    this.table.fill(EMPTY);
-    this.fillTable();
+    this.fileAll();
   }
+}
+
+function insert(table: Int32Array, hash: number, node: number): void {
+  const mask = table.length - 1;
+  let slot = (hash << 1) & mask;
+  while (table[slot + 1] !== EMPTY) slot = (slot + 2) & mask;
+  table[slot] = hash;
+  table[slot + 1] = node;
+}
+
+/** Returns the child of some edges that was built last. Garbage collection preserves that order. */
+function youngestOf(items: Int32Array, from: number, to: number): number {
+  let youngest = END;
+  for (let at = from + 1; at < to; at += 2) if (items[at]! > youngest) youngest = items[at]!;
+  return youngest;
 }
 
 function hashOf(items: Int32Array, from: number, to: number): number {
