@@ -22,7 +22,7 @@ export const linkOf = (from: Address, to: Address) => `${from} → ${to}`;
 /** The number of splits doubles with each node. */
 const MOST_SPLIT = 12;
 
-const HEAL: Event = Object.freeze({ kind: "heal", node: NETWORK, sameEvent });
+const HEAL: Event = Object.freeze({ kind: "heal", node: NETWORK });
 
 export function withPartitions(
   groups: readonly ActorGroup[],
