@@ -1,0 +1,127 @@
+/**
+ * Measures `synod check --near` with the traces of the published safety bugs, as CPU time of the whole command with
+ * one worker. It needs Linux and GNU time. Run `node build.mjs` first.
+ *
+ *     node --conditions=synod-source --import tsx bench/near.ts WHAT [--row PATTERN]
+ *
+ * - `repaired`: whether level 0 is exhausted with the fix.
+ * - `unrepaired`: level 0 with the bug, which must fail.
+ * - `incomplete`: the level at which each incomplete fix is caught, beside the result of `synod replay`.
+ */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { answerOf } from "./answers/command.ts";
+import { BenchFailure } from "./failure.ts";
+import { columnsOf, table } from "./markdown.ts";
+import { incompleteFixes, writeEditedModel } from "./near/incomplete-fixes.ts";
+import { tracedModels, traceOf } from "./near/traces.ts";
+import { REPORTS, ROOT } from "./root.ts";
+import { count, digits } from "./units.ts";
+
+const EXHAUSTED = 0;
+const VIOLATED = 1;
+
+const LEVEL_0_SECONDS = 60;
+const LEVEL_0 = ["--external", "0", "--time", `${LEVEL_0_SECONDS}s`];
+const RISING_LEVELS = ["--time", "30s"];
+
+interface Setting {
+  readonly row: RegExp;
+  /** A directory for output files and edited models. */
+  readonly folder: string;
+}
+
+/** The part of a JSON report that the tables show. A check that searched nothing has only a verdict. */
+interface Reported {
+  readonly verdict: string;
+  readonly distinct?: number;
+  /** `level` is the highest level that was exhausted, and `searched` is that of the last search. */
+  readonly external?: { readonly level: number | null; readonly searched: number };
+}
+
+async function checkNear(file: string, model: string, options: readonly string[], folder: string) {
+  const args = ["check", `${file}/natural`, "--near", traceOf(model), ...options, "--reporter", "json"];
+  const { exitCode, cpu, stdout } = await answerOf(ROOT, args, folder);
+  const reported: Reported = JSON.parse(stdout).models[0];
+  console.error(`${model}  ${reported.verdict}  ${digits(cpu)} s`);
+  return { ...reported, model, exitCode, cpu };
+}
+
+type Checked = Awaited<ReturnType<typeof checkNear>>;
+
+async function checkLevel0(bug: boolean, { row, folder }: Setting): Promise<Checked[]> {
+  const results: Checked[] = [];
+  for (const model of tracedModels.filter((name) => row.test(name)))
+    results.push(await checkNear(`models/published/${model}.ts`, model, ["--set", `bug=${bug}`, ...LEVEL_0], folder));
+  return results;
+}
+
+function tableOfLevel0(results: readonly Checked[]): string {
+  const rows = results.map(({ model, exitCode, verdict, distinct, cpu }) => [
+    `\`${model}\``,
+    exitCode === EXHAUSTED ? "exhausted" : verdict,
+    distinct === undefined ? "" : count(distinct),
+    `${digits(cpu)} s`,
+  ]);
+  return table(columnsOf("bug", "level 0", "states", "CPU time"), rows);
+}
+
+async function measureRepaired(setting: Setting): Promise<void> {
+  const results = await checkLevel0(false, setting);
+  // `--time` limits the wall time of the search, which is not the CPU time of the command.
+  const finished = results.filter(({ exitCode, cpu }) => exitCode === EXHAUSTED && cpu <= LEVEL_0_SECONDS);
+  console.log(tableOfLevel0(results));
+  console.log(`\nLevel 0 is exhausted within ${LEVEL_0_SECONDS} s for ${finished.length} of ${results.length}.`);
+}
+
+async function measureUnrepaired(setting: Setting): Promise<void> {
+  const results = await checkLevel0(true, setting);
+  console.log(tableOfLevel0(results));
+  const missed = results.filter(({ exitCode }) => exitCode !== VIOLATED).map(({ model }) => model);
+  if (missed.length > 0) throw new BenchFailure(`level 0 does not fail for ${missed.join(", ")}`);
+}
+
+/** The results of `synod replay`, by exit code. */
+const REPLAY_RESULTS = ["passes", "fails", "step not enabled"];
+
+function replayResult(file: string, model: string): string {
+  const args = [join(ROOT, "dist/cli.cjs"), "replay", traceOf(model), file];
+  const { status } = spawnSync(process.execPath, args, { cwd: ROOT, stdio: "ignore" });
+  const result = REPLAY_RESULTS[status ?? -1];
+  if (result === undefined) throw new BenchFailure(`the replay of ${model} exited with code ${status}`);
+  return result;
+}
+
+async function measureIncomplete({ row, folder }: Setting): Promise<void> {
+  const rows: string[][] = [];
+  let caught = 0;
+  for (const fix of incompleteFixes.filter(({ model }) => row.test(model))) {
+    const file = writeEditedModel(fix, folder);
+    const { exitCode, external, cpu } = await checkNear(file, fix.model, RISING_LEVELS, folder);
+    if (exitCode === VIOLATED) caught += 1;
+    rows.push([
+      `\`${fix.model}\`: ${fix.about}`,
+      replayResult(file, fix.model),
+      exitCode === VIOLATED ? `${external?.searched}` : "missed",
+      `${external?.level ?? "none"}`,
+      `${digits(cpu)} s`,
+    ]);
+  }
+  console.log(table(columnsOf("incomplete fix", "replay", "caught at level", "level exhausted", "CPU time"), rows));
+  console.log(`\n${caught} of ${rows.length} are caught.`);
+}
+
+const { values, positionals } = parseArgs({ options: { row: { type: "string" } }, allowPositionals: true });
+const parts = { repaired: measureRepaired, unrepaired: measureUnrepaired, incomplete: measureIncomplete };
+const measure = new Map(Object.entries(parts)).get(positionals[0] ?? "");
+if (measure === undefined) throw new BenchFailure("say what to measure: repaired, unrepaired or incomplete");
+
+// The edited models import `synod`, which resolves only inside the repository.
+const folder = mkdtempSync(join(REPORTS, "synod-near-"));
+try {
+  await measure({ row: new RegExp(values.row ?? ""), folder });
+} finally {
+  rmSync(folder, { recursive: true, force: true });
+}
