@@ -13,14 +13,13 @@ import { type Replayed, replayText } from "../report/parts/failure.ts";
 import { present } from "../report/parts/layout.ts";
 import { nearLine } from "../report/trace/trace-of.ts";
 import { type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
-import { baseOf } from "../trace/saved.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
 import { additionsIn, withAdditions } from "./additions.ts";
 import { EXIT } from "./exit.ts";
 import { loadModels, modelNamed } from "./models.ts";
 import type { Options } from "./options.ts";
 import { Comparison } from "./revision/comparison.ts";
-import { settingsText } from "./selection.ts";
+import { requireModelOf, settingsText } from "./selection.ts";
 import { layoutOf, type Terminal } from "./terminal.ts";
 
 export async function replayCommand(terminal: Terminal, options: Options): Promise<number> {
@@ -102,11 +101,7 @@ export async function traceNamed(command: string, folder: string, options: Optio
   const trace = readTrace(resolve(folder, path));
   const word = { file, name: trace.model };
   const models = await loadModels(folder, word);
-  const isThere = models.some(({ modelName }) => modelName === baseOf(trace.model));
-  if (!isThere && file === undefined && trace.file !== undefined)
-    throw new SynodError("unknownModel", `the project has no model ${trace.model}, which was in ${trace.file}`, {
-      hint: "Pass that file after the trace.",
-    });
+  if (file === undefined) requireModelOf(trace, models, "after the trace");
   // The trace records every parameter, so it can be replayed even if its configuration no longer exists.
   const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with));
   const whole: Checkable = { ...model({ ...trace.parameters, ...options.set }), name: trace.model };

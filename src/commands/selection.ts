@@ -165,6 +165,7 @@ export async function selectionOf(folder: string, options: Options, which: "all"
 async function chosenNear(folder: string, options: Options, path: string): Promise<Chosen[]> {
   const { words, properties } = options;
   const trace = readTrace(resolve(folder, path));
+  if (words.length === 0) requireModelOf(trace, await loadModels(folder, { name: trace.model }), "before --near");
   const named = await entriesFor(folder, { ...options, words: words.length > 0 ? words : [baseOf(trace.model)] });
   const isOwn = ({ model }: Entry) => model.modelName === baseOf(trace.model);
   // A file may export other models too.
@@ -177,6 +178,14 @@ async function chosenNear(folder: string, options: Options, path: string): Promi
     return chosenFrom(entry, isOwn(entry) && entries.length === 1 ? trace.model : name, { ...options, set });
   });
   return properties.length === 0 ? chosen : withOnly(chosen, properties);
+}
+
+/** Throws SYN001 if a trace's model is in a file of its own, which is never loaded merely because a trace names it. */
+export function requireModelOf({ model, file }: Trace, models: readonly Model[], where: string): void {
+  if (file === undefined || models.some(({ modelName }) => modelName === baseOf(model))) return;
+  throw new SynodError("unknownModel", `the project has no model ${model}, which was in ${file}`, {
+    hint: `Pass that file ${where}.`,
+  });
 }
 
 /** Returns the parameters of a trace that the model has, and that differ from its defaults. */

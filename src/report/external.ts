@@ -41,12 +41,12 @@ export function openTexts({ external, properties, inconclusive }: CheckResult): 
 }
 
 /** Explains why the runs near a trace cannot stand for it. */
-export function lostTraceText({ missing }: ExternalResult): string {
+export function lostTraceText({ missing, events }: ExternalResult): string {
   const problem =
     missing.length > 0
       ? `the model no longer has these events of the trace: ${listText(missing)}`
       : "none of the external events of the trace was ever enabled";
-  return `${problem}; use --external N without --near, which does not depend on the trace`;
+  return `${problem}; use --external ${events.length} without --near, which allows as many events of any kind`;
 }
 
 /** Says where a violation was found. */

@@ -9,7 +9,7 @@ import { decoded, replacer, withTypes } from "../trace/encoding.ts";
 import { coveredText } from "./external.ts";
 import type { Replayed } from "./parts/failure.ts";
 import type { AnyOutcome, CommandRun, Report, Setting, ShownResult, ShrunkFailure } from "./run.ts";
-import { goneIn, isFound, isOfRuns, placeIn, TOOL, verdictOn } from "./run.ts";
+import { goneIn, isFound, isOfRuns, placeIn, resultsIn, statusOf, TOOL, verdictOn } from "./run.ts";
 
 const REPORT_VERSION = 1;
 
@@ -19,6 +19,7 @@ export function jsonReporter(run: CommandRun, { isAlone }: Setting): Report {
   const text = documentText({
     command,
     verdict: verdictOn(exitCode, command),
+    isRestricted: resultsIn(outcomes).some((result) => statusOf(result) === "partial") || undefined,
     exitCode,
     seconds,
     error,

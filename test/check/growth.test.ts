@@ -93,7 +93,7 @@ test("reports timers that can fire without limit", async () => {
   expect(await adviceWith({ timeout: 1000 })).toEqual(["allow fewer faults: timeout budget is 1000"]);
 });
 
-test("suggests --reduce without promising that it will help", async () => {
+test("suggests --reduce for nodes that may be symmetric", async () => {
   const node = defineNode<{ turns: number }, { readonly type: "next" }>({
     name: "node",
     initial: () => ({ turns: 0 }),
@@ -107,9 +107,7 @@ test("suggests --reduce without promising that it will help", async () => {
     },
   });
   const system = actorSystem({ nodes: { node: [node, node] }, network: bag({ noop: "leave" }) });
-  expect((await searched(system)).growth?.advice[0]).toBe(
-    "search with --reduce: it gives the same verdicts and may need fewer states",
-  );
+  expect((await searched(system)).remedies).toContain("reduce");
 });
 
 test("reports actions that read more than one growing component", async () => {
@@ -124,13 +122,7 @@ test("reports actions that read more than one growing component", async () => {
 });
 
 test("inspects a running search after 30 seconds and then at increasing intervals", () => {
-  const system = transitionSystem<{ readonly count: number }>({
-    initial: { count: 0 },
-    actions: [{ name: "up", reads: ["count"], next: ({ count }) => ({ count: count + 1 }) }],
-  });
-  const search = new Search(system, [], { limits: limitsFrom({ maxStates: 100 }) });
-  while (!search.isDone) search.run(50);
   const long = new LongSearch();
-  const toldAt = [1, 29, 30, 31, 59, 60, 61, 119, 121].filter((seconds) => long.growthIfDue(search, seconds));
+  const toldAt = [1, 29, 30, 31, 59, 60, 61, 119, 121].filter((seconds) => long.isDue(seconds));
   expect(toldAt).toEqual([30, 60, 121]);
 });

@@ -59,7 +59,7 @@ export async function searchLevels<State>(check: ConfinedCheck<State>): Promise<
   let last = await searchLevel(check, scope.level ?? 0, allowances.first);
   let exhausted = last.findings.stoppedBy === undefined && !hasFailure(last.findings) ? last : undefined;
   const climbs = scope.level === undefined && missingFrom(model, scope).length === 0;
-  while (climbs && last === exhausted && last.number < HIGHEST_LEVEL) {
+  while (climbs && last === exhausted && last.number < HIGHEST_LEVEL && !allowances.higher.isSpent) {
     last = await searchLevel(check, last.number + 1, allowances.higher);
     if (addsCoverage(last.findings, exhausted.findings)) exhausted = last;
   }

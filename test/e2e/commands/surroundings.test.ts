@@ -1,0 +1,52 @@
+// A saved failure that no longer fails guards the runs near it, unless a complete search covers them.
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
+
+const fixture = join(import.meta.dirname, "../../fixtures/votes.ts");
+
+/** Returns a project whose saved failure has the parameters of a fix, as if the code had changed since. */
+async function projectWith(saves: string): Promise<string> {
+  const folder = temporaryFolder(`surroundings-${saves}`);
+  writeFileSync(join(folder, "votes.ts"), `export * from ${JSON.stringify(fixture)};\n`);
+  await run(folder, ["check", "votes.ts", "--save"]);
+  const path = join(folder, "traces", readdirSync(join(folder, "traces"))[0] ?? "");
+  writeFileSync(path, readFileSync(path, "utf8").replace('"saves": "nothing"', `"saves": "${saves}"`));
+  return folder;
+}
+
+const incomplete = await projectWith("own-vote");
+const complete = await projectWith("every-vote");
+
+test("a violation near a saved failure fails a check that does not reach it", async () => {
+  const { code, stdout } = await run(incomplete, ["check", "votes.ts", "--set", "saves=own-vote", "--external", "2"]);
+  expect(stdout).toMatch(/found near traces\/votes\.one-leader\.\w+\.json at level 1/);
+  expect(code).toBe(1);
+});
+
+test("a saved failure with parameters of its own is guarded too", async () => {
+  const { stdout } = await run(incomplete, ["check", "votes.ts", "--reporter", "json"]);
+  expect(JSON.parse(stdout).models[1]).toMatchObject({ verdict: "violated", external: { searched: 1 } });
+});
+
+test("a pass near a saved failure is noted, and changes no exit code", async () => {
+  const { code, stdout } = await run(complete, ["check", "votes.ts", "--set", "saves=every-vote", "--external", "2"]);
+  expect(stdout).toContain("no run near it fails, up to level 8");
+  expect(code).toBe(0);
+});
+
+test("an unfinished search near a saved failure changes no exit code", async () => {
+  const limited = ["--external", "2", "--max-depth", "7"];
+  const { code, stdout } = await run(complete, ["check", "votes.ts", "--set", "saves=every-vote", ...limited]);
+  expect(stdout).toMatch(/did not finish\s+to search further:\s+synod check votes.ts --near traces/);
+  expect(code).toBe(0);
+});
+
+test("a complete search leaves nothing to guard", async () => {
+  const { code, stdout } = await run(complete, ["check", "votes.ts", "--set", "saves=every-vote"]);
+  expect(stdout).toContain("fixed");
+  expect(stdout).not.toContain("near");
+  expect(code).toBe(0);
+});
