@@ -4,7 +4,7 @@ import "synod/vitest";
 import { describe, expect, test } from "vitest";
 import { Allowance } from "../../src/check/allowance.ts";
 import { checkWithin } from "../../src/check/check.ts";
-import { scopeFrom } from "../../src/check/confined/scope.ts";
+import { scopeOf } from "../../src/check/confined/scope.ts";
 import { votes } from "../fixtures/votes.ts";
 
 const runOf = (script: string, property = "one-leader") => ({
@@ -38,7 +38,7 @@ describe.each(METHODS)("with %o", (method) => {
 
   test("ends the higher levels with the allowance, and keeps the pass of a lower one", async () => {
     const model = votes({ saves: "every-vote" });
-    const scope = scopeFrom({ near }, model)!;
+    const scope = scopeOf({ ...near, verdict: "violated" }, undefined);
     const result = await checkWithin(model, method, {
       scope,
       allowances: { first: Allowance.unlimited(), higher: new Allowance(1) },

@@ -3,7 +3,6 @@
 import { actorSystem, bag, check, defineNode, type Message, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { LongSearch } from "../../src/analysis/growth.ts";
-import { limitsFrom, Search } from "../search.ts";
 
 const searched = async (system: Parameters<typeof check>[0]["system"], maxStates = 500) =>
   await check({ name: "model", parameters: {}, system, properties: [] }, { maxStates });

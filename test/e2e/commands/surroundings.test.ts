@@ -8,17 +8,20 @@ import { run } from "../../run-cli.ts";
 const fixture = join(import.meta.dirname, "../../fixtures/votes.ts");
 
 /** Returns a project whose saved failure has the parameters of a fix, as if the code had changed since. */
-async function projectWith(saves: string): Promise<string> {
+async function projectWith(saves: string, ...more: readonly object[]): Promise<string> {
   const folder = temporaryFolder(`surroundings-${saves}`);
   writeFileSync(join(folder, "votes.ts"), `export * from ${JSON.stringify(fixture)};\n`);
   await run(folder, ["check", "votes.ts", "--save"]);
   const path = join(folder, "traces", readdirSync(join(folder, "traces"))[0] ?? "");
-  writeFileSync(path, readFileSync(path, "utf8").replace('"saves": "nothing"', `"saves": "${saves}"`));
+  const trace = JSON.parse(readFileSync(path, "utf8"));
+  const steps = [...trace.steps, ...more.map((event) => ({ event, choice: 0 }))];
+  writeFileSync(path, JSON.stringify({ ...trace, parameters: { ...trace.parameters, saves }, steps }));
   return folder;
 }
 
 const incomplete = await projectWith("own-vote");
-const complete = await projectWith("every-vote");
+// The third campaign makes the runs near the trace longer than those with two external events.
+const complete = await projectWith("every-vote", { kind: "act", node: "server 1", action: "campaign" });
 
 test("a violation near a saved failure fails a check that does not reach it", async () => {
   const { code, stdout } = await run(incomplete, ["check", "votes.ts", "--set", "saves=own-vote", "--external", "2"]);
@@ -38,7 +41,7 @@ test("a pass near a saved failure is noted, and changes no exit code", async () 
 });
 
 test("an unfinished search near a saved failure changes no exit code", async () => {
-  const limited = ["--external", "2", "--max-depth", "7"];
+  const limited = ["--external", "2", "--max-depth", "8"];
   const { code, stdout } = await run(complete, ["check", "votes.ts", "--set", "saves=every-vote", ...limited]);
   expect(stdout).toMatch(/did not finish\s+to search further:\s+synod check votes.ts --near traces/);
   expect(code).toBe(0);
