@@ -4,6 +4,8 @@
  * table, so that states which look identical to a property get the same id.
  */
 import type { Projection } from "../define/system.ts";
+import { Sampler } from "../values/purity/sampling.ts";
+import type { Value } from "../values/value.ts";
 import { Inboxes } from "./inboxes.ts";
 import { type Domain, type Interner, ValueDomain } from "./interner.ts";
 import type { Layout } from "./layout.ts";
@@ -35,6 +37,9 @@ export class Projections {
    */
   private tables = new Int32Array(0);
   private end = 0;
+  private readonly sampler = new Sampler<ProjectedComponent>();
+  /** The derived values that have lacked a summary, perhaps because they depend on the order of their source. */
+  private readonly suspects = new Set<Projection>();
 
   constructor(interner: Interner, domains: readonly Domain[], layout: Layout) {
     this.interner = interner;
@@ -88,11 +93,21 @@ export class Projections {
     return known !== 0 ? known - 1 : this.learn(place, id);
   }
 
-  private project({ component, projection, domain }: ProjectedComponent, id: number): number {
+  private project(place: ProjectedComponent, id: number): number {
+    const { component, projection, domain } = place;
     const whole = this.domains[component]!;
     if (projection === undefined) return id;
     if (domain instanceof Inboxes) return (whole as Inboxes).selected(id, projection.messages!, domain);
-    return domain.idOf(projection.of(whole.at(id)));
+    return domain.idOf(this.projected(place, projection, whole.at(id)));
+  }
+
+  /** Applies a projection. A derived value is audited on a sample of its sources, or on all once it is a suspect. */
+  private projected(place: ProjectedComponent, projection: Projection, whole: Value): Value {
+    if (projection.unaudited === undefined) return projection.of(whole);
+    const isAudited = this.suspects.has(projection) || this.sampler.samples(place);
+    const summary = isAudited ? projection.of(whole) : projection.unaudited(whole);
+    if (summary === undefined) this.suspects.add(projection);
+    return summary;
   }
 
   private learn(place: number, id: number): number {

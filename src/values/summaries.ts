@@ -36,7 +36,7 @@ export class Summaries {
     }
   }
 
-  /** Like `of`, but does not try the source in other orders. Random runs do that only for a sample. */
+  /** Like `of`, but does not try the source in other orders. The engines do that only for a sample. */
   unaudited(source: Value): Summary | undefined {
     try {
       const result = this.compute(source);
