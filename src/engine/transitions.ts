@@ -83,7 +83,7 @@ export class Transitions {
     return true;
   }
 
-  /** Encodes an effect, and freezes it because the encoding is cached by identity. */
+  /** Encodes an effect. A node's effect is frozen, because its encoding is cached by identity. */
   private encode(effect: Effect, reads: readonly number[]): EncodedEffect {
     const known = this.encoded.get(effect);
     if (known?.reads === reads) return known;
@@ -95,10 +95,12 @@ export class Transitions {
       if (!this.operations.isIdentity(operation)) (reads.includes(component) ? own : blind).push(operation);
     }
     for (const [component, value] of effect.writes) writes.push(component, this.domains[component]!.idOf(value));
-    for (const changes of [effect.writes, effect.updates]) Object.freeze(changes).forEach(Object.freeze);
     const encoded = { reads, writes, own, blind };
-    this.encoded.set(Object.freeze(effect), encoded);
     this.effects++;
+    // A transition system never returns the same effect again.
+    if (effect.event.kind === "action") return encoded;
+    for (const changes of [effect.writes, effect.updates]) Object.freeze(changes).forEach(Object.freeze);
+    this.encoded.set(Object.freeze(effect), encoded);
     return encoded;
   }
 

@@ -248,16 +248,18 @@ function checkedSizeOf(value: Value, path: Path, doubles: Doubles): number {
   const known = shape === "primitive" ? 1 : checked.get(value as object);
   if (known !== undefined) return known;
   let size = 1;
-  // Most parts are strings or known, and need no path.
+  // Most parts are primitives or known, and need no path.
   const requirePart = (part: Value, key: string | number) => {
-    const known = typeof part === "string" ? 1 : checked.get(part as object);
+    const known = isSimple(part) ? 1 : checked.get(part as object);
     size += known ?? checkedSizeOf(part, into(path, key), doubles);
     if (size > MAX_PARTS) throw tooManyParts(path);
   };
   switch (shape) {
-    case "array":
-      for (const [index, item] of (value as readonly Value[]).entries()) requirePart(item, index);
+    case "array": {
+      const items = value as readonly Value[];
+      for (let at = 0; at < items.length; at++) requirePart(items[at], at);
       break;
+    }
     case "set":
       for (const item of value as ReadonlySet<Value>) requirePart(item, "(item)");
       if (doubles === "are refused")
