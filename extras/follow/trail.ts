@@ -12,6 +12,7 @@ import {
   stepsWith,
   type TraceStep,
   type Values,
+  withFullAudits,
 } from "../../src/internal.ts";
 import type { Limits } from "./limits.ts";
 
@@ -58,7 +59,8 @@ export function replayOf(system: System<unknown>, end: Trail, limits: Limits, ev
   while (start.step !== undefined && steps.length < (limits.exceeded() === "memory" ? SHOWN_WITHOUT_MEMORY : SHOWN)) {
     const { values } = start;
     const { event, from } = start.step;
-    const choice = stepsWith(audited, from.values, event).findIndex(({ after }) => sameValue(after, values));
+    const outcomes = withFullAudits(() => stepsWith(audited, from.values, event));
+    const choice = outcomes.findIndex(({ after }) => sameValue(after, values));
     if (choice < 0)
       throw new SynodError("notReproduced", `${describeEvent(event)} has a different result when replayed`, IMPURE);
     evaluate(start);

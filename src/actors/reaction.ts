@@ -99,7 +99,7 @@ export function react(identity: Identity, local: Value, stimulus: Stimulus): Rea
 
 /**
  * Returns the reaction to an event. Throws SYN010 if the reducer throws, and SYN011 if it mutates a frozen value. When
- * auditing, also throws SYN012 for an invalid value, and SYN013 if a second run gives a different result.
+ * auditing, also throws SYN012 for an invalid value, and SYN013 if a sampled call is not deterministic.
  */
 function reactionOf(
   node: Reacting,
@@ -115,18 +115,20 @@ function reactionOf(
     return outcome;
   };
   const outcome = run(base);
+  const reaction = reactionFrom(base, outcome);
   audit?.audit({
     what: stimulus.what,
     state: base,
     message: stimulus.heard,
     hasOtherInput: stimulus.hasOtherInput,
     result: outcome,
+    isIdle: reaction.isNoop,
     run,
     mutate: (copy, order) => runOnCopy(node, base, copy, { stimulus, answers, order }),
     leaves: ({ local }) => [local],
     differenceBetween,
   });
-  return reactionFrom(base, outcome);
+  return reaction;
 }
 
 /** Returns the reaction of a trusted reducer, which needs neither a draft nor an audit. */
@@ -353,7 +355,7 @@ export function reactInFull(
 export function initialStateOf(definition: AnyNode, address: Address, index: number): Value {
   const { initial } = definition;
   const what = `${address}: initial`;
-  const state = audited("checked", what, [], () => {
+  const state = audited(what, [], () => {
     const returned: Value = callUserCode(what, () => initial(index));
     if (typeof returned !== "object" || returned === null)
       throw new SynodError("badReturn", `${what} returns ${returned}, which is not a state`, {

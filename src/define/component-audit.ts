@@ -8,9 +8,13 @@ import type { Value } from "../values/value.ts";
 /** An action, an update or a constraint. */
 export interface ComponentReader<T> {
   readonly what: string;
+  /** Identifies the function, if others have the same `what`. */
+  readonly definition?: object;
   /** The names of the components whose values are passed to `run`. */
   readonly names: readonly string[];
   run(values: readonly Value[]): T;
+  /** Returns whether a result means that the action is disabled, or that the constraint is violated. */
+  isIdle?(result: T): boolean;
   /** Returns the new component values for each alternative, keyed by component name. */
   leaves?(result: T): readonly object[];
   differenceBetween(one: T, other: T): string | undefined;
@@ -29,15 +33,17 @@ export class ComponentAudit {
     for (const state of initial) this.audit?.noteInitial("the initial state", state, state);
   }
 
-  /** Wraps a reader's function so that every call is audited. */
+  /** Wraps a reader's function so that its results are validated, and a sample of its calls is audited. */
   audited<T>(reader: ComponentReader<T>): (values: readonly Value[]) => T {
     const { audit } = this;
-    const { what, names, leaves, differenceBetween } = reader;
+    const { what, definition, names, leaves, differenceBetween } = reader;
     if (audit === undefined) return reader.run;
     const run = (state: Readonly<Record<string, Value>>) => reader.run(names.map((name) => state[name]));
     return (values) => {
       const result = reader.run(values);
-      audit.audit({ what, state: this.stateOf(names, values), result, run, leaves, differenceBetween });
+      const state = this.stateOf(names, values);
+      const isIdle = reader.isIdle?.(result) ?? false;
+      audit.audit({ what, definition, state, result, isIdle, run, leaves, differenceBetween });
       return result;
     };
   }

@@ -6,11 +6,11 @@
 
 import { type Effect, type System, sameEffects } from "../define/system.ts";
 import { elsewhere, notDeterministic, setNextRandom } from "../values/purity/audit.ts";
+import { isSampled, type Rate } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 
-/** The audit samples the first `FIRST` group expansions, and one in every `ONE_OF` after that. */
-const FIRST = 128;
-const ONE_OF = 256;
+/** The rate for the expansions of all groups together. It is low because each sampled one is kept until the end. */
+const RATE: Rate = { first: 128, oneIn: 256 };
 
 /**
  * Impurity shows only if the function that writes a variable runs just before one that reads it, so the audit makes
@@ -41,7 +41,7 @@ export class FinalAudit {
 
   /** Counts a new combination of values for a group, and returns whether it falls within the sample. */
   samplesSteps(): boolean {
-    return this.steps++ < FIRST || this.steps % ONE_OF === 0;
+    return isSampled(++this.steps, RATE);
   }
 
   /** Records a group's steps for the given values. */

@@ -7,6 +7,7 @@ import { insteadOf } from "../define/names.ts";
 import type { System } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
 import { applied, type Enabled, effectsOf, enabledIn, type Values } from "../trace/interpret.ts";
+import { withFullAudits } from "../values/purity/sampling.ts";
 import { asStored } from "../values/stored-form.ts";
 import {
   isKind,
@@ -25,20 +26,11 @@ import { StateSet } from "./state-set.ts";
 /** The number of abstract states that are cached. */
 const MOST_CACHED = 200_000;
 
-/**
- * A specification is part of a property, so it is audited like one: in the first `AUDITED_FIRST` states, in one of
- * every `AUDITED_ONE_OF` after that, and for every violation.
- */
-const AUDITED_FIRST = 256;
-const AUDITED_ONE_OF = 64;
-
 export class Specification {
   readonly system: System<unknown>;
   /** The names of the variables. */
   readonly variables: readonly string[];
   private readonly property: string;
-  private readonly unaudited: System<unknown>;
-  private expansions = 0;
   private starts: StateSet | undefined;
   /** The states that have been seen, and the ids of the successors of those that have been expanded. */
   private seen = new StateSet();
@@ -48,7 +40,6 @@ export class Specification {
   constructor(property: string, given: unknown) {
     this.property = property;
     this.system = systemIn(property, given);
-    this.unaudited = this.system.fresh("trusting");
     this.variables = this.system.components.map(({ name }) => name);
   }
 
@@ -87,11 +78,9 @@ export class Specification {
   }
 
   private successorsOf(state: Values): ReadonlySet<number> {
-    const number = this.expansions++;
-    const system = number < AUDITED_FIRST || number % AUDITED_ONE_OF === 0 ? this.system : this.unaudited;
     const stored = state.map(asStored);
     const ids = new Set<number>();
-    for (const group of system.groups)
+    for (const group of this.system.groups)
       for (const effect of effectsOf(group, stored)) {
         // A successor is only compared, so it need not be in stored form.
         const after = applied(effect, stored, (value) => value);
@@ -113,8 +102,9 @@ export class Specification {
     return all.size > 1 && states.some(leadsToAnother);
   }
 
+  /** Audits every step, since they explain a violation. */
   stepsFrom(state: Values): Enabled[] {
-    return enabledIn(this.system, state.map(asStored));
+    return withFullAudits(() => enabledIn(this.system, state.map(asStored)));
   }
 
   private badMapping(problem: string): SynodError {

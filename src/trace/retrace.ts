@@ -9,6 +9,7 @@ import type { Evidence } from "../define/evidence.ts";
 import { isEvaluable, type Property } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
+import { withFullAudits } from "../values/purity/sampling.ts";
 import { canonicalText } from "../values/value.ts";
 import { withEarlierSteps } from "./earlier-steps.ts";
 import { withHistory } from "./history.ts";
@@ -83,7 +84,8 @@ function* waysInto(system: System<unknown>, events: Events, kind: "as given" | "
   for (const { event, choice, at } of events.steps) {
     const next = new Map<string, GrowingWay>();
     for (const before of ways) {
-      const all = [...stepsWith(system, before.states.at(-1) ?? [], event).entries()];
+      // The replay that follows would find these results cached, and not audit them.
+      const all = [...withFullAudits(() => stepsWith(system, before.states.at(-1) ?? [], event)).entries()];
       const outcomes = all.filter(([number]) => kind === "any" || number === choice);
       for (const [number, { event: enabled, after }] of outcomes) {
         const way =

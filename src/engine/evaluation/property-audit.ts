@@ -18,6 +18,7 @@ import {
   reordered,
   UNCHANGED,
 } from "../../values/purity/orders.ts";
+import { isSampled, type Rate, SEARCH_RATE } from "../../values/purity/sampling.ts";
 import type { Value } from "../../values/value.ts";
 import type { Space } from "../space.ts";
 
@@ -28,12 +29,8 @@ interface Audited<State> {
   readonly decidedAt: number;
 }
 
-/**
- * The audit samples the first `FIRST` results (split among the properties), one in every `ONE_OF` after that, and every
- * violation.
- */
-const FIRST = 2048;
-const ONE_OF = 64;
+/** The properties share this many first audits, so that a small check does not slow down with their number. */
+const FIRST = 1024;
 
 export class PropertyAudit<State> {
   private readonly space: Space<State>;
@@ -46,13 +43,12 @@ export class PropertyAudit<State> {
   /** The order in which values are shown, and the size of the largest collection shown in another order so far. */
   private order: Order = UNCHANGED;
   private largest = 0;
-  /** How many of each property's earliest results are audited. */
-  private readonly first: number;
+  private readonly rate: Rate;
 
   constructor(space: Space<State>, tracking: Views<State>, properties: number) {
     this.space = space;
     this.tracking = tracking;
-    this.first = FIRST / properties;
+    this.rate = { ...SEARCH_RATE, first: FIRST / properties };
     this.plain = viewsOf(space.system, this.before, this.after);
   }
 
@@ -63,9 +59,9 @@ export class PropertyAudit<State> {
     return reordered(value, this.order);
   }
 
-  /** Returns whether a property's latest result falls within the sample. */
+  /** Returns whether a property's latest result falls within the sample. Every violation does. */
   samples({ evaluations }: Audited<State>, hasDecided: boolean): boolean {
-    return hasDecided || evaluations <= this.first || evaluations % ONE_OF === 0;
+    return hasDecided || isSampled(evaluations, this.rate);
   }
 
   /** Returns whether the evaluation that has just ended has the same result in every order of the values read. */

@@ -8,17 +8,16 @@ import type { Asked, Effect, System } from "../../define/system.ts";
 import { Evaluator } from "../../engine/evaluation/evaluator.ts";
 import { Layout, MAX_WIDTH } from "../../engine/layout.ts";
 import { Space } from "../../engine/space.ts";
+import { type Rate, Sampler, withFullAudits } from "../../values/purity/sampling.ts";
 import type { Value } from "../../values/value.ts";
 import { type Cells, valuesOf } from "./step.ts";
 import type { Audit } from "./tables.ts";
 
-/**
- * The sample has the first `FIRST` computations, which is all of them in a small model. After that it has the first of
- * each sort, and then ever fewer of that sort, down to one in `ONE_OF`.
- */
+/** The sample has this many first computations of any sort, which is all of them in a small model. */
 const FIRST = 128;
-const ONE_OF = 512;
-const GROWTH = 4;
+
+/** The rate for each sort. It is lower than in a search, because there are many sorts and a step costs far less. */
+const RATE: Rate = { first: 2, oneIn: 512 };
 
 /** The audit begins afresh once it has interned this many values. */
 const MOST_VALUES = 20_000;
@@ -28,7 +27,7 @@ export class WalkAudit<State> implements Audit {
   private readonly properties: readonly Evaluable<State>[];
   private space!: Space<State>;
   private evaluator!: Evaluator<State>;
-  private readonly counts = new Map<string, { count: number; next: number }>();
+  private readonly sampler = new Sampler<string>(RATE);
   private total = 0;
   private earlierWarnings: readonly string[] = [];
 
@@ -46,13 +45,7 @@ export class WalkAudit<State> implements Audit {
   }
 
   samples(sort: string): boolean {
-    let counted = this.counts.get(sort);
-    if (counted === undefined) {
-      counted = { count: 0, next: 1 };
-      this.counts.set(sort, counted);
-    }
-    const isDue = ++counted.count === counted.next;
-    if (isDue) counted.next = Math.min(GROWTH * counted.count, counted.count + ONE_OF);
+    const isDue = this.sampler.samples(sort);
     return ++this.total <= FIRST || isDue;
   }
 
@@ -63,7 +56,7 @@ export class WalkAudit<State> implements Audit {
       const domain = domains[component]!;
       return domain.at(domain.idOf(values[at]));
     });
-    return expand(interned, asked);
+    return withFullAudits(() => expand(interned, asked));
   }
 
   /** Counts an evaluation, and repeats it if it is sampled. Those that create evidence are a sort of their own. */
@@ -72,7 +65,8 @@ export class WalkAudit<State> implements Audit {
     const { space, evaluator } = this;
     const row = space.idsOf(valuesOf(before));
     const next = after === before ? row : space.idsOf(valuesOf(after));
-    evaluator.fails(evaluator.properties[this.properties.indexOf(property)]!, row, 0, next, 0);
+    const tracked = evaluator.properties[this.properties.indexOf(property)]!;
+    withFullAudits(() => evaluator.fails(tracked, row, 0, next, 0));
   }
 
   /** Recomputes the sampled results of properties in another order. Throws SYN013 if one of them changes. */

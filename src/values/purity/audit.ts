@@ -9,20 +9,16 @@ import { sameValue, type Value } from "../value.ts";
 import { largestCollectionIn, ordersFor, reordered } from "./orders.ts";
 
 /**
- * Whether reducer results are audited (`checked`, the default). Anything found in `trusting` mode must be confirmed by
- * a replay. `uncached` is like `trusting`, and is for callers that will not pass the same values again.
+ * Whether reducer results are validated, and a sample of them is audited (`checked`, the default). Anything found in
+ * `trusting` mode must be confirmed by a replay. `uncached` is like `trusting`, and is for callers that will not pass
+ * the same values again.
  */
 export type AuditMode = "checked" | "trusting" | "uncached";
 
 /** Runs the function described by `what` and returns its result. Throws SYN013 if a rerun gives a different result. */
-export function audited<T>(
-  mode: AuditMode,
-  what: string,
-  values: readonly Value[],
-  run: (values: readonly Value[]) => T,
-): T {
+export function audited<T>(what: string, values: readonly Value[], run: (values: readonly Value[]) => T): T {
   const result = run(values);
-  if (mode === "checked") requireDeterministic(what, result, values, run, differenceInResult);
+  requireDeterministic(what, result, values, run, differenceInResult);
   return result;
 }
 

@@ -2,7 +2,7 @@
  * Audits handlers, guards and actions, which read state written by other functions. Synod runs them on drafts or
  * interned values, but they must behave as they would on plain data. Each is therefore run a second time on a plain
  * copy, with the traits lost in storage restored, and with the shifted clocks and reordered entries of the purity
- * audit. If the result differs, further runs isolate the cause.
+ * audit. If the result differs, further runs isolate the cause. Only a sample of the calls is repeated (sampling.ts).
  */
 import { reasonOf, SynodError } from "../../errors.ts";
 import type { Value } from "../value.ts";
@@ -19,14 +19,19 @@ import {
   UNCHANGED,
 } from "./orders.ts";
 import { PlainCopy } from "./plain-copy.ts";
+import { Sampler } from "./sampling.ts";
 import { mayHaveLost, nameOf, type Trait, Traits } from "./traits.ts";
 import { unstoredIn, unstoredProperty } from "./unstored.ts";
 
 /** A call to a user function, along with the result of its first run. */
 export interface AuditedCall<T> {
   readonly what: string;
+  /** Identifies the function, if others have the same `what`. */
+  readonly definition?: object | undefined;
   readonly state: object;
   readonly result: T;
+  /** Whether the call did nothing or returned false. */
+  readonly isIdle: boolean;
   /** Reruns the function the same way as the first time. */
   run(state: object): T;
   /** For functions that mutate their state: runs without a draft, with the message's entries in the given order. */
@@ -49,7 +54,7 @@ interface Comparison {
   readonly thrown?: unknown;
 }
 
-/** How many of the earliest calls are kept, to be audited again when a new trait is discovered. */
+/** How many of the earliest audited calls are kept, to be audited again when a new trait is discovered. */
 const REMEMBERED = 1024;
 
 /** Collections up to this size get all rotations in every call; larger ones in a function's first few calls. */
@@ -62,6 +67,8 @@ export class PlainAudit {
     this.warn("unstored", `${by} leaves ${unstoredProperty(property)}`),
   );
   private readonly warn: (subject: string, sentence: string) => void;
+  /** Most calls are idle. They are counted apart, or a function's first audits could be over before it ever acts. */
+  private readonly samplers = { idle: new Sampler<object | string>(), active: new Sampler<object | string>() };
   private readonly earlier: AuditedCall<unknown>[] = [];
   /** The number of calls that have iterated over a large collection, by function and size. */
   private readonly largeCalls = new Map<string, number>();
@@ -84,9 +91,13 @@ export class PlainAudit {
     this.traits.note(what, state, rerun, rerun);
   }
 
-  /** If the function behaves differently on plain data, warns or throws SYN012 or SYN013. */
+  /**
+   * Warns if a state cannot store a part of the result. If the call is sampled and the function behaves differently on
+   * plain data, warns or throws SYN012 or SYN013.
+   */
   audit<T>(call: AuditedCall<T>): void {
     for (const left of call.leaves?.(call.result) ?? []) this.warnOfUnstored(call.what, left, call.state);
+    if (!this.samplers[call.isIdle ? "idle" : "active"].samples(call.definition ?? call.what)) return;
     if (this.earlier.length < REMEMBERED) this.earlier.push(call as AuditedCall<unknown>);
     this.compareInAllOrders(call);
     while (this.unexamined.length > 0) {
