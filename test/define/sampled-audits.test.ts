@@ -124,7 +124,7 @@ test("an action is audited when it is first enabled, however late that is", asyn
 });
 
 test("an update that becomes impure late is caught", async () => {
-  const next = ({ count, names }: Counter) => ({
+  const next = ({ count, names }: Counter): Counter => ({
     names,
     count: Math.min(count + 1, END),
     note: count < LATE ? null : firstOf(names),
