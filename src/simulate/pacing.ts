@@ -2,32 +2,34 @@
  * Spreads timeouts, faults and actions over a run. Such events are pending from the start and limited by budgets, so a
  * strategy that ranks them with the deliveries spends the budgets before there is any state to damage.
  *
- * In a paced run, the strategy only orders the deliveries. Now and then, and whenever none is left, a spontaneous event
- * is drawn instead. Pacing adds two coincidences that independent draws rarely produce: a timer fires at two nodes at
- * once, and a node crashes right after it has reacted.
+ * In a paced run, the strategy orders the deliveries. Now and then, and whenever it has nothing to choose from, a
+ * spontaneous event is drawn instead. Some bugs need early faults as well as a late one, so in an *eager* run the
+ * strategy may also choose the first spontaneous event of each sort, and only the repetitions wait to be drawn.
+ *
+ * Pacing adds two coincidences that independent draws rarely produce: a timer fires at two nodes at once, and a node
+ * crashes right after it has reacted.
  */
 import type { Random } from "./random.ts";
 import { type Choose, chosenAmong, isAnswer, type SchedulerView, type Strategy } from "./scheduler.ts";
 import type { Move } from "./walk/moves.ts";
 
-/** One run in so many is left to its strategy, because some bugs need several faults in quick succession. */
-const UNPACED = 5;
+/** The share of the runs that are eager. */
+const EAGER = 3 / 5;
 /** One step in so many is spontaneous. Each run draws one of these. */
 const INTERVALS = [4, 6, 10];
 /** The weight of losing a message, where every other sort has 1. A delay usually does as well, and costs no budget. */
 const WEIGHT_OF_LOSS = 1 / 8;
-/** The share of the paced runs that aim their crashes at a node that has just reacted. */
+/** The share of the runs that aim their crashes at a node that has just reacted. */
 const AIMING = 3 / 4;
 /** The base-2 logarithm of the most reactions before an aimed crash. */
 const BEFORE_CRASH = 4;
 
-/** Returns a strategy that paces most of its runs, and otherwise chooses as the given one does. */
+/** Returns a strategy that paces its runs, and otherwise chooses as the given one does. */
 export function withPacing(strategy: Strategy): Strategy {
   return () => {
     const scheduler = strategy();
     return (random) => {
       const choose = scheduler(random);
-      if (random.oneIn(UNPACED)) return choose;
       const pace = new Pace(random);
       return (view) => pace.choose(view, choose);
     };
@@ -36,14 +38,19 @@ export function withPacing(strategy: Strategy): Strategy {
 
 type Test = (move: Move) => boolean;
 
-const isCrash: Test = ({ event }) => event.kind === "restart";
+const isCrash: Test = ({ event }) => event.kind === "restart" || event.kind === "destroy";
 const isLoss: Test = ({ event }) => event.kind === "lose";
+/** Returns whether two events are of one sort. All losses count as one, whatever the message. */
+const isAlike = (one: Move, other: Move) => (isLoss(one) ? isLoss(other) : one.sortHash === other.sortHash);
 
 class Pace {
   private readonly random: Random;
   private readonly interval: number;
+  private readonly isEager: boolean;
   private readonly aimsCrashes: boolean;
   private reactionsBeforeCrash: number;
+  /** The first spontaneous step of each sort, in an eager run. */
+  private readonly firsts: Move[] = [];
   /** The depth of the last call, and what was decided for it. There are several calls if chosen events do nothing. */
   private depth = -1;
   private coincidence: Test | undefined;
@@ -52,20 +59,28 @@ class Pace {
   constructor(random: Random) {
     this.random = random;
     this.interval = random.pick(INTERVALS);
+    this.isEager = random.chance(EAGER);
     this.aimsCrashes = random.chance(AIMING);
     this.reactionsBeforeCrash = random.magnitude(BEFORE_CRASH);
   }
 
   choose(view: SchedulerView, choose: Choose): number {
     const { events, last, depth } = view;
+    const isOffered: Test = (move) => isAnswer(move) || this.isEagerFor(move);
     if (depth > this.depth) {
       this.depth = depth;
+      if (last?.isSpontaneous && this.isEagerFor(last)) this.firsts.push(last);
       this.coincidence = last && this.coincidenceAfter(last);
       this.isSpontaneous = this.random.oneIn(this.interval);
     }
     if (this.coincidence !== undefined && events.some(this.coincidence)) return this.anyOf(events, this.coincidence);
-    const position = this.isSpontaneous || !events.some(isAnswer) ? this.spontaneousAmong(events) : undefined;
-    return position ?? chosenAmong(view, choose, isAnswer);
+    const position = this.isSpontaneous || !events.some(isOffered) ? this.spontaneousAmong(events) : undefined;
+    return position ?? chosenAmong(view, choose, isOffered);
+  }
+
+  /** Returns whether the strategy may choose a spontaneous event. */
+  private isEagerFor(move: Move): boolean {
+    return this.isEager && !this.firsts.some((first) => isAlike(first, move));
   }
 
   /** Returns a test for the events that should follow a step at once, if there are any. */
@@ -82,7 +97,6 @@ class Pace {
 
   /** Draws a sort before an event of that sort, so that a fault is not favoured for having many possible victims. */
   private spontaneousAmong(events: readonly Move[]): number | undefined {
-    const isAlike = (one: Move, other: Move) => (isLoss(one) ? isLoss(other) : one.sortHash === other.sortHash);
     const examples: Move[] = [];
     for (const move of events) {
       if (isAnswer(move) || (this.aimsCrashes && isCrash(move))) continue;

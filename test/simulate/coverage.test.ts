@@ -116,19 +116,19 @@ test("the coverage report fits the line width", async () => {
   const lines = coverageLines(coverage, { ...PAGE, width: 70 });
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(70);
   expect(lines.join("\n")).toMatchInlineSnapshot(`
-    "    coverage: 6,478 new states per 1,000 runs at the end,
-        29 % of the states in a run are new,
-        at least 15.3k states are reachable by such runs
-        states by number of runs: 64: 2.13k  128: 2.79k  192: 3.44k
-        256: 3.97k  320: 5.43k  384: 5.82k  448: 6.23k  500: 6.59k
-        accept    acceptor 3.61k
-        accepted  proposer proposing 2.96k,
+    "    coverage: 6,322 new states per 1,000 runs at the end,
+        27 % of the states in a run are new,
+        at least 13.7k states are reachable by such runs
+        states by number of runs: 64: 1.94k  128: 2.50k  192: 2.98k
+        256: 3.50k  320: 5.11k  384: 5.57k  448: 5.96k  500: 6.25k
+        accept    acceptor 3.57k
+        accepted  proposer proposing 2.90k,
                   never proposer preparing or proposer
         learn     learner 1.09k
-        prepare   acceptor 3.52k
-        promise   proposer preparing 2.45k,
+        prepare   acceptor 3.40k
+        promise   proposer preparing 2.36k,
                   never proposer proposing or proposer
-        start     proposer 1.39k,
+        start     proposer 1.36k,
                   never proposer proposing or proposer preparing"
   `);
 });

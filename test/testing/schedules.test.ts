@@ -38,12 +38,12 @@ test("a failing property prints the shrunk trace instead of a list of numbers", 
        6  primary 1              start           phase: idle → storing
        7  primary 1 → backup 0   store value b   value: a → b
        8  backup 0  → primary 1  stored          stored gains backup 0
-       9  primary 1 → backup 1   store value b   value: a → b
-      10  backup 1  → primary 1  stored          phase: storing → committed; stored gains backup 1
+       9  primary 1 → backup 2   store value b   value: – → b
+      10  backup 2  → primary 1  stored          phase: storing → committed; stored gains backup 2
 
         with primaries=2 backups=3 commit=majority
         replay:
-    npm run replay -- reports/traces/primary-backup.agreement.2cc3a064.json models/primary-backup/index.ts
+    npm run replay -- reports/traces/primary-backup.agreement.1de3e357.json models/primary-backup/index.ts
     ]
     Shrunk 2 time(s)
 
