@@ -36,7 +36,7 @@ export function searchedAlike(plan: Plan, how: How): Promise<void> {
   });
 }
 
-function searched<View>(
+export function searched<View>(
   system: System<View>,
   properties: readonly Property<View>[],
   maxDepth: number,
@@ -90,9 +90,9 @@ export function lostIn<View>(search: Search<View>): [string, number][] {
 }
 
 /** Returns the discovered states as the strings that the naive explorer uses to identify them. */
-function statesIn<State extends object, View extends object>(
+export function statesIn<State extends object, View extends object>(
   { space, visited }: Search<View>,
-  { machine, stateOf }: Subject<State, View>,
+  { machine, stateOf }: Pick<Subject<State, View>, "machine" | "stateOf">,
 ): string[] {
   return Array.from({ length: visited.size }, (_, state) =>
     machine.textOf(stateOf(space.valuesOf(space.layout.unpack(visited.rows, state * space.layout.words)))),

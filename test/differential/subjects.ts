@@ -33,6 +33,7 @@ import type { Value } from "../steps.ts";
 export interface Subject<State extends object, View extends object> {
   readonly machine: Machine<State, View>;
   readonly claims: readonly Claim<View>[];
+  readonly sights: Sights<View>;
   /** Each call returns a fresh instance with empty caches. */
   system(): System<View>;
   properties(): Property<View>[];
@@ -89,8 +90,8 @@ export function about<Result>(
   return "network" in plan ? then(actorsOf(plan, properties)) : then(systemOf(plan, properties));
 }
 
-function withProperties<View extends object>(properties: readonly PropertyPlan[], sights: Sights<View>) {
-  return { claims: claimsOf(properties, sights), properties: () => propertiesOf(properties, sights) };
+export function withProperties<View extends object>(properties: readonly PropertyPlan[], sights: Sights<View>) {
+  return { sights, claims: claimsOf(properties, sights), properties: () => propertiesOf(properties, sights) };
 }
 
 function actorsOf(plan: ActorPlan, properties: readonly PropertyPlan[]): Subject<World, View> {

@@ -5,7 +5,7 @@
  * state. Nothing is split, compiled or cached.
  */
 
-import type { ActorSystem, Address, Allowance, Context, Fair, FaultKind, Message } from "synod";
+import type { ActorSystem, Address, Allowance, Context, Event, Fair, FaultKind, Message } from "synod";
 import type { Look, Machine } from "./explorer.ts";
 import { copyOf, textOnce } from "./texts.ts";
 import {
@@ -46,6 +46,8 @@ export interface Happening<State = World> {
   readonly also?: readonly string[];
   /** The node and its step, as a string. */
   readonly deed: string;
+  /** Absent if the step concerns a message. */
+  readonly event?: Event;
   readonly fair?: Fair | undefined;
   /** The bounds of the model that are reached. */
   readonly bounds: readonly string[];
@@ -158,7 +160,11 @@ export class Actors implements Machine<World, View> {
         if (enabled !== undefined && !enabled(world.locals[address], index)) return [];
         const deed = this.doing(world, member, run);
         const action = `${role}: ${name}${this.isMessage(role, name) ? ` (${which.slice(0, -1)})` : ""}`;
-        const about = { deed: `${address}: ${which} ${name}`, fair, bounds: deed.bounds };
+        const event: Event =
+          which === "timers"
+            ? { kind: "timeout", node: address, timer: name }
+            : { kind: "act", node: address, action: name };
+        const about = { deed: `${address}: ${which} ${name}`, event, fair, bounds: deed.bounds };
         if (deed.bounds.length > 0 || isNoop(deed, world, address)) return cutOff(about);
         return [{ ...about, to: deed.world, action, also: deed.handlers }];
       },
@@ -331,7 +337,7 @@ function isNoop({ world, isSilent }: Deed, before: World, address: Address): boo
 
 /** Applies a fault to a node. A no-op fault is not a step, but a no-op destruction still counts as exercised. */
 function struck(fault: "restart" | "destroy", world: World, { role, address }: Member, deed: Deed): Happening[] {
-  const about = { deed: `${address}: ${fault}`, bounds: deed.bounds };
+  const about = { deed: `${address}: ${fault}`, event: { kind: fault, node: address }, bounds: deed.bounds };
   const action = `${role}: ${fault}`;
   if (deed.bounds.length > 0) return [about];
   if (isNoop(deed, world, address)) return fault === "destroy" ? [{ ...about, also: [action, ...deed.handlers] }] : [];

@@ -4,15 +4,23 @@
  * semantics: actors.ts and transitions.ts interpret definitions directly, as documented, and naive.ts uses the system
  * compiled by src/define.
  */
+import type { Event } from "synod";
 import { firstWithoutFuture, Steps } from "./futures.ts";
 
 /** Repeats one of a property's reads on another state. */
 export type Look<State> = (state: State) => string;
 
+export interface Step<State> {
+  readonly to: State;
+  /** The name under which the step counts as exercised, if it has an effect. */
+  readonly action?: string | undefined;
+  /** Only confined.ts reads this, so it may be absent from a step without external events. */
+  readonly event?: Event | undefined;
+}
+
 export interface Machine<State, View> {
   readonly initial: readonly State[];
-  /** Returns every step. A step that has an effect includes the name under which it counts as exercised. */
-  steps(state: State): readonly { readonly to: State; readonly action?: string | undefined }[];
+  steps(state: State): readonly Step<State>[];
   /** Other names that count as exercised in a state, even though no step carries them. */
   alsoExercised?(state: State): readonly string[];
   /** Returns equal strings if and only if the states are equal. */

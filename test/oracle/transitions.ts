@@ -19,9 +19,10 @@ export function transitions({ initial, actions, constraints = [] }: TransitionSy
   const part = (state: State, names: readonly string[]) => Object.fromEntries(names.map((each) => [each, state[each]]));
   const happenings = (state: State) => {
     const bounds = constraints.filter(({ reads, holds }) => !holds(part(state, reads))).map(({ name }) => name);
-    return actions.flatMap(({ name, args, reads, next, fair = true }) =>
+    return actions.flatMap(({ name, args = {}, reads, next, fair = true }) =>
       [next(part(state, reads)) ?? []].flat().map((change): Happening<State> & { readonly action: string } => {
-        const about = { action: name, deed: `${name} ${textOf(args)}`, fair, bounds: bounds.slice(0, 1) };
+        const event = { kind: "action", action: name, args } as const;
+        const about = { action: name, deed: `${name} ${textOf(args)}`, event, fair, bounds: bounds.slice(0, 1) };
         return bounds.length > 0 ? about : { ...about, to: changed(state, change) };
       }),
     );
