@@ -1,4 +1,5 @@
 /** The tables of deliberate faults, by what must catch their entries. */
+import { confinementFaults } from "./confined.ts";
 import { engineFaults } from "./engines.ts";
 import { livenessFaults } from "./liveness.ts";
 import { protocolFaults } from "./protocols.ts";
@@ -13,6 +14,7 @@ import { stateMachineFaults } from "./state-machine.ts";
 export const checkerFaults = [
   ...regressions,
   ...engineFaults,
+  ...confinementFaults,
   ...livenessFaults,
   ...stateMachineFaults,
   ...shrinkingFaults,

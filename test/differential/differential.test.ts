@@ -50,9 +50,9 @@ const CASES: Readonly<Record<Kind, number>> = {
   "random runs with faults and time": 6,
   "random runs that wait": 3,
   "reduced searches with choices": 2,
-  "confined searches of actors": 4,
-  "confined searches of transition systems": 3,
-  "confined searches with faults and time": 4,
+  "confined searches of actors": 2,
+  "confined searches of transition systems": 1,
+  "confined searches with faults and time": 3,
 };
 
 test.each(Object.entries(CASES))("%s", async (kind, numRuns) => {

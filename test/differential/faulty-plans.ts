@@ -261,3 +261,18 @@ export const choosingPlans: fc.Arbitrary<FaultyPlan> = plansOf(
     faults: { ...others, ...(restart && { restart: 1 }) },
   });
 });
+
+/** Systems in which timeouts and actions often wait for the disk, so that a crash can interrupt them. */
+export const interruptedPlans: fc.Arbitrary<FaultyPlan> = plansOf(
+  nodePlans({
+    verbs: ["sync", "sync", "sync", "count", "append", "go", "send", "record", "maybe stop"],
+    lengths: [2, 3, 4],
+    disks: ["prefix", "subset"],
+    fuel: [0, 1],
+    timers: [1],
+  }),
+  untimed(faultPlans({ restart: 1, timeout: 6 })),
+).map((plan) => ({
+  ...plan,
+  nodes: plan.nodes.map((node) => ({ ...node, handlers: { ...node.handlers, start: [] } })),
+}));
