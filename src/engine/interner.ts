@@ -16,6 +16,8 @@ const SET = 3;
 
 /** In a string of more than this many characters, every eight count as a part. */
 const LONG = 4096;
+/** Visiting this many parts again takes about as long as adding an entry to a WeakMap. */
+const FEW_PARTS = 32;
 
 export class Interner {
   /** The canonical value for each number. */
@@ -26,7 +28,9 @@ export class Interner {
   private readonly composites: number[] = [];
   /** The numbers of primitives and canonical objects, looked up by identity. */
   private readonly canonical = new Map<Value, number>();
+  /** The numbers of large frozen objects that are not canonical. Most small ones never come up again. */
   private readonly aliases = new WeakMap<object, number>();
+  private visitedParts = 0;
   private readonly shapes = newNode();
   private readonly shapeNumbers = new Map<string, number>();
   private ofStrings = 0;
@@ -38,6 +42,7 @@ export class Interner {
 
   /** Interns one part of a value. Most parts are already canonical, so the path is built only on a miss. */
   private part(value: Value, path: Path, key: string | number): number {
+    this.visitedParts++;
     return this.canonical.get(value) ?? this.other(value, into(path, key));
   }
 
@@ -51,9 +56,10 @@ export class Interner {
     const object = value as object;
     const known = this.aliases.get(object);
     if (known !== undefined) return known;
+    const before = this.visitedParts;
     const number = this.composite(object, shape, path);
     // A frozen object cannot change, so it is safe to cache by identity.
-    if (Object.isFrozen(object)) this.aliases.set(object, number);
+    if (this.visitedParts - before > FEW_PARTS && Object.isFrozen(object)) this.aliases.set(object, number);
     return number;
   }
 
