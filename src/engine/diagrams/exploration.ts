@@ -18,6 +18,9 @@ export const FIRST_CHECKPOINT = 50_000;
 const CHECKPOINT_GROWTH = 4;
 /** The search starts again with another order if that promises to lower the cost by this factor. */
 const GAIN = 1.3;
+/** After this much work, a restart discards seconds, and the subset is too small to predict a modest gain. */
+const LATE = 10_000_000;
+const LATE_GAIN = 2;
 /** Saturation may never leave one infinite component, so a checkpoint adds layers for this share of its work. */
 const SHARE_OF_LAYERS = 1 / 32;
 /** The size of the subset that is sifted, in nodes and edges: a share of the checkpoint's work, within these bounds. */
@@ -57,7 +60,7 @@ export function* explore(sets: Sets, firstCheckpoint: number, examine: Examine):
     if (yield* sets.holding([saturation, subset, states, sample], examine(states, sample))) return EMPTY;
     if (subset.node === EMPTY) continue;
     const { positions, gain } = yield* betterOrder(store, subset.node, sets.relation.changes.footprints);
-    if (gain < GAIN) continue;
+    if (gain < (work < LATE ? GAIN : LATE_GAIN)) continue;
     sets.reorder(positions);
     saturation = start();
   }
