@@ -49,8 +49,11 @@ const VERY_MANY_STATES = 2 ** 25;
 const EARLY_ENOUGH = 4;
 /** The work for which diagrams lead in a large space, whatever they find. Their first seconds go into an order. */
 const TRIAL = 4 * SECOND;
-/** Diagrams that find this many states per unit of work can finish even a space that explodes. */
-const FAR_AHEAD = 2e7 / SECOND;
+/**
+ * Diagrams may finish even a space that explodes. They are far ahead once they would have found this many states with
+ * the work of the random runs. The faster they are, the sooner they therefore take the lead from those runs.
+ */
+const FAR_AHEAD = 5e7;
 
 /** The first levels of every space grow fast, so no forecast is trusted that rests on fewer states. */
 const ENOUGH_STATES = 10_000;
@@ -67,6 +70,7 @@ const LONG = 3 * SECOND;
 const LONG_IF_ENDING = 8 * SECOND;
 /** The longer a search has taken, the longer it is likely to take. The share of the random runs grows on this scale. */
 const PATIENCE = 60 * SECOND;
+const PATIENCE_IF_FAR_AHEAD = 480 * SECOND;
 
 type Role = "none" | "beside" | "leading";
 
@@ -74,6 +78,8 @@ export class Sharing {
   private readonly needsExplicit: boolean;
   /** Whether the space has ever looked large. Forecasts waver, and changing back would waste the diagrams' start. */
   private isLarge = false;
+  /** Whether the diagrams have ever been far ahead. After a restart, they find nothing new for a while. */
+  private wasFarAhead = false;
 
   /** Set `needsExplicit` if an answer of the diagrams would not end a check whose states fit in memory. */
   constructor(needsExplicit: boolean) {
@@ -86,15 +92,17 @@ export class Sharing {
     this.isLarge ||= looksLarge(explicit, this.needsExplicit ? HUGE_SPACE : LARGE_SPACE);
     const role = this.roleOfDiagrams(outlook);
     const beside = role === "none" ? 0 : 1 / 8;
-    const isFarAhead = diagrams !== undefined && diagrams.states > FAR_AHEAD * diagrams.work;
+    this.wasFarAhead ||= looksFarAhead(outlook);
+    const isFarAhead = this.wasFarAhead && role === "leading";
     if (random !== undefined && isHopeless(explicit, random, role) && !isFarAhead)
       return { explicit: 1 / 4, diagrams: random.work < FIRST_RUNS ? 0 : beside, random: 1 };
     const age = explicit.work + (diagrams?.work ?? 0);
     const isEnding = forecast(explicit.widths) < explicit.states;
     if (!this.isLarge && age < (isEnding ? LONG_IF_ENDING : LONG)) return { explicit: 1, diagrams: beside, random: 0 };
     if (random !== undefined && random.work < FIRST_RUNS) return { explicit: 0, diagrams: 0, random: 1 };
-    const share = random === undefined ? 0 : Math.min(1 / 32 + (age / PATIENCE) ** 2, isFarAhead ? 1 / 8 : 1 / 3);
-    if (role === "leading") return { explicit: 1 / 32, diagrams: 1, random: share };
+    const patience = isFarAhead ? PATIENCE_IF_FAR_AHEAD : PATIENCE;
+    const share = random === undefined ? 0 : Math.min(1 / 20 + (age / patience) ** 2, 1 / 3);
+    if (role === "leading") return { explicit: 1 / 64, diagrams: 1, random: share };
     return { explicit: 1, diagrams: beside, random: share };
   }
 
@@ -114,6 +122,10 @@ export class Sharing {
 function looksLarge({ states, widths }: Outlook["explicit"], threshold: number): boolean {
   const left = forecast(widths);
   return states >= ENOUGH_STATES && left >= EARLY_ENOUGH * states && left * states >= threshold;
+}
+
+function looksFarAhead({ diagrams, random }: Outlook): boolean {
+  return diagrams !== undefined && random !== undefined && diagrams.states * random.work > FAR_AHEAD * diagrams.work;
 }
 
 /** However fast the levels grow, there are hardly more of them than the longest random run has steps. */

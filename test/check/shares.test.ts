@@ -45,6 +45,22 @@ test("random runs lead in a space that explodes, unless diagrams are far ahead",
   expect(leaderOf({ explicit, diagrams: { work: SECOND, states: 1e12 } })).toBe("diagrams");
 });
 
+test("diagrams that were far ahead keep the lead after a restart, until they are the slower engine", () => {
+  const explicit = searchOf(200_000, 3, 1);
+  const sharing = new Sharing(false);
+  const leaderAfter = (seconds: number) =>
+    leaderOf({ explicit, diagrams: { work: seconds * SECOND, states: 1e7 } }, sharing);
+  expect([0.5, 3, 100].map(leaderAfter)).toEqual(["diagrams", "diagrams", "random"]);
+});
+
+test("slower diagrams take the lead in a space that explodes after more random runs", () => {
+  const explicit = searchOf(200_000, 3, 1);
+  const diagrams = { work: 3 * SECOND, states: 1e7 };
+  const leaderAfter = (seconds: number) =>
+    leaderOf({ explicit, diagrams, random: { work: seconds * SECOND, depth: 300 } });
+  expect([10, 20].map(leaderAfter)).toEqual(["random", "diagrams"]);
+});
+
 test("a wide space does not explode if its runs are short, or if its last level finds little", () => {
   const explicit = searchOf(20_000, 3, 1);
   expect(leaderOf({ explicit, diagrams: undefined })).toBe("random");
