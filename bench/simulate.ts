@@ -17,7 +17,7 @@ import { parseArgs } from "node:util";
 import { BenchFailure } from "./failure.ts";
 import { columnsOf, table } from "./markdown.ts";
 import { run } from "./process.ts";
-import { isMostlyMissed, median, timeOrMiss } from "./random/seeds.ts";
+import { geometricMean, isMostlyMissed, median, timeOrMiss } from "./random/seeds.ts";
 import { ROOT } from "./root.ts";
 
 /** Strategies are tuned with lower seeds. */
@@ -98,10 +98,8 @@ function mediansOf(contenders: readonly Contender[], bug: Bug, seeds: number): n
   return measured.map(({ times }) => (isMostlyMissed(times, seeds) ? Number.POSITIVE_INFINITY : median(times)));
 }
 
-function geometricMean(times: readonly number[], ofMiss: number): number {
-  const logarithms = times.map((time) => Math.log(Number.isFinite(time) ? time : ofMiss));
-  return Math.exp(logarithms.reduce((sum, each) => sum + each, 0) / times.length);
-}
+const meanOf = (times: readonly number[], ofMiss: number) =>
+  geometricMean(times.map((time) => (Number.isFinite(time) ? time : ofMiss)));
 
 const text = { type: "string" } as const;
 const { values, positionals } = parseArgs({
@@ -125,7 +123,7 @@ try {
   ];
   const medians = bugs.map((bug) => ({ title: `\`${bug.title}\``, times: mediansOf(contenders, bug, seeds) }));
   const columnOf = (at: number) => medians.map(({ times }) => times[at] as number);
-  const means = { title: "geometric mean", times: contenders.map((_, at) => geometricMean(columnOf(at), seconds)) };
+  const means = { title: "geometric mean", times: contenders.map((_, at) => meanOf(columnOf(at), seconds)) };
   const rows = what === "published" ? [...medians, means] : medians;
   const cells = rows.map(({ title, times }) => [title, ...times.map(timeOrMiss)]);
   console.log(table(columnsOf("bug", ...contenders.map(({ title }) => title)), cells));

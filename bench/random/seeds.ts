@@ -11,6 +11,9 @@ export interface Sampling {
 
 export const median = (values: readonly number[]) => values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 
+export const geometricMean = (values: readonly number[]) =>
+  Math.exp(values.reduce((sum, each) => sum + Math.log(each), 0) / values.length);
+
 /** Misses are slow, so a measurement stops once they are the majority. */
 export const isMostlyMissed = (times: readonly number[], seeds: number) =>
   2 * times.filter((time) => !Number.isFinite(time)).length >= seeds;
