@@ -132,7 +132,10 @@ export function withoutTrace(property: string): string {
   return `${property} fails in some state, but the search stopped before it had a trace`;
 }
 
-export function knowsViolationWithoutTrace({ properties, warnings }: Findings): boolean {
+export function knowsViolationWithoutTrace({
+  properties,
+  warnings,
+}: Pick<Findings, "properties" | "warnings">): boolean {
   return properties.some(({ name }) => warnings.includes(withoutTrace(name)));
 }
 

@@ -10,15 +10,17 @@ import type { CheckOptions, Engine } from "./options.ts";
 export function remediesFor<State>(part: Part<State>, { reduce }: CheckOptions, isConfined: boolean): Remedy[] {
   const { system } = part;
   const remedies: Remedy[] = [];
-  if (!reduce && whyInFull(part, undefined) === undefined && hasSomethingToReduce(system)) remedies.push("reduce");
+  if (!reduce && whyInFull(part, undefined) === undefined && hasSomethingToReduce(system, isConfined))
+    remedies.push("reduce");
   // Without messages, every step is an external event, so a limit on them would only be one on the depth.
   if (!isConfined && system.components.some(({ inboxOf }) => inboxOf !== undefined)) remedies.push("external");
   return remedies;
 }
 
-function hasSomethingToReduce(system: System<unknown>): boolean {
+/** A confined search does not use symmetry. */
+function hasSomethingToReduce(system: System<unknown>, isConfined: boolean): boolean {
   const mayDropMessages = system.components.some(({ inboxOf, isOrdered }) => inboxOf !== undefined && !isOrdered);
-  return mayDropMessages || transpositionsOf(system).permutations > 1;
+  return mayDropMessages || (!isConfined && transpositionsOf(system).permutations > 1);
 }
 
 /** Returns the reason, if any, why reduction cannot be used, such as a property that depends on runs it might omit. */

@@ -1,12 +1,12 @@
 /** The confined searches of `synod check`: the one that its options ask for, and those around saved failures. */
 import { performance } from "node:perf_hooks";
 import { isPartial } from "../analysis/conclusion.ts";
+import { knowsViolationWithoutTrace } from "../analysis/findings.ts";
 import type { CheckResult } from "../analysis/result.ts";
 import { lookingAt } from "../base/running.ts";
 import { Allowance } from "../check/allowance.ts";
-import { type Confined, checkWithin } from "../check/check.ts";
-import { allowancesFor } from "../check/confined/levels.ts";
-import { requireSafety, scopeFrom, scopeOf } from "../check/confined/scope.ts";
+import { checkWithin } from "../check/check.ts";
+import { requireDecided, type Scope, scopeFrom, scopeOf } from "../check/confined/scope.ts";
 import type { CheckOptions } from "../check/options.ts";
 import type { Checkable } from "../define/model.ts";
 import { isEvaluable } from "../define/property.ts";
@@ -17,11 +17,11 @@ import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
 
 /** Resolves `--near` and `--external`. Throws SYN002 and SYN006 if the search could not answer what is asked. */
-export function confinedBy(options: Options, folder: string, model: Checkable, chosen: Chosen): Confined | undefined {
-  const scope = scopeFrom(options, chosen.whole?.() ?? model, folder);
-  if (scope === undefined) return undefined;
-  requireSafety(model.properties.filter(({ name }) => options.properties.includes(name)));
-  return { scope, allowances: allowancesFor(options.limits.time) };
+export function requestedScope(options: Options, folder: string, model: Checkable, chosen: Chosen): Scope | undefined {
+  const scope = scopeFrom({ ...options, ...options.limits }, chosen.whole?.() ?? model, folder);
+  const named = model.properties.filter(({ name }) => options.properties.includes(name));
+  if (scope !== undefined) requireDecided(named, options);
+  return scope;
 }
 
 /** The work for the surroundings of one saved failure, and for those of all saved failures of a configuration. */
@@ -51,14 +51,13 @@ export async function withSurroundings(
   for (const { path, trace } of guarded) {
     if (options.signal?.aborted) break;
     const allowance = new Allowance(Math.min(FOR_ONE, FOR_ALL / guarded.length));
-    const confined = {
-      scope: scopeOf({ ...trace, path }, undefined),
-      allowances: { first: allowance, higher: allowance },
-    };
+    const scope = scopeOf({ ...trace, path }, undefined, { first: allowance, higher: allowance });
     const time = Math.max(0, end - performance.now() / 1000);
-    const result = await checkWithin(model, { ...options, time }, confined);
-    if (result.verdict === "violated") return { result, gone: gone.filter((each) => each.path !== path) };
-    const near = { level: result.external?.level ?? null, isVacuous: result.inconclusive?.kind === "vacuous" };
+    const result = await checkWithin(model, { ...options, time }, scope);
+    const hasFailed = result.verdict === "violated" || knowsViolationWithoutTrace(result);
+    if (hasFailed) return { result, gone: gone.filter((each) => each.path !== path) };
+    const level = result.verdict === "held" ? (result.external?.level ?? null) : null;
+    const near = { level, isVacuous: result.inconclusive?.kind === "vacuous" };
     gone = gone.map((each) => (each.path === path ? { ...each, near } : each));
   }
   return { result: answer.result, gone };

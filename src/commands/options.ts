@@ -73,6 +73,11 @@ const shard = valueReader(
   },
 );
 
+function onlyTrace(given: Given, name: string): string | undefined {
+  if (given.length > 1) throw new SynodError("badParameter", `--${name} takes one trace, so check each one separately`);
+  return last(given);
+}
+
 const settings = (given: Given): SetTo["parameters"] => Object.fromEntries(given.map(assignment));
 const reporters = (given: Given): string[] => names(lastOr("text")(given).split(","));
 
@@ -157,7 +162,7 @@ const OPTIONS = {
     "--near TRACE",
     "confirm a fix: keep the external events of a trace, and try all schedules",
     "check",
-    last,
+    onlyTrace,
   ),
   external: option(
     "--external N",

@@ -53,7 +53,7 @@ function reevaluatedWithHint(
     return reevaluate(whole, subject, trace, limits.maxStates);
   } catch (thrown) {
     if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled" || nearCommand === undefined) throw thrown;
-    const hint = present(thrown.hint, `If a fix is the reason, confirm it with: ${nearCommand}`).join(" ");
+    const hint = present(`If a fix is the reason, confirm it with \`${nearCommand}\`.`, thrown.hint).join(" ");
     throw new SynodError(thrown.kind, thrown.message, { hint });
   }
 }

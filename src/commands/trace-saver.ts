@@ -17,6 +17,7 @@ import {
 } from "../report/run.ts";
 import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../report/trace/trace-of.ts";
 import type { keepFailure } from "../shrink/keep.ts";
+import { digestOf } from "../trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../trace/exception.ts";
 import type { ReplayedStep } from "../trace/replay.ts";
 import { textOfEvents } from "../trace/retrace.ts";
@@ -188,8 +189,9 @@ export class TraceSaver {
     const files: SavedFiles = { property: trace.property, explanation: picture?.explanation };
     if (!canWrite()) return files;
     try {
-      // The suffix keeps the traces of random runs from replacing those of a search.
-      const suffixes = present(trace.random && "random", isShrunk && "shrunk");
+      // The suffixes keep the traces of random runs from replacing those of a search, and protect that of `--near`.
+      const near = options.near !== undefined && `near-${digestOf(textOfEvents(trace))}`;
+      const suffixes = present(trace.random && "random", isShrunk && "shrunk", near);
       const { replays } = chosen;
       const name = replays ? basename(replays.path) : traceFileName(trace.model, trace.property, ...suffixes);
       const path = join(options.out, "traces", name);

@@ -17,27 +17,38 @@ export function scopeText(external: ExternalResult, level = external.level ?? ex
 }
 
 /** Returns the sentence on the runs that were exhausted. It is empty if none were. */
-export function coveredText({ near, events, level }: ExternalResult): string {
+export function coveredText({ near, events, level, hasAllRuns }: ExternalResult): string {
   if (level === null) return "";
   if (!near) return `searched every run with at most ${plural(level, "external event")} (${MEANING}), and no other`;
   const added = level === 0 ? "none added" : `up to ${count(level)} added anywhere`;
   const kept = `the trace's ${plural(events.length, "external event")} (${MEANING})`;
-  return `searched every schedule of the messages for ${kept}, in their order, with any left out and ${added}`;
+  return `searched every schedule of the messages for ${kept}, in their order, with any left out and ${added}${hasAllRuns ? ", which includes every run" : ""}`;
 }
 
 /** Returns what a result without a violation leaves open. */
 export function openTexts({ external, properties, inconclusive }: CheckResult): string[] {
   if (external === undefined) return [];
-  const { level, searched, neverEnabled, missing } = external;
+  const { property, neverEnabled, missing } = external;
   const undecided = properties.filter((each) => !isSafety(each)).map(({ name }) => name);
   const idle = neverEnabled.filter((event) => !missing.includes(event));
   return present(
-    level !== searched && `level ${count(searched)} was not exhausted`,
+    higherLevelText(external),
+    property !== undefined &&
+      !properties.some(({ name }) => name === property) &&
+      `${printable(property)}, which the trace violated, was not checked`,
     idle.length > 0 && `in the trace, but never enabled: ${listText(idle)}`,
     undecided.length > 0 &&
       inconclusive?.kind !== "unjudged" &&
-      `liveness is undecided: ${printable(undecided.join(", "), 600)}`,
+      `liveness and progress are undecided: ${printable(undecided.join(", "), 600)}`,
   );
+}
+
+const LIMITS = { states: "--max-states", depth: "--max-depth", memory: "--max-memory", time: "--time" };
+
+function higherLevelText({ level, searched, stoppedBy }: ExternalResult): string {
+  if (level === null || level === searched) return "";
+  const hasOption = stoppedBy !== undefined && stoppedBy !== "interrupted";
+  return `level ${count(searched)} was not exhausted${hasOption ? `; to go on, give it more (${LIMITS[stoppedBy]})` : ""}`;
 }
 
 /** Explains why the runs near a trace cannot stand for it. */
@@ -46,7 +57,7 @@ export function lostTraceText({ missing, events }: ExternalResult): string {
     missing.length > 0
       ? `the model no longer has these events of the trace: ${listText(missing)}`
       : "none of the external events of the trace was ever enabled";
-  return `${problem}; use --external ${events.length} without --near, which allows as many events of any kind`;
+  return `${problem}; use --external ${events.length + 2} without --near, which allows two more events than the trace has, of any kind`;
 }
 
 /** Says where a violation was found. */

@@ -38,11 +38,8 @@ describe.each(METHODS)("with %o", (method) => {
 
   test("ends the higher levels with the allowance, and keeps the pass of a lower one", async () => {
     const model = votes({ saves: "every-vote" });
-    const scope = scopeOf({ ...near, verdict: "violated" }, undefined);
-    const result = await checkWithin(model, method, {
-      scope,
-      allowances: { first: Allowance.unlimited(), higher: new Allowance(1) },
-    });
+    const allowances = { first: Allowance.unlimited(), higher: new Allowance(1) };
+    const result = await checkWithin(model, method, scopeOf({ ...near, verdict: "violated" }, undefined, allowances));
     expect(result.verdict).toBe("held");
     expect(result.external?.searched).toBe(1);
   });
@@ -58,9 +55,9 @@ describe.each(METHODS)("with %o", (method) => {
   });
 });
 
-test("confirms a complete fix, level after level", async () => {
+test("confirms a complete fix, and stops at the level that has every run", async () => {
   const result = await check(votes({ saves: "every-vote" }), { near });
-  expect(result).toMatchObject({ verdict: "held", asExpected: true, external: { level: 8, neverEnabled: [] } });
+  expect(result).toMatchObject({ verdict: "held", asExpected: true, external: { hasAllRuns: true, neverEnabled: [] } });
   expect(result.external?.events).toEqual(["server 0 campaign", "server 0 crashes and restarts", "server 2 campaign"]);
 });
 
@@ -86,6 +83,17 @@ describe("vacuity", () => {
   ] as const)("a model with %o lacks events of the trace", async (change, missing) => {
     const result = await check(votes({ saves: "every-vote", ...change }), { near });
     expect(result).toMatchObject({ asExpected: false, inconclusive: { kind: "vacuous" }, external: { missing } });
+  });
+
+  test("a lost trace fails a negated matcher too", () =>
+    expect(expect(votes({ action: "stand" })).not.toViolate("one-leader", { near })).rejects.toThrow("no longer has"));
+
+  test("a witness cannot be asserted near a trace", () =>
+    expect(expect(votes()).toHold("a-leader", { near })).rejects.toThrow("a-leader cannot be decided"));
+
+  test("a seeded bug that needs more events is neither caught nor missed", async () => {
+    const result = await check({ ...votes(), expect: { violates: "one-leader" } }, { external: 2 });
+    expect(result).toMatchObject({ verdict: "inconclusive", asExpected: false });
   });
 
   test("a trace whose events never happen confirms nothing", async () => {

@@ -12,6 +12,8 @@ import { canonicalText, type Value } from "../../values/value.ts";
 import { Automaton, type Remaining } from "./automaton.ts";
 
 export class Confinement {
+  /** Whether a search has been refused an external event. That event may not have been enabled. */
+  mayOmitRuns: boolean;
   private readonly automaton: Automaton;
   /** The texts of the external events that have been enabled. */
   private readonly enabled = new Set<string>();
@@ -21,6 +23,7 @@ export class Confinement {
   constructor(saved: readonly Event[], additions: number) {
     const texts = saved.map((event) => canonicalText(event));
     this.automaton = new Automaton(texts, additions);
+    this.mayOmitRuns = this.automaton.initial === 0;
   }
 
   /** Returns whether a search of the confined system has found an external event enabled. */
@@ -57,6 +60,8 @@ export class Confinement {
       const next = this.after(state, effect.event);
       if (next === undefined) return [];
       for (const event of events) enabled?.add(event);
+      // An engine may skip the groups without asking, once the budget is spent.
+      this.mayOmitRuns ||= next === 0;
       const byState = memoised(charged, effect, () => new Map());
       return memoised(byState, next, () => ({ ...effect, writes: [...effect.writes, [component, next]] }));
     };
@@ -85,6 +90,7 @@ export class Confinement {
   private after(state: Remaining, event: Event): Remaining | undefined {
     let next: Remaining | undefined = state;
     for (const text of this.textsOf(event)) if (next !== undefined) next = this.automaton.after(next, text);
+    this.mayOmitRuns ||= next === undefined;
     return next;
   }
 

@@ -2,13 +2,14 @@
  * Searches the runs within a scope. Level N has the runs with at most N external events besides those of the trace, so
  * each level contains the ones below it. A higher level can add a violation, but cannot take back a pass.
  */
+
+import { hasLostTrace } from "../../analysis/conclusion.ts";
 import { reproduced } from "../../analysis/counterexample.ts";
 import { type Findings, knowsViolationWithoutTrace, violatedIn } from "../../analysis/findings.ts";
 import type { Counterexample, ExternalResult, PropertyResult } from "../../analysis/result.ts";
 import { revised } from "../../analysis/revised.ts";
 import type { Event } from "../../define/event.ts";
 import { type Checkable, propertyNamed } from "../../define/model.ts";
-import { SECOND } from "../../engine/costs.ts";
 import type { Part } from "../../engine/reduce/reduction.ts";
 import { eventText } from "../../trace/describe.ts";
 import { ThrownAfter } from "../../trace/exception.ts";
@@ -21,27 +22,13 @@ import { Violations } from "../violations.ts";
 import { Confinement } from "./confinement.ts";
 import type { Scope } from "./scope.ts";
 
-/** The work that the levels above the first get in all, unless the check has a time limit. */
-const FOR_HIGHER_LEVELS = 10 * SECOND;
-/** The levels of a small model cost almost nothing, and soon add nothing either. */
-const HIGHEST_LEVEL = 8;
-
-export interface Allowances {
-  readonly first: Allowance;
-  readonly higher: Allowance;
-}
-
-/** Returns the allowances of a check that was asked for. `time` is the limit that its user has set, if any. */
-export function allowancesFor(time: number | undefined): Allowances {
-  const first = Allowance.unlimited();
-  return { first, higher: Number.isFinite(time) ? first : new Allowance(FOR_HIGHER_LEVELS) };
-}
+/** Each level has a fixed cost that no allowance counts. */
+const HIGHEST_LEVEL = 100;
 
 export interface ConfinedCheck<State> {
   readonly model: Checkable<State>;
   readonly scope: Scope;
   readonly goal: Goal;
-  readonly allowances: Allowances;
   readonly context: CheckContext;
   search(part: Part<State>, stage: LastStage, context: CheckContext): Promise<Findings>;
 }
@@ -53,21 +40,45 @@ interface Level {
 }
 
 export async function searchLevels<State>(check: ConfinedCheck<State>): Promise<Findings> {
-  const { model, scope, allowances } = check;
+  const { scope } = check;
   const replayed = findingsOfReplay(check);
   if (replayed !== undefined) return replayed;
-  let last = await searchLevel(check, scope.level ?? 0, allowances.first);
-  let exhausted = last.findings.stoppedBy === undefined && !hasFailure(last.findings) ? last : undefined;
-  const climbs = scope.level === undefined && missingFrom(model, scope).length === 0;
-  while (climbs && last === exhausted && last.number < HIGHEST_LEVEL && !allowances.higher.isSpent) {
-    last = await searchLevel(check, last.number + 1, allowances.higher);
-    if (addsCoverage(last.findings, exhausted.findings)) exhausted = last;
+  const first = await searchLevel(check, scope.level ?? 0, scope.allowances.first);
+  if (first.findings.stoppedBy !== undefined || hasFailure(first.findings)) return await conclude(check, first);
+  let exhausted = first;
+  while (mayClimb(check, exhausted)) {
+    const next = await searchLevel(check, exhausted.number + 1, scope.allowances.higher);
+    if (!addsCoverage(next.findings, exhausted.findings)) return await conclude(check, next, exhausted);
+    exhausted = next;
   }
+  return await conclude(check, exhausted, exhausted);
+}
+
+function mayClimb<State>({ model, scope }: ConfinedCheck<State>, { number, confinement }: Level): boolean {
+  if (scope.level !== undefined || missingFrom(model, scope).length > 0) return false;
+  return confinement.mayOmitRuns && number < HIGHEST_LEVEL && !scope.allowances.higher.isSpent;
+}
+
+/** Returns the findings of the last level if it has a failure, and otherwise those of the highest exhausted one. */
+async function conclude<State>(check: ConfinedCheck<State>, last: Level, exhausted?: Level): Promise<Findings> {
   const shown = hasFailure(last.findings) ? last : (exhausted ?? last);
+  const { confinement } = shown;
+  const neverEnabled = shown === exhausted ? check.scope.events.filter((event) => !confinement.wasEnabled(event)) : [];
+  const { stoppedBy } = last.findings;
+  const external: ExternalResult = {
+    ...describe(check),
+    level: exhausted?.number ?? null,
+    searched: last.number,
+    ...(stoppedBy !== undefined && { stoppedBy }),
+    ...(exhausted?.confinement.mayOmitRuns === false && { hasAllRuns: true }),
+    neverEnabled: textsOf(neverEnabled),
+  };
   const findings = await inWholeModel(check, shown.findings);
-  const neverEnabled = exhausted === shown ? scope.events.filter((event) => !shown.confinement.wasEnabled(event)) : [];
-  const outcome = { level: exhausted?.number ?? null, searched: last.number, neverEnabled: textsOf(neverEnabled) };
-  return { ...findings, covered: [], external: { ...describe(check), ...outcome } };
+  // The lack of a violation says nothing if the trace is lost, or about a bug that is known to be there.
+  const isOpen = ({ name, status }: PropertyResult) =>
+    status === "held" && (hasLostTrace(external) || name === check.model.expect?.violates);
+  const properties = findings.properties.map((each) => (isOpen(each) ? revised(each, { status: "unknown" }) : each));
+  return { ...findings, properties, covered: [], external };
 }
 
 const hasFailure = (findings: Findings) => violatedIn(findings).length > 0 || knowsViolationWithoutTrace(findings);

@@ -1,20 +1,23 @@
 /** Resolves the options `near` and `external`, which confine a check to some of the external events. */
 
 import { resolve } from "node:path";
+import { withText } from "../../base/shell.ts";
 import type { Event } from "../../define/event.ts";
 import { externalEventsIn } from "../../define/external.ts";
-import { type Checkable, propertyNamed } from "../../define/model.ts";
+import type { Checkable } from "../../define/model.ts";
 import { isEvaluable, type Property } from "../../define/property.ts";
+import { SECOND } from "../../engine/costs.ts";
 import { SynodError } from "../../errors.ts";
 import type { Events } from "../../trace/retrace.ts";
 import { baseOf } from "../../trace/saved.ts";
 import { faultOfEvent } from "../../trace/saved-events.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { isObject, whatIs } from "../../values/value.ts";
-import { type Confining, MOST_EXTERNAL } from "../options.ts";
+import { Allowance } from "../allowance.ts";
+import { type CheckOptions, type Confining, MOST_EXTERNAL } from "../options.ts";
 
 /** A failing run, and the file that it was read from, if any. */
-export interface NearRun extends Events, Pick<Trace, "property" | "verdict"> {
+export interface NearRun extends Events, Pick<Trace, "property" | "verdict" | "with"> {
   readonly path?: string;
   /** The name of the model that the run was found in, if it is known. */
   readonly model?: string;
@@ -26,25 +29,44 @@ export interface Scope {
   readonly events: readonly Event[];
   /** The number of events that may be added. If it is undefined, the check searches one level after another. */
   readonly level: number | undefined;
+  /** The work for the first level, and for all higher ones together. */
+  readonly allowances: { readonly first: Allowance; readonly higher: Allowance };
 }
+
+/** The work for the higher levels, unless the user has set a time limit. */
+const FOR_HIGHER_LEVELS = 10 * SECOND;
 
 /**
  * Returns the scope that the options ask for, if any. `whole` has all of its properties, and `folder` is where a path
  * begins. Throws SYN006, the errors of `readTrace`, and SYN002 if the model lacks the property of the trace, since no
  * search could then confirm a fix.
  */
-export function scopeFrom<State>(options: Confining, whole: Checkable<State>, folder = "."): Scope | undefined {
-  const { near, external } = options;
+export function scopeFrom<State>(
+  options: Confining & Pick<CheckOptions, "time">,
+  whole: Checkable<State>,
+  folder = ".",
+): Scope | undefined {
+  const { near, external, time } = options;
   if (near === undefined && external === undefined) return undefined;
   if (external !== undefined && !(Number.isInteger(external) && external >= 0 && external <= MOST_EXTERNAL))
     throw new SynodError("badDefinition", `\`external\` must be a whole number from 0 to ${MOST_EXTERNAL}`);
   const run = near === undefined ? undefined : runFrom(near, folder);
-  if (run !== undefined && run.verdict !== "step threw") propertyNamed(whole, run.property);
-  return scopeOf(run, external);
+  if (run !== undefined && run.verdict !== "step threw") requirePropertyOf(run, whole);
+  const first = Allowance.unlimited();
+  const higher = Number.isFinite(time) ? first : new Allowance(FOR_HIGHER_LEVELS);
+  return scopeOf(run, external, { first, higher });
 }
 
-export function scopeOf(near: NearRun | undefined, level: number | undefined): Scope {
-  return { near, level, events: near?.steps.flatMap(({ event }) => externalEventsIn(event)) ?? [] };
+export function scopeOf(near: NearRun | undefined, level: number | undefined, allowances: Scope["allowances"]): Scope {
+  return { near, level, allowances, events: near?.steps.flatMap(({ event }) => externalEventsIn(event)) ?? [] };
+}
+
+function requirePropertyOf<State>({ property, model, with: added }: NearRun, whole: Checkable<State>): void {
+  if (whole.properties.some(({ name }) => name === property)) return;
+  const origin = model === undefined ? undefined : `The trace was found in ${model}.`;
+  throw new SynodError("unknownProperty", `${whole.name} has no property ${property}, which the trace violates`, {
+    hint: added === undefined ? origin : `The trace was saved with more properties. Add${withText(added)}`,
+  });
 }
 
 function runFrom(near: unknown, folder: string): NearRun {
@@ -62,12 +84,12 @@ function isRun(run: unknown): run is Omit<NearRun, "verdict"> {
   return Array.isArray(run.steps) && run.steps.every(isStep);
 }
 
-/** Throws SYN006 if a property was asked for by name that a confined search cannot decide. */
-export function requireSafety<State>(named: readonly Property<State>[]): void {
-  const open = named.find((property) => !isEvaluable(property));
+/** Throws SYN006 if a property was asked for by name that the search of a scope does not decide. */
+export function requireDecided<State>(named: readonly Property<State>[], { near }: Pick<Confining, "near">): void {
+  const open = named.find((each) => !isEvaluable(each) || (each.kind === "sometimes" && near !== undefined));
   if (open === undefined) return;
   throw new SynodError("badDefinition", `${open.name} cannot be decided if the external events are limited`, {
-    hint: "It depends on how runs go on, so check it with all events.",
+    hint: "It depends on runs that are left out, so check it with all events.",
   });
 }
 

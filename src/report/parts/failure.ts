@@ -186,14 +186,14 @@ export function goneText(gone: readonly Retried[], layout: Layout, nearCommandFo
         ? wrapped(`? ${file} can no longer be replayed to the end: ${printable(each.reason)}`, width).map(style.yellow)
         : wrapped(`✓ ${file} no longer violates ${printable(each.property)}: fixed`, width).map(style.green);
     if (near === undefined) return heading;
-    const command = commandLines("to search further", nearCommandFor(each.path), width);
+    const command = near.isVacuous ? [] : commandLines("to search further", nearCommandFor(each.path), width);
     return [...heading, ...indented([surroundingsText(near)], width, style.dim), ...command];
   });
   return lines.join("\n");
 }
 
 function surroundingsText({ level, isVacuous }: Surroundings): string {
-  if (isVacuous) return "the search of the runs near it is vacuous";
-  if (level === null) return "the search of the runs near it found no violation, but did not finish";
+  if (isVacuous) return "its external events no longer happen, so it guards nothing";
+  if (level === null) return "the search of the runs near it found no violation, but is inconclusive";
   return `no run near it fails, up to level ${count(level)}`;
 }

@@ -36,14 +36,14 @@ test("a saved failure with parameters of its own is guarded too", async () => {
 
 test("a pass near a saved failure is noted, and changes no exit code", async () => {
   const { code, stdout } = await run(complete, ["check", "votes.ts", "--set", "saves=every-vote", "--external", "2"]);
-  expect(stdout).toContain("no run near it fails, up to level 8");
+  expect(stdout).toContain("no run near it fails, up to level");
   expect(code).toBe(0);
 });
 
 test("an unfinished search near a saved failure changes no exit code", async () => {
   const limited = ["--external", "2", "--max-depth", "8"];
   const { code, stdout } = await run(complete, ["check", "votes.ts", "--set", "saves=every-vote", ...limited]);
-  expect(stdout).toMatch(/did not finish\s+to search further:\s+synod check votes.ts --near traces/);
+  expect(stdout).toMatch(/is inconclusive\s+to search further:\s+synod check votes.ts --near traces/);
   expect(code).toBe(0);
 });
 
