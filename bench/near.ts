@@ -5,12 +5,12 @@
  *     node --conditions=synod-source --import tsx bench/near.ts WHAT [--row PATTERN]
  *
  * - `repaired`: whether level 0 is exhausted with the fix.
- * - `unrepaired`: level 0 with the bug, which must fail.
+ * - `unrepaired`: level 0 with the bug, where the search must find it.
  * - `incomplete`: the level at which each incomplete fix is caught, beside the result of `synod replay`.
  */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { answerOf } from "./answers/command.ts";
 import { BenchFailure } from "./failure.ts";
@@ -36,13 +36,20 @@ interface Setting {
 /** The part of a JSON report that the tables show. A check that searched nothing has only a verdict. */
 interface Reported {
   readonly verdict: string;
+  readonly inconclusive?: { readonly kind: string };
   readonly distinct?: number;
   /** `level` is the highest level that was exhausted, and `searched` is that of the last search. */
   readonly external?: { readonly level: number | null; readonly searched: number };
 }
 
-async function checkNear(file: string, model: string, options: readonly string[], folder: string) {
-  const args = ["check", `${file}/natural`, "--near", traceOf(model), ...options, "--reporter", "json"];
+async function checkNear(
+  file: string,
+  model: string,
+  options: readonly string[],
+  folder: string,
+  trace = traceOf(model),
+) {
+  const args = ["check", `${file}/natural`, "--near", trace, ...options, "--reporter", "json"];
   const { exitCode, cpu, stdout } = await answerOf(ROOT, args, folder);
   const reported: Reported = JSON.parse(stdout).models[0];
   console.error(`${model}  ${reported.verdict}  ${digits(cpu)} s`);
@@ -51,17 +58,29 @@ async function checkNear(file: string, model: string, options: readonly string[]
 
 type Checked = Awaited<ReturnType<typeof checkNear>>;
 
+/** A trace that still fails is reported without a search. This one has the same external events, but cannot be replayed. */
+function writeUnplayableTrace(model: string, folder: string): string {
+  const trace = JSON.parse(readFileSync(resolve(ROOT, traceOf(model)), "utf8"));
+  const event = { kind: "deliver", node: "nobody 0", from: "nobody 0", message: { type: "nothing" } };
+  const path = join(folder, `${model}.json`);
+  writeFileSync(path, JSON.stringify({ ...trace, steps: [{ ...trace.steps[0], event }, ...trace.steps] }));
+  return path;
+}
+
 async function checkLevel0(bug: boolean, { row, folder }: Setting): Promise<Checked[]> {
   const results: Checked[] = [];
-  for (const model of tracedModels.filter((name) => row.test(name)))
-    results.push(await checkNear(`models/published/${model}.ts`, model, ["--set", `bug=${bug}`, ...LEVEL_0], folder));
+  for (const model of tracedModels.filter((name) => row.test(name))) {
+    const trace = bug ? writeUnplayableTrace(model, folder) : traceOf(model);
+    const options = ["--set", `bug=${bug}`, ...LEVEL_0];
+    results.push(await checkNear(`models/published/${model}.ts`, model, options, folder, trace));
+  }
   return results;
 }
 
 function tableOfLevel0(results: readonly Checked[]): string {
-  const rows = results.map(({ model, exitCode, verdict, distinct, cpu }) => [
+  const rows = results.map(({ model, exitCode, verdict, inconclusive, distinct, cpu }) => [
     `\`${model}\``,
-    exitCode === EXHAUSTED ? "exhausted" : verdict,
+    exitCode === EXHAUSTED ? "exhausted" : inconclusive?.kind === "vacuous" ? "vacuous" : verdict,
     distinct === undefined ? "" : count(distinct),
     `${digits(cpu)} s`,
   ]);

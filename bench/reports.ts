@@ -92,6 +92,48 @@ const ANSWERS: readonly Section[] = [
   },
 ];
 
+const NEAR: readonly Section[] = [
+  {
+    title: "Repaired models",
+    about:
+      "Level 0 of each published safety bug with its fix, as the CPU time of the whole command with one worker, in one run\n" +
+      "each. The traces are Synod's own, from `synod simulate`. The fix of Chord removes an action that its trace has.",
+    command: `${FROM_SOURCE} bench/near.ts repaired`,
+  },
+  {
+    title: "Unrepaired models",
+    about:
+      "The same without the fix. Each trace is altered so that it cannot be replayed, and the search must find the bug.",
+    command: `${FROM_SOURCE} bench/near.ts unrepaired`,
+  },
+  {
+    title: "Incomplete fixes",
+    about:
+      "Ten model-labelled fixes, written without knowledge of the results. Each defeats the replay, and a scenario shows that\n" +
+      "it is still faulty. The levels rise for at most 30 seconds.",
+    command: `${FROM_SOURCE} bench/near.ts incomplete`,
+  },
+];
+
+const SPEED: readonly Section[] = [
+  {
+    title: "Decision diagrams",
+    about:
+      "CPU time of the whole command with one worker, as medians of interleaved runs. The other version is commit 7e4e5635.",
+    command: `node --import tsx bench/diagrams.ts speed --runs 3 ${AGAINST}`,
+  },
+  {
+    title: "The share of the diagrams",
+    about: "The same measure for a model that only the diagrams can finish, in one run each.",
+    command: "node --import tsx bench/diagrams.ts share --runs 1",
+  },
+  {
+    title: "Audits",
+    about: "A specification whose calls all have new inputs, beside a plain loop over the same functions.",
+    command: "node --import tsx bench/audits.ts",
+  },
+];
+
 const GUARANTEES: readonly Section[] = [
   {
     title: "Seeded bugs",
