@@ -182,6 +182,8 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
   bench: { command: `${FROM_SOURCE} bench/bench.ts --runs 3` },
   answers: { title: "How soon a check answers", sections: ANSWERS },
   guarantees: { title: "What the five guarantees catch alone", sections: GUARANTEES },
+  near: { title: "Confirming a fix", sections: NEAR },
+  speed: { title: "The speed of diagrams and audits", sections: SPEED },
   "random-runs": { title: "Finding bugs with random runs", sections: RANDOM_RUNS },
   mutants: { command: "node dist/cli.cjs mutants --only seeded" },
   shrinking: { command: `${FROM_SOURCE} bench/shrinking.ts` },
