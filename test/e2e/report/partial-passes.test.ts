@@ -27,13 +27,13 @@ test("the text says where each pass begins, and the summary counts those passes 
   expect(ran.stdout).toContain("✓ fork/fixed  held\n");
   expect(ran.stdout).toContain("✓ fork/staged  held from went-left\n");
   expect(ran.stdout).toContain("✓ fork/prepared  held from the left branch\n");
-  expect(ran.stdout).toContain("\n1 held, 2 held from a later state   ");
+  expect(ran.stdout).toContain("\n1 held, 2 held in a restricted search   ");
   expect(ran.stdout).toContain("\n1 skipped (only for synod simulate): fork/large\n");
 });
 
 test("a model's line in the overview counts them separately", async () => {
   const { stdout } = await run(folder, ["check", file, fixture("lock.ts")]);
-  expect(stdout).toMatch(/✓ fork\s+1 held, 2 held from a later state/);
+  expect(stdout).toMatch(/✓ fork\s+1 held, 2 held in a restricted search/);
 });
 
 test("a single result says which states were left out", async () => {
@@ -73,7 +73,7 @@ test("a simulation names its prepared state", async () => {
 });
 
 test("the title of the page is qualified", () => {
-  expect(report("check.html")).toContain("<title>Synod: held, in part from a later state</title>");
+  expect(report("check.html")).toContain("<title>Synod: held, partly in a restricted search</title>");
 });
 
 test("JSON keeps its verdicts, and adds the prepared state and the skipped configurations", () => {
@@ -100,7 +100,7 @@ test("JUnit qualifies the suite and each property that held", () => {
 
 test("the GitHub summary qualifies its title and its rows", () => {
   const summary = report("check.summary.md").replaceAll("\\", "");
-  expect(summary).toMatch(/^## ✓ .*: held \(2 configurations from a later state\) in /);
+  expect(summary).toMatch(/^## ✓ .*: held \(2 configurations in a restricted search\) in /);
   expect(summary).toMatch(/fork\/staged.* \| .*held from went-left/);
   expect(summary).toMatch(/fork\/large.* \| skipped: only for synod simulate/);
 });

@@ -200,7 +200,7 @@ test("the report names a configuration that begins in a prepared state", { timeo
   const model = TALLY.replace("properties: [", 'startsFrom: "a warm start", properties: [');
   const { synod } = projectIn(parent, { "tally.ts": model });
   const { stdout } = synod(`mutants ./tally.ts --mutate tally.ts:${lineOf(model, "self.received++")}`);
-  expect(stdout).toContain("Checked only from a later state: tally.");
+  expect(stdout).toContain("Checked only in a restricted search: tally.");
 });
 
 test("syncs, timer resets and durations are mutated, and the differences are described", { timeout }, () => {
