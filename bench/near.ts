@@ -58,7 +58,7 @@ async function checkNear(
 
 type Checked = Awaited<ReturnType<typeof checkNear>>;
 
-/** A trace that still fails is reported without a search. This one has the same external events, but cannot be replayed. */
+/** A trace that still fails is reported without a search. This copy has the same events, but no replay. */
 function writeUnplayableTrace(model: string, folder: string): string {
   const trace = JSON.parse(readFileSync(resolve(ROOT, traceOf(model)), "utf8"));
   const event = { kind: "deliver", node: "nobody 0", from: "nobody 0", message: { type: "nothing" } };

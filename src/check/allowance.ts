@@ -1,4 +1,4 @@
-/** A limit on the work of some searches (engine/costs.ts). Unlike a time limit, it always ends them at the same point. */
+/** A limit on the work of some searches (engine/costs.ts). Unlike a time limit, it always ends them at one point. */
 export class Allowance {
   left: number;
 

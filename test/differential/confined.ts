@@ -215,10 +215,14 @@ class Comparison<State extends object, View extends object> {
   private async compareVerdicts(): Promise<void> {
     const properties = this.subject.properties();
     const result = await this.checked([...properties, never()]);
+    const { saved } = this.scope;
+    const isStrange = saved.some((event) => STRANGERS.some((stranger) => textOf(stranger) === textOf(event)));
+    const isLost =
+      isStrange || (saved.length > 0 && textsOf(this.expected.neverEnabled).length === textsOf(saved).length);
     for (const property of properties) {
       const { name } = property;
       const { status, counterexample } = result.properties.find((each) => each.name === name) ?? {};
-      assert.equal(status, name in this.expected.hits ? "violated" : "held", name);
+      assert.equal(status, name in this.expected.hits ? "violated" : isLost ? "unknown" : "held", name);
       if (status === "violated") await this.requireViolation(property, counterexample);
     }
   }

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { always, type Checkable, type CheckResult, check, endsOnlyWhen, type Property, type System } from "synod";
 import { resultOf } from "../../src/analysis/conclusion.ts";
+import { Allowance } from "../../src/check/allowance.ts";
 import { DiagramRun } from "../../src/check/diagrams.ts";
 import type { DiagramOptions } from "../../src/engine/diagrams/search.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
@@ -10,7 +11,6 @@ import { fingerprint } from "../engine/fingerprint.ts";
 import { textOf } from "../oracle/texts.ts";
 import { type LivenessPlan, withBounds } from "./liveness.ts";
 import { about, type Plan } from "./subjects.ts";
-import { Allowance } from "../../src/check/allowance.ts";
 
 /** Larger state spaces are compared up to the last depth that fits within this limit. */
 const MAX_STATES = 1_000;
@@ -96,7 +96,12 @@ export async function withDiagrams<State>(
   maxDepth: number,
 ): Promise<CheckResult> {
   const collectAt = (live: number) => (collects ? 1.2 * live : Number.POSITIVE_INFINITY);
-  const context = { limits: () => limitsFrom({ maxDepth }), deadline: () => undefined, allowance: Allowance.unlimited(), pause: async () => {} };
+  const context = {
+    limits: () => limitsFrom({ maxDepth }),
+    deadline: () => undefined,
+    allowance: Allowance.unlimited(),
+    pause: async () => {},
+  };
   const run = new DiagramRun(model, { until, collectAt, ...settings }, context);
   await run.finish();
   return resultOf(model, run.findings(), 0);

@@ -1,13 +1,13 @@
 // A run that ends in an exception shrinks to a short run with the same exception.
 import { always, type Checkable, check, type ModelError, simulate, transitionSystem } from "synod";
 import { describe, expect, test } from "vitest";
+import { Allowance } from "../../src/check/allowance.ts";
 import { withShortTrace } from "../../src/check/violations.ts";
 import { limitsFrom } from "../../src/engine/limits.ts";
 import { shrinkException, shrinkExceptionSync } from "../../src/shrink/exception.ts";
 import { ThrownAfter, withTrace } from "../../src/trace/exception.ts";
 import { buffer } from "../fixtures/buffer.ts";
 import { deep } from "../fixtures/deep.ts";
-import { Allowance } from "../../src/check/allowance.ts";
 
 const UNHURRIED = { time: Number.POSITIVE_INFINITY, maxStates: 100, isQuick: true };
 
@@ -93,7 +93,13 @@ test("a check shrinks an exception that diagrams have found", async () => {
 test("a check shrinks the exception of a random run", async () => {
   const random = { seed: 1, run: 7, strategy: "uniform" };
   const thrown = new ThrownAfter(new Error("out of range"), { ...runOf("put ping put ping put put"), random });
-  const context = { deadline: () => undefined, allowance: Allowance.unlimited(), limits: () => limitsFrom({}), pause: async () => {}, signal: undefined };
+  const context = {
+    deadline: () => undefined,
+    allowance: Allowance.unlimited(),
+    limits: () => limitsFrom({}),
+    pause: async () => {},
+    signal: undefined,
+  };
   const error = await withShortTrace(buffer(), thrown, context);
   expect(error).toMatchObject({ run: { random, steps: { length: 4 }, shrinking: { before: 6, isShortest: true } } });
 });

@@ -92,11 +92,11 @@ test("the seed and path reproduce a shrunk run with a fresh arbitrary and a cloc
   const isShort = ({ events }: Run<unknown>) => events.filter(({ kind }) => kind === "deliver").length < 7;
   for (const predicate of [holds, isShort]) {
     const runs = () => schedules(basicPaxos.configured("promise-reports-nothing"));
-    const { value, counterexamplePath: path, numShrinks } = shrunk(runs(), predicate);
+    const { value, counterexamplePath: path, numShrinks } = shrunk(runs(), predicate, { seed: 2 });
     expect(numShrinks).toBeGreaterThan(0);
     let now = performance.now();
     vi.spyOn(performance, "now").mockImplementation(() => (now += 60_000));
-    const again = shrunk(runs(), predicate, { path, endOnFailure: true });
+    const again = shrunk(runs(), predicate, { seed: 2, path, endOnFailure: true });
     vi.restoreAllMocks();
     expect(again.numRuns).toBe(1);
     expect(textOf(again.value)).toBe(textOf(value));
