@@ -46,7 +46,7 @@ test("the subset test is exact, whether or not its result is cached", () => {
   const sets = MASKS.map((mask) => setWithBits(store, mask));
   const pairs = MASKS.flatMap((some) => MASKS.map((all) => [some, all] as const));
   const isWrong = ([some, all]: readonly [number, number]) =>
-    store.isSubset(sets[some]!, sets[all]!) !== ((some & all) === some);
+    store.isSubset(sets[some] as number, sets[all] as number) !== ((some & all) === some);
   expect(pairs.flatMap((pair) => [pair, pair]).filter(isWrong)).toEqual([]);
 });
 
@@ -54,8 +54,8 @@ test("equal sets have the same node after garbage collection", () => {
   const store = newStore();
   const handles = MASKS.map((mask) => new Handle(setWithBits(store, mask)));
   const live = MASKS.filter((mask) => mask % 3 === 0);
-  store.collect(new Set(live.map((mask) => handles[mask]!)));
+  store.collect(new Set(live.map((mask) => handles[mask] as Handle)));
   const rebuilt = MASKS.map((mask) => setWithBits(store, mask));
-  expect(live.map((mask) => rebuilt[mask])).toEqual(live.map((mask) => handles[mask]!.node));
+  expect(live.map((mask) => rebuilt[mask])).toEqual(live.map((mask) => handles[mask]?.node));
   expect(new Set(rebuilt).size).toBe(MASKS.length);
 });
