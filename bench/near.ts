@@ -5,7 +5,8 @@
  *     node --conditions=synod-source --import tsx bench/near.ts WHAT [--row PATTERN]
  *
  * - `repaired`: whether level 0 is exhausted with the fix.
- * - `unrepaired`: level 0 with the bug, where the search must find it.
+ * - `unrepaired`: level 0 with the bug, which must fail. The trace itself does so.
+ * - `unreplayed`: the same with a trace that cannot be replayed, so that only the search can find the bug.
  * - `incomplete`: the level at which each incomplete fix is caught, beside the result of `synod replay`.
  */
 import { spawnSync } from "node:child_process";
@@ -67,12 +68,11 @@ function writeUnplayableTrace(model: string, folder: string): string {
   return path;
 }
 
-async function checkLevel0(bug: boolean, { row, folder }: Setting): Promise<Checked[]> {
+async function checkLevel0(bug: boolean, { row, folder }: Setting, traceFor = traceOf): Promise<Checked[]> {
   const results: Checked[] = [];
   for (const model of tracedModels.filter((name) => row.test(name))) {
-    const trace = bug ? writeUnplayableTrace(model, folder) : traceOf(model);
     const options = ["--set", `bug=${bug}`, ...LEVEL_0];
-    results.push(await checkNear(`models/published/${model}.ts`, model, options, folder, trace));
+    results.push(await checkNear(`models/published/${model}.ts`, model, options, folder, traceFor(model)));
   }
   return results;
 }
@@ -100,6 +100,10 @@ async function measureUnrepaired(setting: Setting): Promise<void> {
   console.log(tableOfLevel0(results));
   const missed = results.filter(({ exitCode }) => exitCode !== VIOLATED).map(({ model }) => model);
   if (missed.length > 0) throw new BenchFailure(`level 0 does not fail for ${missed.join(", ")}`);
+}
+
+async function measureUnreplayed(setting: Setting): Promise<void> {
+  console.log(tableOfLevel0(await checkLevel0(true, setting, (model) => writeUnplayableTrace(model, setting.folder))));
 }
 
 /** The results of `synod replay`, by exit code. */
@@ -133,9 +137,15 @@ async function measureIncomplete({ row, folder }: Setting): Promise<void> {
 }
 
 const { values, positionals } = parseArgs({ options: { row: { type: "string" } }, allowPositionals: true });
-const parts = { repaired: measureRepaired, unrepaired: measureUnrepaired, incomplete: measureIncomplete };
+const parts = {
+  repaired: measureRepaired,
+  unrepaired: measureUnrepaired,
+  unreplayed: measureUnreplayed,
+  incomplete: measureIncomplete,
+};
 const measure = new Map(Object.entries(parts)).get(positionals[0] ?? "");
-if (measure === undefined) throw new BenchFailure("say what to measure: repaired, unrepaired or incomplete");
+if (measure === undefined)
+  throw new BenchFailure("say what to measure: repaired, unrepaired, unreplayed or incomplete");
 
 // The edited models import `synod`, which resolves only inside the repository.
 const folder = mkdtempSync(join(REPORTS, "synod-near-"));

@@ -102,9 +102,13 @@ const NEAR: readonly Section[] = [
   },
   {
     title: "Unrepaired models",
-    about:
-      "The same without the fix. Each trace is altered so that it cannot be replayed, and the search must find the bug.",
+    about: "The same without the fix. The trace itself still fails, so nothing is searched.",
     command: `${FROM_SOURCE} bench/near.ts unrepaired`,
+  },
+  {
+    title: "Unrepaired models, without the replay",
+    about: "Each trace is altered so that it cannot be replayed, and the search must find the bug.",
+    command: `${FROM_SOURCE} bench/near.ts unreplayed`,
   },
   {
     title: "Incomplete fixes",
