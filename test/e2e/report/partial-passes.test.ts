@@ -110,7 +110,7 @@ test("the page gives them a status of their own", () => {
   expect(JSON.parse(data).check).toMatchObject({
     configurations: [
       { status: "held", words: "held" },
-      { status: "partial", words: "held from went-left", from: "went-left" },
+      { status: "partial", words: "held from went-left", extent: " from went-left" },
       { status: "partial", words: "held from the left branch" },
     ],
     simulateOnly: ["fork/large"],
