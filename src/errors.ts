@@ -38,6 +38,8 @@ const CODES = {
   busy: "SYN037",
   closed: "SYN038",
   timeout: "SYN039",
+  departure: "SYN040",
+  vacuous: "SYN041",
 } as const;
 
 export type ErrorKind = keyof typeof CODES;

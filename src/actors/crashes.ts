@@ -27,6 +27,7 @@ export function nodeFaults(
   asked?: Asked,
 ): readonly Result[] {
   const { definition, identity, initial, role } = steps.node;
+  const { takesIdleFaults } = steps.shared;
   const event = steps.faults[kind];
   if (asked?.(event) === false) return [];
   const action = steps.shared.nameOf(role, "fault", kind);
@@ -36,9 +37,9 @@ export function nodeFaults(
     const timers = steps.timers.changes(before, local, "all");
     const hasChanged = first.length + sent.length + recorded.length > 0 || !!timers || !sameValue(local, before);
     const whole = { reaction: response.reaction, updates: [...first, ...response.updates], timers };
-    const result = steps.resultOf(withChoices(event, requests?.choices), action, whole, hasChanged);
+    const result = steps.resultOf(withChoices(event, requests?.choices), action, whole, hasChanged || takesIdleFaults);
     // If the replacement is identical to the old node, no step is needed, but the fault still counts as enabled.
-    const isReplaced = kind === "destroy" && !hasChanged && result.bounds.length === 0;
+    const isReplaced = kind === "destroy" && result.effect === undefined && result.bounds.length === 0;
     return isReplaced ? { ...result, alsoEnabled: [action, ...steps.handlersWithin(response)] } : result;
   };
   const responses = () =>

@@ -13,6 +13,7 @@ import { type Replayed, replayText } from "../report/parts/failure.ts";
 import { present } from "../report/parts/layout.ts";
 import { nearLine } from "../report/trace/trace-of.ts";
 import { type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
+import { isDeparture } from "../trace/saved.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
 import { additionsIn, withAdditions } from "./additions.ts";
 import { EXIT } from "./exit.ts";
@@ -99,6 +100,10 @@ export async function traceNamed(command: string, folder: string, options: Optio
       hint: `Example: synod ${command} reports/traces/primary-backup.agreement.json`,
     });
   const trace = readTrace(resolve(folder, path));
+  if (isDeparture(trace))
+    throw new SynodError("unknownProperty", `${path} is a run of an implementation, which no command can drive`, {
+      hint: "Pass it to `conforms` as the option `trace`. Its page was saved next to it.",
+    });
   const word = { file, name: trace.model };
   const models = await loadModels(folder, word);
   if (file === undefined) requireModelOf(trace, models, "after the trace");

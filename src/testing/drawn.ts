@@ -2,10 +2,10 @@
 import { reproduced } from "../analysis/counterexample.ts";
 import type { Counterexample } from "../analysis/result.ts";
 import { count, plural } from "../base/numbers.ts";
-import type { Event } from "../define/event.ts";
+import type { Address, Event, Message } from "../define/event.ts";
 import { emitWarnings } from "../define/fields.ts";
 import type { Checkable } from "../define/model.ts";
-import type { Read, System } from "../define/system.ts";
+import type { Effect, Read, System } from "../define/system.ts";
 import { IMPURE, reasonOf, SynodError } from "../errors.ts";
 import { PAGE } from "../report/parts/layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
@@ -15,7 +15,10 @@ import type { IndependentRun, IndependentRuns } from "../simulate/independent-ru
 import { resolved } from "../simulate/runner.ts";
 import { type Cells, valuesOf } from "../simulate/walk/step.ts";
 import type { Schedule } from "../simulate/walk/walk.ts";
+import { History } from "../trace/history.ts";
+import { effectsWith, type Values } from "../trace/interpret.ts";
 import { type Replay, replay } from "../trace/replay.ts";
+import { messagesSentBy } from "../trace/sent.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { sameValue } from "../values/value.ts";
 import type { Demand } from "./demand.ts";
@@ -29,10 +32,19 @@ export interface Run<State> {
    * Like a property, a predicate must not depend on the order of an object's fields, or of a Map or a Set.
    */
   readonly states: readonly State[];
+  /** What each event has sent and recorded. Reading it replays the run, which takes longer than generating it. */
+  readonly outputs: readonly StepOutput[];
   /** Whether the run satisfies all of the model's properties. A run stops at its first violation. */
   readonly holds: boolean;
   /** The counterexample, if any, confirmed by replaying it through the reducers. */
   readonly failure: Counterexample | undefined;
+}
+
+export interface StepOutput {
+  /** The messages, in the order of sending for each receiver. Those that a partition blocks are included. */
+  readonly sent: readonly { readonly from: Address; readonly to: Address; readonly message: Message }[];
+  /** The events that the step records, if an observer sees them. */
+  readonly recorded: readonly unknown[];
 }
 
 /** What all runs of an arbitrary share. */
@@ -62,6 +74,8 @@ const FIELDS: Record<keyof Run<unknown>, PropertyDescriptor> = {
   holds: fieldOf((drawn) => drawn.readHolds()),
   events: fieldOf((drawn) => drawn.readEvents()),
   states: fieldOf((drawn) => drawn.readStates()),
+  // Copying or comparing a run must not replay it.
+  outputs: { ...fieldOf((drawn) => drawn.readOutputs()), enumerable: false },
 };
 
 function fieldOf(read: (drawn: Drawn<unknown>) => unknown): PropertyDescriptor {
@@ -83,6 +97,7 @@ export class Drawn<State> {
   /** These are computed on first use, but must be the same objects on every read, as plain fields would be. */
   private events: readonly Event[] | undefined;
   private states: readonly State[] | undefined;
+  private outputs: readonly StepOutput[] | undefined;
   /** Whether shrinking has moved on to another run. In verbose mode, fast-check prints such runs too. */
   private isPassed = false;
 
@@ -129,6 +144,17 @@ export class Drawn<State> {
     demand.noteSteps();
     this.states ??= runs.statesOf(this.candidate).map((cells) => snapshotOf(model.system, cells));
     return this.states;
+  }
+
+  readOutputs(): readonly StepOutput[] {
+    const { model, runs, demand } = this.source;
+    demand.noteSteps();
+    this.outputs ??= outputsOf(
+      model.system.fresh("trusting"),
+      this.candidate,
+      runs.statesOf(this.candidate).map(valuesOf),
+    );
+    return this.outputs;
   }
 
   /**
@@ -210,6 +236,16 @@ export class Drawn<State> {
     };
     return traceText(view, PAGE);
   }
+}
+
+function outputsOf(system: System<unknown>, { steps }: Schedule, states: readonly Values[]): StepOutput[] {
+  const history = new History(system, undefined, states);
+  return steps.map(({ event, choice }, at) => {
+    const [before = [], after = []] = states.slice(at, at + 2);
+    const effect = effectsWith(system, before, event)[choice] as Effect;
+    const recorded = history.recordedIn(system, before, { event, after }).map((each) => each.event);
+    return freeze({ sent: messagesSentBy(system.components, effect), recorded }, true);
+  });
 }
 
 /** All runs share a walk's events, so a predicate gets a copy whose parts are frozen. */

@@ -14,7 +14,7 @@ import { canonicalText } from "../values/value.ts";
 import type { RunningTest } from "./running-test.ts";
 
 /** The trace folder, relative to the tests' working folder. */
-const FOLDER = "reports/traces";
+export const TRACE_FOLDER = "reports/traces";
 
 const isSource = import.meta.url.endsWith(".ts");
 
@@ -36,7 +36,7 @@ interface Saved {
  * values.
  */
 export function savedTrace(model: Checkable, trace: Trace, text: string, test: RunningTest = {}): Saved {
-  const path = `${FOLDER}/${traceFileName(model.name, trace.property, digestOf(text))}`;
+  const path = `${TRACE_FOLDER}/${traceFileName(model.name, trace.property, digestOf(text))}`;
   const files = filesOf(model, trace.property, test);
   writeTrace(resolve(path), { ...trace, with: typeof files === "string" ? undefined : files.with });
   if (typeof files === "string")

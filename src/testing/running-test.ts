@@ -11,7 +11,7 @@ export interface RunningTest {
   readonly result?: { readonly startTime?: number; readonly state?: string } | undefined;
   readonly context?: {
     readonly signal?: AbortSignal;
-    readonly annotate?: (message: string, type: string, attachment: Attachment) => Promise<unknown>;
+    readonly annotate?: (message: string, type: string, attachment?: Attachment) => Promise<unknown>;
   };
 }
 
@@ -55,6 +55,12 @@ export async function attach({ context }: RunningTest, message: string, path: st
   } catch {
     // The test has already finished. Its failure message includes the path anyway.
   }
+}
+
+/** Adds a note to the test, which the verbose reporter and the reports for CI show. */
+export async function annotate({ context }: RunningTest, message: string): Promise<void> {
+  // It fails if the test has already finished.
+  await context?.annotate?.(message, "notice").catch(() => {});
 }
 
 /**

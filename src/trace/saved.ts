@@ -39,8 +39,23 @@ export interface Surroundings {
 /** Replaying more traces than this would take longer than the search. */
 const MOST_TRACES = 1000;
 
-/** Reads the traces in a folder, if it exists. Calls `onError` for each file that is not a valid trace. */
+/** The property of a trace in which an implementation departs from its model. Only `conforms` can run such a trace. */
+export const CONFORMS = "conforms-to-model";
+
+/** Reads the failures of models in a folder, if it exists. Calls `onError` for each file that is not a valid trace. */
 export function savedIn(root: string, folder: string, onError: (failure: unknown) => void): SavedFailure[] {
+  return tracesIn(root, folder, onError).filter(({ trace }) => !isDeparture(trace));
+}
+
+/** Reads the departures of implementations in a folder. `synod check` reports the files that are not valid traces. */
+export function departuresIn(root: string, folder: string): SavedFailure[] {
+  return tracesIn(root, folder, () => {}).filter(({ trace }) => isDeparture(trace));
+}
+
+export const isDeparture = ({ property, evidence }: Trace): boolean =>
+  property === CONFORMS && typeof evidence?.details?.role === "string";
+
+function tracesIn(root: string, folder: string, onError: (failure: unknown) => void): SavedFailure[] {
   let names: string[] = [];
   try {
     names = readdirSync(join(root, folder)).filter((name) => name.endsWith(".json"));

@@ -36,7 +36,16 @@ export function flightsOf(components: readonly Component[], { states, steps }: C
 
 /** Returns the messages that a step sends over cut links. They never appear in a state. */
 export function blockedIn(components: readonly Component[], { blocked = [] }: Effect): Addressed[] {
-  return blocked.flatMap(([inbox, { sends = [] }]) =>
+  return messagesIn(components, blocked);
+}
+
+/** Returns all messages that a step sends, whether they arrive or not. */
+export function messagesSentBy(components: readonly Component[], { updates, blocked = [] }: Effect): Addressed[] {
+  return messagesIn(components, [...updates, ...blocked]);
+}
+
+function messagesIn(components: readonly Component[], updates: Effect["updates"]): Addressed[] {
+  return updates.flatMap(([inbox, { sends = [] }]) =>
     sends.map(({ from, message }) => ({ from, to: components[inbox]?.inboxOf as Address, message })),
   );
 }

@@ -1,0 +1,228 @@
+/**
+ * `conforms`: tests an implementation of one role against its model. The runs and the shrinker are those of `schedules`,
+ * and the predicate is that the implementation answers every step as the model does.
+ */
+import { performance } from "node:perf_hooks";
+import { plural } from "../../base/numbers.ts";
+import { emitWarnings } from "../../define/fields.ts";
+import type { Checkable, Model } from "../../define/model.ts";
+import type { System } from "../../define/system.ts";
+import { reasonOf, SynodError } from "../../errors.ts";
+import { type Candidate, candidatesOf } from "../../shrink/candidates.ts";
+import { IndependentRuns } from "../../simulate/independent-runs.ts";
+import { seedOfRun } from "../../simulate/random.ts";
+import type { Schedule } from "../../simulate/walk/walk.ts";
+import { withTrace } from "../../trace/exception.ts";
+import { replay } from "../../trace/replay.ts";
+import { departuresIn, isAbout, KEPT } from "../../trace/saved.ts";
+import { readTrace, type Trace } from "../../trace/trace-file.ts";
+import { ChildProcessHost } from "./child-process.ts";
+import { Exercised } from "./exercised.ts";
+import type { Host } from "./host.ts";
+import type { Conformance, ConformanceOptions, Implementation } from "./implementation.ts";
+import { InProcessHost } from "./in-process.ts";
+import { modelFrom, requireImplementation, requireOptions } from "./options.ts";
+import { type Mismatch, Player } from "./player.ts";
+import { errorOf, type Found } from "./report.ts";
+import { Role } from "./role.ts";
+
+// biome-ignore lint/suspicious/noExplicitAny: only `view` reads a state, and it has a type of its own
+export type AnyModel = Model<any> | Checkable | System<any>;
+
+const DEFAULT_RUNS = 1000;
+const DEFAULT_STEP_TIMEOUT = 5;
+/** The seconds after which shrinking stops with the best run so far. */
+const FOR_SHRINKING = 20;
+
+/**
+ * Tests an implementation of one role with random runs of a model. Each step of a node of that role is given to the
+ * implementation, including the messages that the model ignores, and what it sends and its state are compared with the
+ * model's. Departures that are saved in `traces/` are run first. The model's properties are not checked.
+ *
+ * Resolves to what the runs have exercised. Rejects with SYN040 for a departure, which has been shrunk and saved; with
+ * SYN041 if a handler, timer or action of the role never ran; with SYN039 if a step hangs; with SYN025 if a limit ends
+ * the runs early; and with SYN006 for a model that cannot be driven.
+ */
+export async function conforms(
+  model: AnyModel,
+  implementation: Implementation,
+  options: ConformanceOptions = {},
+): Promise<Conformance> {
+  return await conformsWithin(Number.POSITIVE_INFINITY, model, implementation, options);
+}
+
+/** Like `conforms`, but everything must end within so many seconds, as in a test with a timeout. */
+export async function conformsWithin(
+  seconds: number,
+  model: unknown,
+  implementation: Implementation,
+  options: ConformanceOptions,
+): Promise<Conformance> {
+  const whole = modelFrom(model);
+  requireImplementation(implementation);
+  requireOptions(options);
+  const { stepTimeout = DEFAULT_STEP_TIMEOUT } = options;
+  const role = new Role(whole, implementation.role);
+  const host =
+    "command" in implementation
+      ? new ChildProcessHost(implementation, stepTimeout)
+      : new InProcessHost(implementation, stepTimeout);
+  try {
+    return await new ConformanceTest(
+      role,
+      new Player(role, implementation, host),
+      host,
+      options,
+      now() + seconds,
+    ).run();
+  } finally {
+    await host.close();
+  }
+}
+
+const now = () => performance.now() / 1000;
+
+class ConformanceTest {
+  private readonly role: Role;
+  private readonly player: Player;
+  private readonly host: Host;
+  private readonly options: ConformanceOptions;
+  private readonly deadline: number;
+  private readonly runs: IndependentRuns<unknown>;
+  private readonly exercised: Exercised;
+
+  constructor(role: Role, player: Player, host: Host, options: ConformanceOptions, deadline: number) {
+    this.role = role;
+    this.player = player;
+    this.host = host;
+    this.options = options;
+    this.deadline = deadline;
+    this.runs = new IndependentRuns(role.model, { depth: options.depth });
+    this.exercised = new Exercised(role);
+  }
+
+  async run(): Promise<Conformance> {
+    const { options, exercised } = this;
+    if (options.trace !== undefined) await this.testGivenTrace(options.trace);
+    else {
+      await this.testKeptTraces();
+      await this.testRandomRuns();
+      this.requireAllHandlers();
+    }
+    return exercised.result();
+  }
+
+  private async testGivenTrace(path: string): Promise<void> {
+    const trace = readTrace(path);
+    const { name, nodes, model } = this.role;
+    replay(model.system.fresh(), trace.initial, trace.steps);
+    const hasRole = trace.steps.some(({ event }) => event.kind !== "action" && nodes.has(event.node));
+    if (!hasRole && roleIn(trace) !== name) throw new SynodError("vacuous", `${path} has no step of a ${name}`);
+    await this.test(trace, `saved in ${path}`);
+  }
+
+  private async testKeptTraces(): Promise<void> {
+    const { name, model } = this.role;
+    for (const { path, trace } of departuresIn(process.cwd(), KEPT)) {
+      if (!isAbout(trace, model) || roleIn(trace) !== name) continue;
+      try {
+        replay(model.system.fresh(), trace.initial, trace.steps);
+      } catch (thrown) {
+        emitWarnings([`${path} can no longer be replayed: ${reasonOf(thrown)}`]);
+        continue;
+      }
+      await this.test(trace, `saved in ${path}`);
+    }
+  }
+
+  private async testRandomRuns(): Promise<void> {
+    const { time, seed = 1, runs = time === undefined ? DEFAULT_RUNS : Number.POSITIVE_INFINITY } = this.options;
+    const end = now() + (time ?? Number.POSITIVE_INFINITY);
+    for (let run = 0; run < runs; run++) {
+      if (run > 0 && now() > end && runs === Number.POSITIVE_INFINITY) return;
+      if (now() > end || this.mustStop()) throw this.unfinished(run, now() > end);
+      await this.test(this.scheduleOf(seedOfRun(seed, run)), `run ${run + 1} with seed ${seed}`);
+    }
+  }
+
+  private scheduleOf(seed: number): Schedule {
+    try {
+      return this.runs.play(seed).schedule;
+    } catch (thrown) {
+      throw withTrace(this.role.model, thrown);
+    }
+  }
+
+  private mustStop(): boolean {
+    return now() > this.deadline || this.options.signal?.aborted === true;
+  }
+
+  private unfinished(runs: number, isOwnLimit: boolean): SynodError {
+    const reason = isOwnLimit
+      ? "the time limit"
+      : this.options.signal?.aborted
+        ? "a signal"
+        : "the timeout of the test";
+    return new SynodError("undecided", `${reason} stopped the runs after ${plural(runs, "run")} without a departure`, {
+      hint: "Allow more time, or ask for fewer `runs`.",
+    });
+  }
+
+  private requireAllHandlers(): void {
+    const missed = this.exercised.missed();
+    if (missed.length === 0) return;
+    throw new SynodError("vacuous", `the test is vacuous, because these never ran: ${missed.join(", ")}`, {
+      hint: "Use larger bounds or more `runs`. If the model cannot take a step, its own check is vacuous too.",
+    });
+  }
+
+  /** Throws the error that reports a mismatch. */
+  private async test(run: Schedule, origin: string): Promise<void> {
+    const { exercised } = this;
+    const mismatch = await this.mismatchIn(run, exercised);
+    exercised.runs++;
+    exercised.steps += run.steps.length;
+    if (mismatch === undefined) return;
+    const found = { run: upTo(mismatch, run), mismatch, lengthAtFirst: mismatch.step, notes: [origin] };
+    // Every candidate that hangs too would take the whole timeout.
+    throw errorOf(
+      this.role,
+      mismatch.isOverdue ? { ...found, stderr: this.host.stderr } : await this.confirmed(await this.shrunk(found)),
+    );
+  }
+
+  private mismatchIn(run: Schedule, exercised?: Exercised): Promise<Mismatch | undefined> {
+    return this.player.play(run, this.runs.statesOf(run), exercised);
+  }
+
+  private async shrunk(found: Found): Promise<Found> {
+    const end = now() + FOR_SHRINKING;
+    let best = { run: { ...found.run, violated: undefined } as Candidate<unknown>, mismatch: found.mismatch };
+    let candidates = candidatesOf(this.role.model, best.run);
+    for (let next = candidates.next(); !next.done; next = candidates.next()) {
+      if (now() > end || this.mustStop())
+        return { ...found, ...best, notes: [...found.notes, "shrinking ran out of time"] };
+      const mismatch = await this.mismatchIn(next.value);
+      if (mismatch?.isOverdue) break;
+      if (mismatch === undefined) continue;
+      best = { run: upTo(mismatch, next.value), mismatch };
+      candidates = candidatesOf(this.role.model, best.run);
+    }
+    return { ...found, ...best };
+  }
+
+  /** Repeats the run with a new process, whose stderr then belongs to this run alone. */
+  private async confirmed(found: Found): Promise<Found> {
+    const { host } = this;
+    await host.close();
+    const again = await this.mismatchIn(found.run);
+    await host.close();
+    if (again?.step === found.mismatch.step) return { ...found, mismatch: again, stderr: host.stderr };
+    const doubt = "this did not happen again: the implementation keeps data between runs, or is not deterministic";
+    return { ...found, notes: [...found.notes, doubt] };
+  }
+}
+
+const upTo = <Run extends Schedule>({ step }: Mismatch, run: Run): Run => ({ ...run, steps: run.steps.slice(0, step) });
+
+const roleIn = ({ evidence }: Trace): unknown => evidence?.details?.role;

@@ -1,0 +1,62 @@
+/** The steps that an implementation is given and its answers, whether it runs in this process or in another one. */
+import { clearTimeout, setTimeout } from "node:timers";
+import type { Address, Message } from "../../define/event.ts";
+import type { Value } from "../../values/value.ts";
+import type { Platform } from "./implementation.ts";
+
+/** A program reads these objects as they are, so they are part of its protocol. */
+export type Input = { readonly node: Address; readonly chose?: readonly Value[] | undefined } & (
+  | ({ readonly kind: "start"; readonly nodes: Readonly<Record<string, readonly Address[]>> } & Beginning)
+  | { readonly kind: "deliver"; readonly from: Address; readonly message: Message }
+  | { readonly kind: "timeout"; readonly timer: string }
+  | { readonly kind: "act"; readonly action: string }
+);
+
+type Beginning = Pick<Platform, "index" | "reason" | "saved">;
+
+export interface Outgoing {
+  readonly to: string;
+  readonly message: Message;
+}
+
+/** `state` and `save` count as given if they are present, even with the value undefined. */
+export interface Output {
+  readonly sent: readonly Outgoing[];
+  readonly state?: Value;
+  readonly save?: Value;
+  /** The choices of the model that the node has not asked for, if that is known. */
+  readonly unchosen?: readonly Value[];
+}
+
+export interface Host {
+  /** Rejects with a Misbehaviour if the step fails. */
+  take(input: Input): Promise<Output>;
+  /** Rejects with a Misbehaviour if the implementation has done something outside its steps. */
+  endRun(): Promise<void>;
+  /** Releases everything. The next step starts the implementation again. */
+  close(): Promise<void>;
+  /** What a program wrote to stderr before it was last closed. */
+  readonly stderr?: string;
+}
+
+/** Something that an implementation has done in place of answering a step. The message continues "the node …". */
+export class Misbehaviour extends Error {}
+
+/** A step that has not ended in time. That may be the machine's fault, so it is no departure. */
+export class Overdue extends Misbehaviour {}
+
+/** Waits for a Promise, but rejects with the error from `overdue` after so many seconds. */
+export async function within<Result>(seconds: number, promise: PromiseLike<Result>, overdue: () => Overdue) {
+  let timer: NodeJS.Timeout | undefined;
+  const expiry = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(overdue()), Math.min(1000 * seconds, LONGEST_DELAY));
+  });
+  try {
+    return await Promise.race([promise, expiry]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Node treats a longer delay as one millisecond. */
+const LONGEST_DELAY = 2 ** 31 - 1;

@@ -1,0 +1,164 @@
+/** Hosts an implementation in the test's own process, with one object for each node. */
+import { setImmediate } from "node:timers";
+import type { Address } from "../../define/event.ts";
+import { reasonOf, SynodError } from "../../errors.ts";
+import { mapParts, type Value, whatIs } from "../../values/value.ts";
+import { type Host, type Input, Misbehaviour, type Outgoing, type Output, Overdue, within } from "./host.ts";
+import type { ImplementedNode, InProcess, Platform } from "./implementation.ts";
+
+/** Returns plain data that shares nothing with the original, as a network or a disk would. */
+const copyOf = <T>(value: T): T =>
+  typeof value === "object" && value !== null ? (mapParts(value, copyOf) as T) : value;
+
+/** One life of a node, from its start to its crash. */
+interface Life {
+  readonly address: Address;
+  node?: ImplementedNode;
+  isOver: boolean;
+}
+
+/** The step that is being taken. */
+interface Current {
+  readonly life: Life;
+  readonly output: { sent: Outgoing[]; unchosen: Value[]; state?: Value; save?: Value };
+}
+
+const METHODS = { deliver: "receive", timeout: "timeout", act: "act" } as const;
+
+export class InProcessHost implements Host {
+  private readonly implementation: InProcess;
+  private readonly stepTimeout: number;
+  private readonly lives = new Map<Address, Life>();
+  private current: Current | undefined;
+  /** The first thing that a node has done outside its own steps. */
+  private stray: string | undefined;
+
+  constructor(implementation: InProcess, stepTimeout: number) {
+    this.implementation = implementation;
+    this.stepTimeout = stepTimeout;
+  }
+
+  async take(input: Input): Promise<Output> {
+    const life = input.kind === "start" ? await this.newLife(input.node) : (this.lives.get(input.node) as Life);
+    const output: Current["output"] = { sent: [], unchosen: [...(input.chose ?? [])] };
+    this.current = { life, output };
+    try {
+      if (input.kind === "start") life.node = nodeFrom(await this.call(() => this.create(life, input)));
+      else await this.call(stepOf(life.node as ImplementedNode, input));
+      const { node } = life;
+      if (node?.state !== undefined) {
+        const state = await this.call(() => node.state?.());
+        output.state = this.call(() => copyOf(state));
+      }
+    } finally {
+      this.current = undefined;
+    }
+    this.requireNoStray();
+    return output;
+  }
+
+  async endRun(): Promise<void> {
+    // Work that a step has left behind gets a chance to show.
+    await new Promise(setImmediate);
+    await this.stopAll();
+    this.requireNoStray();
+  }
+
+  async close(): Promise<void> {
+    // A failure to stop must not replace the one that has ended the run.
+    await this.stopAll().catch(() => {});
+    this.stray = undefined;
+  }
+
+  private async newLife(address: Address): Promise<Life> {
+    await this.stop(this.lives.get(address));
+    const life = { address, isOver: false };
+    this.lives.set(address, life);
+    return life;
+  }
+
+  private async stopAll(): Promise<void> {
+    const lives = [...this.lives.values()];
+    this.lives.clear();
+    await Promise.all(lives.map((life) => this.stop(life)));
+  }
+
+  private async stop(life: Life | undefined): Promise<void> {
+    if (life === undefined) return;
+    life.isOver = true;
+    if (life.node?.stop !== undefined) await this.call(() => life.node?.stop?.());
+  }
+
+  private create(life: Life, { node: self, index, reason, saved, nodes }: Extract<Input, { kind: "start" }>) {
+    const platform: Platform = {
+      self,
+      index,
+      reason,
+      saved: copyOf(saved),
+      peers(role) {
+        if (!Object.hasOwn(nodes, role)) throw new Error(`the model has no role ${role}`);
+        return (nodes[role] ?? []).filter((address) => address !== self);
+      },
+      send: (to, message) => void this.stepIn(life, "sends")?.output.sent.push({ to, message: copyOf(message) }),
+      save: (value) => {
+        const step = this.stepIn(life, "saves");
+        if (step !== undefined) step.output.save = copyOf(value);
+      },
+      choose: <Option>() => {
+        const choices = this.stepIn(life, "chooses")?.output.unchosen ?? [];
+        if (choices.length === 0) throw new Error("the model makes no such choice in this step");
+        return copyOf(choices.shift()) as Option;
+      },
+    };
+    return this.implementation.create(platform);
+  }
+
+  /** Returns the current step, if it is one of this life. */
+  private stepIn(life: Life, verb: string): Current | undefined {
+    if (this.current?.life === life) return this.current;
+    if (!life.isOver) this.stray ??= `${life.address} ${verb} outside its own steps`;
+    return undefined;
+  }
+
+  private requireNoStray(): void {
+    if (this.stray !== undefined)
+      throw new Misbehaviour(`${this.stray}; a step must return a Promise for all the work that it starts`);
+  }
+
+  /** Calls the user's code. Only a Promise needs a timer, which would cost more than most steps. */
+  private call<Result>(run: () => Result | PromiseLike<Result>): Result | Promise<Result> {
+    try {
+      const result = run();
+      if (!isPromise(result)) return result;
+      const settled = Promise.resolve(result).catch(rethrow);
+      return within(this.stepTimeout, settled, () => new Overdue(`it did not finish within ${this.stepTimeout} s`));
+    } catch (thrown) {
+      return rethrow(thrown);
+    }
+  }
+}
+
+const isPromise = <Result>(value: Result | PromiseLike<Result>): value is PromiseLike<Result> =>
+  typeof (value as Partial<PromiseLike<Result>> | undefined)?.then === "function";
+
+function rethrow(thrown: unknown): never {
+  throw new Misbehaviour(`it throws: ${reasonOf(thrown)}`, { cause: thrown });
+}
+
+function nodeFrom(created: unknown): ImplementedNode {
+  if (typeof created === "object" && created !== null) return created;
+  throw new SynodError("badDefinition", `\`create\` returns ${whatIs(created)}, not a node`, {
+    hint: "Return an object with the methods receive, timeout, act and state, as far as the role needs them.",
+  });
+}
+
+/** Returns the call that takes a step. Throws SYN006 if the node lacks the method. */
+function stepOf(node: ImplementedNode, input: Exclude<Input, { kind: "start" }>): () => unknown {
+  const method = METHODS[input.kind];
+  if (typeof node[method] !== "function")
+    throw new SynodError("badDefinition", `the implementation of ${input.node} has no method \`${method}\``, {
+      hint: "The model takes such a step, so the object that `create` returns needs that method.",
+    });
+  if (input.kind === "deliver") return () => node.receive?.(input.from, copyOf(input.message));
+  return input.kind === "timeout" ? () => node.timeout?.(input.timer) : () => node.act?.(input.action);
+}

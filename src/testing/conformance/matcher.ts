@@ -1,0 +1,30 @@
+/** The Vitest matcher `toConformTo`. */
+import { resolve } from "node:path";
+import { SynodError } from "../../errors.ts";
+import { annotate, attach, type MatcherResult, type MatcherState, secondsFor } from "../running-test.ts";
+import { conformsWithin } from "./conforms.ts";
+import type { ConformanceOptions, Departure, Implementation } from "./implementation.ts";
+
+/** The real clock, which Vitest's own timestamps use. It is captured here so that fake timers do not affect it. */
+const { now } = Date;
+
+/** Only a departure satisfies the negation. Any other error fails both forms. */
+export async function toConformTo(
+  this: MatcherState,
+  implementation: unknown,
+  model: unknown,
+  options: ConformanceOptions = {},
+): Promise<MatcherResult> {
+  const { task: test = {}, isNot } = this;
+  try {
+    const { summary } = await conformsWithin(secondsFor(test, now()), model, implementation as Implementation, options);
+    await annotate(test, summary);
+    return { pass: true, message: () => summary };
+  } catch (thrown) {
+    if (!(thrown instanceof SynodError) || thrown.kind !== "departure") throw thrown;
+    const { trace } = (thrown as SynodError & { readonly departure: Departure }).departure;
+    if (trace !== undefined && !isNot) await attach(test, "the trace of the departure", resolve(trace));
+    const { stack = "" } = thrown.cause instanceof Error ? thrown.cause : {};
+    return { pass: false, message: () => `${thrown.message}\n${stack && `\n${stack}\n`}` };
+  }
+}

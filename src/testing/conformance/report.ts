@@ -1,0 +1,116 @@
+/** Turns a mismatch into an ordinary counterexample, with a saved trace and a page, and into the error that shows it. */
+import { resolve } from "node:path";
+import type { Counterexample } from "../../analysis/result.ts";
+import { count } from "../../base/numbers.ts";
+import { reasonOf, SynodError } from "../../errors.ts";
+import { pageOf } from "../../report/page/page.ts";
+import { pictureOf } from "../../report/page/picture-of.ts";
+import { PAGE, present, printable } from "../../report/parts/layout.ts";
+import { briefSettings, lengthText, traceText } from "../../report/parts/trace-text.ts";
+import { traceFileName, traceOf } from "../../report/trace/trace-of.ts";
+import { resolved } from "../../simulate/runner.ts";
+import type { Schedule } from "../../simulate/walk/walk.ts";
+import { digestOf } from "../../trace/encoding.ts";
+import { withHistory } from "../../trace/history.ts";
+import { type Replay, replay } from "../../trace/replay.ts";
+import { textOfEvents } from "../../trace/retrace.ts";
+import { CONFORMS } from "../../trace/saved.ts";
+import { writeTrace, writeWhole } from "../../trace/trace-file.ts";
+import { TRACE_FOLDER } from "../follow-up.ts";
+import type { Departure } from "./implementation.ts";
+import type { Mismatch } from "./player.ts";
+import type { Role } from "./role.ts";
+
+/** A run that ends with its mismatch. */
+export interface Found {
+  readonly run: Schedule;
+  readonly mismatch: Mismatch;
+  /** The length of the run before it was shrunk. */
+  readonly lengthAtFirst: number;
+  /** How it was found, and what else its reader should know. */
+  readonly notes: readonly string[];
+  readonly stderr?: string | undefined;
+}
+
+const MOST_PROBLEMS = 3;
+const LINES_OF_STDERR = 8;
+
+/** Returns SYN040, or SYN039 if the step has not ended in time. */
+export function errorOf(role: Role, found: Found): SynodError & { readonly departure: Departure } {
+  const { model } = role;
+  const { mismatch, lengthAtFirst, notes, stderr = "" } = found;
+  const { initial, steps } = resolved(model.system.fresh(), found.run);
+  const run = withHistory(model.system, undefined, replay(model.system.fresh(), initial, steps));
+  const evidence = { message: sentenceOn(mismatch), details: { role: role.name } };
+  const counterexample = { property: CONFORMS, initial, start: run.start, steps: run.steps, evidence };
+  const { failure, ...files } = savedFiles(role, counterexample, run, stderr);
+  const verb = mismatch.isOverdue ? "undecided" : "violated";
+  const view = {
+    ...counterexample,
+    mark: mismatch.isOverdue ? ("?" as const) : ("✗" as const),
+    model: model.name,
+    ending: present(
+      `${verb} ${lengthText(run)}`,
+      steps.length < lengthAtFirst && `down from ${count(lengthAtFirst)}`,
+    ).join(", "),
+    // The sentence opens the error's message, where it may be longer than a trace allows.
+    evidence: undefined,
+    notes: present(...notes, briefSettings(model), failure),
+    commands: {
+      "to run it again, pass the option": files.trace && `{ trace: ${JSON.stringify(files.trace)} }`,
+      page: files.page,
+      stderr: files.stderr,
+    },
+  };
+  const lastLines = stderr
+    .trimEnd()
+    .split("\n")
+    .slice(-LINES_OF_STDERR)
+    .map((line) => `      ${printable(line)}`);
+  const text = present(
+    printable(evidence.message, 2000),
+    traceText(view, PAGE),
+    stderr.trim() !== "" && ["    stderr ends with:", ...lastLines].join("\n"),
+  );
+  const hint = mismatch.isOverdue ? "If the step is only slow, raise `stepTimeout`." : undefined;
+  const error = new SynodError(mismatch.isOverdue ? "timeout" : "departure", text.join("\n\n"), {
+    hint,
+    cause: mismatch.cause,
+  });
+  return Object.assign(error, { departure: { node: mismatch.node, counterexample, ...files } });
+}
+
+function sentenceOn({ node, step, problems, isOverdue }: Mismatch): string {
+  const more = problems.length > MOST_PROBLEMS ? [`and ${count(problems.length - MOST_PROBLEMS)} more`] : [];
+  const where = step === 0 ? "at its start" : `in step ${step}`;
+  const clauses = [...problems.slice(0, MOST_PROBLEMS), ...more].join("; ");
+  return `${node} ${isOverdue ? "hangs" : "departs from the model"} ${where}: ${clauses}`;
+}
+
+type Files = Pick<Departure, "trace" | "page" | "stderr">;
+
+function savedFiles({ model, name }: Role, counterexample: Counterexample, run: Replay, stderr: string) {
+  const files: { -readonly [Name in keyof Files]: Files[Name] } & { failure?: string } = {};
+  // Tests often check one model with many parameter values and implementations.
+  const digest = digestOf(JSON.stringify(model.parameters) + textOfEvents(counterexample));
+  const path = `${TRACE_FOLDER}/${traceFileName(model.name, name, CONFORMS, digest)}`;
+  const writeBeside = (extension: string, text: string) => {
+    const other = path.replace(/json$/, extension);
+    writeWhole(resolve(other), text);
+    return other;
+  };
+  try {
+    writeTrace(resolve(path), traceOf(model, counterexample));
+    files.trace = path;
+    if (stderr !== "") files.stderr = writeBeside("stderr.txt", stderr);
+    const property = { name: CONFORMS, about: `the implementation of ${name} does what the model does` };
+    const { evidence } = counterexample;
+    files.page = writeBeside(
+      "html",
+      pageOf(pictureOf({ model, run, hasHistory: true, property, verdict: "violated", evidence })),
+    );
+  } catch (thrown) {
+    files.failure = `not all files could be saved: ${reasonOf(thrown)}`;
+  }
+  return files;
+}

@@ -1,0 +1,142 @@
+/** The role under test: its nodes, and what the model says that they do in each step. */
+import type { AnyNode } from "../../actors/actors.ts";
+import { memoised } from "../../base/memo.ts";
+import { type Address, askingFor, type Event, roleOf, sameEvent } from "../../define/event.ts";
+import type { Checkable } from "../../define/model.ts";
+import { suggestion } from "../../define/names.ts";
+import type { Inbox } from "../../define/network.ts";
+import type { System } from "../../define/system.ts";
+import { SynodError } from "../../errors.ts";
+import { type Cell, type Cells, valuesOf } from "../../simulate/walk/step.ts";
+import { describeEvent } from "../../trace/describe.ts";
+import type { Addressed } from "../../trace/interpret.ts";
+import { messagesSentBy } from "../../trace/sent.ts";
+import { canonicalText } from "../../values/value.ts";
+
+export interface RoleNode {
+  readonly address: Address;
+  readonly index: number;
+  readonly definition: AnyNode;
+  /** The component with its state. */
+  readonly local: number;
+}
+
+/** What the model does in a step of a node. */
+export interface Expectation {
+  readonly sent: readonly Addressed[];
+  readonly isIgnored: boolean;
+  /** The types of the messages that the node sends to itself and handles within the step. */
+  readonly handledAtOnce: readonly string[];
+}
+
+export class Role {
+  readonly name: string;
+  /**
+   * The model without its properties, in which every delivery and every crash is a step. The model itself omits those
+   * that change nothing, but they are the ones that show a missing guard or a missing write.
+   */
+  readonly model: Checkable;
+  readonly nodes: ReadonlyMap<string, RoleNode>;
+  /** The addresses of all nodes, by role. */
+  readonly addresses: Readonly<Record<string, readonly Address[]>>;
+  /** Whether the network keeps the order of the messages between two nodes, and whether it merges equal ones. */
+  readonly network: { readonly isOrdered: boolean; readonly isSet: boolean };
+  private readonly system: System<unknown>;
+  /** A step depends only on its event and on the node's state. */
+  private readonly expectations = new WeakMap<Cell, Map<string, Expectation>>();
+
+  /** Throws SYN006 if the model lacks the role, or if its nodes cannot be driven. */
+  constructor(whole: Checkable, name: string) {
+    const system = whole.system.fresh("checked", "take all");
+    const { components } = system;
+    const all = components.flatMap(({ inboxOf }) => inboxOf ?? []);
+    const roles = [...new Set(all.map(roleOf))];
+    this.name = name;
+    this.model = { ...whole, system, properties: [] };
+    this.system = system.fresh("trusting");
+    this.addresses = Object.fromEntries(roles.map((role) => [role, all.filter((each) => roleOf(each) === role)]));
+    this.nodes = new Map(
+      all.filter((each) => roleOf(each) === name).map((each, index) => [each, nodeIn(system, each, index)]),
+    );
+    this.network = {
+      isOrdered: components.some(({ isOrdered }) => isOrdered),
+      isSet: components.some(({ isSet }) => isSet),
+    };
+    if (roles.length === 0) throw refusal(whole, "it has no nodes", "Write it with actorSystem.");
+    if (this.nodes.size === 0) throw refusal(whole, `it has no node of the role ${name}`, suggestion(name, roles));
+    requireDrivable(this.model, [...this.nodes.values()]);
+  }
+
+  /** Returns what a node does at the start. The initial inboxes have all that it sends. */
+  atStart({ address, definition }: RoleNode, initial: number): Expectation {
+    const { components, groups } = this.system;
+    const values = this.system.initial[initial] ?? [];
+    const sent = components.flatMap(({ inboxOf: to }, at) =>
+      to === undefined
+        ? []
+        : (values[at] as Inbox).filter(({ from }) => from === address).map((each) => ({ ...each, to })),
+    );
+    const ofStart = definition.start === undefined ? [] : groups.filter(({ reads }) => reads.length === 0);
+    return {
+      sent,
+      isIgnored: false,
+      handledAtOnce: this.typesIn(ofStart.flatMap((each) => each.alsoEnabled?.([]) ?? [])),
+    };
+  }
+
+  /** Returns what a node does in a step from a state. Throws SYN006 if that depends on its clock. */
+  inStep(node: RoleNode, event: Event, before: Cells): Expectation {
+    const known = memoised(this.expectations, before[node.local] as Cell, () => new Map());
+    return memoised(known, canonicalText(event), () => this.computed(node, event, before));
+  }
+
+  private computed({ local }: RoleNode, event: Event, before: Cells): Expectation {
+    const { groups, components } = this.system;
+    const values = valuesOf(before);
+    const asked = askingFor(event);
+    for (const { reads, expand, alsoEnabled } of groups) {
+      if (!reads.includes(local)) continue;
+      const read = reads.map((component) => values[component]);
+      const effect = expand(read, asked).find((each) => sameEvent(each.event, event));
+      if (effect === undefined) continue;
+      if (effect.readsClock)
+        throw refusal(
+          this.model,
+          `the step "${describeEvent(event)}" calls expired()`,
+          "Only timers that fire can be driven.",
+        );
+      const handledAtOnce = this.typesIn(alsoEnabled?.(read, asked) ?? []);
+      return { sent: messagesSentBy(components, effect), isIgnored: effect.action === null, handledAtOnce };
+    }
+    throw new Error(`no group has the step ${describeEvent(event)}`);
+  }
+
+  private typesIn(actions: readonly string[]): string[] {
+    const prefix = `${this.name}: `;
+    return actions.filter((action) => action.startsWith(prefix)).map((action) => action.slice(prefix.length));
+  }
+}
+
+function nodeIn({ components }: System<unknown>, address: Address, index: number): RoleNode {
+  const local = components.findIndex(({ name }) => name === address);
+  return { address, index, local, definition: components[local]?.definition as AnyNode };
+}
+
+function requireDrivable(model: Checkable, nodes: readonly RoleNode[]): void {
+  const { components, isContinued, pendingIn } = model.system;
+  if (pendingIn !== undefined) throw refusal(model, "it has sequential code", "Only handlers can be driven.");
+  // A wrapper that drops the second argument of `fresh` leaves the inboxes as they were.
+  if (isContinued || components.some(({ isExact }) => isExact))
+    throw refusal(model, "its system was altered after actorSystem had built it", "Pass the model as it is defined.");
+  const hasDisk = ({ address }: RoleNode) => components.some(({ name }) => name === `disk of ${address}`);
+  const torn = nodes.find(hasDisk);
+  if (torn !== undefined)
+    throw refusal(
+      model,
+      `a crash of ${torn.address} can lose unsynced writes, or strike within a step`,
+      "Use a model without `unsynced` for this role. With no restart budget, everything but crashes is tested.",
+    );
+}
+
+const refusal = ({ name }: Checkable, reason: string, hint: string) =>
+  new SynodError("badDefinition", `no implementation can be tested against ${name}: ${reason}`, { hint });
