@@ -119,6 +119,27 @@ const NEAR: readonly Section[] = [
   },
 ];
 
+const CONFORMANCE: readonly Section[] = [
+  {
+    title: "Known bugs",
+    about:
+      "A conventional Raft class against its model, on a network that leaves ignored messages in flight. Each of 20 seeds\n" +
+      "has the default 1,000 runs. Times are CPU seconds within one process, including shrinking.",
+    command: "node --import tsx bench/conformance.ts known",
+  },
+  {
+    title: "Planted bugs",
+    about: "Twenty model-labelled one-line bugs, written without seeing any run. Each gets seed 1 and `time: 30`.",
+    command: "node --import tsx bench/conformance.ts planted",
+  },
+  {
+    title: "Speed",
+    about:
+      "The starter's class, beside `schedules` without properties, as medians of five interleaved seeds of 3,000 runs.",
+    command: "node --import tsx bench/conformance.ts speed",
+  },
+];
+
 const SPEED: readonly Section[] = [
   {
     title: "Decision diagrams",
@@ -186,6 +207,7 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
   bench: { command: `${FROM_SOURCE} bench/bench.ts --runs 3` },
   answers: { title: "How soon a check answers", sections: ANSWERS },
   guarantees: { title: "What the five guarantees catch alone", sections: GUARANTEES },
+  conformance: { title: "Testing an implementation", sections: CONFORMANCE },
   near: { title: "Confirming a fix", sections: NEAR },
   speed: { title: "The speed of diagrams and audits", sections: SPEED },
   "random-runs": { title: "Finding bugs with random runs", sections: RANDOM_RUNS },

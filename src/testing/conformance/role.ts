@@ -113,7 +113,9 @@ export class Role {
 
   private typesIn(actions: readonly string[]): string[] {
     const prefix = `${this.name}: `;
-    return actions.filter((action) => action.startsWith(prefix)).map((action) => action.slice(prefix.length));
+    return [...new Set(actions)]
+      .filter((action) => action.startsWith(prefix))
+      .map((action) => action.slice(prefix.length));
   }
 }
 
