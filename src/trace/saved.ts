@@ -47,9 +47,9 @@ export function savedIn(root: string, folder: string, onError: (failure: unknown
   return tracesIn(root, folder, onError).filter(({ trace }) => !isDeparture(trace));
 }
 
-/** Reads the departures of implementations in a folder. `synod check` reports the files that are not valid traces. */
-export function departuresIn(root: string, folder: string): SavedFailure[] {
-  return tracesIn(root, folder, () => {}).filter(({ trace }) => isDeparture(trace));
+/** Reads the departures of implementations in a folder. */
+export function departuresIn(root: string, folder: string, onError: (failure: unknown) => void): SavedFailure[] {
+  return tracesIn(root, folder, onError).filter(({ trace }) => isDeparture(trace));
 }
 
 export const isDeparture = ({ property, evidence }: Trace): boolean =>

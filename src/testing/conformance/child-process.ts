@@ -2,13 +2,14 @@
  * Hosts an implementation in a child process, which answers each line of JSON with one line of its own
  * (docs/reference/conformance-protocol.md). One process serves all nodes and all runs, until it misbehaves.
  */
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { setImmediate } from "node:timers";
+import { count } from "../../base/numbers.ts";
 import { printable } from "../../base/printable.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { fromJson, toJson } from "../../trace/encoding.ts";
 import { isObject } from "../../values/value.ts";
-import { type Host, type Input, Misbehaviour, type Output, Overdue, within } from "./host.ts";
+import { type Host, type Input, Misbehaviour, type Output, TimedOut, within } from "./host.ts";
 import type { Program } from "./implementation.ts";
 
 /** The seconds for the first answer, before which the program may have to be compiled. */
@@ -24,6 +25,7 @@ export class ChildProcessHost implements Host {
   private readonly program: Program;
   private readonly stepTimeout: number;
   private child: Child | undefined;
+  private hasAnswered = false;
 
   constructor(program: Program, stepTimeout: number) {
     this.program = program;
@@ -34,8 +36,13 @@ export class ChildProcessHost implements Host {
     const seconds = this.child === undefined ? Math.max(FOR_START, this.stepTimeout) : this.stepTimeout;
     this.child ??= new Child(this.program);
     const { child } = this;
-    const overdue = () => new Overdue(`the process did not answer within ${seconds} s${child.lastOutput()}`);
-    return outputIn(await within(seconds, child.ask(toJson(input)), overdue));
+    const timedOut = () => new TimedOut(`the process did not answer within ${seconds} s${child.lastOutput()}`);
+    const line = await within(seconds, child.ask(toJson(input)), timedOut).catch((thrown: unknown) => {
+      // A program that has never answered is set up wrongly, and says nothing about the model.
+      throw this.hasAnswered || !(thrown instanceof Misbehaviour) ? thrown : cannotStart(this.program, thrown);
+    });
+    this.hasAnswered = true;
+    return outputIn(line);
   }
 
   async endRun(): Promise<void> {
@@ -52,6 +59,7 @@ export class ChildProcessHost implements Host {
 
 class Child {
   private readonly process: ChildProcessWithoutNullStreams;
+  private readonly reaper: ChildProcess | undefined;
   /** Resolves once the process has ended and its output has been read. */
   private readonly closed: Promise<void>;
   /** What has arrived on stdout and has not been taken as an answer, and the last line that has. */
@@ -63,18 +71,20 @@ class Child {
   private isKilled = false;
   private onNews = () => {};
 
-  constructor({ command: [executable = "", ...args], cwd, env }: Program) {
+  constructor(program: Program) {
+    const { cwd, env } = program;
+    const [executable = "", ...args] = program.command;
     // A process group of its own lets `kill` reach the processes that it starts, as `go run` does.
     const child = spawn(executable, args, { cwd, env: { ...process.env, ...env }, detached: HAS_GROUPS });
     this.process = child;
-    process.once("exit", this.kill);
+    this.reaper = HAS_GROUPS && child.pid !== undefined ? reaperOf(child.pid) : undefined;
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.read(text));
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       this.stderr = (this.stderr + text).slice(-KEPT_STDERR);
     });
     // A broken pipe shows as the end of the process.
     child.stdin.on("error", () => {});
-    child.on("error", (thrown) => this.fail(() => cannotStart(executable, thrown)));
+    child.on("error", (thrown) => this.fail(() => cannotStart(program, thrown)));
     // What it has started could keep the pipes open.
     child.on("exit", this.kill);
     this.closed = new Promise((resolve) => {
@@ -115,12 +125,11 @@ class Child {
 
   /** Closes stdin, kills the process unless that ends it, and returns its stderr. */
   async end(): Promise<string> {
-    const wait = () => within(FOR_END, this.closed, () => new Overdue()).catch(() => {});
+    const wait = () => within(FOR_END, this.closed, () => new TimedOut()).catch(() => {});
     this.process.stdin.end();
     await wait();
     this.kill();
     await wait();
-    process.off("exit", this.kill);
     for (const stream of [this.process.stdout, this.process.stderr]) stream.destroy();
     return this.stderr;
   }
@@ -130,7 +139,7 @@ class Child {
     this.unread += text;
     if (this.unread.length <= LONGEST_LINE) return this.onNews();
     this.unread = "";
-    this.fail(() => new Misbehaviour(`the process printed a line of more than ${LONGEST_LINE / 1e6} MB`));
+    this.fail(() => new Misbehaviour(`the process printed a line of more than ${count(LONGEST_LINE)} characters`));
   }
 
   private fail(failure: () => Error): void {
@@ -143,6 +152,7 @@ class Child {
     const { pid } = this.process;
     if (pid === undefined || this.isKilled) return;
     this.isKilled = true;
+    this.reaper?.kill("SIGKILL");
     try {
       process.kill(HAS_GROUPS ? -pid : pid, "SIGKILL");
     } catch {
@@ -153,12 +163,21 @@ class Child {
 
 const HAS_GROUPS = process.platform !== "win32";
 
+/** Starts a shell that kills a process group when its stdin closes, which it does however this process ends. */
+function reaperOf(group: number): ChildProcess {
+  const script = `read line; kill -s KILL -- -${group}`;
+  return spawn("/bin/sh", ["-c", script], { stdio: ["pipe", "ignore", "ignore"], detached: true }).on(
+    "error",
+    () => {},
+  );
+}
+
 const quote = (text: string) => `"${printable(text.trim(), 200)}"`;
 const lastLineOf = (text: string) => text.trim().split("\n").at(-1) ?? "";
 
-const cannotStart = (executable: string, thrown: unknown) =>
-  new SynodError("badDefinition", `cannot start ${executable}: ${reasonOf(thrown)}`, {
-    hint: 'Give the executable and each argument separately, as in ["python3", "replica.py"], and check `cwd`.',
+const cannotStart = ({ command }: Program, thrown: unknown) =>
+  new SynodError("badDefinition", `cannot start ${command.join(" ")}: ${reasonOf(thrown)}`, {
+    hint: 'Give the executable and each argument separately, as in ["python3", "replica.py"], and flush each answer.',
   });
 
 const FIELDS = ["sent", "state", "save"];

@@ -107,23 +107,23 @@ class ConformanceTest {
     else {
       await this.testKeptTraces();
       await this.testRandomRuns();
-      this.requireAllHandlers();
+      this.requireCoverage();
     }
     return exercised.result();
   }
 
   private async testGivenTrace(path: string): Promise<void> {
     const trace = readTrace(path);
-    const { name, nodes, model } = this.role;
+    const { name, model } = this.role;
     replay(model.system.fresh(), trace.initial, trace.steps);
-    const hasRole = trace.steps.some(({ event }) => event.kind !== "action" && nodes.has(event.node));
+    const hasRole = trace.steps.some(({ event }) => this.role.nodeOf(event) !== undefined);
     if (!hasRole && roleIn(trace) !== name) throw new SynodError("vacuous", `${path} has no step of a ${name}`);
     await this.test(trace, `saved in ${path}`);
   }
 
   private async testKeptTraces(): Promise<void> {
     const { name, model } = this.role;
-    for (const { path, trace } of departuresIn(process.cwd(), KEPT)) {
+    for (const { path, trace } of departuresIn(process.cwd(), KEPT, (thrown) => emitWarnings([reasonOf(thrown)]))) {
       if (!isAbout(trace, model) || roleIn(trace) !== name) continue;
       try {
         replay(model.system.fresh(), trace.initial, trace.steps);
@@ -168,8 +168,14 @@ class ConformanceTest {
     });
   }
 
-  private requireAllHandlers(): void {
-    const missed = this.exercised.missed();
+  private requireCoverage(): void {
+    const { exercised } = this;
+    emitWarnings(exercised.emptyFields().map((field) => `the field ${field} of the view was always undefined`));
+    if (exercised.hasComparedNothing)
+      throw new SynodError("vacuous", "the test is vacuous, because the role sent nothing and no state was compared", {
+        hint: "Give the node a method `state`, and the implementation a `view`.",
+      });
+    const missed = exercised.missed();
     if (missed.length === 0) return;
     throw new SynodError("vacuous", `the test is vacuous, because these never ran: ${missed.join(", ")}`, {
       hint: "Use larger bounds or more `runs`. If the model cannot take a step, its own check is vacuous too.",
@@ -180,18 +186,17 @@ class ConformanceTest {
   private async test(run: Schedule, origin: string): Promise<void> {
     const { exercised } = this;
     const mismatch = await this.mismatchIn(run, exercised);
-    exercised.runs++;
-    exercised.steps += run.steps.length;
+    exercised.noteRun(run);
     if (mismatch === undefined) return;
     const found = { run: upTo(mismatch, run), mismatch, lengthAtFirst: mismatch.step, notes: [origin] };
     // Every candidate that hangs too would take the whole timeout.
     throw errorOf(
       this.role,
-      mismatch.isOverdue ? { ...found, stderr: this.host.stderr } : await this.confirmed(await this.shrunk(found)),
+      mismatch.hasTimedOut ? { ...found, stderr: this.host.stderr } : await this.confirmed(await this.shrunk(found)),
     );
   }
 
-  private mismatchIn(run: Schedule, exercised?: Exercised): Promise<Mismatch | undefined> {
+  private mismatchIn(run: Schedule, exercised = new Exercised(this.role)): Promise<Mismatch | undefined> {
     return this.player.play(run, this.runs.statesOf(run), exercised);
   }
 
@@ -203,7 +208,7 @@ class ConformanceTest {
       if (now() > end || this.mustStop())
         return { ...found, ...best, notes: [...found.notes, "shrinking ran out of time"] };
       const mismatch = await this.mismatchIn(next.value);
-      if (mismatch?.isOverdue) break;
+      if (mismatch?.hasTimedOut) break;
       if (mismatch === undefined) continue;
       best = { run: upTo(mismatch, next.value), mismatch };
       candidates = candidatesOf(this.role.model, best.run);
@@ -219,7 +224,7 @@ class ConformanceTest {
     await host.close();
     if (again?.step === found.mismatch.step) return { ...found, mismatch: again, stderr: host.stderr };
     const doubt = "this did not happen again: the implementation keeps data between runs, or is not deterministic";
-    return { ...found, notes: [...found.notes, doubt] };
+    return { ...found, isInDoubt: true, notes: [...found.notes, doubt] };
   }
 }
 

@@ -3,6 +3,10 @@ import { isIdle } from "../../analysis/idle.ts";
 import { memoised } from "../../base/memo.ts";
 import { count, plural } from "../../base/numbers.ts";
 import type { Event } from "../../define/event.ts";
+import { isRecord } from "../../define/views.ts";
+import type { Schedule } from "../../simulate/walk/walk.ts";
+import type { Value } from "../../values/value.ts";
+import type { Input } from "./host.ts";
 import type { Conformance } from "./implementation.ts";
 import type { Expectation, Role } from "./role.ts";
 
@@ -11,6 +15,7 @@ const FAULTS: Partial<Record<Event["kind"], string>> = {
   destroy: "destroy",
   lose: "loss",
   duplicate: "duplication",
+  reset: "reset",
   pause: "pause",
   partition: "partition",
 };
@@ -18,9 +23,12 @@ const FAULTS: Partial<Record<Event["kind"], string>> = {
 const add = (counts: Map<string, number>, name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
 
 export class Exercised {
-  runs = 0;
-  steps = 0;
-  comparedStates = false;
+  private runs = 0;
+  private steps = 0;
+  private comparedStates = false;
+  private hasMessages = false;
+  /** Whether each field of the view has ever had a value. */
+  private readonly fields = new Map<string, boolean>();
   private readonly role: Role;
   private readonly handlers = new Map<string, { handled: number; ignored: number }>();
   private readonly timers = new Map<string, number>();
@@ -36,18 +44,42 @@ export class Exercised {
     }
   }
 
-  /** Counts a fault at a node of the role, or one of the network. Other events are ignored. */
-  noteFault({ kind }: Event): void {
-    const fault = FAULTS[kind];
-    if (fault !== undefined) add(this.faults, fault);
+  /** Counts a run, with the faults at the nodes of the role and those of the network. */
+  noteRun({ steps }: Schedule): void {
+    this.runs++;
+    this.steps += steps.length;
+    for (const { event } of steps) {
+      const fault = FAULTS[event.kind];
+      if (fault !== undefined && (fault === "partition" || this.role.nodeOf(event))) add(this.faults, fault);
+    }
   }
 
-  /** Counts a step of a node of the role. The event is undefined at the start. */
-  noteStep(event: Event | undefined, { isIgnored, handledAtOnce }: Expectation): void {
-    if (event?.kind === "deliver") this.countsOf(event.message.type)[isIgnored ? "ignored" : "handled"]++;
-    if (event?.kind === "timeout") add(this.timers, event.timer);
-    if (event?.kind === "act") add(this.actions, event.action);
-    for (const type of handledAtOnce) if (this.handlers.has(type)) this.countsOf(type).handled++;
+  /** Counts a step that a node has been given. */
+  noteStep(input: Input, { isIgnored }: Pick<Expectation, "isIgnored">): void {
+    if (input.kind === "deliver") this.countsOf(input.message.type)[isIgnored ? "ignored" : "handled"]++;
+    if (input.kind === "timeout") add(this.timers, input.timer);
+    if (input.kind === "act") add(this.actions, input.action);
+  }
+
+  /** Notes what a step was compared with. `state` is undefined if the node reports none. */
+  noteComparison({ sent }: Expectation, state: Value): void {
+    this.hasMessages ||= sent.length > 0;
+    if (state === undefined) return;
+    if (!isRecord(state)) this.comparedStates = true;
+    else
+      for (const field of Object.keys(state)) {
+        this.comparedStates ||= state[field] !== undefined;
+        if (!this.fields.get(field)) this.fields.set(field, state[field] !== undefined);
+      }
+  }
+
+  get hasComparedNothing(): boolean {
+    return !this.hasMessages && !this.comparedStates;
+  }
+
+  /** Returns the fields of the view that were always undefined, as a misspelt one is. */
+  emptyFields(): string[] {
+    return [...this.fields].flatMap(([field, wasDefined]) => (wasDefined ? [] : field));
   }
 
   private countsOf(type: string) {

@@ -7,7 +7,7 @@ import type { Platform } from "./implementation.ts";
 /** A program reads these objects as they are, so they are part of its protocol. */
 export type Input = { readonly node: Address; readonly chose?: readonly Value[] | undefined } & (
   | ({ readonly kind: "start"; readonly nodes: Readonly<Record<string, readonly Address[]>> } & Beginning)
-  | { readonly kind: "deliver"; readonly from: Address; readonly message: Message }
+  | { readonly kind: "deliver"; readonly from: Address; readonly message: Message; readonly isSameStep?: true }
   | { readonly kind: "timeout"; readonly timer: string }
   | { readonly kind: "act"; readonly action: string }
 );
@@ -24,8 +24,6 @@ export interface Output {
   readonly sent: readonly Outgoing[];
   readonly state?: Value;
   readonly save?: Value;
-  /** The choices of the model that the node has not asked for, if that is known. */
-  readonly unchosen?: readonly Value[];
 }
 
 export interface Host {
@@ -39,17 +37,17 @@ export interface Host {
   readonly stderr?: string;
 }
 
-/** Something that an implementation has done in place of answering a step. The message continues "the node …". */
+/** Something that an implementation has done in place of answering a step. The message is one clause. */
 export class Misbehaviour extends Error {}
 
-/** A step that has not ended in time. That may be the machine's fault, so it is no departure. */
-export class Overdue extends Misbehaviour {}
+/** A step that has not ended in time. It is reported like a departure, but as undecided. */
+export class TimedOut extends Misbehaviour {}
 
-/** Waits for a Promise, but rejects with the error from `overdue` after so many seconds. */
-export async function within<Result>(seconds: number, promise: PromiseLike<Result>, overdue: () => Overdue) {
+/** Waits for a Promise, but rejects with the error from `timedOut` after so many seconds. */
+export async function within<Result>(seconds: number, promise: PromiseLike<Result>, timedOut: () => TimedOut) {
   let timer: NodeJS.Timeout | undefined;
   const expiry = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(overdue()), Math.min(1000 * seconds, LONGEST_DELAY));
+    timer = setTimeout(() => reject(timedOut()), Math.min(1000 * seconds, LONGEST_DELAY));
   });
   try {
     return await Promise.race([promise, expiry]);

@@ -2,8 +2,8 @@
 import { setImmediate } from "node:timers";
 import type { Address } from "../../define/event.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
-import { mapParts, type Value, whatIs } from "../../values/value.ts";
-import { type Host, type Input, Misbehaviour, type Outgoing, type Output, Overdue, within } from "./host.ts";
+import { mapParts, requireKind, type Value, whatIs } from "../../values/value.ts";
+import { type Host, type Input, Misbehaviour, type Outgoing, type Output, TimedOut, within } from "./host.ts";
 import type { ImplementedNode, InProcess, Platform } from "./implementation.ts";
 
 /** Returns plain data that shares nothing with the original, as a network or a disk would. */
@@ -20,7 +20,7 @@ interface Life {
 /** The step that is being taken. */
 interface Current {
   readonly life: Life;
-  readonly output: { sent: Outgoing[]; unchosen: Value[]; state?: Value; save?: Value };
+  readonly output: { sent: Outgoing[]; state?: Value; save?: Value };
 }
 
 const METHODS = { deliver: "receive", timeout: "timeout", act: "act" } as const;
@@ -29,6 +29,8 @@ export class InProcessHost implements Host {
   private readonly implementation: InProcess;
   private readonly stepTimeout: number;
   private readonly lives = new Map<Address, Life>();
+  /** The options that the model has taken in the current step, and that the node has yet to ask for. */
+  private choices: Value[] = [];
   private current: Current | undefined;
   /** The first thing that a node has done outside its own steps. */
   private stray: string | undefined;
@@ -40,7 +42,8 @@ export class InProcessHost implements Host {
 
   async take(input: Input): Promise<Output> {
     const life = input.kind === "start" ? await this.newLife(input.node) : (this.lives.get(input.node) as Life);
-    const output: Current["output"] = { sent: [], unchosen: [...(input.chose ?? [])] };
+    const output: Current["output"] = { sent: [] };
+    if (!("isSameStep" in input)) this.choices = [...(input.chose ?? [])];
     this.current = { life, output };
     try {
       if (input.kind === "start") life.node = nodeFrom(await this.call(() => this.create(life, input)));
@@ -105,7 +108,7 @@ export class InProcessHost implements Host {
         if (step !== undefined) step.output.save = copyOf(value);
       },
       choose: <Option>() => {
-        const choices = this.stepIn(life, "chooses")?.output.unchosen ?? [];
+        const choices = this.stepIn(life, "chooses") === undefined ? [] : this.choices;
         if (choices.length === 0) throw new Error("the model makes no such choice in this step");
         return copyOf(choices.shift()) as Option;
       },
@@ -131,7 +134,7 @@ export class InProcessHost implements Host {
       const result = run();
       if (!isPromise(result)) return result;
       const settled = Promise.resolve(result).catch(rethrow);
-      return within(this.stepTimeout, settled, () => new Overdue(`it did not finish within ${this.stepTimeout} s`));
+      return within(this.stepTimeout, settled, () => new TimedOut(`it did not finish within ${this.stepTimeout} s`));
     } catch (thrown) {
       return rethrow(thrown);
     }
@@ -146,7 +149,14 @@ function rethrow(thrown: unknown): never {
 }
 
 function nodeFrom(created: unknown): ImplementedNode {
-  if (typeof created === "object" && created !== null) return created;
+  if (typeof created === "object" && created !== null) {
+    for (const method of [...Object.values(METHODS), "state", "stop"]) {
+      const given: unknown = Reflect.get(created, method);
+      if (given !== undefined)
+        requireKind(`the method \`${method}\` of the node that \`create\` returns`, given, "a function");
+    }
+    return created;
+  }
   throw new SynodError("badDefinition", `\`create\` returns ${whatIs(created)}, not a node`, {
     hint: "Return an object with the methods receive, timeout, act and state, as far as the role needs them.",
   });

@@ -55,7 +55,7 @@ export function requireOptions(options: ConformanceOptions): void {
   if (!Number.isInteger(runs) || runs < 1) throw new SynodError("badParameter", "`runs` must be a positive integer");
   if (!(time > 0 && Number.isFinite(time) && stepTimeout > 0))
     throw new SynodError("badParameter", "`time` and `stepTimeout` must be positive numbers of seconds");
-  const ofRuns = (["runs", "seed", "depth"] as const).find((name) => options[name] !== undefined);
+  const ofRuns = (["runs", "seed", "depth", "time"] as const).find((name) => options[name] !== undefined);
   if (options.trace !== undefined && ofRuns !== undefined)
     throw new SynodError("badParameter", `\`trace\` is the only run, so \`${ofRuns}\` cannot be given with it`);
 }

@@ -6,10 +6,10 @@ import { reasonOf, SynodError } from "../../errors.ts";
 import type { Cell, Cells } from "../../simulate/walk/step.ts";
 import type { Schedule } from "../../simulate/walk/walk.ts";
 import { freeze } from "../../values/purity/freeze.ts";
-import type { Value } from "../../values/value.ts";
+import { pathFrom, requireValue, type Value } from "../../values/value.ts";
 import { differencesInMessages, differencesInState } from "./difference.ts";
 import type { Exercised } from "./exercised.ts";
-import { type Host, type Input, Misbehaviour, type Outgoing, type Output, Overdue } from "./host.ts";
+import { type Host, type Input, Misbehaviour, type Outgoing, type Output, TimedOut } from "./host.ts";
 import type { Implementation, Platform } from "./implementation.ts";
 import type { Expectation, Role, RoleNode } from "./role.ts";
 
@@ -20,7 +20,7 @@ export interface Mismatch {
   readonly step: number;
   readonly problems: readonly string[];
   /** Whether the step has merely not ended in time. */
-  readonly isOverdue: boolean;
+  readonly hasTimedOut: boolean;
   /** The exception that the implementation has thrown, if any. */
   readonly cause?: unknown;
 }
@@ -49,47 +49,49 @@ export class Player {
   }
 
   /** Plays a run, whose states are those of the model. Returns undefined if the implementation follows it. */
-  async play(run: Schedule, states: readonly Cells[], exercised?: Exercised): Promise<Mismatch | undefined> {
+  async play(run: Schedule, states: readonly Cells[], exercised: Exercised): Promise<Mismatch | undefined> {
     let last: Turn | undefined;
-    const mismatchIn = ({ node, step }: Turn) => ({ node: node.address, step, isOverdue: false });
     this.disks.clear();
     try {
-      for (last of this.turnsIn(run, states, exercised)) {
-        const output = await this.outputIn(last);
-        if (exercised !== undefined && "state" in output) exercised.comparedStates = true;
-        const problems = this.problemsIn(last, output);
-        if (problems.length > 0) {
-          await this.host.endRun().catch(() => {});
-          return { ...mismatchIn(last), problems };
-        }
+      for (const turn of this.turnsIn(run, states)) {
+        last = turn;
+        const problems = this.problemsIn(turn, await this.outputIn(turn, exercised), exercised);
+        if (problems.length > 0) return mismatchIn(turn, [...problems, ...(await this.problemsAtEnd())]);
       }
       await this.host.endRun();
       return undefined;
     } catch (thrown) {
       if (!(thrown instanceof Misbehaviour) || last === undefined) throw thrown;
       await this.host.close();
-      const { message, cause } = thrown;
-      return { ...mismatchIn(last), problems: [message], isOverdue: thrown instanceof Overdue, cause };
+      return { ...mismatchIn(last, [thrown.message]), hasTimedOut: thrown instanceof TimedOut, cause: thrown.cause };
+    }
+  }
+
+  /** Ends a run that has failed. A message that is missing from its last step may turn out to be late. */
+  private async problemsAtEnd(): Promise<string[]> {
+    try {
+      await this.host.endRun();
+      return [];
+    } catch (thrown) {
+      await this.host.close();
+      return [reasonOf(thrown)];
     }
   }
 
   /** The input of a restart depends on the earlier answers, so each turn is made only when it is due. */
-  private *turnsIn({ initial, steps }: Schedule, states: readonly Cells[], exercised?: Exercised): Generator<Turn> {
+  private *turnsIn({ initial, steps }: Schedule, states: readonly Cells[]): Generator<Turn> {
     const { role } = this;
     const choices = role.model.system.initialChoices?.[initial] ?? [];
     for (const node of role.nodes.values()) {
-      const expectation = role.atStart(node, initial);
       const { chose } = choices.find((each) => each.node === node.address) ?? {};
-      exercised?.noteStep(undefined, expectation);
-      yield { node, step: 0, input: this.startOf(node, "start", chose), expectation, after: cellOf(node, states[0]) };
+      const input = this.startOf(node, "start", chose);
+      yield { node, step: 0, input, expectation: role.atStart(node, initial), after: cellOf(node, states[0]) };
     }
     for (const [at, { event }] of steps.entries()) {
-      const node = event.kind === "action" ? undefined : role.nodes.get(event.node);
-      if (node !== undefined || event.kind === "partition") exercised?.noteFault(event);
+      const node = role.nodeOf(event);
       const input = node && this.inputOf(node, event);
       if (node === undefined || input === undefined) continue;
       const expectation = role.inStep(node, event, states[at] as Cells);
-      exercised?.noteStep(event, expectation);
       yield { node, step: at + 1, input, expectation, after: cellOf(node, states[at + 1]) };
     }
   }
@@ -119,19 +121,21 @@ export class Player {
   }
 
   /** If the model handles a node's messages to itself within the step, so does the implementation. */
-  private async outputIn({ node: { address, definition }, input }: Turn): Promise<Output> {
+  private async outputIn({ node, input, expectation }: Turn, exercised: Exercised): Promise<Output> {
+    const { address, definition } = node;
+    exercised.noteStep(input, expectation);
     let output = await this.take(input);
     if (definition.toSelf === undefined) return output;
     const isForItself = ({ to, message }: Outgoing) => to === address && handlesAtOnce(definition, message ?? {});
     const all = [...output.sent];
-    let { chose } = input;
     let count = 0;
     // This is a worklist: the loop appends to the array as it iterates.
     for (const each of all) {
       if (!isForItself(each)) continue;
       if (++count > MOST_AT_ONCE) throw new Misbehaviour("it never stops sending messages to itself");
-      chose = output.unchosen ?? chose;
-      output = await this.take({ kind: "deliver", node: address, from: address, message: each.message, chose });
+      const own: Input = { kind: "deliver", node: address, from: address, message: each.message, isSameStep: true };
+      exercised.noteStep(own, { isIgnored: false });
+      output = await this.take(own);
       all.push(...output.sent);
     }
     return { ...output, sent: all.filter((each) => !isForItself(each)) };
@@ -143,7 +147,7 @@ export class Player {
     return output;
   }
 
-  private problemsIn({ node, expectation, after }: Turn, output: Output): string[] {
+  private problemsIn({ node, expectation, after }: Turn, output: Output, exercised: Exercised): string[] {
     const hasState = "state" in output;
     if (!hasState && this.implementation.view !== undefined)
       throw new SynodError(
@@ -151,6 +155,7 @@ export class Player {
         `the implementation has a \`view\`, but ${node.address} reports no \`state\``,
       );
     const state = hasState ? memoised(this.views, after, () => this.viewOf(after)) : undefined;
+    exercised.noteComparison(expectation, state);
     try {
       return [
         ...(hasState ? differencesInState(state, output.state) : []),
@@ -164,11 +169,19 @@ export class Player {
   private viewOf({ value }: Cell): Value {
     const { implementation } = this;
     const viewed = implementation.view === undefined ? value : implementation.view(freeze(value, true));
+    requireValue(viewed, pathFrom("the result of `view`"));
     if (viewed !== undefined) return viewed;
     throw new SynodError("badReturn", "`view` returns undefined, so no state would be compared", {
       hint: "To return an object from an arrow function, put it in parentheses.",
     });
   }
 }
+
+const mismatchIn = ({ node, step }: Turn, problems: readonly string[]): Mismatch => ({
+  node: node.address,
+  step,
+  problems,
+  hasTimedOut: false,
+});
 
 const cellOf = ({ local }: RoleNode, state: Cells | undefined) => state?.[local] as Cell;

@@ -30,12 +30,14 @@ export interface Found {
   /** How it was found, and what else its reader should know. */
   readonly notes: readonly string[];
   readonly stderr?: string | undefined;
+  /** Set if the run passed when it was repeated. */
+  readonly isInDoubt?: boolean;
 }
 
 const MOST_PROBLEMS = 3;
 const LINES_OF_STDERR = 8;
 
-/** Returns SYN040, or SYN039 if the step has not ended in time. */
+/** Returns SYN040, or SYN039 if the step has not ended in time, or SYN023 if the mismatch does not recur. */
 export function errorOf(role: Role, found: Found): SynodError & { readonly departure: Departure } {
   const { model } = role;
   const { mismatch, lengthAtFirst, notes, stderr = "" } = found;
@@ -44,10 +46,10 @@ export function errorOf(role: Role, found: Found): SynodError & { readonly depar
   const evidence = { message: sentenceOn(mismatch), details: { role: role.name } };
   const counterexample = { property: CONFORMS, initial, start: run.start, steps: run.steps, evidence };
   const { failure, ...files } = savedFiles(role, counterexample, run, stderr);
-  const verb = mismatch.isOverdue ? "undecided" : "violated";
+  const verb = mismatch.hasTimedOut ? "undecided" : "violated";
   const view = {
     ...counterexample,
-    mark: mismatch.isOverdue ? ("?" as const) : ("✗" as const),
+    mark: mismatch.hasTimedOut ? ("?" as const) : ("✗" as const),
     model: model.name,
     ending: present(
       `${verb} ${lengthText(run)}`,
@@ -72,19 +74,20 @@ export function errorOf(role: Role, found: Found): SynodError & { readonly depar
     traceText(view, PAGE),
     stderr.trim() !== "" && ["    stderr ends with:", ...lastLines].join("\n"),
   );
-  const hint = mismatch.isOverdue ? "If the step is only slow, raise `stepTimeout`." : undefined;
-  const error = new SynodError(mismatch.isOverdue ? "timeout" : "departure", text.join("\n\n"), {
+  const hint = mismatch.hasTimedOut ? "If the step is only slow, raise `stepTimeout`." : undefined;
+  const kind = mismatch.hasTimedOut ? "timeout" : found.isInDoubt ? "notReproduced" : "departure";
+  const error = new SynodError(kind, text.join("\n\n"), {
     hint,
     cause: mismatch.cause,
   });
   return Object.assign(error, { departure: { node: mismatch.node, counterexample, ...files } });
 }
 
-function sentenceOn({ node, step, problems, isOverdue }: Mismatch): string {
+function sentenceOn({ node, step, problems, hasTimedOut }: Mismatch): string {
   const more = problems.length > MOST_PROBLEMS ? [`and ${count(problems.length - MOST_PROBLEMS)} more`] : [];
   const where = step === 0 ? "at its start" : `in step ${step}`;
   const clauses = [...problems.slice(0, MOST_PROBLEMS), ...more].join("; ");
-  return `${node} ${isOverdue ? "hangs" : "departs from the model"} ${where}: ${clauses}`;
+  return `${node} ${hasTimedOut ? "hangs" : "departs from the model"} ${where}: ${clauses}`;
 }
 
 type Files = Pick<Departure, "trace" | "page" | "stderr">;

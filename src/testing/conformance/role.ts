@@ -7,11 +7,10 @@ import { suggestion } from "../../define/names.ts";
 import type { Inbox } from "../../define/network.ts";
 import type { System } from "../../define/system.ts";
 import { SynodError } from "../../errors.ts";
-import { type Cell, type Cells, valuesOf } from "../../simulate/walk/step.ts";
+import type { Cell, Cells } from "../../simulate/walk/step.ts";
 import { describeEvent } from "../../trace/describe.ts";
 import type { Addressed } from "../../trace/interpret.ts";
 import { messagesSentBy } from "../../trace/sent.ts";
-import { canonicalText } from "../../values/value.ts";
 
 export interface RoleNode {
   readonly address: Address;
@@ -25,8 +24,6 @@ export interface RoleNode {
 export interface Expectation {
   readonly sent: readonly Addressed[];
   readonly isIgnored: boolean;
-  /** The types of the messages that the node sends to itself and handles within the step. */
-  readonly handledAtOnce: readonly string[];
 }
 
 export class Role {
@@ -41,9 +38,10 @@ export class Role {
   readonly addresses: Readonly<Record<string, readonly Address[]>>;
   /** Whether the network keeps the order of the messages between two nodes, and whether it merges equal ones. */
   readonly network: { readonly isOrdered: boolean; readonly isSet: boolean };
-  private readonly system: System<unknown>;
-  /** A step depends only on its event and on the node's state. */
-  private readonly expectations = new WeakMap<Cell, Map<string, Expectation>>();
+  /** A copy of that system for repeating steps, which the runs have audited already. */
+  private readonly unaudited: System<unknown>;
+  /** A step depends only on its event and on the node's state, both of which random runs intern. */
+  private readonly expectations = new WeakMap<Cell, Map<Event, Expectation>>();
 
   /** Throws SYN006 if the model lacks the role, or if its nodes cannot be driven. */
   constructor(whole: Checkable, name: string) {
@@ -53,7 +51,7 @@ export class Role {
     const roles = [...new Set(all.map(roleOf))];
     this.name = name;
     this.model = { ...whole, system, properties: [] };
-    this.system = system.fresh("trusting");
+    this.unaudited = system.fresh("uncached");
     this.addresses = Object.fromEntries(roles.map((role) => [role, all.filter((each) => roleOf(each) === role)]));
     this.nodes = new Map(
       all.filter((each) => roleOf(each) === name).map((each, index) => [each, nodeIn(system, each, index)]),
@@ -67,36 +65,34 @@ export class Role {
     requireDrivable(this.model, [...this.nodes.values()]);
   }
 
+  /** Returns the node of the role at which an event happens, if any. */
+  nodeOf(event: Event): RoleNode | undefined {
+    return event.kind === "action" ? undefined : this.nodes.get(event.node);
+  }
+
   /** Returns what a node does at the start. The initial inboxes have all that it sends. */
-  atStart({ address, definition }: RoleNode, initial: number): Expectation {
-    const { components, groups } = this.system;
-    const values = this.system.initial[initial] ?? [];
-    const sent = components.flatMap(({ inboxOf: to }, at) =>
+  atStart({ address }: RoleNode, initial: number): Expectation {
+    const values = this.unaudited.initial[initial] ?? [];
+    const sent = this.unaudited.components.flatMap(({ inboxOf: to }, at) =>
       to === undefined
         ? []
         : (values[at] as Inbox).filter(({ from }) => from === address).map((each) => ({ ...each, to })),
     );
-    const ofStart = definition.start === undefined ? [] : groups.filter(({ reads }) => reads.length === 0);
-    return {
-      sent,
-      isIgnored: false,
-      handledAtOnce: this.typesIn(ofStart.flatMap((each) => each.alsoEnabled?.([]) ?? [])),
-    };
+    return { sent, isIgnored: false };
   }
 
   /** Returns what a node does in a step from a state. Throws SYN006 if that depends on its clock. */
   inStep(node: RoleNode, event: Event, before: Cells): Expectation {
     const known = memoised(this.expectations, before[node.local] as Cell, () => new Map());
-    return memoised(known, canonicalText(event), () => this.computed(node, event, before));
+    return memoised(known, event, () => this.computed(node, event, before));
   }
 
   private computed({ local }: RoleNode, event: Event, before: Cells): Expectation {
-    const { groups, components } = this.system;
-    const values = valuesOf(before);
+    const { groups, components } = this.unaudited;
     const asked = askingFor(event);
-    for (const { reads, expand, alsoEnabled } of groups) {
+    for (const { reads, expand } of groups) {
       if (!reads.includes(local)) continue;
-      const read = reads.map((component) => values[component]);
+      const read = reads.map((component) => before[component]?.value);
       const effect = expand(read, asked).find((each) => sameEvent(each.event, event));
       if (effect === undefined) continue;
       if (effect.readsClock)
@@ -105,17 +101,9 @@ export class Role {
           `the step "${describeEvent(event)}" calls expired()`,
           "Only timers that fire can be driven.",
         );
-      const handledAtOnce = this.typesIn(alsoEnabled?.(read, asked) ?? []);
-      return { sent: messagesSentBy(components, effect), isIgnored: effect.action === null, handledAtOnce };
+      return { sent: messagesSentBy(components, effect), isIgnored: effect.action === null };
     }
     throw new Error(`no group has the step ${describeEvent(event)}`);
-  }
-
-  private typesIn(actions: readonly string[]): string[] {
-    const prefix = `${this.name}: `;
-    return [...new Set(actions)]
-      .filter((action) => action.startsWith(prefix))
-      .map((action) => action.slice(prefix.length));
   }
 }
 

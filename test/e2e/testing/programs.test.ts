@@ -52,7 +52,10 @@ test("a program that hangs is killed, with what it has started", async () => {
   await vi.waitFor(() => expect(pids.filter(isRunning)).toEqual([]), 10_000);
 });
 
-test("a program that does not exist is no departure", async () => {
-  const { code, message } = await errorOf({ role: "candidate", command: ["synod-no-such-program"] });
-  expect([code, message]).toEqual(["SYN006", expect.stringContaining("cannot start synod-no-such-program")]);
-});
+test.each([[["synod-no-such-program"]], [[process.execPath, "no-such-file.js"]]])(
+  "%j is no departure",
+  async (command) => {
+    const { code, message } = await errorOf({ role: "candidate", command });
+    expect([code, message]).toEqual(["SYN006", expect.stringContaining(`cannot start ${command[0]}`)]);
+  },
+);

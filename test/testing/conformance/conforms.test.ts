@@ -127,6 +127,21 @@ describe("a departure", () => {
     expect(sentenceOf(await errorOf(implementedBy(Late)))).toContain("candidate 0 sends outside its own steps");
   });
 
+  test("that is a late message is shrunk to the step that lacks it", async () => {
+    class Late extends Candidate {
+      override ask = () => void setImmediate(() => super.ask());
+    }
+    expect(sentenceOf(await errorOf(implementedBy(Late)))).toMatch(/in step 1: it does not send .* outside its own/);
+  });
+
+  test("is in doubt if it does not recur", async () => {
+    let calls = 0;
+    class Once extends Candidate {
+      override state = () => (calls++ === 0 ? "odd" : super.state());
+    }
+    expect((await errorOf(implementedBy(Once))).code).toBe("SYN023");
+  });
+
   test("is not what a step that hangs is called", async () => {
     class Hanging extends Candidate {
       override receive = () => new Promise(() => {});
@@ -207,10 +222,11 @@ describe("what a node of the model can do", () => {
     const seen = new Set<string>();
     const create: Implementation = {
       role: "source",
+      view: () => "up",
       create({ reason, saved, save }) {
         seen.add(`${reason} ${saved}`);
         save(1);
-        return {};
+        return { state: () => "up" };
       },
     };
     await conforms(
@@ -220,6 +236,9 @@ describe("what a node of the model can do", () => {
     );
     expect([...seen].sort()).toEqual(["replace undefined", "restart 1", "start undefined"]);
   });
+
+  test("being silent, with no state to compare, is vacuous", async () =>
+    expect((await errorOf(sending(), modelWith({}))).message).toContain("the role sent nothing"));
 
   test("reading its clock is refused", async () => {
     const source = defineNode<{ isLate: boolean }, Note>({
@@ -250,6 +269,8 @@ test.each<[string, object, object?]>([
   ["has no method `timeout`", { create: () => ({ receive() {} }) }],
   ["`create` returns undefined", { create() {} }],
   ["reports no `state`", { create: () => ({}), view: () => 1 }],
+  ["`state` of the node that `create` returns is a string", { create: () => ({ state: "follower" }) }],
+  ["the result of `view`", { view: async () => 1 }],
   ["`view` returns undefined", { view() {} }],
   ["unknown field numRuns", {}, { numRuns: 5 }],
   ["positive integer", {}, { runs: 0 }],
