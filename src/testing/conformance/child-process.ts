@@ -13,7 +13,7 @@ import { type Host, type Input, Misbehaviour, type Output, TimedOut, within } fr
 import type { Program } from "./implementation.ts";
 
 /** The seconds for the first answer, before which the program may have to be compiled. */
-const FOR_START = 60;
+const FOR_START = 30;
 /** The seconds for which a process that has been told to end may still write its last output. */
 const FOR_END = 1;
 /** The longest line on stdout, and how much of the end of stderr is kept, in characters. */
@@ -177,7 +177,7 @@ const lastLineOf = (text: string) => text.trim().split("\n").at(-1) ?? "";
 
 const cannotStart = ({ command }: Program, thrown: unknown) =>
   new SynodError("badDefinition", `cannot start ${command.join(" ")}: ${reasonOf(thrown)}`, {
-    hint: 'Give the executable and each argument separately, as in ["python3", "replica.py"], and flush each answer.',
+    hint: 'Give the executable and each argument separately, as in ["python3", "replica.py"], check `cwd`, and flush each answer.',
   });
 
 const FIELDS = ["sent", "state", "save"];
@@ -189,7 +189,7 @@ function outputIn(line: string): Output {
   try {
     answer = fromJson(line);
   } catch {
-    throw refuse("is not JSON; write logs to stderr");
+    throw refuse("is not JSON; an answer is one line, and logs go to stderr");
   }
   if (!isObject(answer) || !Array.isArray(answer.sent)) throw refuse("is not an object with the array `sent`");
   const unknown = Object.keys(answer).find((field) => !FIELDS.includes(field));

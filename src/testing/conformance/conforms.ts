@@ -1,6 +1,6 @@
 /**
- * `conforms`: tests an implementation of one role against its model. The runs and the shrinker are those of `schedules`,
- * and the predicate is that the implementation answers every step as the model does.
+ * `conforms`: tests an implementation of one role against its model. The runs and the shrinker are those of
+ * `schedules`, and the predicate is that the implementation answers every step as the model does.
  */
 import { performance } from "node:perf_hooks";
 import { plural } from "../../base/numbers.ts";
@@ -109,6 +109,11 @@ class ConformanceTest {
       await this.testRandomRuns();
       this.requireCoverage();
     }
+    const { lateWork } = this.host;
+    if (lateWork !== undefined)
+      throw new SynodError("lateFailure", `${lateWork}, so that was never compared with the model`, {
+        hint: "A step must return a Promise for all the work that it starts, and a timer must be fired by `timeout`.",
+      });
     return exercised.result();
   }
 
@@ -164,7 +169,9 @@ class ConformanceTest {
         ? "a signal"
         : "the timeout of the test";
     return new SynodError("undecided", `${reason} stopped the runs after ${plural(runs, "run")} without a departure`, {
-      hint: "Allow more time, or ask for fewer `runs`.",
+      hint: isOwnLimit
+        ? "Raise `time`, or lower `runs`."
+        : "Give the test a longer timeout, or lower `runs` or `time`.",
     });
   }
 
@@ -178,7 +185,7 @@ class ConformanceTest {
     const missed = exercised.missed();
     if (missed.length === 0) return;
     throw new SynodError("vacuous", `the test is vacuous, because these never ran: ${missed.join(", ")}`, {
-      hint: "Use larger bounds or more `runs`. If the model cannot take a step, its own check is vacuous too.",
+      hint: "Use larger bounds, or raise `runs` or `depth`. If the model cannot take a step, its own check is vacuous too.",
     });
   }
 

@@ -35,6 +35,8 @@ export interface Host {
   close(): Promise<void>;
   /** What a program wrote to stderr before it was last closed. */
   readonly stderr?: string;
+  /** What a node has done after its run or its crash, when no step could be blamed any more. */
+  readonly lateWork?: string | undefined;
 }
 
 /** Something that an implementation has done in place of answering a step. The message is one clause. */

@@ -71,7 +71,7 @@ export interface ConformanceOptions {
   readonly depth?: number;
   /** The time limit for the runs in seconds. If `runs` is given too, and they do not fit, the test fails. */
   readonly time?: number;
-  /** The seconds that an asynchronous step may take. The default is 5. A program gets at least 60 to start. */
+  /** The seconds that an asynchronous step may take. The default is 5. A program gets at least 30 to start. */
   readonly stepTimeout?: number;
   /** The path of a saved trace, which is then the only run. */
   readonly trace?: string;

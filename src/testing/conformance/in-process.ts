@@ -26,6 +26,8 @@ interface Current {
 const METHODS = { deliver: "receive", timeout: "timeout", act: "act" } as const;
 
 export class InProcessHost implements Host {
+  lateWork: string | undefined;
+  private hasStarted = false;
   private readonly implementation: InProcess;
   private readonly stepTimeout: number;
   private readonly lives = new Map<Address, Life>();
@@ -53,9 +55,14 @@ export class InProcessHost implements Host {
         const state = await this.call(() => node.state?.());
         output.state = this.call(() => copyOf(state));
       }
+    } catch (thrown) {
+      // Glue that has never created a node is set up wrongly, and says nothing about the model.
+      if (this.hasStarted || !(thrown instanceof Misbehaviour)) throw thrown;
+      throw new SynodError("badDefinition", `cannot create ${input.node}: ${thrown.message}`, { cause: thrown.cause });
     } finally {
       this.current = undefined;
     }
+    this.hasStarted = true;
     this.requireNoStray();
     return output;
   }
@@ -102,7 +109,10 @@ export class InProcessHost implements Host {
         if (!Object.hasOwn(nodes, role)) throw new Error(`the model has no role ${role}`);
         return (nodes[role] ?? []).filter((address) => address !== self);
       },
-      send: (to, message) => void this.stepIn(life, "sends")?.output.sent.push({ to, message: copyOf(message) }),
+      send: (to, message) => {
+        if (typeof to !== "string") throw new Error(`send takes an address and then a message, not ${whatIs(to)}`);
+        this.stepIn(life, "sends")?.output.sent.push({ to, message: copyOf(message) });
+      },
       save: (value) => {
         const step = this.stepIn(life, "saves");
         if (step !== undefined) step.output.save = copyOf(value);
@@ -120,6 +130,8 @@ export class InProcessHost implements Host {
   private stepIn(life: Life, verb: string): Current | undefined {
     if (this.current?.life === life) return this.current;
     if (!life.isOver) this.stray ??= `${life.address} ${verb} outside its own steps`;
+    // A node that can be stopped may have work under way at any time.
+    else if (life.node?.stop === undefined) this.lateWork ??= `${life.address} ${verb} after its run has ended`;
     return undefined;
   }
 

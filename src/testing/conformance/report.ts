@@ -1,4 +1,4 @@
-/** Turns a mismatch into an ordinary counterexample, with a saved trace and a page, and into the error that shows it. */
+/** Turns a mismatch into an ordinary counterexample, with a saved trace and a page, and into its error. */
 import { resolve } from "node:path";
 import type { Counterexample } from "../../analysis/result.ts";
 import { count } from "../../base/numbers.ts";
@@ -92,7 +92,7 @@ function sentenceOn({ node, step, problems, hasTimedOut }: Mismatch): string {
 
 type Files = Pick<Departure, "trace" | "page" | "stderr">;
 
-function savedFiles({ model, name }: Role, counterexample: Counterexample, run: Replay, stderr: string) {
+function savedFiles({ model, name, properties }: Role, counterexample: Counterexample, run: Replay, stderr: string) {
   const files: { -readonly [Name in keyof Files]: Files[Name] } & { failure?: string } = {};
   // Tests often check one model with many parameter values and implementations.
   const digest = digestOf(JSON.stringify(model.parameters) + textOfEvents(counterexample));
@@ -110,7 +110,9 @@ function savedFiles({ model, name }: Role, counterexample: Counterexample, run: 
     const { evidence } = counterexample;
     files.page = writeBeside(
       "html",
-      pageOf(pictureOf({ model, run, hasHistory: true, property, verdict: "violated", evidence })),
+      pageOf(
+        pictureOf({ model: { ...model, properties }, run, hasHistory: true, property, verdict: "violated", evidence }),
+      ),
     );
   } catch (thrown) {
     files.failure = `not all files could be saved: ${reasonOf(thrown)}`;

@@ -33,6 +33,8 @@ export class Role {
    * that change nothing, but they are the ones that show a missing guard or a missing write.
    */
   readonly model: Checkable;
+  /** Only the page of a departure evaluates them. */
+  readonly properties: Checkable["properties"];
   readonly nodes: ReadonlyMap<string, RoleNode>;
   /** The addresses of all nodes, by role. */
   readonly addresses: Readonly<Record<string, readonly Address[]>>;
@@ -50,6 +52,7 @@ export class Role {
     const all = components.flatMap(({ inboxOf }) => inboxOf ?? []);
     const roles = [...new Set(all.map(roleOf))];
     this.name = name;
+    this.properties = whole.properties;
     this.model = { ...whole, system, properties: [] };
     this.unaudited = system.fresh("uncached");
     this.addresses = Object.fromEntries(roles.map((role) => [role, all.filter((each) => roleOf(each) === role)]));
@@ -117,7 +120,11 @@ function requireDrivable(model: Checkable, nodes: readonly RoleNode[]): void {
   if (pendingIn !== undefined) throw refusal(model, "it has sequential code", "Only handlers can be driven.");
   // A wrapper that drops the second argument of `fresh` leaves the inboxes as they were.
   if (isContinued || components.some(({ isExact }) => isExact))
-    throw refusal(model, "its system was altered after actorSystem had built it", "Pass the model as it is defined.");
+    throw refusal(
+      model,
+      "its system is not one that actorSystem returns, but a wrapper of it",
+      "Choose another configuration.",
+    );
   const hasDisk = ({ address }: RoleNode) => components.some(({ name }) => name === `disk of ${address}`);
   const torn = nodes.find(hasDisk);
   if (torn !== undefined)

@@ -134,6 +134,16 @@ describe("a departure", () => {
     expect(sentenceOf(await errorOf(implementedBy(Late)))).toMatch(/in step 1: it does not send .* outside its own/);
   });
 
+  test("cannot be pinned down if a node sends after its run, but the test fails", async () => {
+    let earlier: Platform<Message> | undefined;
+    const create = (platform: Platform<Message>) => {
+      earlier?.send("voter 0", { type: "ask", term: 9 });
+      earlier = platform;
+      return new Candidate(platform);
+    };
+    expect((await errorOf({ role: "candidate", create })).message).toContain("sends after its run has ended");
+  });
+
   test("is in doubt if it does not recur", async () => {
     let calls = 0;
     class Once extends Candidate {
@@ -267,6 +277,7 @@ test.each<[string, object, object?]>([
   ["unknown field veiw", { veiw: () => 1 }],
   ["create is undefined", { create: undefined }],
   ["has no method `timeout`", { create: () => ({ receive() {} }) }],
+  ["cannot create candidate 0: it throws: no", { create: () => Promise.reject(new Error("no")) }],
   ["`create` returns undefined", { create() {} }],
   ["reports no `state`", { create: () => ({}), view: () => 1 }],
   ["`state` of the node that `create` returns is a string", { create: () => ({ state: "follower" }) }],
