@@ -17,6 +17,7 @@ const programs: Readonly<Record<string, readonly string[]>> = {
   "511fa53": ["recording.ts", "search.ts", "tools.ts"],
   "1075dcb0": ["search.ts"],
   "2b02b5a2": ["search.ts"],
+  "7e4e5635": ["search.ts"],
 };
 
 /** These run in order in one directory, because some read files that others write. */
@@ -89,6 +90,14 @@ const commands: Readonly<Record<string, string>> = {
     shrink reports/traces/lease.one-holder.json lease.ts --reporter json
     explain reports/traces/lease.one-holder.json lease.ts --format itf
     mutants lease.ts --only seeded --workers 1 --reporter json
+  `,
+  "7e4e5635": `
+    list relay.ts --reporter json
+    check relay.ts --strict --workers 1 --reporter json
+    check relay.ts --set reuses=true --no-statistics --save --reporter json
+    check relay.ts --strict --workers 1 --reporter json
+    simulate relay.ts --strict --runs 50 --seed 7 --workers 1 --reporter json
+    init --replication
   `,
 };
 
