@@ -53,9 +53,9 @@ export const CASES: readonly Case[] = [
   enlarged("replicated-log", "numbers-begin-again"),
   enlarged("replicated-log", "members-without-the-past"),
   seeded(LOG, "promise-not-on-disk"),
-  edited(LOG, "adopts-earliest", ["server.ts", "vote.epoch > other.epoch", "vote.epoch < other.epoch"]),
-  edited(LOG, "vote-no-bump", ["server.ts", "  self.promised = epoch;\n  // Step down", "  // Step down"]),
-  edited(LOG, "stale-promise", ["server.ts", '!== "preparing" || epoch !== self.promised', '!== "preparing"']),
+  edited(LOG, "adopts-earliest", ["leader.ts", "vote.epoch > other.epoch", "vote.epoch < other.epoch"]),
+  edited(LOG, "vote-no-bump", ["replica.ts", "  self.promised = epoch;\n  // Step down", "  // Step down"]),
+  edited(LOG, "stale-promise", ["leader.ts", '!== "preparing" || epoch !== self.promised', '!== "preparing"']),
   edited(LOG, "crash-ends-recovery", ["recovery.ts", '["unheard"]', "[]"], { extension: "recovery" }),
   edited(LOG, "keeps-last-report", ["recovery.ts", "rules.isLater(vote, self.votes.get(slot))", "true"], {
     extension: "recovery",

@@ -38,10 +38,12 @@ export const EDITS: readonly Edit[] = [
   ...inModel("basic-paxos", "proposer.ts", [
     ["attempt.promises.length < quorum", "attempt.promises.length < quorum - 1"],
   ]),
-  ...inModel("replicated-log", "server.ts", [
+  ...inModel("replicated-log", "replica.ts", [
     ["epoch >= promised", "true", "takeover"],
-    ["some.size >= majority(servers)", "some.size >= majority(servers) - 1"],
     ["self.votes.set(slot, { epoch, value });", "", "impatience"],
+  ]),
+  ...inModel("replicated-log", "leader.ts", [
+    ["some.size >= majority(servers)", "some.size >= majority(servers) - 1"],
     ["latest?.value ?? NOOP", "NOOP", "takeover"],
   ]),
   ...inModel("two-phase-commit", "protocol.ts", [

@@ -1,0 +1,122 @@
+/** The leader: `takeOver`, `onPromise`, `onRequest` and `onAccepted`. Its state is the field `leadership`. */
+import type { Address } from "synod";
+import { type Epoch, nextEpochOf } from "../basic-paxos/epoch.ts";
+import { majority } from "../basic-paxos/quorum.ts";
+import { type Message, NOOP, type Request, type Slot, type Value, type Vote } from "./messages.ts";
+import type { Leading, On, Server, ServerContext } from "./state.ts";
+
+export interface LeaderOptions {
+  readonly servers: number;
+  readonly window: number; // the maximum number of slots in flight
+  readonly rules: typeof leaderRules;
+}
+
+/** A server handles its own copy in the same step (`toSelf: "at once"`), so it promises and votes first. */
+function toAll(message: Message, context: ServerContext): void {
+  context.send(context.self, message);
+  context.broadcast("server", message); // to the others
+}
+
+// ---- Leader election: a server that times out takes over
+
+/** Any waiting server may time out, even spuriously. Two concurrent leaders delay progress but are safe. */
+export function isWaiting({ leadership }: Server): boolean {
+  // A leader that is waiting for votes can time out too; otherwise lost votes would stall it.
+  return leadership?.phase !== "leading" || leadership.open.size > 0;
+}
+
+/** The server's first epoch after the promised one. With three servers, server 0 owns epochs 0, 3, 6, … */
+const nextEpoch = nextEpochOf;
+
+/** Phase 1a, for `executed` and all later slots. */
+export function takeOver(self: Server, context: ServerContext, { servers, rules }: LeaderOptions): void {
+  const epoch = rules.nextEpoch(context.index, servers, self.promised);
+  self.leadership = { phase: "preparing", promisers: new Set(), reported: new Map() };
+  toAll({ type: "prepare", epoch, slot: self.executed }, context); // this sets `promised` to the new epoch
+}
+
+// ---- Adoption: the new leader re-proposes any value that may have been chosen
+
+/** Any two majorities intersect, so a new leader sees a vote for every chosen value. */
+const isQuorum = (some: ReadonlySet<Address>, servers: number): boolean => some.size >= majority(servers);
+
+/**
+ * The latest vote wins, because once a value is chosen all later votes are for it. Otherwise an outdated value could be
+ * adopted.
+ */
+const isLater = (vote: Vote, other: Vote | undefined): boolean =>
+  // Votes in the same slot and epoch have the same value, so a tie may go either way.
+  other === undefined || vote.epoch > other.epoch;
+
+/** If no vote was reported, nothing was chosen in the slot, and a noop fills the gap. */
+const adopt = (latest: Vote | undefined): Value => latest?.value ?? NOOP;
+
+export const onPromise: On<"promise", LeaderOptions> = (self, { epoch, votes }, context, { servers, rules }) => {
+  if (self.leadership?.phase !== "preparing" || epoch !== self.promised) return;
+  const { promisers, reported } = self.leadership;
+  promisers.add(context.from);
+  // Keep the latest vote in each slot; otherwise an outdated one might be adopted.
+  for (const [slot, vote] of votes) if (rules.isLater(vote, reported.get(slot))) reported.set(slot, vote);
+  if (!rules.isQuorum(promisers, servers)) return;
+  const leading: Leading = { phase: "leading", next: self.executed, open: new Map() };
+  self.leadership = leading;
+  const last = Math.max(-1, ...reported.keys());
+  for (let slot = self.executed; slot <= last; slot++)
+    propose(leading, epoch, rules.adopt(reported.get(slot)), context);
+};
+
+// ---- Pipelining: voting in several slots at once
+
+/** Phase 2a, in the next slot. */
+function propose(leading: Leading, epoch: Epoch, value: Value, context: ServerContext): void {
+  const slot = leading.next++;
+  leading.open.set(slot, { value, voters: new Set() });
+  toAll({ type: "accept", epoch, slot, value }, context);
+}
+
+/** The leader waits for its own vote, from which a replaced server recovers any vote that was counted (recovery.ts). */
+const mayDecide = (voters: ReadonlySet<Address>, leader: Address): boolean => voters.has(leader);
+
+/** A quorum of votes in one epoch chooses the value. */
+export const onAccepted: On<"accepted", LeaderOptions> = (
+  self,
+  { epoch, slot, value },
+  context,
+  { servers, rules },
+) => {
+  // Count only votes for the current epoch; otherwise votes from two epochs could add up to a quorum.
+  if (self.leadership?.phase !== "leading" || epoch !== self.promised) return;
+  const proposal = self.leadership.open.get(slot);
+  if (proposal === undefined) return; // already closed by the leader's own `learn`
+  proposal.voters.add(context.from);
+  if (!rules.mayDecide(proposal.voters, context.self)) return;
+  if (rules.isQuorum(proposal.voters, servers)) toAll({ type: "learn", slot, value }, context);
+};
+
+// ---- Deduplication: the leader recognises resent requests
+
+/** Returns the slot of a request that has been proposed but not yet executed. */
+export function slotOf(self: Server, { open, next }: Leading, client: Address, number: number): Slot | undefined {
+  for (let slot = self.executed; slot < next; slot++) {
+    // Check both open and chosen slots; otherwise a request that is blocked by a gap would be missed.
+    const value = open.get(slot)?.value ?? self.chosen.get(slot);
+    // Match on client and number; otherwise every duplicate would be treated as new.
+    if (value !== NOOP && value?.client === client && value.number === number) return slot;
+  }
+  return undefined;
+}
+
+export function onRequest(self: Server, request: Request, context: ServerContext, { window }: LeaderOptions): void {
+  if (self.leadership?.phase !== "leading") return;
+  const { client, number } = request;
+  const reply = self.sessions.get(client)?.replies.get(number);
+  // 1. Already executed: resend the reply; otherwise a lost reply would never be recovered.
+  if (reply !== undefined) return context.send(client, { type: "reply", number, reply });
+  // 2. In flight: wait; otherwise every duplicate would waste a slot.
+  if (slotOf(self, self.leadership, client, number) !== undefined) return;
+  // 3. New: propose it. If the window is full, drop it and let the client resend; otherwise the number of slots in
+  // flight would be unbounded.
+  if (self.leadership.next < self.executed + window) propose(self.leadership, self.promised, request, context);
+}
+
+export const leaderRules = { nextEpoch, isQuorum, isLater, adopt, mayDecide };

@@ -1,0 +1,50 @@
+/** The state of a server, which its replica and its leader share, and the types of their handlers. */
+import type { Address, Context, Delivery } from "synod";
+import type { Epoch } from "../basic-paxos/epoch.ts";
+import type { Message, Slot, Value, Vote } from "./messages.ts";
+
+// ---- Roles: every server is an acceptor, a learner and a leader
+
+export interface Server {
+  // Acceptor
+  promised: Epoch;
+  votes: Map<Slot, Vote>; // the latest vote in each slot
+  // Learner
+  chosen: Map<Slot, Value>;
+  executed: Slot; // every slot before this one has been executed
+  state: unknown; // the application state
+  sessions: Map<Address, Session>; // by client
+  // Leader. Its epoch is always `promised`, and it steps down when another server raises that.
+  leadership: Preparing | Leading | null;
+}
+
+/** The reply cache of a client. */
+export interface Session {
+  acknowledged: number; // the client has received every reply up to this number
+  replies: Map<number, string>; // the replies after `acknowledged`
+}
+
+interface Preparing {
+  phase: "preparing";
+  promisers: Set<Address>;
+  reported: Map<Slot, Vote>; // the latest reported vote in each slot
+}
+
+export interface Leading {
+  phase: "leading";
+  next: Slot; // the first slot without a proposal
+  open: Map<Slot, { readonly value: Value; voters: Set<Address> }>; // proposals that are not chosen yet
+}
+
+/** Recorded for the checker only. */
+export type Voted = Vote & { readonly type: "voted"; readonly slot: Slot };
+
+export type ServerContext = Context<Message, Voted>;
+
+/** A message handler. Its context includes the sender, `from`. */
+export type On<Type, Options> = (
+  self: Server,
+  message: Extract<Message, { type: Type }>,
+  context: Delivery<Message, Voted>,
+  options: Options,
+) => void;
