@@ -1,4 +1,7 @@
-/** A client numbers its requests, broadcasts each one to all servers, and resends it until the reply arrives. */
+/**
+ * The client numbers its requests, and sends each one to all servers because it does not know which of them leads. It
+ * resends a request until the reply arrives. See replica.ts for why these handlers are pure.
+ */
 import { type Context, defineNode } from "synod";
 import { acknowledgedBy, type Message } from "./messages.ts";
 
@@ -16,6 +19,10 @@ export interface ClientOptions {
 export type Answered = { readonly type: "answered"; readonly number: number; readonly reply: string };
 
 export function client({ outstanding, commandOf }: ClientOptions) {
+  /**
+   * Sends as many requests as the window of `outstanding` numbers allows (slide 14). The window starts at the oldest
+   * unanswered request, so that each request acknowledges the replies before its window (slide 19).
+   */
   function requestMore(self: Client, { index, broadcast }: Context<Message, Answered>): void {
     for (;;) {
       const number = self.sent + 1;
@@ -36,12 +43,14 @@ export function client({ outstanding, commandOf }: ClientOptions) {
     start: requestMore,
     on: {
       reply(self, { number, reply }, context) {
-        if (!self.waiting.delete(number)) return;
+        if (!self.waiting.delete(number)) return; // a duplicate
         context.record({ type: "answered", number, reply });
         requestMore(self, context);
       },
     },
     timers: {
+      // The request may be lost, the leader may have failed, or the reply may be lost or merely slow (slide 16). The
+      // client cannot tell which, so it resends the request with the same number.
       resend: {
         enabled: ({ waiting }) => waiting.size > 0,
         run({ waiting }, { broadcast }) {

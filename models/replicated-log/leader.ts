@@ -1,4 +1,15 @@
-/** The leader: `takeOver`, `onPromise`, `onRequest` and `onAccepted`. Its state is the field `leadership`. */
+/**
+ * The leader, which is the proposer of basic Paxos for all slots at once. Any server can become one:
+ *
+ * 1. `takeOver` starts a new epoch, and asks the acceptors for their promises and their earlier votes.
+ * 2. `onPromise` waits for a quorum, and proposes again whatever an earlier leader may have got chosen.
+ * 3. `onRequest` proposes each new request in the next slot, without preparing again.
+ * 4. `onAccepted` waits for a quorum of votes in a slot, and announces the chosen value to the learners.
+ *
+ * Its own state is the field `leadership`, which a crash or a later epoch erases. It also reads the state of the
+ * replica on the same server, but changes that only by sending it messages. See replica.ts for why these handlers are
+ * pure, and for the purpose of `rules`.
+ */
 import type { Address } from "synod";
 import { type Epoch, nextEpochOf } from "../basic-paxos/epoch.ts";
 import { majority } from "../basic-paxos/quorum.ts";
@@ -17,7 +28,7 @@ function toAll(message: Message, context: ServerContext): void {
   context.broadcast("server", message); // to the others
 }
 
-// ---- Leader election: a server that times out takes over
+// ---- Election: a server that times out takes over (slides 5 to 7; for backoff, see ../leader-election/)
 
 /** Any waiting server may time out, even spuriously. Two concurrent leaders delay progress but are safe. */
 export function isWaiting({ leadership }: Server): boolean {
@@ -25,8 +36,13 @@ export function isWaiting({ leadership }: Server): boolean {
   return leadership?.phase !== "leading" || leadership.open.size > 0;
 }
 
-/** The server's first epoch after the promised one. With three servers, server 0 owns epochs 0, 3, 6, … */
+/**
+ * The server's first epoch after the promised one.
+ * Epochs are assigned round robin: with three servers, server 0 owns epochs 0, 3, 6, …
+ */
 const nextEpoch = nextEpochOf;
+
+// ---- Multi-Paxos: prepare once, for all slots (slide 8)
 
 /** Phase 1a, for `executed` and all later slots. */
 export function takeOver(self: Server, context: ServerContext, { servers, rules }: LeaderOptions): void {
@@ -35,7 +51,7 @@ export function takeOver(self: Server, context: ServerContext, { servers, rules 
   toAll({ type: "prepare", epoch, slot: self.executed }, context); // this sets `promised` to the new epoch
 }
 
-// ---- Adoption: the new leader re-proposes any value that may have been chosen
+// ---- Adoption: propose again any value that may have been chosen, and fill gaps with noops (slides 9 and 11)
 
 /** Any two majorities intersect, so a new leader sees a vote for every chosen value. */
 const isQuorum = (some: ReadonlySet<Address>, servers: number): boolean => some.size >= majority(servers);
@@ -51,6 +67,7 @@ const isLater = (vote: Vote, other: Vote | undefined): boolean =>
 /** If no vote was reported, nothing was chosen in the slot, and a noop fills the gap. */
 const adopt = (latest: Vote | undefined): Value => latest?.value ?? NOOP;
 
+/** A quorum of promises ends phase 1. The leader then completes every slot up to the last reported vote. */
 export const onPromise: On<"promise", LeaderOptions> = (self, { epoch, votes }, context, { servers, rules }) => {
   if (self.leadership?.phase !== "preparing" || epoch !== self.promised) return;
   const { promisers, reported } = self.leadership;
@@ -65,9 +82,9 @@ export const onPromise: On<"promise", LeaderOptions> = (self, { epoch, votes }, 
     propose(leading, epoch, rules.adopt(reported.get(slot)), context);
 };
 
-// ---- Pipelining: voting in several slots at once
+// ---- Pipelining: voting in several slots at once (slide 10)
 
-/** Phase 2a, in the next slot. */
+/** Phase 2a, in the next slot. It does not wait for the earlier slots to be chosen. */
 function propose(leading: Leading, epoch: Epoch, value: Value, context: ServerContext): void {
   const slot = leading.next++;
   leading.open.set(slot, { value, voters: new Set() });
@@ -93,9 +110,12 @@ export const onAccepted: On<"accepted", LeaderOptions> = (
   if (rules.isQuorum(proposal.voters, servers)) toAll({ type: "learn", slot, value }, context);
 };
 
-// ---- Deduplication: the leader recognises resent requests
+// ---- Requests: the leader recognises those that are resent (slides 15 and 17)
 
-/** Returns the slot of a request that has been proposed but not yet executed. */
+/**
+ * Returns the slot of a request that has been proposed but not yet executed. The lecture remembers only each client's
+ * last proposed number, but then a request that a later one has overtaken would never be proposed.
+ */
 export function slotOf(self: Server, { open, next }: Leading, client: Address, number: number): Slot | undefined {
   for (let slot = self.executed; slot < next; slot++) {
     // Check both open and chosen slots; otherwise a request that is blocked by a gap would be missed.
@@ -106,6 +126,7 @@ export function slotOf(self: Server, { open, next }: Leading, client: Address, n
   return undefined;
 }
 
+/** The lecture's three cases: a request is already executed, still in flight, or new. */
 export function onRequest(self: Server, request: Request, context: ServerContext, { window }: LeaderOptions): void {
   if (self.leadership?.phase !== "leading") return;
   const { client, number } = request;
@@ -118,5 +139,7 @@ export function onRequest(self: Server, request: Request, context: ServerContext
   // flight would be unbounded.
   if (self.leadership.next < self.executed + window) propose(self.leadership, self.promised, request, context);
 }
+
+// ---- The rules that a seeded bug can replace
 
 export const leaderRules = { nextEpoch, isQuorum, isLater, adopt, mayDecide };

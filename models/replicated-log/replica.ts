@@ -1,4 +1,15 @@
-/** The replica: the acceptor (`onPrepare`, `onAccept`) and the learner (`onLearn`, `execute`). */
+/**
+ * The replica, which is an acceptor and a learner. The acceptor promises and votes, and is the memory of the protocol.
+ * The learner executes the chosen values in slot order, and each request only once.
+ *
+ * Every handler here, in leader.ts and in client.ts is a pure reducer: it maps a state and an event to the next state
+ * and the messages to send. It only appears to mutate `self`, which is an Immer draft. The draft records the changes,
+ * from which Synod builds a new state, and the old state stays as it was. Likewise, `context.send` only adds a message
+ * to the result. The checker can therefore try every event on the same state.
+ *
+ * Small functions such as `mayVote` are the safety rules. Handlers call them through `rules`, as in `rules.mayVote`,
+ * so that a seeded bug can replace one.
+ */
 import type { Epoch } from "../basic-paxos/epoch.ts";
 import { acknowledgedBy, NOOP, type Request, type Slot, type Vote } from "./messages.ts";
 import type { On, Server, ServerContext, Session } from "./state.ts";
@@ -15,8 +26,9 @@ export interface ReplicaOptions {
   readonly rules: typeof replicaRules;
 }
 
-// ---- Prepare: acceptors promise and report their votes
+// ---- Acceptor: promises and votes (slide 9)
 
+/** One promise covers every slot, so a leader has to prepare only once. */
 function promise(self: Server, epoch: Epoch): void {
   self.promised = epoch;
 }
@@ -25,7 +37,7 @@ function promise(self: Server, epoch: Epoch): void {
 const report = ({ votes }: Server, first: Slot): [Slot, Vote][] =>
   [...votes].filter(([slot]) => slot >= first).sort(([a], [b]) => a - b);
 
-/** Phase 1b. */
+/** Phase 1b: promise to reject all earlier epochs, and report the votes so far. */
 export const onPrepare: On<"prepare", ReplicaOptions> = (self, { epoch, slot }, context, { rules }) => {
   if (epoch <= self.promised) return;
   rules.promise(self, epoch);
@@ -33,6 +45,7 @@ export const onPrepare: On<"prepare", ReplicaOptions> = (self, { epoch, slot }, 
   context.send(context.from, { type: "promise", epoch, votes: rules.report(self, slot) });
 };
 
+/** Keeps the promise. A deposed leader may still propose, but it can no longer get a quorum of votes. */
 const mayVote = ({ promised }: Server, epoch: Epoch): boolean => epoch >= promised;
 
 /** Phase 2b. A vote implies a promise, because the server may have missed the prepare. */
@@ -46,15 +59,17 @@ export const onAccept: On<"accept", ReplicaOptions> = (self, { epoch, slot, valu
   context.send(context.from, { type: "accepted", epoch, slot, value });
 };
 
-// ---- Crashes
+// ---- Acceptor: crashes (for the destroyed server of slide 12, see extensions/recovery.ts)
 
 /** Only these fields survive a crash. The server relearns the log when it takes over, or sooner with catching-up.ts. */
 const onDisk: readonly (keyof Server)[] = ["promised", "votes"];
 
-// ---- Execution: learners execute slots in order, and each request only once
+// ---- Learner: execution in slot order (slide 10)
 
+/** Slots may be chosen in any order, so a chosen value waits until all earlier slots have been executed. */
 const canExecute = ({ chosen, executed }: Server): boolean => chosen.has(executed);
 
+/** Stores a chosen value, and executes every slot that is now ready. A noop only advances `executed`. */
 export const onLearn: On<"learn", ReplicaOptions> = (self, { slot, value }, context, options) => {
   // Close the proposal; otherwise the leader would keep waiting for votes.
   if (self.leadership?.phase === "leading") self.leadership.open.delete(slot);
@@ -65,10 +80,12 @@ export const onLearn: On<"learn", ReplicaOptions> = (self, { slot, value }, cont
   }
 };
 
+// ---- Learner: the reply cache (slides 18 and 19; for slides 13 and 20, see extensions/snapshots.ts)
+
 /** Two leaders can get the same request chosen in two slots. Only the first counts; otherwise it would run twice. */
 const isNew = ({ acknowledged, replies }: Session, number: number) => number > acknowledged && !replies.has(number);
 
-/** Caches a reply and evicts the replies that the request acknowledges. */
+/** Caches a reply and evicts the replies that the request acknowledges, which bounds the cache. */
 function remember(session: Session, { number }: Request, reply: string, outstanding: number): Session {
   // This must never decrease; otherwise old duplicates would look new again.
   const acknowledged = Math.max(session.acknowledged, acknowledgedBy(number, outstanding));
@@ -88,5 +105,7 @@ function execute(self: Server, request: Request, context: ServerContext, options
   // Only the leader replies; otherwise the client would get the same reply from every server.
   if (self.leadership?.phase === "leading") context.send(client, { type: "reply", number, reply });
 }
+
+// ---- The rules that a seeded bug can replace
 
 export const replicaRules = { promise, report, mayVote, onDisk, canExecute, isNew, remember };

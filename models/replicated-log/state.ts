@@ -1,9 +1,10 @@
-/** The state of a server, which its replica and its leader share, and the types of their handlers. */
+/**
+ * The state of a server, and the types of its handlers. Every server is an acceptor, a learner and a possible leader
+ * (slide 4). The three roles share one state, so a step that involves several of them is atomic.
+ */
 import type { Address, Context, Delivery } from "synod";
 import type { Epoch } from "../basic-paxos/epoch.ts";
 import type { Message, Slot, Value, Vote } from "./messages.ts";
-
-// ---- Roles: every server is an acceptor, a learner and a leader
 
 export interface Server {
   // Acceptor
