@@ -12,7 +12,7 @@
 import { defineModel, over } from "synod";
 import { configurations } from "./checking/configurations.ts";
 import { emptyIn } from "./checking/empty.ts";
-import { guaranteesIn } from "./checking/facts.ts";
+import { factChecksIn } from "./checking/facts.ts";
 import { idleIn } from "./checking/idle.ts";
 import { livenessIn } from "./checking/liveness.ts";
 import { parameters } from "./checking/parameters.ts";
@@ -45,7 +45,7 @@ export const replicatedLog = defineModel({
       system: systemOf(options),
       view,
       // The state has the observer of the guarantees only with `facts`.
-      properties: options.facts ? (guaranteesIn(options).properties as never) : own(),
+      properties: options.facts ? (factChecksIn(options).properties as never) : own(),
       landmarks: [
         ...over<LogState, LogView>(view, landmarksIn(options)),
         // A stage may end at one of the model's own witnesses.

@@ -10,7 +10,7 @@ import type { Refused } from "../served/refusals.ts";
 import { servedClient } from "../served/served-client.ts";
 import { syncRules, withSyncs } from "../served/syncing.ts";
 import type { Server, Voted } from "../server.ts";
-import { clientWithFacts, guaranteesIn, serverWithFacts } from "./facts.ts";
+import { clientWithFacts, factChecksIn, serverWithFacts } from "./facts.ts";
 import { CHANGE, featuresOf, has, isCutOff, losesVotes, nextMembersOf, type Options, sizesOf } from "./parameters.ts";
 import { commandOf, list, shown, UNKNOWN } from "./values.ts";
 import { replies, votes } from "./view.ts";
@@ -44,7 +44,7 @@ export function systemOf(options: Options, stopped: readonly string[] = stoppedI
       loss: losses,
       duplication: duplications,
     },
-    observers: { votes, replies, ...(options.facts && guaranteesIn(options).observers) },
+    observers: { votes, replies, ...(options.facts && factChecksIn(options).observers) },
     show: shown,
   });
 }
