@@ -2,6 +2,7 @@
  * Measures how long random runs take to the first failure of any property, for the published bugs and for twenty bugs
  * among five servers. With another version, the two take turns seed by seed, and both get the same published models.
  */
+import { existsSync } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "rolldown";
@@ -22,9 +23,15 @@ interface Contender {
   readonly bugs: ReadonlyMap<string, () => Checkable>;
 }
 
+/** Up to version 0.4.0, the code of these files is in server.ts. */
+const FROM_SERVER = ["replicated-log/replica.ts", "replicated-log/leader.ts"];
+
 /** The file may be in another directory of its model in the other version. */
-const isFileOf = ({ file }: Edit, id: string, root: string) =>
-  id.startsWith(join(root, "models", dirname(file), sep)) && basename(id) === basename(file);
+function isFileOf({ file }: Edit, id: string, root: string): boolean {
+  const isInServer = FROM_SERVER.includes(file) && !existsSync(join(root, "models", file));
+  const name = isInServer ? "server.ts" : basename(file);
+  return id.startsWith(join(root, "models", dirname(file), sep)) && basename(id) === name;
+}
 
 /** Bundles models so that they use the build of Synod in `root`, and imports them. */
 async function bundled(input: string, root: string, output: string, edit?: Edit) {
