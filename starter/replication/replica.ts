@@ -68,6 +68,8 @@ export const replica = defineNode<Replica, Message, Fact>({
   },
   on: {
     prepare(self, { epoch }, { from, send }) {
+      // A delayed prepare from an earlier leader must not undo a later promise.
+      if (epoch <= self.promised) return;
       self.promised = epoch;
       send(from, { type: "promise", first: self.snapshot.next, votes: self.votes });
     },

@@ -15,6 +15,8 @@ class Replica:
         self.execute()
 
     def on_prepare(self, sender, epoch):
+        if epoch <= self.disk["promised"]:
+            return
         self.disk["promised"] = epoch
         self.io.save(self.disk)
         first = self.disk["snapshot"]["next"]

@@ -52,6 +52,7 @@ export class Replica {
 
   private onPrepare(from: string, epoch: number): void {
     const { disk } = this;
+    if (epoch <= disk.promised) return;
     disk.promised = epoch;
     // To see a bug that only a crash shows, delete the next line.
     this.io.save(disk);
