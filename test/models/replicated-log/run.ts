@@ -1,5 +1,5 @@
 /** A scenario that a test plays in parts, so that it can look at the state between them. */
-import { type Built, scenario } from "synod";
+import { type Checkable, scenario } from "synod";
 import { expect } from "vitest";
 
 interface WithNodes {
@@ -8,10 +8,10 @@ interface WithNodes {
 }
 
 export class Run<State extends WithNodes> {
-  private readonly model: Built<State>;
+  private readonly model: Checkable<State>;
   private steps = "";
 
-  constructor(model: Built<State>) {
+  constructor(model: Checkable<State>) {
     this.model = model;
   }
 
