@@ -1,7 +1,8 @@
 /**
- * A replicated log, implemented as a minimal Multi-Paxos. Read messages.ts, server.ts and client.ts in that order,
- * ideally alongside the lecture "Optimizing and Implementing Paxos". Then read guarantees.ts and the seeded bugs in
- * bugs.ts. This file defines the model, and the rest is in three directories:
+ * A replicated log, implemented as a minimal Multi-Paxos. Read messages.ts, state.ts, replica.ts, leader.ts and
+ * client.ts in that order, ideally alongside the lecture "Optimizing and Implementing Paxos", whose slides they cite.
+ * server.ts joins the replica and the leader. Then read guarantees.ts and the seeded bugs in bugs.ts. This file defines
+ * the model, and the rest is in three directories:
  *
  * - extensions/ adds to the protocol, for example snapshots, recovery and membership changes. Its assembly.ts lists
  *   every extension and combines them into a server.
@@ -11,7 +12,7 @@
 import { defineModel, over } from "synod";
 import { configurations } from "./checking/configurations.ts";
 import { emptyIn } from "./checking/empty.ts";
-import { guaranteesIn } from "./checking/facts.ts";
+import { factChecksIn } from "./checking/facts.ts";
 import { idleIn } from "./checking/idle.ts";
 import { livenessIn } from "./checking/liveness.ts";
 import { parameters } from "./checking/parameters.ts";
@@ -44,7 +45,7 @@ export const replicatedLog = defineModel({
       system: systemOf(options),
       view,
       // The state has the observer of the guarantees only with `facts`.
-      properties: options.facts ? (guaranteesIn(options).properties as never) : own(),
+      properties: options.facts ? (factChecksIn(options).properties as never) : own(),
       landmarks: [
         ...over<LogState, LogView>(view, landmarksIn(options)),
         // A stage may end at one of the model's own witnesses.
