@@ -77,6 +77,13 @@ describe("the page on Paxos", () => {
     expect([...slides]).toEqual(Array.from({ length: SLIDES }, (_, index) => index + 1));
   });
 
+  test("has a scenario for every slide in the file that it names", () => {
+    const [path = ""] = /test\/[\w/-]+\/lecture\.test\.ts/.exec(readFileSync(page, "utf8")) ?? [];
+    const scenarios = readFileSync(new URL(path, root), "utf8");
+    const missing = rows.map(({ slide }) => slide).filter((slide) => !scenarios.includes(`"slide ${slide}: `));
+    expect(missing).toEqual([]);
+  });
+
   test.each(rows)("$topic: the files define the names", ({ files }) => expectDefinitions(files));
 
   test.each(rows)("$topic: the configuration checks the properties", ({ properties, configuration }) => {
