@@ -8,7 +8,7 @@ import type { Inbox, Network } from "../define/network.ts";
 import type { Effect } from "../define/system.ts";
 import { sameValue } from "../values/value.ts";
 import type { Node } from "./actors.ts";
-import { type ActorGroup, faultGroup, layered, type ReadLayer, withoutExternalEvents } from "./layer.ts";
+import { type ActorGroup, faultGroup, type ReadLayer, withLayer, withoutExternalEvents } from "./layer.ts";
 import { linkOf } from "./partitions.ts";
 import { dropping, trafficOf } from "./traffic.ts";
 
@@ -34,7 +34,7 @@ export function withConnections(groups: readonly ActorGroup[], system: Connected
       }),
     ),
   );
-  const rewritten = (effect: Effect, read: ReadLayer): Effect => {
+  const rewrite = (effect: Effect, read: ReadLayer): Effect => {
     const before = read(component) as Orphans;
     if (before.size === 0 && effect.event.kind !== "restart") return effect;
     const after = orphansAfter(before, effect, read, system);
@@ -44,7 +44,7 @@ export function withConnections(groups: readonly ActorGroup[], system: Connected
   const all: readonly ActorGroup[] = [...groups, { group: withoutExternalEvents(resets) }];
   return all.map((each) => ({
     ...each,
-    group: layered(each.group, { reads: each.crashes ? [component, ...inboxes] : [component], rewritten }),
+    group: withLayer(each.group, { reads: each.crashes ? [component, ...inboxes] : [component], rewrite }),
   }));
 }
 

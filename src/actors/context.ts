@@ -20,7 +20,7 @@ export interface Effects {
   reached(bound: string): void;
   /** Only the first warning for each subject is reported. */
   warn(subject: string, sentence: string): void;
-  exchanged(): readonly unknown[];
+  listExchanged(): readonly unknown[];
   readonly environment: Environment;
 }
 
@@ -40,7 +40,7 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
   }
 
   return {
-    [EXCHANGED]: effects.exchanged,
+    [EXCHANGED]: effects.listExchanged,
     from,
     self: address,
     index,

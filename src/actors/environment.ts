@@ -120,7 +120,7 @@ export class Recorder implements Environment {
     if (this.failure !== undefined) throw this.failure;
   }
 
-  private guarded<Result>(request: () => Result): Result {
+  private recordFailureOf<Result>(request: () => Result): Result {
     try {
       return request();
     } catch (thrown) {
@@ -129,15 +129,15 @@ export class Recorder implements Environment {
     }
   }
 
-  readonly choose = <T>(given: Iterable<T>): T => this.guarded(() => this.chosenFrom(given));
+  readonly choose = <T>(given: Iterable<T>): T => this.recordFailureOf(() => this.chosenFrom(given));
 
   private chosenFrom<T>(given: Iterable<T>): T {
-    const { choices } = this.made();
+    const { choices } = this.ensureRequests();
     if (choices.length >= MOST_CHOICES)
       throw new SynodError("badDefinition", `${this.what} makes more than ${MOST_CHOICES} choices in one step`, {
         hint: "Every option is explored, so a loop must end whatever is chosen.",
       });
-    const { way, rankings } = this.required("choose");
+    const { way, rankings } = this.requireAnswers("choose");
     const index = way[choices.length] ?? 0;
     const { option, count, ranking } = optionAmong(this.what, given, index, rankings?.[choices.length]);
     choices.push({ index, count, taken: [freeze(asKept(detached(option)), true)], ranking });
@@ -146,34 +146,34 @@ export class Recorder implements Environment {
 
   /** Implements `Call.choose`, whose options keep their order and need not be plain data. */
   readonly chooseInCall: Call["choose"] = (options) => {
-    const { choices } = this.made();
-    const index = this.required("choose").way[choices.length] ?? 0;
+    const { choices } = this.ensureRequests();
+    const index = this.requireAnswers("choose").way[choices.length] ?? 0;
     choices.push({ index, count: options.length });
     return options[index] as (typeof options)[number];
   };
 
   readonly sync = (): void => {
-    const { syncs, choices } = this.made();
+    const { syncs, choices } = this.ensureRequests();
     syncs.push({ ...this.soFar(), choices: choices.length });
   };
 
   readonly resetTimer = (name: string): void => {
-    this.made().resets.push(name);
+    this.ensureRequests().resets.push(name);
   };
 
   readonly expired = (name: string): boolean => {
-    const { resets, readings } = this.made();
+    const { resets, readings } = this.ensureRequests();
     readings.push(name);
     if (resets.includes(name)) return false;
-    return this.guarded(() => this.required("expired").isExpired(name)) ?? this.choose([false, true]);
+    return this.recordFailureOf(() => this.requireAnswers("expired").isExpired(name)) ?? this.choose([false, true]);
   };
 
-  private made(): Requests {
+  private ensureRequests(): Requests {
     this.requests ??= noRequests();
     return this.requests;
   }
 
-  private required(called: string): Answers {
+  private requireAnswers(called: string): Answers {
     if (this.answers !== undefined) return this.answers;
     throw new SynodError("badDefinition", `${this.what} calls ${called}, which is not available here`, {
       hint: "Only the handlers of a node can call it, and only when they are checked or simulated.",

@@ -1,6 +1,6 @@
 /** Pauses, links and clocks are layers around the groups of the nodes. A system that has none of them has no layers. */
 import { type Event, withoutAlternative } from "../define/event.ts";
-import type { Asked, Effect, Group } from "../define/system.ts";
+import { type Asked, type Effect, eventFilter, type Group } from "../define/system.ts";
 import type { Value } from "../values/value.ts";
 import type { Node } from "./actors.ts";
 
@@ -23,42 +23,42 @@ export interface Layer {
   /** Returns the group to use in a state, which must read the same components as the original one. */
   inner?(read: ReadLayer): Group;
   /** Returns an event as the layer names it, or undefined if the layer rules it out. */
-  named?(event: Event, read: ReadLayer): Event | undefined;
-  rewritten(effect: Effect, read: ReadLayer): Effect;
+  rename?(event: Event, read: ReadLayer): Event | undefined;
+  rewrite(effect: Effect, read: ReadLayer): Effect;
 }
 
-export function layered(group: Group, { reads: more, inner = () => group, named, rewritten }: Layer): Group {
+export function withLayer(group: Group, { reads: more, inner = () => group, rename, rewrite }: Layer): Group {
   const reads = [...new Set([...group.reads, ...more])];
-  const within = (values: readonly Value[], asked: Asked | undefined) => {
+  const innerCallOf = (values: readonly Value[], asked: Asked | undefined) => {
     const read: ReadLayer = (component) => values[reads.indexOf(component)];
-    const isAsked: Asked = (event) => {
-      const name = named?.(event, read);
+    const wants = (event: Event) => {
+      const name = rename?.(event, read);
       return name !== undefined && asked?.(withoutAlternative(name)) !== false;
     };
-    if (asked?.within !== undefined) Object.assign(isAsked, { within: asked.within });
-    const nameOf = (event: Event) => named?.(event, read) ?? event;
-    return { read, nameOf, own: values.slice(0, group.reads.length), asked: named === undefined ? asked : isAsked };
+    const innerAsked = rename === undefined ? asked : eventFilter({ wants, interrupts: asked?.within });
+    const nameOf = (event: Event) => rename?.(event, read) ?? event;
+    return { read, nameOf, own: values.slice(0, group.reads.length), asked: innerAsked };
   };
   return {
     name: group.name,
     reads,
     ...(group.hasNoExternalEvents && { hasNoExternalEvents: true }),
     expand(values, given) {
-      const { read, nameOf, own, asked } = within(values, given);
+      const { read, nameOf, own, asked } = innerCallOf(values, given);
       return inner(read)
         .expand(own, asked)
         .map((effect) => {
           const event = nameOf(effect.event);
-          return event === effect.event ? rewritten(effect, read) : { ...rewritten(effect, read), event };
+          return event === effect.event ? rewrite(effect, read) : { ...rewrite(effect, read), event };
         });
     },
     cutOffs(values, given) {
-      const { read, nameOf, own, asked } = within(values, given);
+      const { read, nameOf, own, asked } = innerCallOf(values, given);
       return (inner(read).cutOffs?.(own, asked) ?? []).map(({ event, bound }) => ({ event: nameOf(event), bound }));
     },
     ...(group.alsoEnabled && {
       alsoEnabled(values, given) {
-        const { read, own, asked } = within(values, given);
+        const { read, own, asked } = innerCallOf(values, given);
         return inner(read).alsoEnabled?.(own, asked) ?? [];
       },
     }),

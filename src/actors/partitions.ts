@@ -9,7 +9,7 @@ import type { Effect } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
 import type { Node } from "./actors.ts";
 import type { Budget } from "./faults.ts";
-import { type ActorGroup, faultGroup, layered, withoutExternalEvents } from "./layer.ts";
+import { type ActorGroup, faultGroup, withLayer, withoutExternalEvents } from "./layer.ts";
 import { dropping } from "./traffic.ts";
 
 /** The cut links, sorted. */
@@ -45,9 +45,9 @@ export function withPartitions(
   const across = acrossCuts(nodes);
   const partitioned = groups.map((each) => {
     if (each.node === undefined) return each;
-    const group = layered(each.group, {
+    const group = withLayer(each.group, {
       reads: [component],
-      rewritten: (effect, read) => across(effect, read(component) as Cut),
+      rewrite: (effect, read) => across(effect, read(component) as Cut),
     });
     return { ...each, group };
   });

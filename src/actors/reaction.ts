@@ -160,7 +160,7 @@ function runOnDraft(
 ): ReducerResult {
   const { what, run } = stimulus;
   let self: object | undefined;
-  const { context, warnings, outcomeWith, exchanged } = recorderOf(identity, stimulus, answers, () => self);
+  const { context, warnings, outcomeWith, listExchanged } = recorderOf(identity, stimulus, answers, () => self);
   let returned: Returned | undefined;
   const recipe = (draft: Draft<object>) => {
     self = draft;
@@ -173,7 +173,13 @@ function runOnDraft(
     true,
   );
   if (returned === undefined) return outcomeWith(drafted);
-  const left = stateLeft(what, base, { drafted, exchanged: exchanged() }, returned, otherVariantThan(base, definition));
+  const left = stateLeft(
+    what,
+    base,
+    { drafted, exchanged: listExchanged() },
+    returned,
+    otherVariantThan(base, definition),
+  );
   const doubt = left === drafted ? undefined : doubtAbout(base, left, definition);
   if (doubt !== undefined) warnings.push([`${roleOf(identity.address)}: ${doubt}`, `${what} ${doubt}`]);
   const outcome = outcomeWith(left);
@@ -195,7 +201,7 @@ interface Rerun {
 /** Runs the reducer on a plain copy. The resulting state is not frozen, and its parts keep their identity. */
 function runOnCopy(node: Reacting, base: object, copy: PlainCopy, { stimulus, answers, order }: Rerun): ReducerResult {
   const { what, run, runWith, heard } = stimulus;
-  const { context, outcomeWith, exchanged } = recorderOf(node.identity, stimulus, answers, () => copy.state);
+  const { context, outcomeWith, listExchanged } = recorderOf(node.identity, stimulus, answers, () => copy.state);
   const message = heard && order !== UNCHANGED ? messageCopy(heard, order) : undefined;
   let itself: unknown;
   callUserCode(what, () => {
@@ -207,7 +213,7 @@ function runOnCopy(node: Reacting, base: object, copy: PlainCopy, { stimulus, an
   const left = stateLeft(
     what,
     base,
-    { drafted, exchanged: exchanged() },
+    { drafted, exchanged: listExchanged() },
     { itself: itself as object, copy: itself as object },
     otherVariantThan(base, node.definition),
   );
@@ -233,8 +239,13 @@ function recorderOf(
   const reached: string[] = [];
   const warnings: [string, string][] = [];
   let answer: Answer | undefined = call && {};
-  const exchanged = () => [heard, ...sent.map(({ message }) => message), ...recorded];
-  const soFar = () => ({ local: given(self()), sent: [...sent], recorded: [...recorded], reached: [...reached] });
+  const listExchanged = () => [heard, ...sent.map(({ message }) => message), ...recorded];
+  const soFar = () => ({
+    local: toStoredForm(self()),
+    sent: [...sent],
+    recorded: [...recorded],
+    reached: [...reached],
+  });
   const environment = new Recorder(what, answers, soFar);
   const context = handlerContext(identity, from ?? identity.address, {
     what: () => what,
@@ -243,13 +254,13 @@ function recorderOf(
     record: (event) => void recorded.push(event),
     reached: (bound) => void reached.push(bound),
     warn: (subject, sentence) => void warnings.push([subject, sentence]),
-    exchanged,
+    listExchanged,
     environment,
   });
   if (call !== undefined) {
     const { connection } = call;
     const reply = (value: Answer) => {
-      answer = given(value);
+      answer = toStoredForm(value);
     };
     Object.assign(context, { call: { connection, choose: environment.chooseInCall, answer: reply } });
   }
@@ -257,11 +268,11 @@ function recorderOf(
     environment.requireSuccess();
     return { local, sent, recorded, reached, warnings, answer, requests: environment.requests };
   };
-  return { context, warnings, exchanged, outcomeWith };
+  return { context, warnings, listExchanged, outcomeWith };
 }
 
 /** Converts a message or event to its stored form, detached from the draft. */
-function given<T extends Value>(value: T): T {
+function toStoredForm<T extends Value>(value: T): T {
   return freeze(asKept(detached(value)), true);
 }
 

@@ -19,12 +19,11 @@ import { replay } from "../trace/replay.ts";
 import type { Events } from "../trace/retrace.ts";
 import { sameValue, type Value } from "../values/value.ts";
 
-/** Runs a search that stops once the properties in `until` are violated, and returns its findings. */
-export type Find<State> = (
-  part: Part<State>,
-  until: readonly string[] | undefined,
-  lastStage: LastStage | undefined,
-) => Promise<Findings>;
+/** Each search stops once the properties in `until` are violated, and returns its findings. */
+export interface StageSearches<State> {
+  searchEarlierStage(part: Part<State>, until: readonly string[]): Promise<Findings>;
+  searchLastStage(part: Part<State>, until: readonly string[] | undefined, stage: LastStage): Promise<Findings>;
+}
 
 /** The last stage, or the whole search if there are no stages. */
 export interface LastStage {
@@ -94,37 +93,41 @@ interface Passed extends Events {
 export async function searchInStages<State>(
   model: Checkable<State>,
   until: readonly string[] | undefined,
-  find: Find<State>,
+  { searchEarlierStage, searchLastStage }: StageSearches<State>,
 ): Promise<Findings> {
   const { name, stages, expect } = model;
-  if (stages === undefined) return await find(model, until, { inWholeRun: (counterexample) => counterexample });
+  if (stages === undefined)
+    return await searchLastStage(model, until, { inWholeRun: (counterexample) => counterexample });
   requireGoals(name, stages);
   let passed: Passed | undefined;
   for (const stage of stages) {
     const end = endOf(stage);
-    const continued = ({ initial, steps }: Events): Events => ({
+    const afterEarlierStages = ({ initial, steps }: Events): Events => ({
       initial: passed?.initial ?? initialOf(model.system, stage.system, initial),
       steps: [...(passed?.steps ?? []), ...steps],
     });
     const part = { system: systemOf(model, stage.system, passed), properties: propertiesOf(model, stage) };
     const inWholeRun = (found: Counterexample) =>
-      inWhole(model, (whole) => reproduced(whole, propertyNamed(model, found.property), continued(found)));
-    const finding = end === undefined ? find(part, until, { inWholeRun }) : find(part, [end], undefined);
-    const own = await finding.catch((thrown: unknown) => {
+      inWhole(model, (whole) => reproduced(whole, propertyNamed(model, found.property), afterEarlierStages(found)));
+    const search = end === undefined ? searchLastStage(part, until, { inWholeRun }) : searchEarlierStage(part, [end]);
+    const own = await search.catch((thrown: unknown) => {
       if (!(thrown instanceof ThrownAfter) || !passed?.steps.length) throw thrown;
-      throw new ThrownAfter(thrown.thrown, { ...continued(thrown.after), mayHaveDetours: thrown.mayHaveDetours });
+      throw new ThrownAfter(thrown.thrown, {
+        ...afterEarlierStages(thrown.after),
+        mayHaveDetours: thrown.mayHaveDetours,
+      });
     });
-    const found = passed === undefined ? own : joined(passed, own);
+    const found = passed === undefined ? own : mergeFindings(passed, own);
     const arrival = own.properties.find((each) => each.name === end)?.counterexample;
     const others = found.properties.filter((each) => each.name !== end);
     // A violation may end the check even though the next stage could start.
     const isOver = others.some((each) => each.status === "violated" && each.name === (expect?.violates ?? each.name));
     if (arrival === undefined || isOver) {
-      const extended = (each: PropertyResult) =>
+      const withWholeTrace = (each: PropertyResult) =>
         each.counterexample === undefined ? each : { ...each, counterexample: inWholeRun(each.counterexample) };
-      return { ...found, properties: others.map(extended), covered: [] };
+      return { ...found, properties: others.map(withWholeTrace), covered: [] };
     }
-    const run = continued(arrival);
+    const run = afterEarlierStages(arrival);
     const { distinct, generated, terminal } = own.coverage;
     const result = { reach: stage.reach ?? "", steps: run.steps.length, distinct, generated, terminal };
     const witnesses = [...(passed?.found.witnesses ?? []), ...found.witnesses];
@@ -175,7 +178,7 @@ function inWhole<State, T>({ name, system }: Checkable<State>, run: (system: Sys
 }
 
 /** Merges the findings of a stage with those of the earlier stages. */
-function joined({ found: before, steps: { length } }: Passed, found: Findings): Findings {
+function mergeFindings({ found: before, steps: { length } }: Passed, found: Findings): Findings {
   const sum = (field: "distinct" | "generated" | "terminal") => before.coverage[field] + found.coverage[field];
   const counts = { distinct: sum("distinct"), generated: sum("generated"), terminal: sum("terminal") };
   const { exactDistinct: exact, zones } = found.coverage;

@@ -12,7 +12,7 @@ import {
   counterexampleIn,
   type Effort,
   type Failure,
-  QUICKLY,
+  QUICK_EFFORT,
   type ShrinkOptions,
   shrinkWith,
 } from "../shrink/shrink.ts";
@@ -23,7 +23,7 @@ import type { CheckContext } from "./context.ts";
 import type { CheckOptions } from "./options.ts";
 
 /** The check's search has covered more than the shrinker's own would. Its other passes are bounded by steps. */
-const THOROUGHLY: Effort = { maxStates: 1000, maxSteps: 1_000_000 };
+const FULL_EFFORT: Effort = { maxStates: 1000, maxSteps: 1_000_000 };
 /** Shrinking gets this many seconds even if the check has reached its time limit or was interrupted. */
 const GRACE = 1;
 
@@ -42,12 +42,12 @@ export class Violations<State> {
   private readonly model: Checkable<State>;
   private readonly context: CheckContext;
   /** Undefined once a violation has been announced. */
-  private announce: OnViolation | undefined;
+  private onViolation: OnViolation | undefined;
 
-  constructor(model: Checkable<State>, context: CheckContext, announce: OnViolation | undefined) {
+  constructor(model: Checkable<State>, context: CheckContext, onViolation: OnViolation | undefined) {
     this.model = model;
     this.context = context;
-    this.announce = announce;
+    this.onViolation = onViolation;
   }
 
   get isEmpty(): boolean {
@@ -55,7 +55,7 @@ export class Violations<State> {
   }
 
   get wantsPreview(): boolean {
-    return this.announce !== undefined;
+    return this.onViolation !== undefined;
   }
 
   /** The number of steps in the longest trace. */
@@ -74,24 +74,24 @@ export class Violations<State> {
 
   /** Announces a failure that does not count yet, because a worker has found it ahead of its turn. */
   async preview(failure: Failure): Promise<void> {
-    this.announced(await this.trimmed(failure), true);
+    this.announce(await this.shrinkQuickly(failure), true);
   }
 
   /** Adds the failures that end the check. Throws SYN023 if one of them does not reproduce. */
   async accept(failures: readonly Failure[]): Promise<void> {
-    for (const failure of failures) this.accepted.set(failure.property, await this.trimmed(failure));
+    for (const failure of failures) this.accepted.set(failure.property, await this.shrinkQuickly(failure));
     const last = this.accepted.get(failures.at(-1)?.property ?? "");
-    if (last !== undefined) this.announced(last, false);
+    if (last !== undefined) this.announce(last, false);
   }
 
-  private announced({ counterexample }: Shortened, isAhead: boolean): void {
-    this.announce?.(counterexample, isAhead);
-    this.announce = undefined;
+  private announce({ counterexample }: Shortened, isAhead: boolean): void {
+    this.onViolation?.(counterexample, isAhead);
+    this.onViolation = undefined;
   }
 
   /** Runs the costly passes on all traces, unless that has been done. */
   async shrink(): Promise<void> {
-    for (const [name, known] of this.accepted) this.accepted.set(name, await this.thoroughly(known));
+    for (const [name, known] of this.accepted) this.accepted.set(name, await this.shrinkThoroughly(known));
   }
 
   /**
@@ -105,7 +105,7 @@ export class Violations<State> {
       if (known === undefined) properties.push(result);
       else {
         const isShown = this.accepted.size === 0 || this.accepted.has(result.name);
-        const { counterexample, isShortest } = isShown ? await this.thoroughly(known) : known;
+        const { counterexample, isShortest } = isShown ? await this.shrinkThoroughly(known) : known;
         properties.push(revised(result, { status: "violated", counterexample, ...(!isShortest && { isShortest }) }));
       }
     }
@@ -119,24 +119,30 @@ export class Violations<State> {
     if (this.accepted.has(name)) return this.accepted.get(name);
     const met = failures.find(({ property }) => property === name);
     const failure = counterexample ?? (met && this.failureOf(met));
-    return failure && (await this.trimmed(failure));
+    return failure && (await this.shrinkQuickly(failure));
   }
 
-  private async trimmed(failure: Failure): Promise<Shortened> {
+  private async shrinkQuickly(failure: Failure): Promise<Shortened> {
     const { model } = this;
     const asItIs = () => reproduced(model.system.fresh(), propertyNamed(model, failure.property), failure);
-    return (await this.shrunk(failure, QUICKLY)) ?? { counterexample: asItIs(), isShortest: false, effort: QUICKLY };
+    return (
+      (await this.tryShrink(failure, QUICK_EFFORT)) ?? {
+        counterexample: asItIs(),
+        isShortest: false,
+        effort: QUICK_EFFORT,
+      }
+    );
   }
 
-  private async thoroughly(known: Shortened): Promise<Shortened> {
-    if (known.isShortest || known.effort === THOROUGHLY) return known;
-    const found = (await this.shrunk(known.counterexample, THOROUGHLY)) ?? known;
+  private async shrinkThoroughly(known: Shortened): Promise<Shortened> {
+    if (known.isShortest || known.effort === FULL_EFFORT) return known;
+    const found = (await this.tryShrink(known.counterexample, FULL_EFFORT)) ?? known;
     // A trace that has been announced is not exchanged for another one of the same length.
     const { counterexample } = found.counterexample.steps.length < known.counterexample.steps.length ? found : known;
-    return { counterexample, isShortest: found.isShortest, effort: THOROUGHLY };
+    return { counterexample, isShortest: found.isShortest, effort: FULL_EFFORT };
   }
 
-  private async shrunk(failure: Failure, effort: Effort): Promise<Shortened | undefined> {
+  private async tryShrink(failure: Failure, effort: Effort): Promise<Shortened | undefined> {
     const options = { ...effort, ...limitsIn(this.context) };
     // An error in the shrinker must not replace a violation.
     const ignore = () => undefined;
@@ -153,7 +159,7 @@ export async function withShortTrace<State>(
 ): Promise<unknown> {
   const error = withTrace(model, thrown);
   if (!(error instanceof ModelError && thrown instanceof ThrownAfter && thrown.mayHaveDetours)) return error;
-  return await shrinkException(model, error, { ...THOROUGHLY, ...limitsIn(context) });
+  return await shrinkException(model, error, { ...FULL_EFFORT, ...limitsIn(context) });
 }
 
 /** Returns the limits for shrinking that starts now. */

@@ -11,7 +11,7 @@ import { reasonOf } from "../errors.ts";
 import { accountOf } from "../report/account.ts";
 import type { ShownFailure, ShownResult, ShrunkFailure } from "../report/run.ts";
 import { shrinkException } from "../shrink/exception.ts";
-import { counterexampleIn, QUICKLY, type ShrinkOptions, shrinkWith, TIME } from "../shrink/shrink.ts";
+import { counterexampleIn, QUICK_EFFORT, type ShrinkOptions, shrinkWith, TIME } from "../shrink/shrink.ts";
 import type { SimulationResult } from "../simulate/result.ts";
 import { ModelError } from "../trace/exception.ts";
 import type { Options } from "./options.ts";
@@ -145,7 +145,7 @@ export async function previewOf(
   const [original] = shownRuns(result, options);
   if (original === undefined || signal.aborted) return undefined;
   const budget = new Budget(options, result.seconds, signal);
-  const limits = { ...QUICKLY, ...budget.left, time: Math.min(budget.seconds, TRIMMING), confirmed: [original] };
+  const limits = { ...QUICK_EFFORT, ...budget.left, time: Math.min(budget.seconds, TRIMMING), confirmed: [original] };
   lookingAt(name, budget.seconds);
   // The shrinking that follows reports any error.
   const ignore = () => undefined;

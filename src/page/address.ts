@@ -3,19 +3,19 @@
  */
 
 export function stepInAddress(last: number): number | undefined {
-  const step = given().get("step") ?? "";
+  const step = parseFragment().get("step") ?? "";
   return /^\d+$/.test(step) && Number(step) <= last ? Number(step) : undefined;
 }
 
 export function rememberStep(step: number): void {
-  const now = given();
+  const now = parseFragment();
   now.set("step", String(step));
   history.replaceState(null, "", `#${now}`);
 }
 
 /** Returns the choices that make up the explored run: the initial state, then one per step. */
 export function pathInAddress(): readonly number[] | undefined {
-  const path = given().get("run");
+  const path = parseFragment().get("run");
   return path !== null && /^\d+(\.\d+)*$/.test(path) ? path.split(".").map(Number) : undefined;
 }
 
@@ -25,7 +25,7 @@ export function rememberPath(path: readonly number[]): void {
 }
 
 /** Parses the URL fragment. `#3` is shorthand for step 3. */
-function given(): URLSearchParams {
+function parseFragment(): URLSearchParams {
   const text = location.hash.slice(1);
   return new URLSearchParams(/^\d+$/.test(text) ? { step: text } : text);
 }

@@ -8,8 +8,7 @@ import { type System, zoneComponentOf } from "../define/system.ts";
 import { type Enabled, enabledIn, type Values } from "../trace/interpret.ts";
 import type { TraceStep } from "../trace/replay.ts";
 import { canonicalText } from "../values/value.ts";
-import { evaluationsOf } from "./page/evaluations.ts";
-import { firstBroken } from "./page/picture.ts";
+import { evaluationsOf, isBroken } from "./page/evaluations.ts";
 
 export interface Correction {
   /** The state before a step and its outcome in the correct model, or else only a corrected initial state. */
@@ -44,7 +43,7 @@ export const withResultOf = (event: Event, outcomes: readonly Enabled[]): Enable
   outcomes.filter((each) => sameEvent(withoutTurn(each.event), withoutTurn(event)));
 
 export function violatesNothing<State>(model: Checkable<State>, states: readonly Values[]): boolean {
-  return evaluationsOf(model, states).every(({ marks }) => firstBroken(marks) < 0);
+  return evaluationsOf(model, states).every(({ statuses }) => !statuses.some(isBroken));
 }
 
 export class Corrections {

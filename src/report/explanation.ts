@@ -28,8 +28,8 @@ import {
   violatesNothing,
   withResultOf,
 } from "./correction.ts";
-import { evaluationsOf } from "./page/evaluations.ts";
-import { type Cause, type Explanation, firstBroken } from "./page/picture.ts";
+import { evaluationsOf, isBroken } from "./page/evaluations.ts";
+import type { Cause, Explanation } from "./page/picture.ts";
 
 export function explanationOf<State>(
   model: Checkable<State>,
@@ -39,11 +39,11 @@ export function explanationOf<State>(
 ): Explanation {
   const end = run.steps.length;
   const others = evaluationsOf(model, run.states)
-    .map(({ name, marks, findings }) => ({ name, marks, findings, step: firstBroken(marks) }))
+    .map(({ name, statuses, findings }) => ({ name, statuses, findings, step: statuses.findIndex(isBroken) }))
     .filter(({ name, step }) => name !== property && step >= 0 && (step < end || run.loop !== undefined))
     .sort((a, b) => a.step - b.step);
   const [first] = others;
-  const next = others.find(({ step, marks }) => step > (first?.step ?? end) && /[vt]$/.test(marks));
+  const next = others.find(({ step, statuses }) => step > (first?.step ?? end) && isBroken(statuses.at(-1)));
   const before = [first, next].flatMap((each) =>
     each === undefined ? [] : [{ step: each.step, property: each.name, message: each.findings[0]?.message ?? "" }],
   );
@@ -143,7 +143,7 @@ function causeOf<State>(
     if (found === undefined || step === undefined) {
       // The correct model allows this run too. If the run also fails there, the bug is not the cause.
       const own = right && evaluationsOf(right, states).find(({ name }) => name === property);
-      return /[vt]$/.test(own?.marks ?? "") ? undefined : causeAfter(versions, run);
+      return isBroken(own?.statuses.at(-1)) ? undefined : causeAfter(versions, run);
     }
     const { at, expected } = found;
     const happened = { event: step.event, after: states[at + 1] as Values };
@@ -236,9 +236,9 @@ function contrast<State>(
   const isAlike = [...changes, ...histories, ...news, ...unseen].flat().length === 0;
   const records = isAlike ? recordContrast(versions, before, outcomes) : [];
   const isHidden = isAlike && records.flat().length === 0;
-  const revealed = (each: Component) => (each.inboxOf || each.internal || each.isHidden ? each : { name: each.name });
+  const reveal = (each: Component) => (each.inboxOf || each.internal || each.isHidden ? each : { name: each.name });
   // If only hidden fields differ, showing one is enough to distinguish the outcomes.
-  const all = isHidden ? changesIn(components.map(revealed)).map((own) => own.slice(0, 1)) : changes;
+  const all = isHidden ? changesIn(components.map(reveal)).map((own) => own.slice(0, 1)) : changes;
   const hasSameResult = sameEvent(outcomes[0].event, outcomes[1].event);
   const [happened = [], expected = []] = outcomes.map(({ event }, side) => {
     const shown = shownEvent(event, show);

@@ -35,12 +35,12 @@ export function* shorterRun<State>(
   { name, parameters, system }: Pick<Checkable<State>, "name" | "parameters" | "system">,
   property: Property<State>,
   length: number,
-  given: () => Partial<Limits>,
+  limitsLeft: () => Partial<Limits>,
   givesUp: (search: Search<State>) => boolean,
 ): Work<Searched> {
   // A deadlock is detected only when its state is expanded, and a cycle only after all states have been.
   const maxDepth = isLiveness(property) ? Number.POSITIVE_INFINITY : isEnding(property) ? length : length - 1;
-  const limits = () => limitsFrom({ ...given(), maxDepth });
+  const limits = () => limitsFrom({ ...limitsLeft(), maxDepth });
   const properties = [property.kind === "sometimes" ? never(property) : property];
   try {
     const search = new Search(system, properties, { limits: limits() });

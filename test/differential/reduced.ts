@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import type { Property, System } from "synod";
 import { graphOf } from "../../src/analysis/state-graph.ts";
-import { foundInRounds } from "../../src/check/check.ts";
+import { searchInRounds } from "../../src/check/check.ts";
 import { textOnce } from "../oracle/texts.ts";
 import { limitsFrom, Search, type SearchOptions } from "../search.ts";
 import { decidedBy, except, lostIn } from "./searched.ts";
@@ -53,7 +53,7 @@ function requireClosed<View>(search: Search<View>): void {
 
 /** Returns the number of states up to permutations of symmetric nodes. */
 async function orbitsOf<View>(system: System<View>): Promise<number> {
-  return await foundInRounds({ system, properties: [] }, ["nodes"], async (reduction) => {
+  return await searchInRounds({ system, properties: [] }, ["nodes"], async (reduction) => {
     const search = ended(new Search(system, [], { ...optionsFor({}), reduction }));
     const { standsFor = search.visited.size } = reduction.resultFor(search);
     if (reduction.isWrong) return undefined;
@@ -75,7 +75,7 @@ async function reducedTo<View>(system: System<View>, properties: readonly Proper
   // A depth-limited search finds states one step beyond the last level that it expands. A complete search may be deeper
   // when reduced, because it spends no faults on messages that have no effect.
   const limits = isComplete ? {} : { maxDepth: coverage.depth - 1 };
-  return await foundInRounds({ system, properties }, ["messages", "nodes"], async (reduction) => {
+  return await searchInRounds({ system, properties }, ["messages", "nodes"], async (reduction) => {
     const reduced = ended(new Search(system, properties, { ...optionsFor(limits), reduction }));
     assert.notEqual(reduced.stoppedBy, "memory", "not enough memory for this comparison");
     if (!reduction.isWrong) return { reduced, found: foundBy(reduced, isComplete) };

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { candidatesOf } from "../../src/shrink/candidates.ts";
 import { inCausalOrder } from "../../src/shrink/causal-order.ts";
 import { Runs } from "../../src/shrink/runs.ts";
-import { QUICKLY, shrinkWith } from "../../src/shrink/shrink.ts";
+import { QUICK_EFFORT, shrinkWith } from "../../src/shrink/shrink.ts";
 import type { TraceStep } from "../steps.ts";
 import { blinking, runOf } from "./blinking.ts";
 import { shrink } from "./unhurried.ts";
@@ -77,7 +77,7 @@ test.each([
   ["two events that are far apart", "axbcdefxg"],
 ])("delta debugging removes %s", async (_, long) => {
   const model = spelling("abcdefgx", anyWord, avoiding("safe", long, "abcdefg"));
-  expect(wordOf(await shrinkWith(model, failureOf("safe", long), { ...QUICKLY, time: 1e6, maxStates: 1 }))).toBe(
+  expect(wordOf(await shrinkWith(model, failureOf("safe", long), { ...QUICK_EFFORT, time: 1e6, maxStates: 1 }))).toBe(
     "abcdefg",
   );
 });

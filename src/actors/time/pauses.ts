@@ -10,7 +10,7 @@ import type { Event } from "../../define/event.ts";
 import type { Effect, Group } from "../../define/system.ts";
 import type { Node } from "../actors.ts";
 import type { Budget } from "../faults.ts";
-import { faultGroup, layered, withoutExternalEvents } from "../layer.ts";
+import { faultGroup, withLayer, withoutExternalEvents } from "../layer.ts";
 import type { Timed } from "./timed.ts";
 import { canRunOut, clockUpdate, type Zone } from "./zone.ts";
 
@@ -26,13 +26,13 @@ const NO_STEPS: Group = { name: "paused", reads: [], expand: () => [] };
 
 /** Returns a group of a node that may pause. `groupWith` returns its steps for the timers that are overdue. */
 export function pausable(groupWith: (overdue: readonly string[]) => Group, component: number): Group {
-  return layered(groupWith([]), {
+  return withLayer(groupWith([]), {
     reads: [component],
     inner(read) {
       const { isPaused, overdue } = read(component) as Pause;
       return isPaused ? NO_STEPS : groupWith(overdue);
     },
-    rewritten(effect, read) {
+    rewrite(effect, read) {
       const before = (read(component) as Pause).overdue;
       const overdue = before.filter((name) => !effect.timers?.stopped.includes(name));
       if (overdue.length === before.length) return effect;

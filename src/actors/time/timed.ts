@@ -10,7 +10,7 @@ import { type Address, causeOf, type Event } from "../../define/event.ts";
 import { type Network, orderOf } from "../../define/network.ts";
 import type { Effect, TimerChanges } from "../../define/system.ts";
 import type { Node } from "../actors.ts";
-import { type ActorGroup, layered, type ReadLayer } from "../layer.ts";
+import { type ActorGroup, type ReadLayer, withLayer } from "../layer.ts";
 import { type Traffic, trafficOf } from "../traffic.ts";
 import { canRunOut, clockUpdate, type Zone } from "./zone.ts";
 
@@ -25,13 +25,13 @@ export interface Timed {
 export function withClocks(groups: readonly ActorGroup[], timed: Timed): ActorGroup[] {
   const { zone, nodes } = timed;
   const known = new WeakMap<Effect, Effect>();
-  const rewritten = (effect: Effect, read: ReadLayer) =>
+  const rewrite = (effect: Effect, read: ReadLayer) =>
     memoised(known, effect, (): Effect => {
       const operations = operationsOfStep(effect, read, timed);
       if (operations.length === 0) return effect;
       return { ...effect, updates: [...effect.updates, [zone, clockUpdate(operations)]] };
     });
-  const named = (event: Event, read: ReadLayer): Event | undefined => {
+  const rename = (event: Event, read: ReadLayer): Event | undefined => {
     const clock = firedBy(event, nodes);
     if (clock === undefined) return event;
     const now = read(zone) as Zone;
@@ -40,7 +40,7 @@ export function withClocks(groups: readonly ActorGroup[], timed: Timed): ActorGr
   };
   return groups.map((each) => ({
     ...each,
-    group: layered(each.group, each.firesTimers ? { reads: [zone], named, rewritten } : { reads: [], rewritten }),
+    group: withLayer(each.group, each.firesTimers ? { reads: [zone], rename, rewrite } : { reads: [], rewrite }),
   }));
 }
 

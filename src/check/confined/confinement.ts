@@ -6,7 +6,7 @@
 import { memoised } from "../../base/memo.ts";
 import type { Event } from "../../define/event.ts";
 import { externalEventsIn } from "../../define/external.ts";
-import { type Asked, type Effect, type Group, type System, splittingOf } from "../../define/system.ts";
+import { type Asked, type Effect, eventFilter, type Group, type System, splittingOf } from "../../define/system.ts";
 import type { AuditMode } from "../../values/purity/audit.ts";
 import { canonicalText, type Value } from "../../values/value.ts";
 import { Automaton, type Remaining } from "./automaton.ts";
@@ -84,7 +84,7 @@ export class Confinement {
   /** Narrows a filter, so that the handler of an event that is not allowed neither runs nor reaches a bound. */
   private allowedIn(state: Remaining, asked: Asked | undefined): Asked {
     const isAllowed = (event: Event) => this.after(state, event) !== undefined && asked?.(event) !== false;
-    return asked?.within === undefined ? isAllowed : Object.assign(isAllowed, { within: asked.within });
+    return eventFilter({ wants: isAllowed, interrupts: asked?.within });
   }
 
   private after(state: Remaining, event: Event): Remaining | undefined {

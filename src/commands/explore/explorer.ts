@@ -65,7 +65,7 @@ export class Explorer<State> {
   here(path: Path): Here {
     const { system } = this.model;
     const end = this.endOf(path);
-    const enabled = this.enabled(end);
+    const enabled = this.enabledSteps(end);
     const { here, by } = this.ahead.from(end, enabled);
     return {
       outlook: here,
@@ -173,7 +173,7 @@ export class Explorer<State> {
   }
 
   private after({ initial, steps, states }: Way, at: number): Way {
-    const taken = this.enabled(states.at(-1) ?? [])[at];
+    const taken = this.enabledSteps(states.at(-1) ?? [])[at];
     if (taken === undefined)
       throw new SynodError("stepNotEnabled", `this choice is not possible in step ${steps.length + 1}`);
     const { event, choice, after } = taken;
@@ -181,7 +181,7 @@ export class Explorer<State> {
   }
 
   /** Returns the enabled steps, with duplicates removed. */
-  private enabled(values: Values) {
+  private enabledSteps(values: Values) {
     const all = choicesIn(this.model.system, values);
     return all.filter((each, at) => all.findIndex((other) => isSame(each, other)) === at);
   }
@@ -192,7 +192,7 @@ export class Explorer<State> {
     for (const { event, choice } of steps) {
       const end = this.endOf(path);
       const wanted = stepsWith(this.model.system, end, event)[choice];
-      const at = this.enabled(end).findIndex((each) => wanted !== undefined && isSame(each, wanted));
+      const at = this.enabledSteps(end).findIndex((each) => wanted !== undefined && isSame(each, wanted));
       if (at < 0) throw new SynodError("stepNotEnabled", `step ${path.length} of the trace is no longer possible`);
       path.push(at);
     }
@@ -207,7 +207,7 @@ export class Explorer<State> {
 
   private brokenAt(run: Replay) {
     const { system, properties } = this.model;
-    const broken = evaluationsOf(this.model, run.states).find(({ marks }) => marks.endsWith("v"));
+    const broken = evaluationsOf(this.model, run.states).find(({ statuses }) => statuses.at(-1) === "violated");
     const property = properties.find(({ name }) => name === broken?.name);
     const evidence = property && evidenceAtEnd(system, property, run);
     return property && evidence && { property, evidence };

@@ -51,22 +51,29 @@ interface Additions {
   readonly tools: Readonly<Record<string, string>>;
 }
 
-/**
- * Adds the missing scripts, models and tools to a package.json. Returns the new text and a description of the changes,
- * which lists last the entries that kept a different value.
- */
-export function completed(text: string, manifest: Manifest, { isModule, test, models, tools }: Additions) {
+interface CompleteManifest {
+  readonly text: string;
+  /** Describes the changes for the user, and then the entries that kept a different value. */
+  readonly changes: readonly string[];
+  readonly addedDependencies: readonly string[];
+  /** Whether the project lists other models, so that a plain `synod check` leaves out the new one. */
+  readonly hasOtherModels: boolean;
+}
+
+/** Adds the missing scripts, models and tools to a package.json. */
+export function completeManifest(text: string, manifest: Manifest, additions: Additions): CompleteManifest {
+  const { isModule, test, models, tools } = additions;
   const next: Record<string, unknown> = { ...manifest };
   const added: string[] = [];
   const kept: string[] = [];
   const add = (section: string, key: string, value: string) => {
     const entries = entriesOf(next, section);
     const there = entries[key];
-    const shown = (what: unknown) => `"${section}": { ${JSON.stringify(key)}: ${JSON.stringify(what)} }`;
+    const entryText = (what: unknown) => `"${section}": { ${JSON.stringify(key)}: ${JSON.stringify(what)} }`;
     if (there === undefined || NO_TEST.test(String(there))) {
       next[section] = { ...entries, [key]: value };
-      added.push(`gains ${shown(value)}`);
-    } else if (there !== value) kept.push(`keeps ${shown(there)}`);
+      added.push(`gains ${entryText(value)}`);
+    } else if (there !== value) kept.push(`keeps ${entryText(there)}`);
   };
   if (isModule && manifest.type !== "module") {
     next.type = "module";
@@ -75,9 +82,16 @@ export function completed(text: string, manifest: Manifest, { isModule, test, mo
   add("scripts", "check", "synod check");
   add("scripts", "test", test);
   add("synod", "models", models);
-  for (const [name, range] of Object.entries(tools))
-    if (manifest.name !== name && rangeIn(manifest, name) === undefined) add("devDependencies", name, range);
-  return { text: added.length === 0 ? text : withStyleOf(text, next), changes: [...added, ...kept] };
+  const missing = Object.entries(tools).filter(
+    ([name]) => manifest.name !== name && rangeIn(manifest, name) === undefined,
+  );
+  for (const [name, range] of missing) add("devDependencies", name, range);
+  return {
+    text: added.length === 0 ? text : withStyleOf(text, next),
+    changes: [...added, ...kept],
+    addedDependencies: missing.map(([name]) => name),
+    hasOtherModels: entriesOf(next, "synod").models !== models,
+  };
 }
 
 /** Serialises a manifest with the indentation and line endings of the original text. */

@@ -6,22 +6,46 @@ import { reasonOf } from "../../errors.ts";
 import { type Values, viewsOf } from "../../trace/interpret.ts";
 import type { Evaluation } from "./picture.ts";
 
-/** A property's status in one state (see `Evaluation.marks`), and its message. */
-type Verdict = { readonly mark: string; readonly message?: string };
+/** A property's status in one state. */
+type Status = "holds" | "violated" | "threw" | "reached" | "not reached" | "not evaluated";
 
-const NOT_EVALUATED: Verdict = { mark: "a" };
+/** A property's status in each state of a run. */
+export interface RunEvaluation extends Omit<Evaluation, "marks"> {
+  readonly statuses: readonly Status[];
+}
 
-export function evaluationsOf<State>(model: Checkable<State>, states: readonly Values[]): Evaluation[] {
+type Verdict = { readonly status: Status; readonly message?: string };
+
+const NOT_EVALUATED: Verdict = { status: "not evaluated" };
+
+/** The letters of `Evaluation.marks`, which keep the page of a long run small. */
+const MARKS: Readonly<Record<Status, string>> = {
+  holds: "h",
+  violated: "v",
+  threw: "t",
+  reached: "r",
+  "not reached": "y",
+  "not evaluated": "a",
+};
+
+export const isBroken = (status: Status | undefined): boolean => status === "violated" || status === "threw";
+
+export function evaluationsOf<State>(model: Checkable<State>, states: readonly Values[]): RunEvaluation[] {
   const verdicts = states.map((state, at) => verdictsAt(model, states[at - 1], state));
   return model.properties.map(({ name, kind, about }, number) => {
     const all = verdicts.map((some) => some[number] ?? NOT_EVALUATED);
-    const marks = all.map(({ mark }) => mark).join("");
+    const statuses = all.map(({ status }) => status);
+    // Once a witness has been reached, it stays reached.
+    if (statuses.includes("reached")) statuses.fill("reached", statuses.indexOf("reached"));
     const findings = all.flatMap(({ message }, step) =>
       message === undefined || message === all[step - 1]?.message ? [] : [{ step, message }],
     );
-    // Once a witness has been reached, it stays reached.
-    return { name, kind, about, marks: marks.replace(/r.*/, (rest) => "r".repeat(rest.length)), findings };
+    return { name, kind, about, statuses, findings };
   });
+}
+
+export function encodeForPage({ name, kind, about, statuses, findings }: RunEvaluation): Evaluation {
+  return { name, kind, about, marks: statuses.map((status) => MARKS[status]).join(""), findings };
 }
 
 /** Verdicts cached by state, because the explorer re-evaluates the whole prefix of a run after every step. */
@@ -36,11 +60,11 @@ function verdictsAt<State>(model: Checkable<State>, before: Values | undefined, 
   if (known?.properties === properties && known.before === before) return known.verdicts;
   // Share one view of the state, since building it costs more than evaluating the properties.
   const state = viewsOf(system, after, after);
-  const verdicts = properties.map((property) => {
+  const verdicts = properties.map((property): Verdict => {
     // A finite run cannot show what may or must happen later.
     if (!isEvaluable(property)) return NOT_EVALUATED;
     if (property.kind !== "step") return verdictOn(property, state);
-    return before === undefined ? { mark: "h" } : verdictOn(property, viewsOf(system, before, after));
+    return before === undefined ? { status: "holds" } : verdictOn(property, viewsOf(system, before, after));
   });
   cache.set(after, { properties, before, verdicts });
   return verdicts;
@@ -48,10 +72,10 @@ function verdictsAt<State>(model: Checkable<State>, before: Values | undefined, 
 
 function verdictOn<State>(property: Evaluable<State>, views: Views<State>): Verdict {
   try {
-    if (property.kind === "sometimes") return { mark: isReached(property, views.after) ? "r" : "y" };
+    if (property.kind === "sometimes") return { status: isReached(property, views.after) ? "reached" : "not reached" };
     const finding = findingOf(property, WHOLE, views);
-    return finding === undefined ? { mark: "h" } : { mark: "v", message: finding.message };
+    return finding === undefined ? { status: "holds" } : { status: "violated", message: finding.message };
   } catch (thrown) {
-    return { mark: "t", message: reasonOf(thrown) };
+    return { status: "threw", message: reasonOf(thrown) };
   }
 }
