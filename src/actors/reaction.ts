@@ -249,7 +249,7 @@ function recorderOf(
   const environment = new Recorder(what, answers, soFar);
   const context = handlerContext(identity, from ?? identity.address, {
     what: () => what,
-    keep: given,
+    keep: toStoredForm,
     send: (to, message) => void sent.push({ to, message }),
     record: (event) => void recorded.push(event),
     reached: (bound) => void reached.push(bound),

@@ -55,16 +55,16 @@ export class RandomRuns<State> implements Method {
   private accepted = { runs: 0, steps: 0, work: 0 };
   private readonly driver: Driver<State>;
   private readonly goal: Goal;
-  private readonly crew: WorkerOptions | undefined;
+  private readonly workers: WorkerOptions | undefined;
   private readonly context: CheckContext;
   private readonly maxMemory: number;
 
-  constructor({ system, properties }: Subject<State>, goal: Goal, context: CheckContext, crew?: WorkerOptions) {
+  constructor({ system, properties }: Subject<State>, goal: Goal, context: CheckContext, workers?: WorkerOptions) {
     const subject = { system, properties: goal.isPart ? properties.filter(isEvaluable) : properties };
     this.driver = new Driver(subject, { ...PLAN, until: goal.until }, () => context.deadline() !== undefined);
     this.goal = goal;
     // A worker can build the model, but does not know the state in which its last stage begins.
-    this.crew = goal.isPart ? undefined : crew;
+    this.workers = goal.isPart ? undefined : workers;
     this.context = context;
     this.maxMemory = context.limits().maxMemory;
   }
@@ -87,11 +87,11 @@ export class RandomRuns<State> implements Method {
   }
 
   advance(target: number): boolean {
-    const { driver, crew } = this;
+    const { driver, workers } = this;
     const room = this.maxMemory - process.memoryUsage.rss();
     if (room < Math.min(MEMORY, RESERVE * this.maxMemory)) this.isDone = true;
-    if (crew !== undefined && this.work >= WORTH_WORKERS && room > (2 * crew.members + 1) * MEMORY)
-      driver.startWorkers(crew, this.context.limits().time);
+    if (workers !== undefined && this.work >= WORTH_WORKERS && room > (2 * workers.members + 1) * MEMORY)
+      driver.startWorkers(workers, this.context.limits().time);
     const end = performance.now() + SLICE;
     while (!this.isDone && this.accepted.work < target) {
       const run = driver.takeRun();

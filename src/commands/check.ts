@@ -64,9 +64,10 @@ function searchesOf(
     make(at, onProgress, isAlone) {
       const each = chosen[at] as Chosen;
       const checked: RunsInput = { folder, options, name: each.name, file: each.file };
-      const crew = { members: workerCount(workers) - 1, entry: threadFile("worker"), data: checked };
+      const pool = { members: workerCount(workers) - 1, entry: threadFile("worker"), data: checked };
+      const threads = isAlone && pool.members > 0 && { workers: pool };
       const onViolation = (found: Counterexample, isAhead?: boolean) => previews.show(each, found, isAhead);
-      return searchOne(each, data, { ...(isAlone && crew.members > 0 && { crew }), signal, onProgress, onViolation });
+      return searchOne(each, data, { ...threads, signal, onProgress, onViolation });
     },
     onViolation: (at, found) => previews.show(chosen[at] as Chosen, found),
     onEarlyEnd(at, { result }) {

@@ -39,11 +39,11 @@ export interface Network {
 }
 
 const SEMANTICS: Readonly<Record<Network["kind"], Omit<Network, "kind" | "noop">>> = {
-  bag: { deliverable: distinct, after: without, with: inserted },
+  bag: { deliverable: distinct, after: without, with: withEnvelope },
   set: {
     deliverable: (inbox) => inbox,
     after: (inbox) => inbox,
-    with: (inbox, sent) => (inbox.some((each) => sameEnvelope(each, sent)) ? inbox : inserted(inbox, sent)),
+    with: (inbox, sent) => (inbox.some((each) => sameEnvelope(each, sent)) ? inbox : withEnvelope(inbox, sent)),
   },
   fifo: {
     deliverable: (inbox) =>
@@ -56,7 +56,7 @@ const SEMANTICS: Readonly<Record<Network["kind"], Omit<Network, "kind" | "noop">
 /**
  * Creates an unordered network that delivers each copy of a message once. Loss and duplication need a fault budget.
  * `noop` determines whether a message whose delivery changes nothing stays in flight (`"leave"`) or is removed
- * (`"consume"`).
+ * (`"consume"`). It names that empty step, and has nothing to do with the no-op command of Multi-Paxos.
  */
 export function bag(options: { readonly noop: "leave" | "consume" }): Network {
   if (options === undefined) throw new SynodError("badDefinition", 'bag needs an option, as in bag({ noop: "leave" })');
@@ -109,7 +109,7 @@ export function placesOf(inbox: Inbox): number[] {
 }
 
 /** Inserts an envelope into an inbox in canonical order, which sorts by sender and then by content. */
-function inserted(inbox: Inbox, sent: Envelope): Inbox {
+function withEnvelope(inbox: Inbox, sent: Envelope): Inbox {
   const text = canonicalText(sent.message);
   return insertedBefore(
     inbox,

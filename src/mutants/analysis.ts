@@ -64,7 +64,7 @@ interface Change {
 
 export interface Examined {
   readonly outcome: MutantStatus;
-  /** Returns the run that fails or, for an unnoticed mutant, the run that leads to the first step that differs. */
+  /** Returns the run that fails or, for a mutant that survived, the run that leads to the first step that differs. */
   readonly trace: () => Promise<Counterexample | ModelError | undefined>;
 }
 
@@ -138,7 +138,7 @@ export class Analysis {
 
     const written = [...leads].filter(([target]) => Object.keys(target.set).length === 0);
     const lead = verdict.difference ?? written[0]?.[1];
-    if (lead === undefined) return traceless(this.unexercised(mutant));
+    if (lead === undefined) return traceless(this.explainNoCoverage(mutant));
     const { source, edit } = this.changes[index] as Change;
     const words = new Set(`${textOf(source, edit.syntax)} ${lead.text}`.match(/\w+/g));
     const proposal = this.proposer?.proposalFor(verdict.facts, words);
@@ -181,7 +181,7 @@ export class Analysis {
     return await approachTo(at.call, model, new Budget(this.seconds.routine, this.limits));
   }
 
-  private unexercised({ probe, edit }: Mutant): MutantStatus {
+  private explainNoCoverage({ probe, edit }: Mutant): MutantStatus {
     const tallies = this.sound.flatMap(phasesOf);
     const occurs = (outcomes?: readonly number[]) => tallies.some((tally) => tally.count(probe, outcomes) > 0);
     const neverRuns = !occurs();

@@ -140,13 +140,13 @@ export class Driver<State> {
   }
 
   /** Lets workers take the rounds that follow the current one. Only the first call has an effect. */
-  startWorkers(crew: WorkerOptions, secondsLeft: number): void {
-    const data: RoundsInput = { model: crew.data, plan: this.plan, deadline: Date.now() + 1000 * secondsLeft };
+  startWorkers(workers: WorkerOptions, secondsLeft: number): void {
+    const data: RoundsInput = { model: workers.data, plan: this.plan, deadline: Date.now() + 1000 * secondsLeft };
     const receive = (nth: number, report: Report) => {
       this.rounds.set(nth, report);
       this.isOutOfMemory ||= report.isHeapFull;
     };
-    this.pool ??= new WorkerPool({ ...crew, data }, this.horizon, {
+    this.pool ??= new WorkerPool({ ...workers, data }, this.horizon, {
       first: this.nth + 1,
       onNews: receive,
       onEnd: (nth, report) => {

@@ -20,8 +20,8 @@ import { describeEvent } from "../trace/describe.ts";
 import { requireFinished } from "../values/purity/call.ts";
 import { FaultFreeSchedule } from "./fault-free-schedule.ts";
 
-/** Options for `calmRuns`, which determine when a fault-free run stops. */
-export interface Calm<State, Outcome> {
+/** Options for `faultFreeRuns`, which determine when a fault-free run stops. */
+export interface FaultFreeOptions<State, Outcome> {
   /** Called whenever only timers are enabled. Returning a value ends the run. `state` is valid only during the call. */
   readonly until: (state: State) => Outcome | undefined;
   /** The maximum number of timeouts in the run. */
@@ -47,14 +47,14 @@ const MAX_STEPS = 10_000;
  * heal, and `choose` takes its first option in canonical order. A run depends on the entire state, and its cache has no
  * limit, so use it only in small configurations. In a long simulation, the cache grows until `--max-memory` is reached.
  */
-export function calmRuns<R extends Roles, O extends Observers, Outcome>(
+export function faultFreeRuns<R extends Roles, O extends Observers, Outcome>(
   system: System<ActorState<R, O>>,
-  options: Calm<ActorState<R, O>, Outcome>,
+  options: FaultFreeOptions<ActorState<R, O>, Outcome>,
 ): FaultFreeRun<ActorState<R, O>, Outcome> {
-  emitWarnings(validateFields("calmRuns", options, { required: { until: "a function", timeouts: "a number" } }));
+  emitWarnings(validateFields("faultFreeRuns", options, { required: { until: "a function", timeouts: "a number" } }));
   // A run would have to continue from the clocks of a state, which properties cannot read.
   if (zoneComponentOf(system) >= 0)
-    throw new SynodError("badDefinition", "calmRuns cannot run a system with `time`", {
+    throw new SynodError("badDefinition", "faultFreeRuns cannot run a system with `time`", {
       hint: "Pass a system with the same nodes and no `time`. Its runs can start from the states of the timed system.",
     });
   const { until, timeouts } = options;
@@ -74,13 +74,13 @@ export function calmRuns<R extends Roles, O extends Observers, Outcome>(
   const eventOf = (step: number) => steps.eventOf(step).event;
 
   /** Yields the steps of one kind that are enabled in the current state. */
-  function* enabled(kind: Event["kind"], { groups }: Survivors<Outcome>): Generator<number, undefined> {
+  function* enabledSteps(kind: Event["kind"], { groups }: Survivors<Outcome>): Generator<number, undefined> {
     for (const group of groups)
       for (const step of steps.enabledIn(group, ids)) if (eventOf(step).kind === kind) yield step;
   }
 
   const scheduleFor = (among: Survivors<Outcome>) =>
-    new FaultFreeSchedule<number>({ enabled: (kind) => enabled(kind, among), eventOf }, timeouts);
+    new FaultFreeSchedule<number>({ enabled: (kind) => enabledSteps(kind, among), eventOf }, timeouts);
 
   function take(step: number): void {
     events?.push(eventOf(step));
@@ -117,7 +117,7 @@ export function calmRuns<R extends Roles, O extends Observers, Outcome>(
   function fireTimers(among: Survivors<Outcome>, schedule: FaultFreeSchedule<number>): Outcome | undefined {
     for (;;) {
       const outcome = until(state);
-      if (types.isPromise(outcome)) requireFinished("`until` of calmRuns", outcome);
+      if (types.isPromise(outcome)) requireFinished("`until` of faultFreeRuns", outcome);
       if (outcome !== undefined) return outcome;
       const next = schedule.nextTimeout();
       if (next === undefined) return undefined;

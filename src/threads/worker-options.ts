@@ -7,3 +7,18 @@ export interface WorkerOptions {
   /** Starts the workers immediately. By default, they start only if the work is taking a long time. */
   readonly atOnce?: boolean;
 }
+
+/** The option of `check` and `simulate` that gives them workers, under both of its names. */
+interface WithWorkers {
+  readonly workers?: WorkerOptions;
+  readonly crew?: WorkerOptions;
+}
+
+export const workersIn = ({ workers, crew }: WithWorkers): WorkerOptions | undefined =>
+  (typeof workers === "object" ? workers : undefined) ?? crew;
+
+/** Warns about `workers: 4`, which `--workers 4` suggests. A number cannot tell a thread how to load the model. */
+export function warningsAboutWorkers(what: string, { workers }: WithWorkers): string[] {
+  if (workers === undefined || typeof workers === "object") return [];
+  return [`${what}: workers is ignored, because it is not an object; only the command line takes a number of threads`];
+}

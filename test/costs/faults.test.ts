@@ -1,5 +1,5 @@
-// Fault-free runs, as `costs` and `calmRuns` make them, in models with choices, disks, time and link faults.
-import { actorSystem, bag, calmRuns, defineNode, type Faults, fifo, type System, sometimes } from "synod";
+// Fault-free runs, as `costs` and `faultFreeRuns` make them, in models with choices, disks, time and link faults.
+import { actorSystem, bag, defineNode, type Faults, faultFreeRuns, fifo, type System, sometimes } from "synod";
 import { expect, test } from "vitest";
 import { costOf } from "../../src/costs/costs.ts";
 import { enabledIn, startOf, stateOf } from "../../src/trace/interpret.ts";
@@ -80,12 +80,12 @@ function stateAfter<State>(system: System<State>, kind: string): State {
 const until = ({ nodes }: State) => (nodes.client[0]?.isServed ? nodes.store[0]?.value : undefined);
 
 test("a fault-free run takes first options, gives each timer its turn, and has no cut links", () => {
-  expect(calmRuns(system, { until, timeouts: 2 })(stateAfter(system, "partition"))).toBe("a");
+  expect(faultFreeRuns(system, { until, timeouts: 2 })(stateAfter(system, "partition"))).toBe("a");
 });
 
 test("fault-free runs refuse time, but may start from the states of a timed system", () => {
   const timed = actorSystem({ nodes, network: bag({ noop: "consume" }), time: {}, faults: { pause: 1 } });
-  expect(() => calmRuns(timed, { until, timeouts: 2 })).toThrow("calmRuns cannot run a system with `time`");
+  expect(() => faultFreeRuns(timed, { until, timeouts: 2 })).toThrow("faultFreeRuns cannot run a system with `time`");
   const untimed = actorSystem({ nodes, network: bag({ noop: "consume" }) });
-  expect(calmRuns(untimed, { until, timeouts: 2 })(stateAfter(timed, "pause"))).toBe("a");
+  expect(faultFreeRuns(untimed, { until, timeouts: 2 })(stateAfter(timed, "pause"))).toBe("a");
 });

@@ -5,9 +5,11 @@ import {
   type Address,
   actorSystem,
   bag,
+  type Calm,
   calmRuns,
   defineNode,
   type Event,
+  faultFreeRuns,
   type Observer,
 } from "synod";
 import { describe, expect, test } from "vitest";
@@ -19,10 +21,15 @@ import { initial, type server, systemOf } from "./talking-servers.ts";
 type State = ActorState<{ readonly server: readonly ReturnType<typeof server>[] }, Record<"heard", Observer<number>>>;
 const counted = ({ nodes }: State) => nodes.server.map(({ heard, ticks }) => ({ heard, ticks }));
 
+test("the deprecated names `calmRuns` and `Calm` still work", () => {
+  const options: Calm<State, number> = { timeouts: 1, until: ({ nodes }) => nodes.server[1]?.heard || undefined };
+  expect(calmRuns(systemOf(), options)(initial(systemOf()))).toBe(2);
+});
+
 describe("a fault-free run", () => {
   const quietStates = (timeouts: number, without: Address[] = []) => {
     const seen: unknown[] = [];
-    const run = calmRuns(systemOf(), {
+    const run = faultFreeRuns(systemOf(), {
       timeouts,
       until: (state) => {
         seen.push(counted(state));
@@ -61,7 +68,7 @@ describe("a fault-free run", () => {
   });
 
   test("runs actions only after all messages are delivered", () => {
-    const run = calmRuns(systemOf(), {
+    const run = faultFreeRuns(systemOf(), {
       timeouts: 1,
       until: ({ nodes }) => (nodes.server[0]?.ticks ? nodes.server.map(({ rests }) => rests) : undefined),
     });
@@ -69,7 +76,7 @@ describe("a fault-free run", () => {
   });
 
   test("can be printed one step per line, even if its outcome is cached", () => {
-    const run = calmRuns(systemOf(), { timeouts: 1, until: ({ nodes }) => nodes.server[0]?.ticks || undefined });
+    const run = faultFreeRuns(systemOf(), { timeouts: 1, until: ({ nodes }) => nodes.server[0]?.ticks || undefined });
     const from = initial(systemOf());
     const printed = run.steps(from);
     expect(printed).toMatchInlineSnapshot(`
@@ -112,12 +119,12 @@ describe("a fault-free run", () => {
       },
     });
     const system = actorSystem({ nodes: { client: [client], server: [asked] }, network: bag({ noop: "leave" }) });
-    const run = calmRuns(system, { timeouts: 0, until: ({ nodes }) => nodes.client[0]?.isDone });
+    const run = faultFreeRuns(system, { timeouts: 0, until: ({ nodes }) => nodes.client[0]?.isDone });
     expect(run(stateOf(system, system.initial[0] ?? []))).toBe(true);
   });
 
   test("does not update observers", () => {
-    const run = calmRuns(systemOf(), {
+    const run = faultFreeRuns(systemOf(), {
       timeouts: 1,
       until: ({ nodes, observed }) => (nodes.server[0]?.ticks ? observed.heard : undefined),
     });
@@ -125,29 +132,29 @@ describe("a fault-free run", () => {
   });
 
   test("ends as soon as `until` returns a value", () => {
-    const run = calmRuns(systemOf(), { timeouts: 9, until: (state) => counted(state)[1]?.heard || undefined });
+    const run = faultFreeRuns(systemOf(), { timeouts: 9, until: (state) => counted(state)[1]?.heard || undefined });
     expect(run(initial(systemOf()))).toBe(2);
   });
 
   test("delivers messages from nodes that have since stopped", () => {
     const system = systemOf();
     const ticked = enabledIn(system, system.initial[0] ?? []).find(({ event }) => event.kind === "timeout");
-    const run = calmRuns(systemOf(), { timeouts: 0, until: (state) => counted(state)[1]?.heard });
+    const run = faultFreeRuns(systemOf(), { timeouts: 0, until: (state) => counted(state)[1]?.heard });
     expect(run(stateOf(system, ticked?.after ?? []), ["server 0"])).toBe(1);
   });
 
   test("can start from a state of a system with different bounds", () => {
-    const run = calmRuns(systemOf(0, 0), { timeouts: 1, until: (state) => counted(state)[1]?.heard || undefined });
+    const run = faultFreeRuns(systemOf(0, 0), { timeouts: 1, until: (state) => counted(state)[1]?.heard || undefined });
     expect(run(initial(systemOf(2, 1)))).toBe(1);
   });
 
   test("rejects an unknown stopped node", () => {
-    const run = calmRuns(systemOf(), { timeouts: 0, until: () => undefined });
+    const run = faultFreeRuns(systemOf(), { timeouts: 0, until: () => undefined });
     expect(() => run(initial(systemOf()), ["server 2"])).toThrow("the stopped node server 2 does not exist");
   });
 
   test("rejects a start state that is not one passed to properties", () => {
-    const run = calmRuns(systemOf(), { timeouts: 0, until: () => undefined });
+    const run = faultFreeRuns(systemOf(), { timeouts: 0, until: () => undefined });
     expect(() => run({ nodes: {} } as never)).toThrow(expect.objectContaining({ code: "SYN006" }));
   });
 });
@@ -162,7 +169,7 @@ test("a run on encoded states has the same outcome as a run on the definition", 
     );
     return isLed ? JSON.stringify(nodes.server) : undefined;
   };
-  const run = calmRuns(system.fresh(), { timeouts, until });
+  const run = faultFreeRuns(system.fresh(), { timeouts, until });
   const answers = [];
   let values = system.initial[0] ?? [];
   for (let step = 0; step < 24; step++) {
@@ -229,6 +236,6 @@ test("a timer on any node fires only after all messages are delivered", () => {
     },
   });
   const system = actorSystem({ nodes: { node: [node, node] }, network: bag({ noop: "consume" }) });
-  const run = calmRuns(system, { until: ({ nodes }) => nodes.node[0]?.hasAnswer || undefined, timeouts: 1 });
+  const run = faultFreeRuns(system, { until: ({ nodes }) => nodes.node[0]?.hasAnswer || undefined, timeouts: 1 });
   expect(run(stateOf(system, system.initial[0] ?? []))).toBe(true);
 });

@@ -2,7 +2,7 @@
  * Fault-free runs of Multi-Paxos, which let properties ask what follows from a state if no more faults occur. These
  * runs get more epochs than the search can use up, so that a leader can always be elected.
  */
-import { type Address, calmRuns, type System, sharedBy } from "synod";
+import { type Address, faultFreeRuns, type System, sharedBy } from "synod";
 import type { Elected, QuietReplica } from "synod/properties";
 import type { Options } from "../parameters.ts";
 import { neededFor, reachedBy } from "../snapshots/truncation.ts";
@@ -14,14 +14,14 @@ export function faultFreeViewOf(options: Options, systemOf: (options: Options) =
   const seen = viewOf(options);
   const afterwards = viewOf(reserve);
   const elected = lazily(() =>
-    calmRuns(systemOf(reserve), {
+    faultFreeRuns(systemOf(reserve), {
       /** Enough timeouts for every server to be rejected once and then lead. */
       timeouts: 3 * servers,
       until: (state) => electedIn(afterwards(state), epochs),
     }),
   );
   const quiet = lazily(() =>
-    calmRuns(systemOf(options), { timeouts: 0, until: (state) => quietIn(options, seen(state)) }),
+    faultFreeRuns(systemOf(options), { timeouts: 0, until: (state) => quietIn(options, seen(state)) }),
   );
   return sharedBy((state: MultiPaxosState) => {
     const { quorum, replicas, clients } = seen(state);

@@ -3,7 +3,7 @@
  * Most of these runs have no elections, because a new leader repeats nearly everything and would hide a feature that
  * does nothing.
  */
-import { always, calmRuns, type Property, violation } from "synod";
+import { always, faultFreeRuns, type Property, violation } from "synod";
 import type { Feature } from "../extensions/assembly.ts";
 import { CHANGE, has, isCutOff, losesVotes, nextMembersOf, type Options } from "./parameters.ts";
 import { LEADER_TIMERS, systemOf } from "./system.ts";
@@ -137,7 +137,7 @@ function propertiesFor(some: readonly Goal[], hasElections: boolean, options: Op
   // A leader hands over only when it is closed. Its other timers would hide an idle feature, as elections do.
   const stopped = hasElections ? ["hand over"] : ["timeout", ...LEADER_TIMERS];
   const runsTo = (wanted: readonly Goal[]) =>
-    calmRuns(systemOf(calm(options), stopped), {
+    faultFreeRuns(systemOf(calm(options), stopped), {
       timeouts: TIMEOUTS,
       until: (state) => wanted.every(({ isReached }) => isReached(view(state), options)) || undefined,
     });

@@ -2,7 +2,7 @@
  * The properties of stable leadership. Each one examines the fault-free runs from some states, with some nodes stopped
  * and only the timers that the feature needs, so that no other feature can stand in for it.
  */
-import { type Address, always, calmRuns, type Property, violation } from "synod";
+import { type Address, always, faultFreeRuns, type Property, violation } from "synod";
 import { calm, isLatest } from "./liveness.ts";
 import { has, type Options } from "./parameters.ts";
 import { LEADER_TIMERS, systemOf } from "./system.ts";
@@ -117,7 +117,7 @@ function propertyFor(trial: Trial, options: Options): Property<LogState> {
   const view = viewOf(options);
   const stopped = TIMERS.filter((each) => !timers.includes(each));
   const newRun = () =>
-    calmRuns(systemOf({ ...calm(options), impatient }, stopped), {
+    faultFreeRuns(systemOf({ ...calm(options), impatient }, stopped), {
       timeouts: TIMEOUTS,
       until: (state) => outcome(view(state)) || undefined,
     });

@@ -171,7 +171,7 @@ function* outcomeOf<State>(open: OpenStates<State>): Generator<undefined, Livene
     // An unfair timer that keeps undoing a persistent goal would pass, since the runs in which it fires are exempt.
     const advice = open.isPersistent
       ? "remove the bound, so that a loop can show"
-      : "give its timers fair: false, or use calmRuns";
+      : "give its timers fair: false, or use faultFreeRuns";
     const end = bounds.length === 0 ? "be exempt" : `reach the bound ${bounds.join(" or ")} (${advice})`;
     const missed = open.isPersistent ? "never stayed true" : "were never reached";
     const saysNothing = `it would hold even if the goal ${missed}, as every run would ${end}`;

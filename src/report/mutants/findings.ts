@@ -34,11 +34,18 @@ export function countsOf(results: readonly MutantResult[]): Record<Status | "dis
   return counts;
 }
 
+/** Returns the usual term of mutation testing for a status. JSON reports keep the released values. */
+export function termFor(status: string): string {
+  if (status === "unnoticed") return "survived";
+  return status === "unexercised" ? "no coverage" : status;
+}
+
 export function countsText(results: readonly MutantResult[]): string {
   const counts = Object.entries(countsOf(results)).filter(([status, number]) => number > 0 || status === "caught");
-  const parts = counts.map(([status, number]) =>
-    status === "proven" ? plural(number, "proven hole") : `${count(number)} ${status}`,
-  );
+  const parts = counts.map(([status, number]) => {
+    if (status === "proven") return plural(number, "proven hole");
+    return `${count(number)} ${status === "unexercised" ? "with " : ""}${termFor(status)}`;
+  });
   return `${plural(results.length, "mutant")}: ${parts.join(", ")}`;
 }
 
@@ -47,13 +54,13 @@ export type Finding = readonly [MutantResult, ...MutantResult[]];
 
 export const nameOf = ({ name, file, start }: Mutation): string => name ?? `${file}:${start.line}`;
 
-/** Returns the configurations in which a mutant is known to be unexercised, naming at most `most` of them. */
-export function unexercisedIn(result: MutantResult, most = 3): string {
+/** Returns the configurations in which a mutant is known to have no coverage, naming at most `most` of them. */
+export function uncoveredConfigurations(result: MutantResult, most = 3): string {
   const names = result.status === "unexercised" ? result.configurations : undefined;
-  return names === undefined ? "the checked configurations" : listed(names, most);
+  return names === undefined ? "the checked configurations" : listText(names, most);
 }
 
-function listed(names: readonly string[], most: number): string {
+function listText(names: readonly string[], most: number): string {
   return names.length > most
     ? `${names.slice(0, most).join(", ")} and ${count(names.length - most)} more`
     : names.join(", ");
@@ -63,7 +70,7 @@ function listed(names: readonly string[], most: number): string {
 export function omissionsOf({ plan, unfinished }: SourceRun): string[] {
   return present(
     plan.tooLarge && `Left out as too large (see --max-states): ${plan.tooLarge.join(", ")}.`,
-    plan.partial && `Checked only ${RESTRICTED}: ${listed(plan.partial, 3)}.`,
+    plan.partial && `Checked only ${RESTRICTED}: ${listText(plan.partial, 3)}.`,
     unfinished !== undefined && `The time limit left ${plural(unfinished, "mutant")} unfinished.`,
   );
 }
@@ -142,7 +149,7 @@ export function explanationOf(result: MutantResult): string {
         ? result.difference
         : `${result.difference}; this happens only in ${result.exercisedIn.join(", ")}, where no property noticed it`;
     case "unexercised":
-      return `${result.reason} in ${unexercisedIn(result)}`;
+      return `${result.reason} in ${uncoveredConfigurations(result)}`;
     case "undecided": {
       if (result.unconfirmed !== undefined) return unconfirmedText(result.unconfirmed);
       const known = result.proof === undefined ? "" : `, but the change ${failureText(result.proof)}`;

@@ -22,8 +22,8 @@ const ROWS = 200;
 
 const TITLES = {
   proven: "Caught only in a larger configuration",
-  unnoticed: "No property notices this change",
-  unexercised: "Not exercised in the checked configurations",
+  unnoticed: "Survived: no property notices this change",
+  unexercised: "No coverage in the checked configurations",
   undecided: "Undecided within the budget",
   caught: "Caught",
 } as const;

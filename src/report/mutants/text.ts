@@ -14,7 +14,7 @@ import {
   nameOf,
   omissionsOf,
   resultsOf,
-  unexercisedIn,
+  uncoveredConfigurations,
 } from "./findings.ts";
 import type { SourceRun } from "./run.ts";
 
@@ -54,9 +54,9 @@ export function sourceRunText(run: SourceRun, layout: Layout, pathOf: (proposal:
 }
 
 function headingOf(result: MutantResult, { verbose }: Layout): string {
-  if (result.status === "unnoticed") return "These changes alter behaviour, but violate no property";
+  if (result.status === "unnoticed") return "Survived: these changes alter behaviour, but violate no property";
   if (result.status === "undecided") return "These changes were not decided within the limits";
-  return `Not exercised in ${printable(unexercisedIn(result, verbose ? Number.POSITIVE_INFINITY : undefined), 4000)}`;
+  return `No coverage in ${printable(uncoveredConfigurations(result, verbose ? Number.POSITIVE_INFINITY : undefined), 4000)}`;
 }
 
 /** Groups the proven holes by the command that shows them. The command that shows the most comes first. */

@@ -7,7 +7,7 @@ import { ModelError } from "../../trace/exception.ts";
 import { exceptionText } from "../parts/failure.ts";
 import { type Layout, present, printable } from "../parts/layout.ts";
 import { lengthText, traceText } from "../parts/trace-text.ts";
-import { commandOf, explanationOf, nameOf } from "./findings.ts";
+import { commandOf, explanationOf, nameOf, termFor } from "./findings.ts";
 import { mutantLines } from "./text.ts";
 
 type Run = Counterexample | ModelError;
@@ -15,7 +15,7 @@ type Run = Counterexample | ModelError;
 export function mutantTraceText(result: MutantResult, run: Run | undefined, layout: Layout): string {
   const command = commandOf(result);
   const lines = present(
-    ...mutantLines(result, `${result.status}: ${explanationOf(result)}`, 0, layout),
+    ...mutantLines(result, `${termFor(result.status)}: ${explanationOf(result)}`, 0, layout),
     command && `    ${layout.style.cyan(printable(command, 2000))}`,
   );
   return `${present(lines.join("\n"), run && runText(result, run, layout)).join("\n\n")}\n`;
@@ -25,7 +25,10 @@ function runText(result: MutantResult, run: Run, layout: Layout): string | undef
   if (result.status === "unnoticed" && !(run instanceof ModelError)) {
     const ending = `a step differs after ${plural(run.steps.length, "step")}`;
     const evidence = { message: `next: ${result.difference}` };
-    return traceText({ ...run, mark: "?", property: "unnoticed", model: nameOf(result), ending, evidence }, layout);
+    return traceText(
+      { ...run, mark: "?", property: termFor(result.status), model: nameOf(result), ending, evidence },
+      layout,
+    );
   }
   const failure = result.status === "caught" ? result.failure : proofOf(result);
   if (run instanceof ModelError)

@@ -18,7 +18,7 @@ describe("only the chosen model's code is mutated", { timeout }, () => {
   });
 });
 
-describe("unexercised", { timeout }, () => {
+describe("no coverage", { timeout }, () => {
   test("is not said of a durable field whose loss changes a restart that runs no code", () => {
     expect(mutantsOn(parent, fixture("commit"), ['durable: ["committed"]'])).toMatchObject([
       { status: "caught", failure: { by: "commit-is-final" } },

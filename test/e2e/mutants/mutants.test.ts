@@ -58,7 +58,7 @@ describe("a model with holes", { timeout }, () => {
         tally.ts:37#4  Math.max(self.highest, value) → value
           violates keeps-the-highest
 
-      These changes alter behaviour, but violate no property
+      Survived: these changes alter behaviour, but violate no property
         tally.ts:34#2  "received" → (not durable)
           on restart, server 0 now takes a step that sets received to 0 instead of 1
           proposed: server: received never decreases
@@ -68,7 +68,7 @@ describe("a model with holes", { timeout }, () => {
         tally.ts:39#1  value === 1000 → true
           on submit, server 0 sets isFull to true instead of false
 
-      Not exercised in tally
+      No coverage in tally
         tally.ts:28  never runs: self.isFull = true
         tally.ts:39  never runs: overflow(self)
         tally.ts:39#2  value === 1000 → false
@@ -80,7 +80,7 @@ describe("a model with holes", { timeout }, () => {
         tally.ts:19#1  self.hasSent = true → (removed)
           the search of tally did not finish
 
-      17 mutants: 8 caught, 1 proven hole, 3 unnoticed, 3 unexercised, 2 undecided
+      17 mutants: 8 caught, 1 proven hole, 3 survived, 3 with no coverage, 2 undecided
       Mutated tally.ts (17), checked in 1 configuration in … s.
       Caught by a violated property: 5; in another way, such as vacuity: 3.
       --mutant NAME runs one again, with its trace.

@@ -10,9 +10,9 @@ import { bundled } from "../../bundled.ts";
 import { overflow } from "../../check/overflow.ts";
 import { temporaryFolder } from "../../folder.ts";
 
-const entry = pathToFileURL(await bundled(new URL("./member.ts", import.meta.url), temporaryFolder("crew")));
+const entry = pathToFileURL(await bundled(new URL("./member.ts", import.meta.url), temporaryFolder("workers")));
 
-function crewOf(members: number, diesAfter = 0): NonNullable<SimulateOptions["crew"]> {
+function workersOf(members: number, diesAfter = 0): NonNullable<SimulateOptions["workers"]> {
   return { members, entry, data: { diesAfter }, atOnce: true };
 }
 
@@ -25,30 +25,30 @@ const options = { seed: 1, runs: 1000, depth: 8 };
 const alone = await simulate(basicPaxos(), options);
 
 test("another thread takes over the unfinished runs of a crashed thread", async () => {
-  const together = await simulate(basicPaxos(), { ...options, crew: crewOf(2, 60) });
+  const together = await simulate(basicPaxos(), { ...options, workers: workersOf(2, 60) });
   expect(found(together)).toEqual(found(alone));
   expect(together.engine.threads).toBe(1);
 });
 
 test("continues without threads that cannot load the model", async () => {
-  const crew = { ...crewOf(2), entry: new URL("./nowhere.ts", import.meta.url) };
-  const together = await simulate(basicPaxos(), { ...options, crew });
+  const workers = { ...workersOf(2), entry: new URL("./nowhere.ts", import.meta.url) };
+  const together = await simulate(basicPaxos(), { ...options, workers });
   expect(found(together)).toEqual(found(alone));
 });
 
 test("a failure in the first round does not wait for the threads to load", async () => {
   const neverReady = new URL("data:text/javascript,setInterval(() => {}, 1000)");
-  const crew = { ...crewOf(2), entry: neverReady };
-  const result = await simulate(overflow({ room: 2 }), { seed: 1, strategy: "uniform", crew });
+  const workers = { ...workersOf(2), entry: neverReady };
+  const result = await simulate(overflow({ room: 2 }), { seed: 1, strategy: "uniform", workers });
   expect(result.verdict).toBe("violated");
 });
 
-test("an interrupt stops all threads and counts their completed runs", async () => {
+test.for(["workers", "crew"])("an interrupt stops all threads of `%s` and counts their runs", async (option) => {
   const stop = new AbortController();
   const result = await simulate(basicPaxos(), {
     seed: 1,
     runs: 1e9,
-    crew: crewOf(2),
+    [option]: workersOf(2),
     signal: stop.signal,
     // This is more than two rounds, so another thread must have contributed.
     onProgress: ({ runs }) => {

@@ -51,7 +51,7 @@ export default defineModel({ name: "${name}", about: "a switch", build: () => ({
   });
 });
 
-describe("unexercised", { timeout }, () => {
+describe("no coverage", { timeout }, () => {
   test("is not said of code that a configuration outside the check exercises", () => {
     const mutants = mutantsOn(parent, fixture("laps"), ["laps + 1"], "--budget 2");
     const onlyInLarge = { status: "unnoticed", exercisedIn: ["laps/large"] };
@@ -65,7 +65,7 @@ describe("unexercised", { timeout }, () => {
   });
 });
 
-test("an unnoticed mutant comes with the values that differ", { timeout }, () => {
+test("a mutant that survived comes with the values that differ", { timeout }, () => {
   const model = TALLY.replace("record(value);", "record(value);\nrecord(0);");
   expect(mutantsOn(parent, model, ["self.received++", "record(0)"])).toMatchObject([
     { difference: "on submit, server 0 sets received to 0 instead of 1" },
@@ -171,10 +171,10 @@ describe("--mutant", { timeout }, () => {
   test("shows the run that leads to the step that differs", () => {
     expect(named("durable", 2).stdout).toMatchInlineSnapshot(`
       "  tally.ts:34#2  "received" → (not durable)
-          unnoticed: on restart, server 0 now takes a step that sets received to 0
+          survived: on restart, server 0 now takes a step that sets received to 0
           instead of 1
 
-      ? unnoticed  tally.ts:34#2  a step differs after 2 steps
+      ? survived  tally.ts:34#2  a step differs after 2 steps
           next: on restart, server 0 now takes a step that sets received to 0 instead
           of 1
 

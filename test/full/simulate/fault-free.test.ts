@@ -1,11 +1,11 @@
 // A fault-free run that reaches its limit on steps.
-import { calmRuns } from "synod";
+import { faultFreeRuns } from "synod";
 import { describe, expect, test } from "vitest";
 import { FOR_EVER, initial, systemOf } from "../../simulate/talking-servers.ts";
 
 describe("a fault-free run", () => {
   test("throws if nodes exchange messages forever", () => {
-    const run = calmRuns(systemOf(FOR_EVER), { timeouts: 1, until: () => undefined });
+    const run = faultFreeRuns(systemOf(FOR_EVER), { timeouts: 1, until: () => undefined });
     expect(() => run(initial(systemOf()))).toThrow(
       expect.objectContaining({
         code: "SYN006",

@@ -6,11 +6,11 @@ import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { bundled } from "../../bundled.ts";
 import { temporaryFolder } from "../../folder.ts";
 
-const member = await bundled(new URL("../../e2e/simulate/member.ts", import.meta.url), temporaryFolder("crew"));
+const member = await bundled(new URL("../../e2e/simulate/member.ts", import.meta.url), temporaryFolder("workers"));
 
 test("the time limit stops all threads", async () => {
-  const crew = { members: 2, entry: pathToFileURL(member), data: { diesAfter: 0 }, atOnce: true };
-  const result = await simulate(basicPaxos(), { seed: 1, time: 2, crew });
+  const workers = { members: 2, entry: pathToFileURL(member), data: { diesAfter: 0 }, atOnce: true };
+  const result = await simulate(basicPaxos(), { seed: 1, time: 2, workers });
   // Without a number of runs, only the time limit can end the simulation.
   expect(result.seconds).toBeGreaterThan(1.9);
 });

@@ -1,0 +1,19 @@
+// The option `workers` and its deprecated name. test/e2e/simulate/parallel.test.ts starts real threads with both.
+import { check, simulate } from "synod";
+import { describe, expect, test } from "vitest";
+import { overflow } from "./overflow.ts";
+
+describe.each([
+  { name: "check", run: (options: object) => check(overflow({ room: 2 }), options) },
+  { name: "simulate", run: (options: object) => simulate(overflow({ room: 2 }), { seed: 1, runs: 5, ...options }) },
+])("$name", ({ name, run }) => {
+  test.for(["workers", "crew"])("accepts the option `%s` without a warning", async (option) => {
+    const { warnings } = await run({ [option]: { members: 1, entry: new URL("data:text/javascript,"), data: null } });
+    expect(warnings).toEqual([]);
+  });
+
+  test("warns that a number of workers is ignored", async () => {
+    const { warnings } = await run({ workers: 4 });
+    expect(warnings).toEqual([expect.stringContaining(`the options argument of ${name}: workers is ignored`)]);
+  });
+});
