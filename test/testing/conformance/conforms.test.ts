@@ -10,6 +10,7 @@ import {
   fifo,
   type Implementation,
   type Network,
+  type Platform,
   type NodeDefinition,
   schedules,
   set,
