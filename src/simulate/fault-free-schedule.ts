@@ -1,6 +1,6 @@
 /**
- * The order of steps in a fault-free run, for `faultFreeRuns` and for cost tables. Messages are delivered one at a time.
- * When none can be, nodes take their actions, and when no action is enabled, the timer that has fired least often
+ * The order of steps in a fault-free run, for `faultFreeRuns` and for cost tables. Messages are delivered one at a
+ * time. When none can be, nodes take their actions, and when no action is enabled, the timer that has fired least often
  * fires. Among equals the first step wins, so a handler that chooses takes its first option, and the run is unique.
  */
 import type { Event } from "../define/event.ts";
