@@ -40,6 +40,10 @@ const CHECK_INTERVAL = 500;
  * Starts a node and returns its host. Throws SYN006 if the node declares something that only a model checker can run,
  * and SYN024 if the journal is corrupt or was written by a different application. Later failures reject `ready` or
  * `stopped`, and so end the process unless the application handles them.
+ *
+ * Services, `unsynced` and timers with `after` are refused at once. A call of `choose`, `sync`, `resetTimer` or
+ * `expired` is refused only when it happens, and stops the node, or makes `host` throw if the node is starting. That
+ * step is not journaled, so the journal still opens.
  */
 export function host<Local extends object, M extends Message, Recorded>(
   node: NodeDefinition<Local, M, Recorded>,
