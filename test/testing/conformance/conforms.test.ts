@@ -11,6 +11,7 @@ import {
   type Implementation,
   type Network,
   type NodeDefinition,
+  type Platform,
   schedules,
   set,
   transitionSystem,
