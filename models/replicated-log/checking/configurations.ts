@@ -52,6 +52,30 @@ const sound: readonly Configuration<typeof parameters>[] = [
     full: true,
   },
   {
+    name: "two-slots-restart",
+    about: "Like two-slots, and any one server crashes and restarts.",
+    set: { ...takeover, clients: 2, restarts: 1 },
+    full: true,
+  },
+  {
+    name: "two-slots-retry-restart",
+    about: "Like two-slots-retry, and any one server crashes and restarts.",
+    set: { ...takeover, requests: 2, retries: 1, late: "learn", restarts: 1 },
+    full: true,
+  },
+  {
+    name: "two-slots-snapshots-restart",
+    about: "Like two-slots-snapshots, and any one server crashes and restarts.",
+    set: { ...takeover, requests: 2, outstanding: 2, late: "learn", extension: "snapshots", restarts: 1 },
+    full: true,
+  },
+  {
+    name: "all-guarantees",
+    about: "Two pipelined requests, a retry, a takeover, a crash and snapshots. Decisions are not announced.",
+    set: { ...takeover, requests: 2, outstanding: 2, retries: 1, late: "learn", extension: "snapshots", restarts: 1 },
+    full: true,
+  },
+  {
     name: "two-takeovers",
     about: "Starts with two concurrent leaders, so that a third must choose between two votes in one slot.",
     set: { clients: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" },

@@ -132,6 +132,7 @@ function witnessesOfLeaderChange(options: Options): Properties {
     twoLeadersDecideTwoSlots,
     ...(has(options, "snapshots") ? [twoLeadersAndASnapshot] : []),
     ...(options.retries > 0 ? [twoLeadersAndARetry] : []),
+    ...(options.restarts > 0 ? [twoLeadersAndACrash] : []),
   ];
 }
 
@@ -159,6 +160,16 @@ const twoLeadersAndARetry = sometimes<LogView>(
     view.clients.some(({ retries }) => retries > 0) &&
     view.inFlight("request").every(({ to }) => to !== "server 1"),
   { about: "Two leaders decide two slots, and the second handles both a request and its retry." },
+);
+
+const twoLeadersAndACrash = sometimes<LogView>(
+  "two-leaders-and-a-crash",
+  // The state does not record crashes. But a server executes a request before it replies, and only a crash undoes that.
+  (view) =>
+    hasChangedLeader(view) &&
+    view.clients.some(({ returned }) => returned.length > 0) &&
+    view.learners.every(({ executed }) => executed === 0),
+  { about: "Two leaders decide two slots, and a client has a reply whose execution was lost in a crash." },
 );
 
 const twoRequestsAreProposed = sometimes<LogView>("two-requests-are-proposed", ({ acceptors }) =>

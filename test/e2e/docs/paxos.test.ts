@@ -1,9 +1,9 @@
-// Generates the table of guarantees and the quoted report in docs/protocols/paxos.md. Run with `-u` to update the page.
+// Generates the guarantees' tables and the quoted report in docs/protocols/paxos.md. Run with `-u` to update the page.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
-import { guarantees } from "../../models/replicated-log/five-guarantees.ts";
+import { guarantees, searches } from "../../models/replicated-log/five-guarantees.ts";
 import { run } from "../../run-cli.ts";
 import { tableOf, withBlocks } from "./generated-blocks.ts";
 
@@ -12,15 +12,18 @@ const folder = temporaryFolder("paxos-page");
 
 const code = (name: string) => `\`${name}\``;
 
-const table = tableOf(
-  guarantees,
+const tableOfGuarantees = tableOf(guarantees, {
+  Guarantee: ({ name, meaning }) => `**${name}:** ${meaning}`,
+  Properties: ({ properties }) => properties.map(code).join(", "),
+  "Seeded bug that it catches": ({ bug }) => code(bug),
+});
+
+const tableOfSearches = tableOf(
+  searches,
   {
-    Guarantee: ({ name, meaning }) => `**${name}:** ${meaning}`,
-    Properties: ({ properties }) => properties.map(code).join(", "),
-    Configuration: ({ search }) => code(search.configuration),
-    "Further bounds": ({ search }) => search.bounds.join(", "),
-    States: ({ search }) => search.states.toLocaleString("en-US"),
-    "Seeded bug that it catches": ({ bug }) => code(bug),
+    Configuration: ({ configuration }) => code(configuration),
+    Bounds: ({ bounds }) => bounds.join(", "),
+    States: ({ states }) => states.toLocaleString("en-US"),
   },
   { alignRight: "States" },
 );
@@ -35,6 +38,10 @@ async function beginningOfReport(): Promise<string> {
 }
 
 test("the page on Paxos has the current guarantees and counterexample", async () => {
-  const blocks = { "five-guarantees": table, "noop-over-a-vote": await beginningOfReport() };
+  const blocks = {
+    "five-guarantees": tableOfGuarantees,
+    searches: tableOfSearches,
+    "noop-over-a-vote": await beginningOfReport(),
+  };
   await expect(withBlocks(readFileSync(path, "utf8"), blocks)).toMatchFileSnapshot(path);
 });

@@ -2,9 +2,7 @@
 import { check } from "synod";
 import { expect, test } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
-import { guarantees } from "../../models/replicated-log/five-guarantees.ts";
-
-const searches = [...new Set(guarantees.map(({ search }) => search))];
+import { searches } from "../../models/replicated-log/five-guarantees.ts";
 
 // "held" implies that every witness was reached.
 test.each(searches)("$configuration holds in $states states", async ({ configuration, states }) => {

@@ -3,17 +3,18 @@ import { check } from "synod";
 import { expect, test } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import { caughtAfter } from "../../models/pinned.ts";
+import { searches } from "../../models/replicated-log/five-guarantees.ts";
 import { lengths, pinned, WITH_FACTS } from "../../models/replicated-log/spaces.ts";
 import { expectSameAnswer } from "../../models/same-answer.ts";
 import { testEveryConfiguration } from "./every-configuration.ts";
 
 /** five-guarantees.test.ts searches these. */
-const TWO_SLOTS = ["two-slots", "two-slots-retry", "two-slots-snapshots"];
+const OF_GUARANTEES = searches.map(({ configuration }) => configuration);
 /** This bug lies deep in a huge space. */
 const DEEP_BUG = "members-without-the-past";
 const TAKEOVER = "five-guarantees-takeover";
 
-testEveryConfiguration(replicatedLog, pinned, { elsewhere: [...TWO_SLOTS, "served-three", DEEP_BUG, TAKEOVER] });
+testEveryConfiguration(replicatedLog, pinned, { elsewhere: [...OF_GUARANTEES, "served-three", DEEP_BUG, TAKEOVER] });
 
 test("replicated-log/served-three", async () => {
   const result = await check(replicatedLog.configured("served-three"), { engine: "diagrams" });

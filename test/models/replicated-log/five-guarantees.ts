@@ -1,6 +1,7 @@
-// The five guarantees of the replicated log. The table in docs/protocols/paxos.md is generated from this data.
+// The five guarantees of the replicated log. The tables in docs/protocols/paxos.md are generated from this data.
+import type { BugName } from "../../../models/replicated-log/bugs.ts";
 
-/** The parameters that the text around the table states for every row. */
+/** The parameters that the page states for every search. */
 export const COMMON = { timeouts: 1, impatient: "server 1" };
 
 /** The parameters that each phrase in the column of bounds stands for. */
@@ -11,10 +12,11 @@ export const BOUNDS = {
   "sequential requests": { requests: 2 },
   "pipelined requests": { requests: 2, outstanding: 2 },
   "one retry": { retries: 1 },
-  "a snapshot possible after every slot": { extension: "snapshots" },
+  snapshots: { extension: "snapshots" },
+  "one crash": { restarts: 1 },
 };
 
-/** An exhaustive search, which may establish several guarantees. */
+/** An exhaustive search, which checks all five guarantees. */
 interface Search {
   readonly configuration: string;
   readonly bounds: readonly (keyof typeof BOUNDS)[];
@@ -23,72 +25,103 @@ interface Search {
   readonly states: number;
 }
 
+const LEADER_CHANGE = "two-leaders-decide-two-slots";
+const RETRY = "two-leaders-and-a-retry";
+const SNAPSHOT = "two-leaders-and-a-snapshot";
+const CRASH = "two-leaders-and-a-crash";
+
+/** The search that the README describes. */
+export const mainSearch: Search = {
+  configuration: "all-guarantees",
+  bounds: ["one client", "pipelined requests", "one retry", "snapshots", "one crash"],
+  witnesses: [LEADER_CHANGE, RETRY, SNAPSHOT, CRASH],
+  states: 51_894_272_688,
+};
+
+export const searches: readonly Search[] = [
+  mainSearch,
+  {
+    configuration: "two-slots",
+    bounds: ["two clients"],
+    witnesses: [LEADER_CHANGE],
+    states: 45_126_200,
+  },
+  {
+    configuration: "two-slots-restart",
+    bounds: ["two clients", "one crash"],
+    witnesses: [LEADER_CHANGE, CRASH],
+    states: 340_829_768,
+  },
+  {
+    configuration: "two-slots-retry",
+    bounds: ["one client", "sequential requests", "one retry"],
+    witnesses: [LEADER_CHANGE, RETRY],
+    states: 49_492_768,
+  },
+  {
+    configuration: "two-slots-retry-restart",
+    bounds: ["one client", "sequential requests", "one retry", "one crash"],
+    witnesses: [LEADER_CHANGE, RETRY, CRASH],
+    states: 148_476_224,
+  },
+  {
+    configuration: "two-slots-snapshots",
+    bounds: ["one client", "pipelined requests", "snapshots"],
+    witnesses: [LEADER_CHANGE, SNAPSHOT],
+    states: 89_038_296,
+  },
+  {
+    configuration: "two-slots-snapshots-restart",
+    bounds: ["one client", "pipelined requests", "snapshots", "one crash"],
+    witnesses: [LEADER_CHANGE, SNAPSHOT, CRASH],
+    states: 213_202_368,
+  },
+];
+
 interface Guarantee {
   readonly name: string;
   readonly meaning: string;
   readonly properties: readonly [string, ...string[]];
-  readonly search: Search;
-  /** A seeded bug that violates the first property within the bounds of the search. */
-  readonly bug: string;
+  /** A seeded bug that violates the first property within the bounds of the main search. */
+  readonly bug: BugName;
+  /** The length of its shortest counterexample there. */
+  readonly steps: number;
 }
-
-const LEADER_CHANGE = "two-leaders-decide-two-slots";
-
-const twoClients: Search = {
-  configuration: "two-slots",
-  bounds: ["two clients"],
-  witnesses: [LEADER_CHANGE],
-  states: 45_126_200,
-};
-
-const retry: Search = {
-  configuration: "two-slots-retry",
-  bounds: ["one client", "sequential requests", "one retry"],
-  witnesses: [LEADER_CHANGE, "two-leaders-and-a-retry"],
-  states: 49_492_768,
-};
-
-const snapshots: Search = {
-  configuration: "two-slots-snapshots",
-  bounds: ["one client", "pipelined requests", "a snapshot possible after every slot"],
-  witnesses: [LEADER_CHANGE, "two-leaders-and-a-snapshot"],
-  states: 89_038_296,
-};
 
 export const guarantees: readonly Guarantee[] = [
   {
     name: "Agreement",
     meaning: "at most one value is chosen per slot",
     properties: ["agreement"],
-    search: twoClients,
     bug: "reports-nothing",
+    steps: 9,
   },
   {
     name: "Integrity",
     meaning: "only client requests and no-ops are chosen, and a decision never changes",
     properties: ["once-chosen-always-chosen", "votes-only-for-requests"],
-    search: twoClients,
     bug: "noop-over-a-vote",
+    steps: 7,
   },
   {
     name: "In-order execution",
     meaning: "no slot is executed before an earlier one",
     properties: ["executes-in-order"],
-    search: twoClients,
     bug: "executes-over-a-gap",
+    steps: 6,
   },
   {
     name: "Exactly-once replies",
     meaning: "a retried request executes once, and its client gets the right reply",
     properties: ["exactly-once", "clients-get-their-replies"],
-    search: retry,
-    bug: "executes-again",
+    bug: "forgets-replies",
+    steps: 8,
   },
   {
     name: "GC safety",
     meaning: "truncating the log never loses a chosen value",
     properties: ["chosen-is-recoverable", "truncates-behind-snapshot"],
-    search: snapshots,
     bug: "discards-later-votes",
+    steps: 8,
   },
 ];

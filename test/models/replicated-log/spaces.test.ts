@@ -11,6 +11,7 @@ import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import type { Message } from "../../../models/replicated-log/messages.ts";
 import { type Server, server, soundRules, type Voted } from "../../../models/replicated-log/server.ts";
 import { testSmallOnes } from "../pinned.ts";
+import { searches } from "./five-guarantees.ts";
 import { lengths, pinned, spaces, WITH_FACTS } from "./spaces.ts";
 
 testSmallOnes(replicatedLog, pinned);
@@ -48,10 +49,10 @@ test("learns-only-chosen sees a decision that a snapshot replaces at once", asyn
 
 test("every configuration has an expected result, and every bug breaks one rule", () => {
   // test/full/models/five-guarantees.test.ts covers these.
-  const inReadme = ["two-slots", "two-slots-retry", "two-slots-snapshots"];
+  const ofGuarantees = searches.map(({ configuration }) => configuration);
   const searched = replicatedLog.configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name);
   expect([...Object.keys(spaces), "served-three", ...Object.keys(WITH_FACTS), ...Object.keys(lengths)]).toEqual(
-    searched.filter((name) => !inReadme.includes(name)),
+    searched.filter((name) => !ofGuarantees.includes(name)),
   );
   for (const { breaks } of Object.values(bugs)) expect(Object.keys(breaks)).toHaveLength(1);
 });
