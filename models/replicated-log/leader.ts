@@ -28,7 +28,8 @@ function toAll(message: Message, context: ServerContext): void {
   context.broadcast("server", message); // to the others
 }
 
-// ---- Election: a server that times out takes over (slides 5 to 7; for backoff, see ../leader-election/)
+// ---- Election: a server that times out takes over (slides 5 to 7)
+// For taking turns and backoff, see ../leader-election/. For two leaders without epochs, see ../primary-backup/.
 
 /** Any waiting server may time out, even spuriously. Two concurrent leaders delay progress but are safe. */
 export function isWaiting({ leadership }: Server): boolean {
@@ -44,7 +45,7 @@ const nextEpoch = nextEpochOf;
 
 // ---- Multi-Paxos: prepare once, for all slots (slide 8)
 
-/** Phase 1a, for `executed` and all later slots. */
+/** Phase 1a, for `executed` and all later slots, where the lecture says "100 slots or more". */
 export function takeOver(self: Server, context: ServerContext, { servers, rules }: LeaderOptions): void {
   const epoch = rules.nextEpoch(context.index, servers, self.promised);
   self.leadership = { phase: "preparing", promisers: new Set(), reported: new Map() };
@@ -91,7 +92,10 @@ function propose(leading: Leading, epoch: Epoch, value: Value, context: ServerCo
   toAll({ type: "accept", epoch, slot, value }, context);
 }
 
-/** The leader waits for its own vote, from which a replaced server recovers any vote that was counted (recovery.ts). */
+/**
+ * The leader waits for its own vote, from which a replaced server recovers any vote that was counted (recovery.ts).
+ * This matters only if that vote can be late, as with the parameter `ownVotes`.
+ */
 const mayDecide = (voters: ReadonlySet<Address>, leader: Address): boolean => voters.has(leader);
 
 /** A quorum of votes in one epoch chooses the value. */
@@ -135,8 +139,8 @@ export function onRequest(self: Server, request: Request, context: ServerContext
   if (reply !== undefined) return context.send(client, { type: "reply", number, reply });
   // 2. In flight: wait; otherwise every duplicate would waste a slot.
   if (slotOf(self, self.leadership, client, number) !== undefined) return;
-  // 3. New: propose it. If the window is full, drop it and let the client resend; otherwise the number of slots in
-  // flight would be unbounded.
+  // 3. New, or so old that its reply was evicted, in which case the learners skip it: propose it. If the window is
+  // full, drop it and let the client resend; otherwise the number of slots in flight would be unbounded.
   if (self.leadership.next < self.executed + window) propose(self.leadership, self.promised, request, context);
 }
 

@@ -5,7 +5,8 @@
  * Every handler here, in leader.ts and in client.ts is a pure reducer: it maps a state and an event to the next state
  * and the messages to send. It only appears to mutate `self`, which is an Immer draft. The draft records the changes,
  * from which Synod builds a new state, and the old state stays as it was. Likewise, `context.send` only adds a message
- * to the result. The checker can therefore try every event on the same state.
+ * to the result. The checker can therefore try every event on the same state. A real server needs no old states, so it
+ * runs the same handlers directly on its state.
  *
  * Small functions such as `mayVote` are the safety rules. Handlers call them through `rules`, as in `rules.mayVote`,
  * so that a seeded bug can replace one.
@@ -39,7 +40,7 @@ const report = ({ votes }: Server, first: Slot): [Slot, Vote][] =>
 
 /** Phase 1b: promise to reject all earlier epochs, and report the votes so far. */
 export const onPrepare: On<"prepare", ReplicaOptions> = (self, { epoch, slot }, context, { rules }) => {
-  if (epoch <= self.promised) return;
+  if (epoch <= self.promised) return; // a leader whose promise is lost times out into a new epoch
   rules.promise(self, epoch);
   if (context.from !== context.self) self.leadership = null; // steps down
   context.send(context.from, { type: "promise", epoch, votes: rules.report(self, slot) });
@@ -82,10 +83,16 @@ export const onLearn: On<"learn", ReplicaOptions> = (self, { slot, value }, cont
 
 // ---- Learner: the reply cache (slides 18 and 19; for slides 13 and 20, see extensions/snapshots.ts)
 
-/** Two leaders can get the same request chosen in two slots. Only the first counts; otherwise it would run twice. */
+/**
+ * A request can be chosen in two slots: by two leaders, or by one that gets a late copy after it has evicted the reply.
+ * Only the first counts; otherwise it would run twice.
+ */
 const isNew = ({ acknowledged, replies }: Session, number: number) => number > acknowledged && !replies.has(number);
 
-/** Caches a reply and evicts the replies that the request acknowledges, which bounds the cache. */
+/**
+ * Caches a reply and evicts the replies that the request acknowledges, which bounds the cache. For acknowledgements
+ * that a request carries itself, see served/acknowledgements.ts.
+ */
 function remember(session: Session, { number }: Request, reply: string, outstanding: number): Session {
   // This must never decrease; otherwise old duplicates would look new again.
   const acknowledged = Math.max(session.acknowledged, acknowledgedBy(number, outstanding));

@@ -1,7 +1,9 @@
 /**
  * Garbage collection. A server periodically persists a snapshot of its executed state, including the replies that
- * clients may request again, and discards its votes and its log up to that point. It answers any message about a
- * discarded slot with the snapshot.
+ * clients may request again, and discards its votes and its log up to that point. It answers a request for a
+ * discarded slot, such as a current leader's prepare or accept, with the snapshot.
+ *
+ * In an extension's handler, `plain()` runs the handler that it wraps.
  */
 import type { Delivery, Draft, NodeExtension } from "synod";
 import type { Epoch } from "../../basic-paxos/epoch.ts";
@@ -86,7 +88,6 @@ export const snapshots = (
 function install(self: Self, snapshot: Snapshot): void {
   // Otherwise the server would discard its log with nothing to replace it.
   Object.assign(self, snapshotOf(snapshot));
-  // Otherwise the server would keep its older snapshot, which would also be correct.
   forget(self, snapshot);
 }
 
@@ -99,7 +100,6 @@ function forget(self: Self, snapshot: Snapshot): void {
   // Otherwise the server would keep proposals that it no longer needs.
   const open = self.leadership?.phase === "leading" ? [self.leadership.open] : [];
   for (const log of [self.votes, self.chosen, ...open]) {
-    // Otherwise nothing would be discarded.
     for (const slot of [...log.keys()]) if (slot < snapshot.executed) log.delete(slot);
   }
 }

@@ -81,15 +81,32 @@ describe("basic Paxos", () => {
 
   test("slide 2: the proposer collects a majority of promises, then of votes, and announces the value", () => {
     const run = new Run(basicPaxos({ learners: 2 }));
-    run.play(proposeA);
-    expect(run.inFlight("accepted")).toHaveLength(2);
-    expect(run.play(announceA).learner[0]?.decided).toBe("a");
+    run.play(`
+      proposer 0 start
+      proposer 0 -> acceptor 0  prepare
+      acceptor 0 -> proposer 0  promise`);
+    expect(run.inFlight("accept")).toEqual([]);
+    run.play(`
+      proposer 0 -> acceptor 1  prepare
+      acceptor 1 -> proposer 0  promise
+      proposer 0 -> acceptor 0  accept value a
+      acceptor 0 -> proposer 0  accepted`);
+    expect(run.inFlight("learn")).toEqual([]);
+    run.play("proposer 0 -> acceptor 1  accept", "acceptor 1 -> proposer 0  accepted");
+    expect(run.play("proposer 0 -> learner 0  learn").learner[0]?.decided).toBe("a");
   });
 
   test("slide 3: acceptors that broadcast their votes save a message delay, but send more messages", () => {
+    const allVote = `${proposeA}
+      proposer 0 -> acceptor 2  accept`;
+    // Three votes and two announcements, against three votes to each of two learners.
+    const announced = new Run(basicPaxos({ learners: 2 }));
+    announced.play(allVote);
+    const votes = announced.inFlight("accepted").length;
+    announced.play("acceptor 0 -> proposer 0  accepted", "acceptor 1 -> proposer 0  accepted");
     const run = new Run(basicPaxos({ learners: 2, learning: "broadcast" }));
-    run.play(proposeA);
-    expect(run.inFlight("accepted")).toHaveLength(4);
+    run.play(allVote);
+    expect([votes + announced.inFlight("learn").length, run.inFlight("accepted").length]).toEqual([5, 6]);
     expect(run.play("acceptor 0 -> learner 0  accepted").learner[0]?.decided).toBe(null);
     expect(run.play("acceptor 1 -> learner 0  accepted").learner[0]?.decided).toBe("a");
   });
@@ -127,7 +144,7 @@ describe("roles and leaders", () => {
     expect(run.play(choose(0, 1, 2), "server 1 -> server 0  learn").server[0]?.state).toBe("b1");
   });
 
-  test("slide 6: the servers lead in round-robin order, each in epochs of its own", () => {
+  test("slide 6: epochs are assigned round robin, so each server has its own", () => {
     const run = logWithLeader({ timeouts: 3 });
     expect(run.play(takeOver(1, 2)).server[1]?.promised).toBe(1);
     expect(run.play("server 2 timeout", "server 2 -> server 0  prepare").server[2]?.promised).toBe(2);
@@ -178,6 +195,14 @@ describe("Multi-Paxos", () => {
       server 0 -> server 2  prepare epoch 3
       server 2 -> server 0  promise`);
     expect(server[0]?.votes.get(0)).toMatchObject({ epoch: 3, value: { command: "b1" } });
+  });
+
+  test("slide 10: the window limits the slots in flight", () => {
+    const run = logWithLeader({ ...twoInFlight, window: 1 });
+    run.play("client 0 -> server 0  request number 1");
+    run.expectIgnored("client 0 -> server 0 request");
+    run.play(choose(0, 0, 1), "client 0 -> server 0  request number 2");
+    expect(run.inFlight("accept")).toContainEqual(expect.objectContaining({ slot: 1 }));
   });
 
   test("slide 10: pipelined slots may be chosen in any order, but are executed in slot order", () => {
@@ -261,10 +286,24 @@ describe("request IDs", () => {
     expect(client[0]?.waiting).toEqual(new Map([[1, "a1"]]));
   });
 
-  test("slide 15: a leader never proposes a request twice", () => {
+  test("slide 15: a leader does not propose a request again while it is in flight", () => {
     const run = logWithLeader({ duplications: 1 });
     run.play("client 0 => server 0  request", "client 0 -> server 0  request");
     run.expectIgnored("client 0 -> server 0 request");
+  });
+
+  test("slide 15: a copy that arrives after its reply was evicted takes a slot, but is not executed again", () => {
+    const run = logWithLeader({ requests: 2, duplications: 1 });
+    const { server } = run.play(`
+      client 0 => server 0  request number 1
+      client 0 -> server 0  request number 1
+      ${choose(0, 0, 1)}
+      server 0 -> client 0  reply
+      client 0 -> server 0  request number 2
+      ${choose(1, 0, 1)}
+      client 0 -> server 0  request number 1
+      ${choose(2, 0, 1)}`);
+    expect([server[0]?.executed, server[0]?.state]).toEqual([3, "a1 a2"]);
   });
 
   test("slide 15: a request that a later one has overtaken is not mistaken for a duplicate", () => {
