@@ -295,7 +295,7 @@ describe("request IDs", () => {
   test("slide 15: a copy that arrives after its reply was evicted takes a slot, but is not executed again", () => {
     const run = logWithLeader({ requests: 2, duplications: 1 });
     const { server } = run.play(`
-      client 0 => server 0  request number 1
+      client 0 => server 0  request
       client 0 -> server 0  request number 1
       ${choose(0, 0, 1)}
       server 0 -> client 0  reply
