@@ -103,5 +103,10 @@ test.each(ALL)(
     expect(await type("npx tsc --noEmit")).toBe("");
     expect(await type("npm run check")).toMatch(/2 held {3}213 states in/);
     expect(await type("npm test")).toContain("2 passed (2)");
+    writeFileSync(join(folder, "foil.mjs"), 'export { primaryBackup } from "synod/models/primary-backup";\n');
+    const simulate = "npx synod simulate foil.mjs --set backups=1 --seed 1 --shrink-time 0";
+    await expect(type(simulate)).rejects.toThrow("✗ agreement");
+    const shrink = "npx synod shrink reports/traces/primary-backup.agreement.random.json foil.mjs";
+    await expect(type(shrink)).rejects.toThrow("violated after 6 steps");
   },
 );
