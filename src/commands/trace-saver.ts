@@ -8,6 +8,7 @@ import {
   type Broken,
   type Exception,
   errorData,
+  externalIn,
   type Found,
   isOfRuns,
   type Result,
@@ -83,11 +84,13 @@ export class TraceSaver {
     const { terminal, options } = this.context;
     // The HTML overview links to the page of every run.
     const hasPage = this.isShownInFull(result) || options.reporters.includes("html");
+    // The trace of `--near` may be anywhere, whereas any other saved failure is kept already.
+    const isOfNear = externalIn(result)?.isReplay === true;
     const saved: SavedFiles[] = [];
     for (const { counterexample, random } of accountOf(result).failures) {
       const origin = { ...originOf(terminal.folder, chosen), random };
       const files = await this.save(chosen, traceOf(result, counterexample, origin), counterexample.steps, {
-        isKept: counterexample.property !== result.expected && counterexample.saved === undefined,
+        isKept: counterexample.property !== result.expected && (counterexample.saved === undefined || isOfNear),
         hasPage,
         isCompared: !result.asExpected,
         notes: [shortestText(result, counterexample)].filter((note) => note !== ""),

@@ -32,7 +32,7 @@ export function openTexts({ external, properties, inconclusive }: CheckResult): 
   const undecided = properties.filter((each) => !isSafety(each)).map(({ name }) => name);
   const idle = neverEnabled.filter((event) => !missing.includes(event));
   return present(
-    higherLevelText(external),
+    unfinishedText(external),
     property !== undefined &&
       !properties.some(({ name }) => name === property) &&
       `${printable(property)}, which the trace violated, was not checked`,
@@ -45,8 +45,10 @@ export function openTexts({ external, properties, inconclusive }: CheckResult): 
 
 const LIMITS = { states: "--max-states", depth: "--max-depth", memory: "--max-memory", time: "--time" };
 
-function higherLevelText({ level, searched, stoppedBy }: ExternalResult): string {
-  if (level === null || level === searched) return "";
+function unfinishedText(external: ExternalResult): string {
+  const { near, level, searched, stoppedBy } = external;
+  if (level === searched) return "";
+  if (level === null) return near ? `the runs ${scopeText(external)} were not exhausted, so no fix is confirmed` : "";
   const hasOption = stoppedBy !== undefined && stoppedBy !== "interrupted";
   return `level ${count(searched)} was not exhausted${hasOption ? `; to go on, give it more (${LIMITS[stoppedBy]})` : ""}`;
 }

@@ -20,6 +20,9 @@ const FAULTS: Partial<Record<Event["kind"], string>> = {
   partition: "partition",
 };
 
+/** A summary says if these were never tested, because implementations often handle them wrongly. */
+const USUAL_FAULTS = ["restart", "duplication"];
+
 const add = (counts: Map<string, number>, name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
 
 export class Exercised {
@@ -124,7 +127,15 @@ export class Exercised {
       ([type, { handled, ignored }]) =>
         `${type} ${count(handled)}${ignored === 0 ? "" : ` (and ${count(ignored)} ignored)`}`,
     );
-    const lists = { handlers, timers: listed(this.timers), actions: listed(this.actions), faults: listed(this.faults) };
+    const lists = {
+      handlers,
+      timers: listed(this.timers),
+      actions: listed(this.actions),
+      faults: [
+        ...listed(this.faults),
+        ...USUAL_FAULTS.filter((fault) => !this.faults.has(fault)).map((fault) => `no ${fault}`),
+      ],
+    };
     const compared = this.comparedStates ? "messages and states" : "messages, but no states";
     return [
       `${name} follows ${model.name} in ${plural(this.runs, "run")} with ${plural(this.steps, "step")}; compared ${compared}`,

@@ -1,5 +1,5 @@
 // A saved failure that no longer fails guards the runs near it, unless a complete search covers them.
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
@@ -45,6 +45,19 @@ test("an unfinished search near a saved failure changes no exit code", async () 
   const { code, stdout } = await run(complete, ["check", "votes.ts", "--set", "saves=every-vote", ...limited]);
   expect(stdout).toMatch(/is inconclusive\s+to search further:\s+synod check votes.ts --near traces/);
   expect(code).toBe(0);
+});
+
+test("--save keeps the trace of --near if it still fails", async () => {
+  const folder = await projectWith("nothing");
+  rmSync(join(folder, "traces"), { recursive: true });
+  await run(folder, ["check", "votes.ts", "--near", "reports/traces/votes.one-leader.json", "--save"]);
+  expect(readdirSync(join(folder, "traces"))).toHaveLength(1);
+});
+
+test("an unfinished first level says that it confirms nothing", async () => {
+  const near = ["--near", "reports/traces/votes.one-leader.json", "--set", "saves=every-vote", "--max-states", "5"];
+  const { code, stdout } = await run(complete, ["check", "votes.ts", ...near]);
+  expect([code, stdout.replace(/\s+/g, " ")]).toEqual([3, expect.stringContaining("level 0 were not exhausted")]);
 });
 
 test("a complete search leaves nothing to guard", async () => {
