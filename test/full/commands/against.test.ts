@@ -146,9 +146,13 @@ test("worker threads and shards keep the cause, and a new configuration has none
   });
   const { cause, synod } = broken(withAll("a", "b"), withAll("a", "b", "c"));
   const { stdout, stderr } = await synod([...CHECK, "--workers", "2", "--shard", "1/1", "--against", "HEAD"]);
-  expect(stdout.split(cause)).toHaveLength(3);
   expect(stderr).toBe("warning: cannot compare with HEAD: it has no configuration counter/c\n");
-  expect((await synod(["merge", "reports/shard-*.json"])).stdout.split(cause)).toHaveLength(3);
+  for (const report of [stdout, (await synod(["merge", "reports/shard-*.json"])).stdout]) {
+    expect(report.split(cause)).toHaveLength(2);
+    // A later failure with the same run repeats its explanation only if that differs, as it does without the cause.
+    const sharing = report.matchAll(/ (counter\/\w) +violated .*\n +the same run as above/g);
+    expect([...sharing].map(([, name]) => name)).toEqual(["counter/b"]);
+  }
 });
 
 test("--watch compares with the latest commit", async () => {
