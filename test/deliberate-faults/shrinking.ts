@@ -76,9 +76,9 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
   },
   {
     what: "the replay of a long run was taken for an endless loop",
-    file: "src/base/long-work.ts",
-    right: "if (!isAskedToEnd()) heartbeat();",
-    wrong: "if (isAskedToEnd()) heartbeat();",
+    file: "src/trace/interpret.ts",
+    right: "event: Event): Effect[] {\n  heartbeat();",
+    wrong: "event: Event): Effect[] {",
     test: "test/shrink/watchdog.isolated.test.ts",
     name: "keeps up the heartbeat",
   },

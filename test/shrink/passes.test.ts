@@ -106,7 +106,8 @@ test("long passes give fast-check their best run after each stage, and the empty
   const from = { ...runOf(200, ["blink", "blink", "blink", "count"]), violated: model.properties[0] };
   const [first] = candidatesOf(model, from);
   expect(first?.violated).toBe(from.violated);
-  expect(first?.steps.length).toSatisfy((length) => length > 200 && length <= 400);
+  expect(first?.steps.length).toBeGreaterThan(200);
+  expect(first?.steps.length).toBeLessThanOrEqual(400);
   const [second, third] = candidatesOf(model, first ?? from);
   expect([second?.steps.length, third?.steps.length]).toEqual([0, 0]);
 });
