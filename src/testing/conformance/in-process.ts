@@ -130,7 +130,7 @@ export class InProcessHost implements Host {
   private stepIn(life: Life, verb: string): Current | undefined {
     if (this.current?.life === life) return this.current;
     if (!life.isOver) this.stray ??= `${life.address} ${verb} outside its own steps`;
-    // A node that can be stopped may have work under way at any time.
+    // A node that can be stopped may have work in flight at any time.
     else if (life.node?.stop === undefined) this.lateWork ??= `${life.address} ${verb} after its run has ended`;
     return undefined;
   }
