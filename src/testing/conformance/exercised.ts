@@ -20,9 +20,6 @@ const FAULTS: Partial<Record<Event["kind"], string>> = {
   partition: "partition",
 };
 
-/** A summary says if these were never tested, because implementations often handle them wrongly. */
-const USUAL_FAULTS = ["restart", "duplication"];
-
 const add = (counts: Map<string, number>, name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
 
 export class Exercised {
@@ -120,21 +117,25 @@ export class Exercised {
     };
   }
 
+  /** Returns the faults that implementations often handle wrongly, and that no run had. */
+  private untestedFaults(): string[] {
+    // A set delivers its messages any number of times, without a fault.
+    const usual = this.role.network.isSet ? ["restart"] : ["restart", "duplication"];
+    return usual.filter((fault) => !this.faults.has(fault));
+  }
+
   private summary(): string {
     const { name, model } = this.role;
-    const listed = (counts: Map<string, number>) => [...counts].map(([each, times]) => `${each} ${count(times)}`);
+    const textsOf = (counts: Map<string, number>) => [...counts].map(([each, times]) => `${each} ${count(times)}`);
     const handlers = [...this.handlers].map(
       ([type, { handled, ignored }]) =>
         `${type} ${count(handled)}${ignored === 0 ? "" : ` (and ${count(ignored)} ignored)`}`,
     );
     const lists = {
       handlers,
-      timers: listed(this.timers),
-      actions: listed(this.actions),
-      faults: [
-        ...listed(this.faults),
-        ...USUAL_FAULTS.filter((fault) => !this.faults.has(fault)).map((fault) => `no ${fault}`),
-      ],
+      timers: textsOf(this.timers),
+      actions: textsOf(this.actions),
+      faults: [...textsOf(this.faults), ...this.untestedFaults().map((fault) => `no ${fault}`)],
     };
     const compared = this.comparedStates ? "messages and states" : "messages, but no states";
     return [

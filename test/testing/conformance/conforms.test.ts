@@ -51,6 +51,12 @@ describe("a pass", () => {
     expect(summary).toMatch(/^candidate follows ballot in 40 runs .* compared messages and states\n +handlers: vote/);
   });
 
+  test("says that no message was duplicated, unless the network delivers messages again by itself", async () => {
+    const options = { ...FEW, depth: 30 };
+    expect((await conforms(ballot(fifo()), correct, options)).summary).toContain("no duplication");
+    expect((await conforms(ballot(set()), correct, options)).summary).not.toContain("no duplication");
+  });
+
   test("waits for asynchronous steps", async () => {
     class Slow extends Candidate {
       override ask = () => new Promise(setImmediate).then(() => super.ask());
