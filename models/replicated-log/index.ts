@@ -2,8 +2,8 @@
  * A replicated log, implemented as a minimal Multi-Paxos. Read messages.ts, state.ts, replica.ts, leader.ts and
  * client.ts in that order, ideally alongside the lecture "Optimizing and Implementing Paxos", whose slides they cite.
  * server.ts joins the replica and the leader. Then read guarantees.ts and the seeded bugs in bugs.ts. Slides 1 to 3 are
- * in ../basic-paxos/, and every slide has a scenario in test/models/replicated-log/lecture.test.ts. This file defines
- * the model, and the rest is in three directories:
+ * in ../basic-paxos/. Synod's repository has a scenario for every slide in test/models/replicated-log/lecture.test.ts.
+ * This file defines the model, and the rest is in three directories:
  *
  * - extensions/ adds to the protocol, for example snapshots, recovery and membership changes. Its assembly.ts lists
  *   every extension and combines them into a server.

@@ -100,7 +100,10 @@ function remember(session: Session, { number }: Request, reply: string, outstand
   return { acknowledged, replies: new Map(replies.filter(([each]) => each > acknowledged)) };
 }
 
-/** Every server caches the reply, because the next leader may have to resend it. */
+/**
+ * Every server caches the reply, because the next leader may have to resend it. Unlike in the lecture, a second slot
+ * with the same request sends nothing: the leader answers the client's next resend from the cache.
+ */
 function execute(self: Server, request: Request, context: ServerContext, options: ReplicaOptions): void {
   const { program, outstanding, rules } = options;
   const { client, number, command } = request;

@@ -151,6 +151,13 @@ describe("roles and leaders", () => {
     expect(run.play("server 0 timeout").server[0]?.promised).toBe(3);
   });
 
+  test("slide 6: when the leader is silent, the next server takes over, and the others wait for it", () => {
+    const run = new Run(leaderElection({ gone: "0", timeout: 1 }));
+    const { server } = run.play("a tick passes", "server 1 times out", "server 2 times out");
+    expect(server[1]).toMatchObject({ epoch: 1, leads: expect.anything() });
+    expect(server[2]).toMatchObject({ epoch: 1, leads: null });
+  });
+
   test("slide 7: a timeout may be wrong, so it doubles with each epoch until a value is chosen", () => {
     // Server 0 has crashed. The timeout is one tick, but a message may take four.
     const run = new Run(leaderElection({ gone: "0", timeout: 1, delay: 4, values: 2 }));
@@ -184,17 +191,22 @@ describe("Multi-Paxos", () => {
   });
 
   test("slide 9: of two reported votes in a slot, the one from the later epoch wins", () => {
-    const { server } = logWithLeader({ clients: 2, timeouts: 2 }).play(`
+    const twoVotes = `
       # Only server 0 votes for a1, in epoch 0. Then b1 is chosen in epoch 1.
       client 0 -> server 0  request
       ${takeOver(1, 2)}
       client 1 -> server 1  request
-      ${choose(0, 1, 2)}
-      # Server 0 leads again. It sees its own vote for a1, and that of server 2 for b1.
+      ${choose(0, 1, 2)}`;
+    const { server } = logWithLeader({ clients: 2, timeouts: 2 }).play(`
+      ${twoVotes}
+      # Server 0 leads again. It sees its own vote for a1, and then that of server 2 for b1.
       server 0 timeout
       server 0 -> server 2  prepare epoch 3
       server 2 -> server 0  promise`);
     expect(server[0]?.votes.get(0)).toMatchObject({ epoch: 3, value: { command: "b1" } });
+    // If server 2 takes over instead, it sees the same votes in the opposite order.
+    const reversed = logWithLeader({ clients: 2, timeouts: 2 }).play(twoVotes, takeOver(2, 0));
+    expect(reversed.server[2]?.votes.get(0)).toMatchObject({ epoch: 2, value: { command: "b1" } });
   });
 
   test("slide 10: the window limits the slots in flight", () => {
@@ -250,6 +262,8 @@ describe("recovery and garbage collection", () => {
       ${prepare(2, 1)}
       ${choose(0, 2, 1)}`);
     expect(server[2]?.state).toBe("a1");
+    // Its learner has nothing to recover, and simply learns the log again.
+    expect(run.play("server 2 -> server 1  learn").server[1]?.state).toBe("a1");
   });
 
   test("slide 13: a snapshot replaces the executed slots, but not the votes in later ones", () => {
@@ -349,8 +363,9 @@ describe("slide 16: a client that gets no reply resends its request, which is ex
   test("the leader crashes after the request is chosen, but before it replies", () => {
     const run = logWithLeader(faults);
     run.play(`
-      client 0 -> server 0  request
-      server 0 -> server 1  accept
+      client 0 -/> server 1  request
+      client 0 -> server 0   request
+      server 0 -> server 1   accept
       server 0 crashes and restarts
       client 0 resend
       ${takeOver(1, 2)}`);
