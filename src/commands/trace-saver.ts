@@ -170,7 +170,7 @@ export class TraceSaver {
     await this.comparison?.end();
   }
 
-  private async compared(picture: Picture, { file, outline }: Chosen, trace: Trace): Promise<Picture> {
+  private async addComparison(picture: Picture, { file, outline }: Chosen, trace: Trace): Promise<Picture> {
     const { terminal, options, warn } = this.context;
     // Import lazily, since a check that passes compares nothing.
     this.comparison ??= new (await import("./revision/comparison.ts")).Comparison(terminal, options, warn);
@@ -188,7 +188,7 @@ export class TraceSaver {
     const { terminal, options, keepFailure, canWrite, onWriteError } = this.context;
     const { folder } = terminal;
     const drawn = hasPage ? pictureOfTrace(whole, trace, steps, notes) : undefined;
-    const picture = drawn && isCompared ? await this.compared(drawn, chosen, trace) : drawn;
+    const picture = drawn && isCompared ? await this.addComparison(drawn, chosen, trace) : drawn;
     const files: SavedFiles = { property: trace.property, explanation: picture?.explanation };
     if (!canWrite()) return files;
     try {
