@@ -1,6 +1,6 @@
 /**
  * `npm run reports [name…]` regenerates the committed reports, or the named ones. It needs Linux, GNU time, SPIN,
- * rumur, gcc and etcd.
+ * rumur, gcc and etcd. The report `speed` also needs a built checkout of commit 7e4e5635 in ../synod-0.4.0.
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -21,27 +21,25 @@ interface Section {
 /** A report is either written by one command, or put together from sections. */
 type Recipe = { readonly command: string } | { readonly title: string; readonly sections: readonly Section[] };
 
-const AGAINST = "--against ../synod-0.4.0";
-
 const RANDOM_RUNS: readonly Section[] = [
   {
     title: "The published bugs",
     about:
       "The CPU time of the whole command `synod simulate` on one thread, without shrinking. Each figure is a median over\n" +
-      "nine seeds that the search was not tuned with. The other version is commit 7e4e5635, and the two take turns. A miss\n" +
-      "counts as the time limit in the mean. [Another report](answers.md#failures) covers `synod check`.",
-    command: `node --import tsx bench/simulate.ts published --seconds 10 ${AGAINST}`,
+      "nine seeds that the search was not tuned with. A miss counts as the time limit in the mean.\n" +
+      "[Another report](answers.md#failures) covers `synod check`.",
+    command: "node --import tsx bench/simulate.ts published --seconds 10",
   },
   {
     title: "Beside a hand-written scheduler",
     about:
       "The same measure for three bugs of a small Raft. The scheduler lets fast-check pick the steps of a plain class.",
-    command: `node --import tsx bench/simulate.ts quick --seconds 10 ${AGAINST}`,
+    command: "node --import tsx bench/simulate.ts quick --seconds 10",
   },
   {
     title: "A snapshot that is overtaken",
     about: "The same measure for a bug of Raft that needs 17 steps, with two messages that arrive late.",
-    command: `node --import tsx bench/simulate.ts snapshot --seconds 90 ${AGAINST}`,
+    command: "node --import tsx bench/simulate.ts snapshot --seconds 90",
   },
   {
     title: "The speed of `schedules`",
@@ -53,7 +51,7 @@ const RANDOM_RUNS: readonly Section[] = [
   {
     title: "The seeded bugs that `schedules` finds",
     about: "How many tests with the default settings fail for each seeded bug of `replicated-log`.",
-    command: `${FROM_SOURCE} bench/fast-check.ts bugs ${AGAINST}`,
+    command: `${FROM_SOURCE} bench/fast-check.ts bugs`,
   },
   {
     title: "A plain fast-check loop",
@@ -69,8 +67,8 @@ const RANDOM_RUNS: readonly Section[] = [
   },
   {
     title: "Published models with their fixes",
-    about: "The same for the configuration `natural` with `bug=false`, for one minute each.",
-    command: `${FROM_SOURCE} bench/random-runs.ts sound --seconds 60 --row fixed`,
+    about: "The same for the configuration `natural` with `bug=false`.",
+    command: `${FROM_SOURCE} bench/random-runs.ts sound --seconds 20 --row fixed`,
   },
 ];
 
@@ -145,7 +143,7 @@ const SPEED: readonly Section[] = [
     title: "Decision diagrams",
     about:
       "CPU time of the whole command with one worker, as medians of interleaved runs. The other version is commit 7e4e5635.",
-    command: `node --import tsx bench/diagrams.ts speed --runs 3 ${AGAINST}`,
+    command: "node --import tsx bench/diagrams.ts speed --runs 3 --against ../synod-0.4.0",
   },
   {
     title: "The share of the diagrams",
