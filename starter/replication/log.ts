@@ -35,6 +35,12 @@ export const log = defineModel({
   configurations: [
     { name: "", about: "two replicas, and a client with two requests" },
     { name: "crash", about: "one request, and a replica crashes", set: { requests: 1, restarts: 1 } },
+    // With a single request, nothing could conflict with a vote or promise that a crash has erased.
+    {
+      name: "rivals",
+      about: "two clients compete for a slot, and the only replica crashes",
+      set: { replicas: 1, clients: 2, requests: 1, restarts: 1 },
+    },
     { name: "large", about: "for `synod simulate`", set: { replicas: 3, clients: 2, restarts: 2 }, simulateOnly: true },
   ],
   build: (values) => ({
