@@ -85,6 +85,16 @@ describe("vacuity", () => {
     expect(result).toMatchObject({ asExpected: false, inconclusive: { kind: "vacuous" }, external: { missing } });
   });
 
+  test.each([
+    ["receives", "server 0 -> server 2 ask", "server 0 → server 2 ask"],
+    ["sends", "server 0 -> server 2 ask\nserver 2 -> server 0 vote", "server 2 → server 0 vote"],
+  ])("a model without a node that only %s a message of the trace confirms nothing", async (_, script, step) => {
+    const run = runOf(`server 0 campaign\n${script}`);
+    const steps = [...run.steps.slice(0, 1), ...run.steps.slice(-1)];
+    const result = await check(votes({ servers: 2 }), { near: { ...run, steps }, external: 0 });
+    expect(result).toMatchObject({ inconclusive: { kind: "vacuous" }, external: { missing: [step] } });
+  });
+
   test("a lost trace fails a negated matcher too", () =>
     expect(expect(votes({ action: "stand" })).not.toViolate("one-leader", { near })).rejects.toThrow("no longer has"));
 

@@ -30,4 +30,12 @@ export const confinementFaults: readonly CaughtByTest[] = [
     wrong: "",
     ...byFixedCase("saved-event-that-is-enabled"),
   },
+  {
+    what: "a fix was confirmed in a model without a node of the trace",
+    file: "src/check/confined/levels.ts",
+    right: "!(nodes.has(event.from) && nodes.has(event.node))",
+    wrong: "false",
+    test: "test/check/confined.test.ts",
+    name: "a model without a node",
+  },
 ];

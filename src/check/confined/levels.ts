@@ -10,6 +10,7 @@ import type { Counterexample, ExternalResult, PropertyResult } from "../../analy
 import { revised } from "../../analysis/revised.ts";
 import type { Event } from "../../define/event.ts";
 import { type Checkable, propertyNamed } from "../../define/model.ts";
+import { nodesByComponent } from "../../define/system.ts";
 import type { Part } from "../../engine/reduce/reduction.ts";
 import { eventText } from "../../trace/describe.ts";
 import { ThrownAfter } from "../../trace/exception.ts";
@@ -152,8 +153,17 @@ function describe<State>({
   };
 }
 
-function missingFrom<State>({ system }: Checkable<State>, { events }: Scope): Event[] {
-  return events.filter((event) => system.hasExternalEvent?.(event) === false);
+/**
+ * Returns the external events of the trace that the model lacks, or else the first step that involves a node that it
+ * lacks. A node that only exchanges messages has no external events, but the bug may still need it.
+ */
+function missingFrom<State>({ system }: Checkable<State>, { events, near }: Scope): Event[] {
+  const missing = events.filter((event) => system.hasExternalEvent?.(event) === false);
+  if (missing.length > 0) return missing;
+  const nodes = new Set(nodesByComponent(system));
+  const lacksNode = (event: Event) => "from" in event && !(nodes.has(event.from) && nodes.has(event.node));
+  const step = near?.steps.find(({ event }) => lacksNode(event));
+  return step === undefined ? [] : [step.event];
 }
 
 const textsOf = (events: readonly Event[]): string[] => [...new Set(events.map(eventText))];
