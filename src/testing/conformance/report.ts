@@ -80,7 +80,9 @@ export function errorOf(role: Role, found: Found): SynodError & { readonly depar
     hint,
     cause: mismatch.cause,
   });
-  return Object.assign(error, { departure: { node: mismatch.node, counterexample, ...files } });
+  const withData = Object.assign(error, { departure: { node: mismatch.node, counterexample, ...files } });
+  // Node prints the enumerable fields of an uncaught error, which would push the report off the screen.
+  return Object.defineProperty(withData, "departure", { enumerable: false });
 }
 
 function sentenceOn({ node, step, problems, hasTimedOut }: Mismatch): string {

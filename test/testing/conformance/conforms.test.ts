@@ -1,6 +1,7 @@
 // `conforms` with implementations in the test's own process.
 import { cpSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { inspect } from "node:util";
 import fc from "fast-check";
 import {
   actorSystem,
@@ -83,6 +84,8 @@ describe("a departure", () => {
       /^candidate 0 departs .* step 4: voters is Set {"voter ."}, but the model has Set {}$/,
     );
     expect(existsSync(join(folder, error.departure.page ?? "none"))).toBe(true);
+    // Node prints an uncaught error like this, and the data would push the report off the screen.
+    expect(inspect(error)).not.toContain("counterexample:");
   });
 
   test("shows a missing write, though the crash changes nothing in the model", async () => {
