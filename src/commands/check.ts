@@ -9,7 +9,7 @@ import { accountOf } from "../report/account.ts";
 import { threadFile } from "../threads/thread.ts";
 import { retriedOn, type SavedFailure } from "../trace/saved.ts";
 import { recordImports } from "./imports.ts";
-import { requestedScope, withSurroundings } from "./near.ts";
+import { requestedScope, withoutSavedFailure, withSurroundings } from "./near.ts";
 import type { Options } from "./options.ts";
 import { isPreviewed, type Previews } from "./previews.ts";
 import { needsStatistics } from "./reporters.ts";
@@ -107,5 +107,6 @@ export async function searchOne(chosen: Chosen, input: SearchInput, { onViolatio
   const found = await checkWithin(model, { statistics, ...wanted }, scope);
   const gone = settledBy(found, retried).filter(({ outcome }) => outcome !== "fails");
   const answer = { result: withSaved(found, retried), gone };
-  return options.near === undefined ? await withSurroundings(answer, chosen, own, wanted) : answer;
+  if (options.near !== undefined) return withoutSavedFailure(answer, options.near, folder);
+  return await withSurroundings(answer, chosen, own, wanted);
 }

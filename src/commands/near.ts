@@ -1,4 +1,5 @@
 /** The confined searches of `synod check`: the one that its options ask for, and those around saved failures. */
+import { resolve } from "node:path";
 import { performance } from "node:perf_hooks";
 import { isPartial } from "../analysis/conclusion.ts";
 import { knowsViolationWithoutTrace } from "../analysis/findings.ts";
@@ -61,6 +62,11 @@ export async function withSurroundings(
     gone = gone.map((each) => (each.path === path ? { ...each, near } : each));
   }
   return { result: answer.result, gone };
+}
+
+/** The result of `--near` is the verdict on its trace, so a note that the trace is gone would only cast doubt on it. */
+export function withoutSavedFailure({ result, gone }: Answer, trace: string, folder: string): Answer {
+  return { result, gone: gone.filter(({ path }) => resolve(folder, path) !== resolve(folder, trace)) };
 }
 
 function isCovered({ property }: Retried, result: CheckResult): boolean {

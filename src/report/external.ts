@@ -61,7 +61,7 @@ export function lostTraceText({ missing, events }: ExternalResult): string {
       : "none of the external events of the trace was ever enabled";
   const option = `--external ${events.length + 2} without --near`;
   const advice = `use ${option}, which allows two more events than the trace has, of any kind`;
-  return `${problem}; keep the nodes and faults of the trace, or if the fix itself is the cause, ${advice}`;
+  return `${problem}; keep the parameters of the trace, or if the fix itself is the cause, ${advice}`;
 }
 
 /** Says where a violation was found. */
@@ -73,7 +73,7 @@ export function foundText(external: ExternalResult): string {
 const REMEDIES: Readonly<Record<Remedy, string>> = {
   reduce: "add --reduce, which gives the same verdicts and may need fewer states",
   external:
-    "add --external 2, which checks no liveness and only the runs with at most 2 timeouts, actions and faults, then raise it",
+    "add --external 2, which checks only safety, in the runs with at most 2 timeouts, actions and faults, then raise it",
 };
 
 export function remedyTexts(remedies: readonly Remedy[] = []): string[] {

@@ -47,6 +47,14 @@ test("an unfinished search near a saved failure changes no exit code", async () 
   expect(code).toBe(0);
 });
 
+test("--near gives one verdict on a trace that is also a saved failure", async () => {
+  const [name] = readdirSync(join(complete, "traces"));
+  const { code, stdout } = await run(complete, ["check", "votes.ts", "--near", `./traces/${name}`, "--external", "0"]);
+  expect(stdout).toContain("held near");
+  expect(stdout).not.toContain("no longer");
+  expect(code).toBe(0);
+});
+
 test("--save keeps the trace of --near if it still fails", async () => {
   const folder = await projectWith("nothing");
   rmSync(join(folder, "traces"), { recursive: true });
