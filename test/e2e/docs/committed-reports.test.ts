@@ -28,7 +28,11 @@ test("reports/bench.md has every benchmark", () => {
   expect(ROWS.map(({ name }) => name).filter((name) => !report.includes(`\n## ${name}: `))).toEqual([]);
 });
 
-test.each(["bench", "log", "mutants", "random-runs", "shrinking"])("reports/%s.md is of the latest release", (name) => {
-  const [, release] = /^## \[(\d.+)\]/m.exec(read("CHANGELOG.md")) ?? [];
-  expect(read(`reports/${name}.md`)).toContain(`\nSynod ${release}, `);
+const packaged: readonly string[] = JSON.parse(read("package.json")).files;
+const reports = packaged.filter((path) => path.startsWith("reports/"));
+
+test.each(reports)("%s is of the latest release, or names a commit of its development", (path) => {
+  const [, release = "none"] = /^## \[(\d.+)\]/m.exec(read("CHANGELOG.md")) ?? [];
+  const [, version] = /^Synod ([\d.]+)(?:-dev \(up to commit \w+\))?, /m.exec(read(path)) ?? [];
+  expect(version).toBe(release);
 });
