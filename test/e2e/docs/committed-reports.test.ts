@@ -29,7 +29,8 @@ test("reports/bench.md has every benchmark", () => {
 });
 
 const packaged: readonly string[] = JSON.parse(read("package.json")).files;
-const reports = packaged.filter((path) => path.startsWith("reports/"));
+// The embedded log gets no features, so a release of the checker does not outdate its report.
+const reports = packaged.filter((path) => path.startsWith("reports/") && path !== "reports/log.md");
 
 test.each(reports)("%s is of the latest release, or names a commit of its development", (path) => {
   const [, release = "none"] = /^## \[(\d.+)\]/m.exec(read("CHANGELOG.md")) ?? [];
