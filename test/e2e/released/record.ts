@@ -18,6 +18,7 @@ const programs: Readonly<Record<string, readonly string[]>> = {
   "1075dcb0": ["search.ts"],
   "2b02b5a2": ["search.ts"],
   "7e4e5635": ["search.ts"],
+  e3dbeff8: ["search.ts"],
 };
 
 /** These run in order in one directory, because some read files that others write. */
@@ -98,6 +99,16 @@ const commands: Readonly<Record<string, string>> = {
     check relay.ts --strict --workers 1 --reporter json
     simulate relay.ts --strict --runs 50 --seed 7 --workers 1 --reporter json
     init --replication
+  `,
+  e3dbeff8: `
+    list register.ts --reporter json
+    check register.ts --workers 1 --reporter json
+    check register.ts --set overwrites=true --property converges --workers 1 --reporter json
+    replay reports/traces/register.converges.json register.ts --reporter json
+    check register.ts --set overwrites=true --property keeps-the-latest --workers 1 --reporter json
+    check register.ts --near reports/traces/register.keeps-the-latest.json --set overwrites=false --reporter json
+    check register.ts --external 1 --workers 1 --reporter json
+    simulate register.ts --strategy paced --runs 50 --seed 7 --workers 1
   `,
 };
 
