@@ -1,7 +1,8 @@
-// Each fixture has the files of three servers of a release, which were closed or killed after four calls. The zeros
+// Each fixture has the files of three servers of a release, which were closed or killed after a few calls. The zeros
 // after the last line of a journal are left out.
 import { cpSync, existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test } from "vitest";
 import { followJournals } from "../../../../extras/log/host/index.ts";
 import { journalsOf } from "../../../../extras/log/index.ts";
@@ -14,7 +15,9 @@ const all = [0, 1, 2];
 const DATA = { "1a": "Edsger", "2a": new Map([[1, 2n]]), "3a": "Grace" };
 const changed = { ...store, initial: { "0a": "Crew" } };
 
-describe.each(["f1964df2/closed", "f1964df2/killed", "1075dcb0/closed", "1075dcb0/killed"])("%s", (fixture) => {
+const FIXTURES = ["f1964df2/closed", "f1964df2/killed", "1075dcb0/closed", "1075dcb0/killed", "e3dbeff8/killed"];
+
+describe.each(FIXTURES)("%s", (fixture) => {
   async function released(name: string) {
     const log = await cluster(`${fixture}-${name}`);
     for (const self of all) {
@@ -32,6 +35,7 @@ describe.each(["f1964df2/closed", "f1964df2/killed", "1075dcb0/closed", "1075dcb
     expect(followed()).toBe("explained");
     const hosts = all.map((self) => log.start(self));
     expect(await log.client().all()).toEqual(DATA);
+    await until(() => hosts.every((host) => isDeepStrictEqual(dataOf(host), DATA)));
     await closeAll(hosts);
     expect(followed()).toBe("explained");
     expect(readFileSync(log.journalOf(0), "utf8")).toContain('"identity":');
