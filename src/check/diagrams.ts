@@ -64,7 +64,7 @@ export class DiagramRun<State> implements Method {
   /** Returns the runs to the violations that stop the search, as soon as each has one. */
   failures(): Failure[] {
     const { knownRuns, space } = this.search;
-    return [...knownRuns].map(([{ name }, run]) => ({ property: name, ...eventsAlong(space, run) }));
+    return [...knownRuns].map(([{ name }, { run, loop }]) => ({ property: name, ...eventsAlong(space, run, loop) }));
   }
 
   advance(target: number): boolean {

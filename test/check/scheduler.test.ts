@@ -49,20 +49,21 @@ describe("when the diagrams answer first", () => {
     expect(result).toMatchObject({ verdict: "held", distinct: 1e12, generated: Number.NaN });
   });
 
-  test("it waits for the explicit search to decide liveness", async () => {
+  test("they decide liveness", async () => {
     const beyond = eventually<Components>("beyond", (state) => state["counter 0"] === 10);
-    const result = await byDiagrams(modelOf(DIGITS, inRange, beyond), { statistics: false });
-    expect(result.properties.map(({ status }) => status)).toEqual(["held", "violated"]);
+    const result = await byDiagrams(modelOf(DIGITS, eventually("full", allAtNine), beyond), { statistics: false });
+    expect(result).toMatchObject({ generated: Number.NaN, properties: [{ status: "held" }, { status: "violated" }] });
   });
 
-  test("a limit of the explicit search is the reason why liveness is undecided", async () => {
-    const stop = new AbortController();
-    // The diagrams have no frontier, so this is the first report after they have finished.
-    const onProgress = ({ frontier }: { frontier: number }) => frontier > 1 && stop.abort();
-    const model = modelOf(DIGITS, inRange, eventually("full", allAtNine));
-    const result = await withTurns(["diagrams"], () => check(model, { signal: stop.signal, onProgress }));
-    expect(result).toMatchObject({ distinct: 100_000, inconclusive: { kind: "limit", limit: "interrupted" } });
-    expect(result.properties.map(({ status }) => status)).toEqual(["held", "unknown"]);
+  test("a violation of liveness waits for the statistics too", async () => {
+    const result = await byDiagrams(
+      modelOf(
+        DIGITS,
+        eventually("never", () => false),
+      ),
+      {},
+    );
+    expect(result).toMatchObject({ verdict: "violated", generated: 450_001 });
   });
 
   test("they ignore the exceptions of a witness that the explicit search has reached", async () => {

@@ -46,8 +46,8 @@ export const engineFaults: readonly CaughtByTest[] = [
   {
     what: "diagrams ignored the states that are exempt from a possible property",
     file: "src/engine/diagrams/progress.ts",
-    right: "new Handle(store.minus(others, exempt))",
-    wrong: "new Handle(others)",
+    right: "store.minus(others, exempt)",
+    wrong: "others",
     test: "test/engine/diagrams.test.ts",
     name: "need not reach the goal",
   },

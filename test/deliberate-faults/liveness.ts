@@ -1,9 +1,17 @@
-/** Faults in `eventuallyAlways`. Each is caught by `npm test`. */
+/** Faults in liveness, mostly in `eventuallyAlways`. Each is caught by `npm test`. */
 import type { CaughtByTest } from "./fault.ts";
 
 const test = "test/check/liveness/eventually-always.test.ts";
 
 export const livenessFaults: readonly CaughtByTest[] = [
+  {
+    what: "a pass listed only one of the strongly fair steps that it needs",
+    file: "src/analysis/liveness/components.ts",
+    right: "for (const event of neglected) open.assume([event]);",
+    wrong: "open.assume([...neglected]);",
+    test: "test/check/liveness/engines.test.ts",
+    name: "every strongly fair step",
+  },
   {
     what: "the search for a loop that loses a persistent goal left out the states in which the goal holds",
     file: "src/analysis/liveness/open-states.ts",

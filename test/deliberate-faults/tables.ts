@@ -1,5 +1,6 @@
 /** The tables of deliberate faults, by what must catch their entries. */
 import { confinementFaults } from "./confined.ts";
+import { diagramLivenessFaults } from "./diagram-liveness.ts";
 import { engineFaults } from "./engines.ts";
 import { livenessFaults } from "./liveness.ts";
 import { protocolFaults } from "./protocols.ts";
@@ -16,6 +17,7 @@ export const checkerFaults = [
   ...engineFaults,
   ...confinementFaults,
   ...livenessFaults,
+  ...diagramLivenessFaults,
   ...stateMachineFaults,
   ...shrinkingFaults,
   ...randomRunFaults,

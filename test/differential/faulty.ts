@@ -33,6 +33,8 @@ import {
   type Vertex,
 } from "../oracle/faults/graph.ts";
 import { type Sight, sightText } from "../oracle/faults/snapshots.ts";
+import { requireSufficient } from "./diagram-liveness.ts";
+import { withDiagrams } from "./diagrams.ts";
 import type { FaultyPlan } from "./faulty-plans.ts";
 import { definitionOf, type Local } from "./faulty-systems.ts";
 import { standsForAll } from "./reduced.ts";
@@ -71,7 +73,7 @@ export async function timedAlike(plan: FaultyPlan): Promise<void> {
   const properties = isCovering ? [] : [endsOnlyWhen("ends", () => true)];
   const scaled = await check(modelOf(plan, properties, 1_000), { engine: "explicit" });
   assert.deepEqual([scaled.distinct, scaled.zones], [distinct, zones], "the counts depend on the unit of time");
-  if (comparison.isOneIn(8, "diagrams")) await comparison.diagrams();
+  if (comparison.isOneIn(4, "diagrams")) await comparison.diagrams();
   if (comparison.isOneIn(4, "runs")) await comparison.randomRuns();
 }
 
@@ -86,6 +88,7 @@ export async function untimedAlike(plan: FaultyPlan): Promise<void> {
 export async function reducedChoicesAlike(plan: FaultyPlan): Promise<void> {
   const comparison = new Comparison(plan);
   await comparison.search("with liveness");
+  if (comparison.isOneIn(2, "diagrams")) await comparison.diagrams();
   // A property that reads the messages in flight prevents their removal.
   const properties = () => (plan.seed % 2 ? [comparison.avoid] : []);
   await standsForAll({ system: () => systemOf(plan), properties }, { maxStates: 2 * MOST_STATES.untimed });
@@ -147,6 +150,14 @@ class Comparison {
   async diagrams(): Promise<void> {
     const { distinct } = await this.checked([], { engine: "diagrams" });
     assert.equal(distinct, this.distinct, "distinct states in diagrams");
+    if (this.plan.faults.timeout) return;
+    const model = () => modelOf(this.plan, [...this.liveness.keys()]);
+    const stress = { firstCheckpoint: 8, collects: true, warmUpStates: 1 };
+    for (const result of (await withDiagrams(model(), stress, undefined, Number.POSITIVE_INFINITY)).properties) {
+      assert.equal(result.status, this.isViolated(result.name) ? "violated" : "held", `${result.name} in diagrams`);
+      if (result.counterexample) this.requirePossible(result.counterexample);
+      await requireSufficient(model(), result);
+    }
   }
 
   async randomRuns(): Promise<void> {

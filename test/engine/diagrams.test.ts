@@ -7,7 +7,6 @@ import {
   check,
   defineNode,
   endsOnlyWhen,
-  eventually,
   ModelError,
   possible,
   sometimes,
@@ -116,17 +115,6 @@ describe("a limit makes the result inconclusive", () => {
   ])("%s", async (limit, options) => {
     const result = await check(model(), { ...diagrams, ...options });
     expect(result).toMatchObject({ inconclusive: { kind: "limit", limit }, properties: [{ status: "unknown" }] });
-  });
-});
-
-test("liveness stays undecided, and the other properties hold", async () => {
-  const full = eventually<Components>("full", (state) => state["counter 0"] === 9);
-  const result = await check(modelOf(digits(3), below("counter 0", 10), full), diagrams);
-  expect(result).toMatchObject({
-    verdict: "inconclusive",
-    inconclusive: { kind: "unjudged", properties: ["full"] },
-    distinct: 1000,
-    properties: [{ status: "held" }, { status: "unknown" }],
   });
 });
 

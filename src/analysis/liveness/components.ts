@@ -84,7 +84,7 @@ export function componentsOf<State>(open: OpenStates<State>, isWithin: States, r
     else if (weak.length > 0) open.assume(weak);
     else {
       // A fair run can stay only in states where none of these events is enabled, so look for smaller components.
-      open.assume([...neglected]);
+      for (const event of neglected) open.assume([event]);
       const left = states.filter((state) => !graph.some(state, (event) => neglected.has(event), leftOut));
       for (const state of left) marks[state] = 0;
       for (const state of left) yield* from(state);

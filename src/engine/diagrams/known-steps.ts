@@ -3,7 +3,7 @@
  * can work backwards. It runs no model code, so it cannot throw on a state that the search has not expanded yet.
  */
 import { memoised } from "../../base/memo.ts";
-import { type Change, type Changes, type Expansion, NONE } from "./changes.ts";
+import { type Change, type Changes, type Expansion, NONE, type Transition } from "./changes.ts";
 import type { Level } from "./levels.ts";
 import { EDGES, EMPTY, END, MISS, type Store } from "./store.ts";
 
@@ -60,15 +60,15 @@ export class KnownSteps {
   }
 
   private file(expansion: Expansion): void {
-    const { reads, labels, steps } = expansion;
+    const { reads, labels, transitions } = expansion;
     // The level with the most values is the most selective one.
     const [level] = reads.toSorted((a, b) => b.domain.size - a.domain.size);
     if (level === undefined) {
       this.readingNothing.push(expansion);
       return;
     }
-    const labelAfter = (step: readonly Change[]) => changeAt(step, level)?.after ?? labels[reads.indexOf(level)]!;
-    for (const label of new Set(steps.map(labelAfter)))
+    const labelAfter = ({ changes }: Transition) => changeAt(changes, level)?.after ?? labels[reads.indexOf(level)]!;
+    for (const label of new Set(transitions.map(labelAfter)))
       memoised(this.filed[level.position]!, label, () => []).push(expansion);
   }
 
@@ -100,10 +100,10 @@ export class KnownSteps {
   }
 
   private stepsOf(expansion: Expansion): readonly KnownStep[] {
-    return memoised(this.steps, expansion, ({ reads, labels, steps }) =>
-      steps
-        .filter((changes) => changes.length > 0)
-        .map((changes) => {
+    return memoised(this.steps, expansion, ({ reads, labels, transitions }) =>
+      transitions
+        .filter(({ changes }) => changes.length > 0)
+        .map(({ changes }) => {
           const kept = [...new Set(reads)]
             .filter((level) => changeAt(changes, level) === undefined)
             .map((level) => keeping(level, labels[reads.indexOf(level)]!));
@@ -143,17 +143,9 @@ export class KnownSteps {
     else if (change.before !== NONE) push(change.before, change.after);
     else
       for (let at = source + EDGES, end = store.endOf(source); at < end; at += 2) {
-        const after = this.resultOf(change, words[at]!);
+        const after = this.changes.knownResultOf(change, words[at]!);
         if (after !== NONE) push(words[at]!, after);
       }
-  }
-
-  /** Returns the label after a change that does not read its level, or NONE if it is impossible or not yet known. */
-  private resultOf({ level, after, operation, message }: Change, label: number): number {
-    const { levels, operations } = this.changes;
-    if (message !== NONE && !levels.isKnownDeliverable(level, label, message)) return NONE;
-    if (operation !== NONE) return operations.knownResultOf(operation, label) ?? NONE;
-    return after === NONE ? label : after;
   }
 }
 

@@ -48,7 +48,7 @@ export class Layers implements Root {
     const backwards = [...(isStep ? [path.map(pairs.after)] : []), path.map(pairs.before)];
     for (const layer of this.all.slice(0, -1).reverse()) {
       const steps = this.sets.image(layer, pairs.labelling);
-      const sources = pairs.sourcesOf(store, steps, store.setOf(backwards.at(-1)!));
+      const sources = pairs.sourcesOf(steps, store.setOf(backwards.at(-1)!));
       if (sources === EMPTY) throw new Error("a state of the decision diagram has no predecessor");
       backwards.push(store.pathIn(sources));
     }

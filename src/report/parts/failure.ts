@@ -89,17 +89,17 @@ function notesOn(result: Result, { counterexample, random, shrunk }: Failure): s
   if (result.replayOf !== undefined) return [`saved in ${saved}, and replayed with its parameters`];
   const { external } = result;
   if (external?.isReplay && saved === external.trace) return [foundText(external)];
-  const { kind, isShortest } = result.properties.find(({ name }) => name === counterexample.property) ?? {};
+  const { isShortest } = result.properties.find(({ name }) => name === counterexample.property) ?? {};
   const isSampled = isShortest === false && result.guided !== undefined;
   const states = result.zones === undefined ? statesText(result) : `${statesText(result)} (${zonesText(result)})`;
   const effort = `${states}${isSampled ? ` and ${guidedText(result)}` : ""} in ${seconds(result.seconds)}`;
-  const isSkipped = kind === "eventually" && result.engine.levels !== undefined;
-  const searched = isSkipped ? "decision diagrams do not search for it" : `the search found none in ${effort}`;
-  const found = saved === undefined ? effort : `saved in ${saved}; ${searched}`;
+  const found = saved === undefined ? effort : `saved in ${saved}; the search found none in ${effort}`;
   const reduced = result.reduction === undefined ? reducedText(result) : "reduced";
   if (external !== undefined && saved === undefined)
     return [foundText(external), present(found, shortestText(result, counterexample)).join(", "), reduced];
-  if (isShortest === false && saved === undefined) return [found, waitText(result), reduced, stagesText(result)];
+  // No engine looks for a shortest lasso.
+  if (isShortest === false && saved === undefined && counterexample.loop === undefined)
+    return [found, waitText(result), reduced, stagesText(result)];
   return [present(found, shortestText(result, counterexample)).join(", "), reduced, stagesText(result)];
 }
 
