@@ -52,6 +52,7 @@ export const leader = defineNode<Leader, Message, Fact>({
       const last = Math.max(-1, ...self.reported.keys());
       // To break agreement, replace `self.reported.get(self.next)?.entry ?? null` with `null` in the next line.
       while (self.next <= last) propose(self, self.reported.get(self.next)?.entry ?? null, context);
+      // A retried request may get a second slot. The replicas then only repeat its reply, which the leader lacks.
       for (const id of self.queue.splice(0)) propose(self, id, context);
       self.reported.clear();
     },

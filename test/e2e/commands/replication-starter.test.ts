@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { check, simulate } from "synod";
+import { check, scenario, simulate } from "synod";
 import { schedules } from "synod/fast-check";
 import { describe, expect, test } from "vitest";
 import { log } from "../../../starter/replication/log.ts";
@@ -45,4 +45,23 @@ test("a client whose retry is not fair may never be answered", async () => {
   expect(properties.filter(({ status }) => status === "violated").map(({ name }) => name)).toEqual([
     "every-request-is-answered",
   ]);
+});
+
+test("a request that a new leader both adopts and receives has two slots, but is executed once", () => {
+  const script = `
+    client 0 -> leader 0   request
+    leader 0 -> replica 0  propose
+    client 0 retry
+    client 0 -> leader 1   request
+    leader 1 -> replica 0  prepare
+    replica 0 -> leader 1  promise
+    leader 1 -> replica 0  propose slot 0
+    replica 0 -> leader 1  vote
+    leader 1 -> replica 0  decide
+    leader 1 -> replica 0  propose slot 1
+    replica 0 -> leader 1  vote
+    leader 1 -> replica 0  decide`;
+  const { end } = scenario(log({ replicas: 1, requests: 1 }), script);
+  const decided = new Map([0, 1].map((slot) => [slot, "client 0/1"]));
+  expect(end).toMatchObject({ nodes: { replica: [{ decided, machine: { next: 2, count: 1 } }] } });
 });
