@@ -66,12 +66,12 @@ export const ROWS: readonly Row[] = [
   // Three servers and two terms, with messages in flight that can be reordered.
   row("raft", { timeouts: 4, restarts: 0 }, 8_328_575, "large", ["spin", "yardstick"]),
   row("multi-paxos/leads-twice-announced", {}, 5_680_545, "large", ["yardstick"]),
-  withFourInvariants(row("multi-paxos/snapshots-announced", {}, 6_779_796, "large", ["yardstick"])),
+  withFourInvariants(row("multi-paxos/snapshots-announced", {}, 6_843_424, "large", ["yardstick"])),
   // Messages can be lost or duplicated at almost any point, so each state has many successors.
   withFourInvariants(row("multi-paxos/pipelining", { losses: 4, duplications: 2 }, 6_817_375, "large", ["yardstick"])),
   // No other checker can finish these.
   { ...byDefault("replicated-log/members", { servers: 3 }, 39_606_611_290), properties: ["one-order"] },
-  byDefault("multi-paxos/snapshots-announced", { epochs: 3 }, 22_012_109_203),
+  byDefault("multi-paxos/snapshots-announced", { epochs: 3 }, 22_212_019_618),
   byDefault("replicated-log", { clients: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" }, 1_222_339_064),
 ];
 

@@ -11,6 +11,7 @@ import type { Post } from "../post.ts";
 import type { ClientCache } from "../reply-cache.ts";
 import type { ServerState } from "../server.ts";
 import { at, FIRST_SLOT, type Slot } from "../slot.ts";
+import { NOOP } from "../value.ts";
 import type { Ask, CatchingUp, Known } from "./catch-up.ts";
 
 export interface Snapshot {
@@ -71,7 +72,10 @@ export const Snapshots = (Plain: ClassOf<CatchingUp>) =>
     install(self: Snapshotting, snapshot: Snapshot, post: Post): void {
       // Otherwise the learner might revert to an older snapshot.
       if (!this.mayInstall(self, snapshot)) return;
+      const skipped = self.chosen.filter(({ slot }) => slot >= self.executed && slot < snapshot.position);
       beginFrom(self, snapshot);
+      // A leader replies when it executes a slot. Otherwise nobody would answer the requests that waited behind a gap.
+      for (const { value } of skipped) if (value !== NOOP && this.mayAnswer(self)) this.answer(self, value, post);
       self.snapshot = snapshot;
       // Otherwise deleting the covered slots would be delayed.
       this.onSnapshot(self, post);

@@ -11,8 +11,10 @@ import type { ClassOf } from "../layer.ts";
 import type { Promised } from "../leader-state.ts";
 import type { MessageOf } from "../messages.ts";
 import type { Post } from "../post.ts";
+import { cacheOf } from "../reply-cache.ts";
 import type { Step } from "../server.ts";
 import { FIRST_SLOT, later, type Slot } from "../slot.ts";
+import type { Request, RequestId } from "../value.ts";
 import type { Ask } from "./catch-up.ts";
 import type { Snapshot, Snapshotting, SnapshottingServer } from "./snapshot.ts";
 
@@ -109,6 +111,11 @@ export const truncating = ({ servers, snapshots, snapshotEvery }: TruncationOpti
           if (truncated !== undefined) this.install(self, truncated.snapshot, post);
         }
         return later(firstSlot, self.snapshot.position);
+      }
+
+      /** Once a request's slot is deleted and its reply is evicted, only the floor shows that it was executed. */
+      override mayPropose(request: Request, placed: readonly RequestId[], self: Truncating): boolean {
+        return request.seq > cacheOf(self.cache, request.client).floor && super.mayPropose(request, placed, self);
       }
 
       /** An acceptor never votes in a deleted slot, since that would reopen a slot that all others may have deleted. */

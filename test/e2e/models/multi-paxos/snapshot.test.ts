@@ -1,6 +1,7 @@
 // Tests snapshots in a server: what is truncated, how truncation is reported, and how other servers handle it.
 import { describe, expect, test } from "vitest";
 import type { AnyServerState as ServerState } from "../../../../models/multi-paxos/every-layer.ts";
+import { leading } from "../../../../models/multi-paxos/leader-state.ts";
 import type { Snapshot } from "../../../../models/multi-paxos/snapshots/snapshot.ts";
 import { act, deliver, react, restarted } from "../../../models/one-step.ts";
 import { a, a2, b, epoch, seq, serverWith, slot, state, vote } from "./words.ts";
@@ -184,4 +185,28 @@ describe("catching up", () => {
     expect(after.cache).toHaveLength(2);
     expect(after).toMatchObject({ promised: 4, votes: [] });
   });
+});
+
+test("a leader does not propose a request again whose slot is deleted and whose reply is evicted", () => {
+  const cache = [{ client: 0, floor: seq(1), replies: [] }];
+  const before = executed({ ...behind, cache, leadership: leading(epoch(0), slot(1), []) });
+  const sentFor = ({ client: _, ...request }: typeof a) =>
+    deliver(node, { before, from: "client 0", message: { type: "request", ...request }, at: 0 }).sent;
+  expect(sentFor(a)).toEqual([]);
+  expect(sentFor(a2)).toMatchObject([["every server", { type: "accept", slot: 1, value: a2 }]]);
+});
+
+test("a server executes the slot that it knew to be chosen when a snapshot closes the gap before it", () => {
+  const waiting = state({ chosen: [{ slot: slot(1), value: b }] });
+  const { after } = hear(waiting, { type: "known", chosen: [], snapshot } as never);
+  expect(after).toMatchObject({ executed: 2, application: "a1 b1" });
+});
+
+test("a leader answers a chosen request that a snapshot keeps it from executing", () => {
+  const cache = [...snapshot.cache, { client: 1, floor: seq(0), replies: [{ seq: seq(1), reply: "a1 b1" }] }];
+  const known = { type: "known", chosen: [], snapshot: { ...snapshot, position: slot(2), cache } } as never;
+  const follower = state({ chosen: [{ slot: slot(1), value: b }] });
+  const leader = { ...follower, leadership: leading(epoch(1), slot(0), []) };
+  expect(hear(leader, known).sent).toEqual([["client 1", { type: "reply", seq: 1, reply: "a1 b1" }]]);
+  expect(hear(follower, known).sent).toEqual([]);
 });
