@@ -44,7 +44,7 @@ export interface Findings extends Pick<CheckResult, Reported> {
   readonly stoppedTimers?: () => readonly StoppedTimer[];
   /** Step coverage by phase. It is empty for a staged search, since each stage sees only part of the model. */
   readonly covered: readonly CoveredStep[];
-  /** The progress properties that are vacuous. */
+  /** The `possible` properties whose goal holds in no state. */
   readonly vacuous: readonly string[];
   readonly reduction: ReductionResult | undefined;
   /** Undefined if the search was exhaustive. */

@@ -13,7 +13,9 @@ export function remediesFor<State>(part: Part<State>, { reduce }: CheckOptions, 
   if (!reduce && whyInFull(part, undefined) === undefined && hasSomethingToReduce(system, isConfined))
     remedies.push("reduce");
   // Without messages, every step is an external event, so a limit on them would only be one on the depth.
-  if (!isConfined && system.components.some(({ inboxOf }) => inboxOf !== undefined)) remedies.push("external");
+  const hasMessages = system.components.some(({ inboxOf }) => inboxOf !== undefined);
+  const hasSafety = part.properties.some(({ kind }) => kind === "always" || kind === "step");
+  if (!isConfined && hasMessages && hasSafety) remedies.push("external");
   return remedies;
 }
 

@@ -119,6 +119,8 @@ export class SetEvaluator<State> {
   *satisfying(set: number): Work<number> {
     const { store, levels } = this.sets;
     const { evaluator } = this;
+    // The audit can expose a goal that remembers having been true only if that was false at first.
+    this.warmUp(store.intersection(this.sets.initial(), set), "states");
     this.warmUp(set, "states");
     for (;;) {
       const quotient = new Quotient(this.sets, evaluator.parts[0]!.reads).dropConstantLevels();

@@ -15,6 +15,7 @@ import { FairStates } from "../../../src/engine/diagrams/liveness/fair-states.ts
 import { counters } from "../../engine/counters.ts";
 import type { Components } from "../../engine/random-systems.ts";
 import { modelOf } from "../../model-of.ts";
+import { inRange } from "../stopping-points.ts";
 import { withTurns } from "../turns.ts";
 import { type Arrow, FAIRNESS, type Graph, modelOf as modelOfGraph } from "./graphs.ts";
 import { knownGraphs } from "./known-graphs.ts";
@@ -170,6 +171,21 @@ describe.each(["explicit", "diagrams"] as const)("with the engine %s", (engine) 
     expect(await resultOf(modelOf(system, done))).toMatchObject({ status: "held" });
   });
 
+  test.each([0, 2])("a trigger that matters need not be defined in the goal state %i", async (undefinedAt) => {
+    const isAsked = (state: Components) => {
+      if (state["counter 0"] === undefinedAt) throw new Error("boom");
+      return true;
+    };
+    const served = leadsTo<Components>("served", isAsked, (state) => state["counter 0"] !== 1);
+    expect(await resultOf(modelOf(counters([2]), served))).toMatchObject({ status: "held" });
+  });
+
+  test("a goal that remembers having been true is refused", async () => {
+    let hasBeenTrue = false;
+    const latch = eventually<Components>("latch", (state) => (hasBeenTrue ||= state["counter 0"] !== 0));
+    await expect(resultOf(modelOf(counters([20]), latch))).rejects.toMatchObject({ code: "SYN013" });
+  });
+
   test("an exception in a trigger has a trace", async () => {
     const isAsked = (state: Components) => {
       if (state["counter 0"] === 2) throw new Error("boom");
@@ -191,7 +207,7 @@ describe.each<[string, CheckOptions]>([
   ["alone", { engine: "diagrams" }],
   ["in turns", { statistics: false }],
 ])("while diagrams that run %s decide liveness", (_, options) => {
-  test.each(["time", "memory", "interrupted"])("the limit %s leaves it undecided", async (limit) => {
+  test.each(["time", "memory", "interrupted"])("the limit %s leaves only that undecided", async (limit) => {
     const stop = new AbortController();
     const { prune } = FairStates.prototype;
     onTestFinished(() => void vi.restoreAllMocks());
@@ -204,11 +220,11 @@ describe.each<[string, CheckOptions]>([
       return prune.call(this);
     });
     const full = eventually<Components>("full", (state) => state["counter 0"] === 9);
-    const model = modelOf(counters(Array(12).fill(9)), full);
+    const model = modelOf(counters(Array(12).fill(9)), inRange, full);
     const limits = { time: 1e6, maxMemory: 2 ** 40, signal: stop.signal };
     expect(await withTurns(["diagrams"], () => check(model, { ...options, ...limits }))).toMatchObject({
       inconclusive: { kind: "limit", limit },
-      properties: [{ status: "unknown" }],
+      properties: [{ status: "held" }, { status: "unknown" }],
     });
   });
 });

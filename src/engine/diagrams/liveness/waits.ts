@@ -98,9 +98,9 @@ export class Waits {
     const { store, levels, relation } = this.sets;
     const steps = new KnownSteps(store, relation.changes);
     const backwards = [store.pathIn(arrived)];
-    for (const sets of [waiting.map(({ node }) => node), layers.all])
+    for (const byLength of [waiting.map(({ node }) => node), layers.all])
       while (backwards.length < waiting.length) {
-        const earlier = sets[waiting.length - backwards.length - 1]!;
+        const earlier = byLength[waiting.length - backwards.length - 1]!;
         const sources = steps.between(earlier, store.setOf(backwards.at(-1)!), "sources");
         if (sources === EMPTY) break;
         backwards.push(store.pathIn(sources));
