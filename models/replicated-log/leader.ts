@@ -80,7 +80,7 @@ export const onPromise: On<"promise", LeaderOptions> = (self, { epoch, votes }, 
   self.leadership = leading;
   const last = Math.max(-1, ...reported.keys());
   for (let slot = self.executed; slot <= last; slot++)
-    propose(leading, epoch, rules.adopt(reported.get(slot)), context);
+    rules.propose(leading, epoch, rules.adopt(reported.get(slot)), context);
 };
 
 // ---- Pipelining: voting in several slots at once (slide 10)
@@ -130,20 +130,27 @@ export function slotOf(self: Server, { open, next }: Leading, client: Address, n
   return undefined;
 }
 
+/** A client acknowledges a request once it has the reply, which the servers then evict. */
+const isAcknowledged = ({ sessions }: Server, { client, number }: Request): boolean =>
+  number <= (sessions.get(client)?.acknowledged ?? -1);
+
 /** The lecture's three cases: a request is already executed, still in flight, or new. */
-export function onRequest(self: Server, request: Request, context: ServerContext, { window }: LeaderOptions): void {
+export function onRequest(self: Server, request: Request, context: ServerContext, options: LeaderOptions): void {
+  const { window, rules } = options;
   if (self.leadership?.phase !== "leading") return;
   const { client, number } = request;
   const reply = self.sessions.get(client)?.replies.get(number);
   // 1. Already executed: resend the reply; otherwise a lost reply would never be recovered.
   if (reply !== undefined) return context.send(client, { type: "reply", number, reply });
+  // If the reply has been evicted, this is a late copy for which nobody waits; otherwise it would look new.
+  if (rules.isAcknowledged(self, request)) return;
   // 2. In flight: wait; otherwise every duplicate would waste a slot.
   if (slotOf(self, self.leadership, client, number) !== undefined) return;
-  // 3. New, or so old that its reply was evicted, in which case the learners skip it: propose it. If the window is
-  // full, drop it and let the client resend; otherwise the number of slots in flight would be unbounded.
-  if (self.leadership.next < self.executed + window) propose(self.leadership, self.promised, request, context);
+  // 3. New: propose it. If the window is full, drop it and let the client resend; otherwise the number of slots in
+  // flight would be unbounded.
+  if (self.leadership.next < self.executed + window) rules.propose(self.leadership, self.promised, request, context);
 }
 
 // ---- The rules that a seeded bug can replace
 
-export const leaderRules = { nextEpoch, isQuorum, isLater, adopt, mayDecide };
+export const leaderRules = { nextEpoch, isQuorum, isLater, adopt, propose, mayDecide, isAcknowledged };

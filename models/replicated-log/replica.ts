@@ -8,7 +8,7 @@
  * to the result. The checker can therefore try every event on the same state. A real server needs no old states, so it
  * runs the same handlers directly on its state.
  *
- * Small functions such as `mayVote` are the safety rules. Handlers call them through `rules`, as in `rules.mayVote`,
+ * Small functions such as `mayVote` are the rules. Handlers call them through `rules`, as in `rules.mayVote`,
  * so that a seeded bug can replace one.
  */
 import type { Epoch } from "../basic-paxos/epoch.ts";
@@ -46,12 +46,15 @@ export const onPrepare: On<"prepare", ReplicaOptions> = (self, { epoch, slot }, 
   context.send(context.from, { type: "promise", epoch, votes: rules.report(self, slot) });
 };
 
-/** Keeps the promise. A deposed leader may still propose, but it can no longer get a quorum of votes. */
-const mayVote = ({ promised }: Server, epoch: Epoch): boolean => epoch >= promised;
+/**
+ * Keeps the promise. A deposed leader may still propose, but it can no longer get a quorum of votes. The slot does not
+ * matter: a server that has voted there must vote again for a later leader.
+ */
+const mayVote = ({ promised }: Server, epoch: Epoch, _slot: Slot): boolean => epoch >= promised;
 
 /** Phase 2b. A vote implies a promise, because the server may have missed the prepare. */
 export const onAccept: On<"accept", ReplicaOptions> = (self, { epoch, slot, value }, context, { rules }) => {
-  if (!rules.mayVote(self, epoch)) return;
+  if (!rules.mayVote(self, epoch, slot)) return;
   self.promised = epoch;
   // Step down; otherwise this server would propose in another server's epoch.
   if (context.from !== context.self) self.leadership = null;
@@ -83,10 +86,7 @@ export const onLearn: On<"learn", ReplicaOptions> = (self, { slot, value }, cont
 
 // ---- Learner: the reply cache (slides 18 and 19; for slides 13 and 20, see extensions/snapshots.ts)
 
-/**
- * A request can be chosen in two slots: by two leaders, or by one that gets a late copy after it has evicted the reply.
- * Only the first counts; otherwise it would run twice.
- */
+/** Two leaders can get a request chosen in two slots. Only the first counts; otherwise it would run twice. */
 const isNew = ({ acknowledged, replies }: Session, number: number) => number > acknowledged && !replies.has(number);
 
 /**

@@ -13,7 +13,9 @@ import {
 import { ownerOf } from "../../basic-paxos/epoch.ts";
 import { majority } from "../../basic-paxos/quorum.ts";
 import type { Properties } from "../guarantees.ts";
+import { NOOP } from "../messages.ts";
 import { has, losesVotes, type Options } from "./parameters.ts";
+import { nameOf, requestIn } from "./values.ts";
 import type { LogView, ServerView } from "./view.ts";
 
 export function safeguardsIn(options: Options): Properties {
@@ -31,6 +33,7 @@ export function safeguardsIn(options: Options): Properties {
     ...(has(options, "votes apart") || options.servers > 3 ? [countsOnlyCurrentVotes] : []),
     ...(hasMembers ? [votesOnlyAfterTheChange] : []),
     ...(hasMembers || clients * Math.min(requests, outstanding) > window ? [proposesWithinTheWindow] : []),
+    ...(repeatsRequests(options) ? [proposesOnce(options)] : []),
   ];
   return options.syncs ? all.filter((each) => !forbiddingRollback.includes(each)) : all;
 }
@@ -129,6 +132,39 @@ const proposesWithinTheWindow = stepEach<LogView, ServerView>(
   },
   { about: "A leader takes no new request while `window` slots are in flight. Membership changes rely on this." },
 );
+
+const repeatsRequests = ({ clients, retries, duplications, timeouts, impatient }: Options): boolean =>
+  clients > 0 && (retries + duplications > 0 || (timeouts > 0 && impatient === "all"));
+
+const proposesOnce = (options: Options) =>
+  stepEach<LogView, ServerView>(
+    "proposes-once",
+    servers,
+    (was, is) => {
+      const [before, after] = [was.leadership, is.leadership];
+      // A new leader must propose every reported vote again, even if two of them are for the same request.
+      if (before?.phase !== "leading" || after?.phase !== "leading") return undefined;
+      if (after.next <= before.next || is.epoch !== was.epoch) return undefined;
+      const request = requestAt(is, before.next);
+      if (request === null) return undefined;
+      const proposal = `slot ${before.next}: ${is.name} proposes ${request.op}`;
+      for (let slot = was.executed; slot < before.next; slot++)
+        if (requestAt(was, slot)?.id === request.id)
+          return violation(`${proposal}, which is in flight in slot ${slot}`);
+      if (!was.application.split(" ").includes(request.op)) return undefined;
+      // The purpose of closing a session is to forget its requests.
+      if (has(options, "sessions") && was.caches.every(({ client }) => client !== request.client)) return undefined;
+      return violation(`${proposal}, which it has already executed`);
+    },
+    { about: "A leader gives no new slot to a request that it has in flight or has executed." },
+  );
+
+/** Returns the request that a leader is proposing in a slot, or else the one that it has learned there. */
+function requestAt(leader: ServerView, slot: number) {
+  const open = leader.leadership?.phase === "leading" ? leader.leadership.open.get(slot) : undefined;
+  if (open !== undefined) return requestIn(nameOf(open.value));
+  return requestIn(leader.learned.find((each) => each.slot === slot)?.value ?? NOOP);
+}
 
 const votesOnlyAfterTheChange = alwaysEach<LogView, ServerView>(
   "votes-only-after-the-change",

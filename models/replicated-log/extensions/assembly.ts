@@ -15,7 +15,7 @@ import { type Program, type Server, server, soundRules, type Voted } from "../se
 import { catchingUp } from "./catching-up.ts";
 import { changingMembers, type Joining, memberRules, serverWithMembers } from "./members.ts";
 import { type Recovering, recovery, recoveryRules, votesApart } from "./recovery.ts";
-import { nextForSessions, sessionRules, sessions } from "./sessions.ts";
+import { isAcknowledgedInSession, nextForSessions, sessionRules, sessions } from "./sessions.ts";
 import { type Snapshotting, snapshotRules, snapshots } from "./snapshots.ts";
 
 /** The extensions, from the innermost to the outermost. */
@@ -95,7 +95,7 @@ export function assemble(
     refusals: (node: ServerNode) => extendNode(node, refusals(sizes, application.isKnown)),
     "catching-up": (node: ServerNode) => extendNode(node, catchingUp),
     recovery: (node: ServerNode) => extendNode(node, recovery(addressesOf(sizes.servers), rules)),
-    snapshots: (node: ServerNode) => extendNode(node, snapshots(sizes.every, rules)),
+    snapshots: (node: ServerNode) => extendNode(node, snapshots(sizes.every, rules, node.on)),
     members: (node: ServerWith<Snapshotting>) => extendNode(node, changingMembers(options)),
     leaving: (node: ServerNode) => extendNode(node, leaving),
     rejoining: (node: ServerWith<Snapshotting & Recovering>) => extendNode(node, rejoining(rules)),
@@ -115,6 +115,7 @@ function rulesFor({ outstanding }: Sizes, features: readonly Feature[], { isKnow
     ...recoveryRules,
     ...snapshotRules,
     ...sessionRules,
+    ...(hasSessions && { isAcknowledged: isAcknowledgedInSession }),
     ...(features.includes("members") && { isQuorum: memberRules.isQuorum }),
     ...(features.includes("acknowledgements") && acknowledgementRules),
     canExecute(self: Server): boolean {

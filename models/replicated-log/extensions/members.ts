@@ -113,6 +113,11 @@ export const memberRules = {
    * change.
    */
   hasCaughtUp: ({ snapshot }: Snapshotting, slot: Slot, alpha: number): boolean => slot < snapshot.executed + alpha,
+  /**
+   * A server that has executed enough slots to vote takes the snapshot at once. Otherwise a leader whose snapshot is
+   * overdue would ignore its own proposal, which nobody sends to it again.
+   */
+  lacksOnlySnapshot: ({ executed }: Server, slot: Slot, alpha: number): boolean => slot < executed + alpha,
   /** A replacement that is still recovering might lead in an epoch that the destroyed server has already used. */
   mayTakeOver: ({ unheard }: Partial<Recovering>): boolean => unheard === undefined || unheard.size === 0,
 };
@@ -172,7 +177,7 @@ export function changingMembers(
       learn: afterwards,
       snapshot: afterwards,
       accept(self, { slot }, { from }, plain) {
-        // See `hasCaughtUp`.
+        if (!rules.hasCaughtUp(self, slot, alpha) && rules.lacksOnlySnapshot(self, slot, alpha)) takeSnapshot(self);
         if (rules.hasCaughtUp(self, slot, alpha)) plain();
         else self.ahead = from;
       },

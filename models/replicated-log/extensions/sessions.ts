@@ -8,7 +8,7 @@
 import type { Address, Draft, NodeExtension } from "synod";
 import type { Answered, Client } from "../client.ts";
 import { type Message, NOOP, type Request, type Slot } from "../messages.ts";
-import type { Server, Session, Voted } from "../server.ts";
+import { type Rules, type Server, type Session, soundRules, type Voted } from "../server.ts";
 
 /** The command of request 0, which opens a session. The client numbers its next request one higher than the reply. */
 export const OPEN = "open";
@@ -38,6 +38,10 @@ export const sessionRules = {
   beginsAfter: lastNumberIn,
 };
 
+/** The reply to an open is not cached, so a repeated open goes through the log again. */
+export const isAcknowledgedInSession: Rules["isAcknowledged"] = (self, request) =>
+  request.command !== OPEN && soundRules.isAcknowledged(self, request);
+
 export interface OpenSession extends Session {
   /** The last slot that held a request from this session. */
   readonly used: Slot;
@@ -57,9 +61,15 @@ export interface Audited {
 /** Adds sessions to a server. Its `canExecute` rule must return false for requests that `nextForSessions` returns. */
 export const sessions = (
   options: SessionOptions,
-  rules: typeof sessionRules,
+  rules: Rules & typeof sessionRules,
 ): NodeExtension<Server, object, Message | Closed, Voted> => ({
   on: {
+    request(self, { number, command }, { from, send }, plain) {
+      const isOld = rules.isAcknowledged(self, { client: from, number, command });
+      // The leader proposes no such request. Its client may still wait, if the number is from an earlier session.
+      if (isOld && self.leadership?.phase === "leading") send(from, { type: "closed", number });
+      else plain();
+    },
     learn(self, _, context, plain) {
       for (;;) {
         const first = self.executed;

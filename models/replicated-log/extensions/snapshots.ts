@@ -5,7 +5,7 @@
  *
  * In an extension's handler, `plain()` runs the handler that it wraps.
  */
-import type { Delivery, Draft, NodeExtension } from "synod";
+import type { Delivery, Draft, NodeDefinition, NodeExtension } from "synod";
 import type { Epoch } from "../../basic-paxos/epoch.ts";
 import type { Message, Slot } from "../messages.ts";
 import type { Server, Voted } from "../server.ts";
@@ -13,8 +13,10 @@ import type { Missing } from "./catching-up.ts";
 import type { Recover } from "./recovery.ts";
 
 type Snapshot = Pick<Server, "executed" | "state" | "sessions">;
-type Said = Message | Missing | Recover | { readonly type: "snapshot"; readonly snapshot: Snapshot };
+export type SnapshotMessage = { readonly type: "snapshot"; readonly snapshot: Snapshot };
+type Said = Message | Missing | Recover | SnapshotMessage;
 type Self = Draft<Server & Snapshotting>;
+type Handlers = Pick<NodeDefinition<Server, Message, Voted>["on"], "learn">;
 
 export interface Snapshotting {
   snapshot: Snapshot;
@@ -25,25 +27,42 @@ export const snapshotRules = {
   mayAnswer: ({ snapshot }: Snapshotting, slot: Slot): boolean => slot >= snapshot.executed,
   /** Keeps the votes in later slots, which may be the only evidence of a decision. */
   takeSnapshot,
+  /** Otherwise a server that needs a discarded slot would wait forever. */
+  sendSnapshot({ snapshot }: Snapshotting, { from, send }: Delivery<Said, Voted>): void {
+    send(from, { type: "snapshot", snapshot });
+  },
+  /**
+   * A snapshot may close the gap before a chosen slot. The server then executes it as if it had just learned it;
+   * otherwise the slot would wait for another decision, which may never come.
+   */
+  resume(self: Self, context: Delivery<Said, Voted>, { learn }: Handlers): void {
+    const value = self.chosen.get(self.executed);
+    if (value !== undefined) learn?.(self, { type: "learn", slot: self.executed, value }, context);
+  },
+  /** Otherwise the leader might wait forever for the promise of the server that sent a snapshot instead. */
+  prepareAgain(self: Server, { from, send }: Delivery<Said, Voted>): void {
+    send(from, { type: "prepare", epoch: self.promised, slot: self.executed });
+  },
 };
 
-/** Makes a server take a snapshot after `every` slots. */
+/** Makes a server take a snapshot after `every` slots. `inner` has the handlers of the server that is extended. */
 export const snapshots = (
   every: number,
   rules: typeof snapshotRules,
+  inner: Handlers,
 ): NodeExtension<Server, Snapshotting, Said, Voted> => {
   /** Wraps the handlers of messages that refer to a slot. */
   function unlessForgotten(
     self: Self,
     { slot, epoch = self.promised }: { readonly slot: Slot; readonly epoch?: Epoch },
-    { self: me, from, send }: Delivery<Said, Voted>,
+    context: Delivery<Said, Voted>,
     plain: () => void,
   ): void {
     // See `mayAnswer`.
     // Without the epoch check, every delayed message from a former leader would be answered with a full snapshot.
     if (rules.mayAnswer(self, slot) || epoch < self.promised) plain();
     // Otherwise a leader whose own vote is delayed would send itself a snapshot that it already has.
-    else if (from !== me) send(from, { type: "snapshot", snapshot: self.snapshot });
+    else if (context.from !== context.self) rules.sendSnapshot(self, context);
   }
 
   return {
@@ -71,15 +90,13 @@ export const snapshots = (
         // Otherwise a delayed message would bring back a discarded slot.
         if (slot < self.snapshot.executed) self.chosen.delete(slot);
       },
-      /** A preparing leader continues from the snapshot and requests the missing promise again. */
-      snapshot(self, { snapshot }, { from, send }) {
+      snapshot(self, { snapshot }, context) {
         // Otherwise a learner might revert to an older snapshot, or never catch up.
         if (snapshot.executed > self.executed) install(self, snapshot);
         // Otherwise a recovering server would keep asking for slots that the others have discarded.
         else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot);
-        if (self.leadership?.phase !== "preparing") return;
-        // Otherwise the leader might wait forever for this promise.
-        send(from, { type: "prepare", epoch: self.promised, slot: self.executed });
+        rules.resume(self, context, inner);
+        if (self.leadership?.phase === "preparing") rules.prepareAgain(self, context);
       },
     },
   };

@@ -4,6 +4,7 @@
  * first request, and the leader would otherwise get a copy from every follower.
  */
 import type { Address, Delivery, Draft, NodeDefinition } from "synod";
+import type { SnapshotMessage } from "../extensions/snapshots.ts";
 import type { Message } from "../messages.ts";
 import type { Server, Voted } from "../server.ts";
 import type { Following } from "./leadership.ts";
@@ -12,8 +13,9 @@ type Request = Extract<Message, { type: "request" }> & { readonly mayForward?: b
 
 type Said =
   | Message
+  | SnapshotMessage
   | { readonly type: "forward"; readonly client: Address; readonly request: Request }
-  | { readonly type: "relay"; readonly client: Address; readonly answer: Message };
+  | { readonly type: "relay"; readonly client: Address; readonly answer: Said };
 
 export interface Forwarding {
   /** The follower through which each client's latest request arrived, unless it arrived directly. */
@@ -52,13 +54,17 @@ export function withForwarding(
       learn(self, message, context) {
         onLearn?.(self, message, self.routes.size === 0 ? context : routed(self, context));
       },
+      // The server may execute the slots after the snapshot, and answer their requests.
+      snapshot(self, message, context) {
+        inner.on.snapshot?.(self, message, routed(self, context));
+      },
       relay: (_, { client, answer }, { send }) => send(client, answer),
     },
   };
 }
 
 /** Returns a context that also sends each answer along its client's route. */
-function routed({ routes }: Self, context: Delivery<Said, Voted>): Delivery<Message, Voted> {
+function routed({ routes }: Self, context: Delivery<Said, Voted>): Delivery<Said, Voted> {
   return {
     ...context,
     send(client, answer) {

@@ -9,39 +9,10 @@ import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { leaderElection } from "../../../models/leader-election/index.ts";
 import { primaryBackup } from "../../../models/primary-backup/index.ts";
-import type { Options } from "../../../models/replicated-log/checking/parameters.ts";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import { NOOP } from "../../../models/replicated-log/messages.ts";
+import { choose, logWithFirstSlot, logWithLeader, prepare, takeOver } from "./phases.ts";
 import { Run } from "./run.ts";
-
-/** Phase 1 of the log: a server gets the promise that completes its quorum. */
-const prepare = (leader: number, follower: number) => `
-  server ${leader} -> server ${follower}  prepare
-  server ${follower} -> server ${leader}  promise`;
-
-/** A server times out, and runs phase 1 in its next epoch. */
-const takeOver = (leader: number, follower: number) => `
-  server ${leader} timeout
-  ${prepare(leader, follower)}`;
-
-/** Phase 2 of the log: a leader gets the vote that completes its quorum, and learns the value. */
-const choose = (slot: number, leader: number, follower: number) => `
-  server ${leader} -> server ${follower}  accept slot ${slot}
-  server ${follower} -> server ${leader}  accepted slot ${slot}`;
-
-/** Starts a run of the log in which server 0 leads, with the promise of server 1. */
-function logWithLeader(options: Partial<Options> = {}) {
-  const run = new Run(replicatedLog(options));
-  run.play(prepare(0, 1));
-  return run;
-}
-
-/** Continues until server 0 has executed a1 in slot 0, with the vote of server 1. The reply is in flight. */
-function logWithFirstSlot(options: Partial<Options> = {}) {
-  const run = logWithLeader(options);
-  run.play("client 0 -> server 0  request number 1", choose(0, 0, 1));
-  return run;
-}
 
 const twoInFlight = { requests: 2, outstanding: 2 };
 
@@ -306,7 +277,7 @@ describe("request IDs", () => {
     run.expectIgnored("client 0 -> server 0 request");
   });
 
-  test("slide 15: a copy that arrives after its reply was evicted takes a slot, but is not executed again", () => {
+  test("slide 15: a copy that arrives after its reply was evicted is not proposed again", () => {
     const run = logWithLeader({ requests: 2, duplications: 1 });
     const { server } = run.play(`
       client 0 => server 0  request
@@ -314,10 +285,9 @@ describe("request IDs", () => {
       ${choose(0, 0, 1)}
       server 0 -> client 0  reply
       client 0 -> server 0  request number 2
-      ${choose(1, 0, 1)}
-      client 0 -> server 0  request number 1
-      ${choose(2, 0, 1)}`);
-    expect([server[0]?.executed, server[0]?.state]).toEqual([3, "a1 a2"]);
+      ${choose(1, 0, 1)}`);
+    expect(server[0]?.sessions.get("client 0")?.replies.has(1)).toBe(false);
+    run.expectIgnored("client 0 -> server 0 request");
   });
 
   test("slide 15: a request that a later one has overtaken is not mistaken for a duplicate", () => {

@@ -47,14 +47,15 @@ test("learns-only-chosen sees a decision that a snapshot replaces at once", asyn
   expect(await check({ ...model, properties })).toMatchObject({ verdict: "violated" });
 });
 
-test("every configuration has an expected result, and every bug breaks one rule", () => {
+test("every configuration has an expected result, and every bug but one breaks a single rule", () => {
   // test/full/models/five-guarantees.test.ts covers these.
   const ofGuarantees = searches.map(({ configuration }) => configuration);
   const searched = replicatedLog.configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name);
   expect([...Object.keys(spaces), "served-three", ...Object.keys(WITH_FACTS), ...Object.keys(lengths)]).toEqual(
     searched.filter((name) => !ofGuarantees.includes(name)),
   );
-  for (const { breaks } of Object.values(bugs)) expect(Object.keys(breaks)).toHaveLength(1);
+  const withOtherCounts = Object.entries(bugs).filter(([, { breaks }]) => Object.keys(breaks).length !== 1);
+  expect(withOtherCounts.map(([name]) => name)).toEqual(["executes-again"]);
 });
 
 /** Multi-Paxos repeats its promise when a prepare is late or duplicated. */
