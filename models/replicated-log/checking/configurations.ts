@@ -7,6 +7,7 @@ import { type Bug, type BugName, bugs } from "../bugs.ts";
 import type { parameters } from "./parameters.ts";
 
 const takeover = { timeouts: 1, impatient: "server 1" } as const;
+const terminating = { ...takeover, termination: true } as const;
 const served = { extension: "served", window: 1, diskLosses: 0 } as const;
 const powerFailure = { syncs: true, restarts: 1 } as const;
 
@@ -36,43 +37,51 @@ const sound: readonly Configuration<typeof parameters>[] = [
   {
     name: "two-slots",
     about: "Like gap, but every message can reach every server, so each leader can get a slot of its own chosen.",
-    set: { ...takeover, clients: 2 },
+    set: { ...terminating, clients: 2 },
     full: true,
   },
   {
     name: "two-slots-retry",
     about: "Server 1 takes over during two sequential requests and one retry. Only leaders learn decisions.",
-    set: { ...takeover, requests: 2, retries: 1, late: "learn" },
+    set: { ...terminating, requests: 2, retries: 1, late: "learn" },
     full: true,
   },
   {
     name: "two-slots-snapshots",
     about: "Server 1 takes over during two pipelined requests, with snapshots. Decisions are not announced.",
-    set: { ...takeover, requests: 2, outstanding: 2, late: "learn", extension: "snapshots" },
+    set: { ...terminating, requests: 2, outstanding: 2, late: "learn", extension: "snapshots" },
     full: true,
   },
   {
     name: "two-slots-restart",
     about: "Like two-slots, and any one server crashes and restarts.",
-    set: { ...takeover, clients: 2, restarts: 1 },
+    set: { ...terminating, clients: 2, restarts: 1 },
     full: true,
   },
   {
     name: "two-slots-retry-restart",
     about: "Like two-slots-retry, and any one server crashes and restarts.",
-    set: { ...takeover, requests: 2, retries: 1, late: "learn", restarts: 1 },
+    set: { ...terminating, requests: 2, retries: 1, late: "learn", restarts: 1 },
     full: true,
   },
   {
     name: "two-slots-snapshots-restart",
     about: "Like two-slots-snapshots, and any one server crashes and restarts.",
-    set: { ...takeover, requests: 2, outstanding: 2, late: "learn", extension: "snapshots", restarts: 1 },
+    set: { ...terminating, requests: 2, outstanding: 2, late: "learn", extension: "snapshots", restarts: 1 },
     full: true,
   },
   {
     name: "all-guarantees",
     about: "Two pipelined requests, a retry, a takeover, a crash and snapshots. Decisions are not announced.",
-    set: { ...takeover, requests: 2, outstanding: 2, retries: 1, late: "learn", extension: "snapshots", restarts: 1 },
+    set: {
+      ...terminating,
+      requests: 2,
+      outstanding: 2,
+      retries: 1,
+      late: "learn",
+      extension: "snapshots",
+      restarts: 1,
+    },
     full: true,
   },
   {
@@ -404,7 +413,7 @@ const sound: readonly Configuration<typeof parameters>[] = [
   },
 ];
 
-/** The default check has a quickly found bug for each of the five guarantees, in their order, and one for sessions. */
+/** The default check has a quickly found bug for each of the five guarantees, for sessions and for termination. */
 const quickBugs: readonly BugName[] = [
   "half-is-enough",
   "noop-over-a-vote",
@@ -412,6 +421,7 @@ const quickBugs: readonly BugName[] = [
   "executes-again",
   "discards-later-votes",
   "numbers-begin-again",
+  "stalls-after-a-snapshot",
 ];
 
 const seeded = Object.entries<Bug>(bugs).map(

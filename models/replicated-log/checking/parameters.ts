@@ -24,7 +24,8 @@ export const parameters = {
   late: choice({
     default: "nothing",
     of: ["nothing", "learn", "learn and request", "request to server 0"],
-    about: "which messages never reach followers, to reduce the state space, or server 0, to cut it off from clients",
+    about:
+      "which messages never reach followers; request to server 0 drops learn too, and cuts server 0 off from clients",
   }),
   ownVotes: choice({
     default: "at once",
@@ -55,6 +56,10 @@ export const parameters = {
   liveness: flag({
     default: false,
     about: "whether to check a fault-free run from every state, which suits only small state spaces",
+  }),
+  termination: flag({
+    default: false,
+    about: "whether to check termination; it applies to one takeover by server 1, if no client needs to resend",
   }),
   refinement: flag({
     default: false,
@@ -90,6 +95,20 @@ export const losesVotes = (options: Options): boolean => has(options, "recovery"
 
 /** Whether the clients can neither reach server 0 nor hear from it. */
 export const isCutOff = ({ late }: Options): boolean => late === "request to server 0";
+
+/**
+ * Whether `termination` is requested and applies. A client can use up its retries before it needs one, so the property
+ * is limited to bounds in which no request or reply gets lost. For other bounds, use `liveness`.
+ */
+export function checksTermination(options: Options): boolean {
+  const { termination, clients, timeouts, impatient, late, losses, extension } = options;
+  // A leader that times out itself may execute a request without replying, and a power failure loses held messages.
+  const keepsRequests = impatient === "server 1" && timeouts <= 1 && !options.syncs;
+  if (!termination || clients === 0 || losses > 0 || !keepsRequests) return false;
+  // If followers learn, a snapshot from one of them can make the leader skip a request that nobody has answered.
+  if (extension === "snapshots") return late === "learn";
+  return extension === "none" && (late === "nothing" || late === "learn");
+}
 
 /** A server may take a snapshot after every slot. */
 export function sizesOf({ servers, clients, window, outstanding, extension }: Options): Sizes {

@@ -14,6 +14,7 @@ import {
 import { guaranteesIn, type Properties } from "../guarantees.ts";
 import { has, type Options } from "./parameters.ts";
 import { safeguardsIn } from "./safeguards.ts";
+import { terminationIn } from "./termination.ts";
 import type { LogView } from "./view.ts";
 
 /** The application state lists the executed commands. */
@@ -50,15 +51,20 @@ const newMembersGoOn = sometimes<LogView>(
   { about: "The new members have executed a request while most other servers are still unaware of the change." },
 );
 
+/** Without a takeover, both the old leader and the new member know of the change. */
+const canLeaveMostBehind = ({ servers, clients, requests, timeouts, restarts }: Options): boolean =>
+  clients * requests > 1 && (timeouts + restarts > 0 || servers > 3);
+
 export function propertiesIn(options: Options): Properties {
   const safety = [...guaranteesIn(options), ...safeguardsIn(options)];
   if (options.extension === "members")
-    return [...safety, oneOrder, ...(options.clients * options.requests > 1 ? [newMembersGoOn] : [])];
+    return [...safety, oneOrder, ...(canLeaveMostBehind(options) ? [newMembersGoOn] : [])];
   if (options.extension === "sessions") return [...safety, ...ofSessions];
   if (options.extension === "served") return [...safety, ...witnessesOfServed(options)];
   return [
     ...safety,
     ...(options.requests > options.outstanding ? [cachesAreBounded] : []),
+    ...terminationIn(options),
     aValueIsChosen,
     aRequestIsAnswered,
     ...(options.bug === "none" ? [...progressIn(options), ...witnessesIn(options)] : []),

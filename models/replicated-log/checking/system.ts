@@ -2,7 +2,7 @@
 import { type Address, actorSystem, bag, extendNode, type NodeExtension } from "synod";
 import { bugs } from "../bugs.ts";
 import { type Answered, type Client, client } from "../client.ts";
-import { type Application, addressesOf, assemble } from "../extensions/assembly.ts";
+import { type Application, addressesOf, assemble, type ServerNode } from "../extensions/assembly.ts";
 import { withRetries } from "../extensions/retries.ts";
 import { CLOSE, type Closed, inSession } from "../extensions/sessions.ts";
 import type { Message } from "../messages.ts";
@@ -11,7 +11,17 @@ import { servedClient } from "../served/served-client.ts";
 import { syncRules, withSyncs } from "../served/syncing.ts";
 import type { Server, Voted } from "../server.ts";
 import { clientWithFacts, factChecksIn, serverWithFacts } from "./facts.ts";
-import { CHANGE, featuresOf, has, isCutOff, losesVotes, nextMembersOf, type Options, sizesOf } from "./parameters.ts";
+import {
+  CHANGE,
+  checksTermination,
+  featuresOf,
+  has,
+  isCutOff,
+  losesVotes,
+  nextMembersOf,
+  type Options,
+  sizesOf,
+} from "./parameters.ts";
 import { commandOf, list, shown, UNKNOWN } from "./values.ts";
 import { replies, votes } from "./view.ts";
 
@@ -22,7 +32,7 @@ export const LEADER_TIMERS = ["heartbeat", "check quorum", "hand over"];
 export function systemOf(options: Options, stopped: readonly string[] = stoppedIn(options)) {
   const { clients, timeouts, impatient, restarts, losses, duplications } = options;
   const all = addressesOf(options.servers);
-  const server = serverIn(options);
+  const server = checksTermination(options) ? withUnfairTimers(serverIn(options)) : serverIn(options);
   const timers = Object.keys(server.timers ?? {}).filter((name) => stopped.includes(name));
   // The facts come first, so that a message which `bounded` suppresses is not recorded.
   const one = extendNode(options.facts ? serverWithFacts(server, options) : server, bounded(options, timers));
@@ -61,6 +71,12 @@ function serverIn(options: Options) {
   const broken = options.bug === "none" ? {} : bugs[options.bug].breaks;
   const server = assemble(sizesOf(options), featuresOf(options), application, broken);
   return options.syncs ? withSyncs(server, addressesOf(options.servers), { ...syncRules, ...broken }) : server;
+}
+
+/** Lets timeouts stop. A fair timer that the budget cuts off would exempt every run in which its server is stuck. */
+function withUnfairTimers(node: ServerNode): ServerNode {
+  const timers = Object.entries(node.timers ?? {}).map(([name, timer]) => [name, { ...timer, fair: false }]);
+  return { ...node, timers: Object.fromEntries(timers) };
 }
 
 function clientIn(options: Options): ReturnType<typeof client> {

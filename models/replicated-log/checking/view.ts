@@ -247,7 +247,7 @@ function serverView(name: Address, self: ServerState, options: Options) {
     },
     /**
      * The decisions that the server stores, which exclude those that its snapshot covers. Followers receive no `learn`
-     * message if `late` names it.
+     * message unless `late=nothing`.
      */
     get learned() {
       return knownIn(self.chosen);
