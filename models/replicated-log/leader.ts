@@ -65,6 +65,12 @@ const isLater = (vote: Vote, other: Vote | undefined): boolean =>
   // Votes in the same slot and epoch have the same value, so a tie may go either way.
   other === undefined || vote.epoch > other.epoch;
 
+/**
+ * A leader considers its own votes even if the others' promises arrive first. Those may answer a destroyed server that
+ * prepared the same epoch from a later slot, and then omit the earlier slots (recovery.ts).
+ */
+const ownVotes = ({ votes }: Server): Iterable<readonly [Slot, Vote]> => votes;
+
 /** If no vote was reported, nothing was chosen in the slot, and a noop fills the gap. */
 const adopt = (latest: Vote | undefined): Value => latest?.value ?? NOOP;
 
@@ -72,10 +78,14 @@ const adopt = (latest: Vote | undefined): Value => latest?.value ?? NOOP;
 export const onPromise: On<"promise", LeaderOptions> = (self, { epoch, votes }, context, { servers, rules }) => {
   if (self.leadership?.phase !== "preparing" || epoch !== self.promised) return;
   const { promisers, reported } = self.leadership;
-  promisers.add(context.from);
   // Keep the latest vote in each slot; otherwise an outdated one might be adopted.
-  for (const [slot, vote] of votes) if (rules.isLater(vote, reported.get(slot))) reported.set(slot, vote);
+  const consider = (some: Iterable<readonly [Slot, Vote]>) => {
+    for (const [slot, vote] of some) if (rules.isLater(vote, reported.get(slot))) reported.set(slot, vote);
+  };
+  promisers.add(context.from);
+  consider(votes);
   if (!rules.isQuorum(promisers, servers)) return;
+  if (!promisers.has(context.self)) consider(rules.ownVotes(self));
   const leading: Leading = { phase: "leading", next: self.executed, open: new Map() };
   self.leadership = leading;
   const last = Math.max(-1, ...reported.keys());
@@ -153,4 +163,4 @@ export function onRequest(self: Server, request: Request, context: ServerContext
 
 // ---- The rules that a seeded bug can replace
 
-export const leaderRules = { nextEpoch, isQuorum, isLater, adopt, propose, mayDecide, isAcknowledged };
+export const leaderRules = { nextEpoch, isQuorum, isLater, ownVotes, adopt, propose, mayDecide, isAcknowledged };

@@ -3,7 +3,7 @@
  * still be counting the old server's promises and votes, so the replacement neither promises nor votes until every
  * other server has sent it its state. Each server is the first to promise and vote in its own epochs, so their combined
  * state covers everything the old server could have sent. This argument assumes three servers, of which only one is
- * replaced at a time.
+ * replaced at a time, and that no answer to an earlier replacement is still in flight.
  */
 import type { Address, Context, NodeExtension } from "synod";
 import type { Epoch } from "../../basic-paxos/epoch.ts";
