@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Checkable, check, simulate } from "synod";
 import { replicatedLog } from "synod/models/replicated-log";
 import { expect } from "vitest";
+import { stalls } from "../models/replicated-log/spaces.ts";
 import { run } from "../run-cli.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -32,7 +33,8 @@ export const quickBugs = [
   "recovers-from-one",
 ];
 
-const missed = ["forgets-replies", "discards-later-votes"];
+/** A refinement checks only safety, so it also misses every stall. */
+const missed = ["forgets-replies", "discards-later-votes", ...stalls];
 
 /** These need a lost disk, with which the property is refused. */
 const refused = ["recovers-from-one", "decides-without-own-vote", "leads-while-recovering"];

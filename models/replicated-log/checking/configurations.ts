@@ -157,6 +157,11 @@ const sound: readonly Configuration<typeof parameters>[] = [
     set: { ...takeover, servers: 2, requests: 2, late: "learn and request", extension: "snapshots", liveness: true },
   },
   {
+    name: "termination",
+    about: "The second of two servers takes over during two requests, with snapshots. Every request is answered.",
+    set: { ...terminating, servers: 2, requests: 2, late: "learn", extension: "snapshots" },
+  },
+  {
     name: "snapshots-loss",
     about: "Any one message may be lost, so a learner may need a snapshot to catch up. Checks liveness.",
     set: { servers: 2, requests: 2, losses: 1, late: "learn and request", extension: "snapshots", liveness: true },

@@ -15,7 +15,7 @@ const MOST_OUTSTANDING = 4;
  * Throws SYN004 if servers may lose their disks, or if too many commands can be outstanding.
  *
  * The property misses the seeded bugs `forgets-replies` and `discards-later-votes`, which lose a cached reply or a vote
- * that no later step of their configurations needs.
+ * that no later step of their configurations needs. It also misses those that only prevent progress.
  */
 export function refinesStateMachine(options: Options): Step<LogView> {
   // A lost disk can undo a decision that no leader has counted, but the machine cannot undo a command.

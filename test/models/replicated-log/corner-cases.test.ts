@@ -48,7 +48,7 @@ test("a new member whose snapshot is overdue takes it, and votes for its own pro
     client 0 -> server 1  request number 3
     server 1 -> client 0  reply`);
   expect(before.server[1]).toMatchObject({ executed: 4, snapshot: { executed: 2 } });
-  const after = run.play("client 0 -> server 1  request number 4", "server 1 -> client 0  reply");
+  const after = run.play("client 0 -> server 1  request number 4");
   expect(after.server[1]).toMatchObject({ executed: 5, snapshot: { executed: 4 } });
 });
 

@@ -23,7 +23,7 @@ test.each(searches)(
     expect(model.startsFrom).toBeUndefined();
     expect(model.parameters).toMatchObject({ servers: 3 });
     expect(model.changed).toEqual(Object.assign({}, COMMON, ...bounds.map((phrase) => BOUNDS[phrase])));
-    expect(model.properties.map(({ name }) => name)).toEqual(expect.arrayContaining([...witnesses]));
+    expect(model.properties.map(({ name }) => name)).toEqual(expect.arrayContaining([...witnesses, "termination"]));
   },
 );
 

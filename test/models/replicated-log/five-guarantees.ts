@@ -2,7 +2,7 @@
 import type { BugName } from "../../../models/replicated-log/bugs.ts";
 
 /** The parameters that the page states for every search. */
-export const COMMON = { timeouts: 1, impatient: "server 1" };
+export const COMMON = { timeouts: 1, impatient: "server 1", termination: true };
 
 /** The parameters that each phrase in the column of bounds stands for. */
 export const BOUNDS = {
@@ -35,7 +35,7 @@ export const mainSearch: Search = {
   configuration: "all-guarantees",
   bounds: ["one client", "pipelined requests", "one retry", "snapshots", "one crash"],
   witnesses: [LEADER_CHANGE, RETRY, SNAPSHOT, CRASH],
-  states: 51_894_272_688,
+  states: 51_035_540_784,
 };
 
 export const searches: readonly Search[] = [
@@ -56,25 +56,25 @@ export const searches: readonly Search[] = [
     configuration: "two-slots-retry",
     bounds: ["one client", "sequential requests", "one retry"],
     witnesses: [LEADER_CHANGE, RETRY],
-    states: 49_492_768,
+    states: 915_232,
   },
   {
     configuration: "two-slots-retry-restart",
     bounds: ["one client", "sequential requests", "one retry", "one crash"],
     witnesses: [LEADER_CHANGE, RETRY, CRASH],
-    states: 148_476_224,
+    states: 2_744_640,
   },
   {
     configuration: "two-slots-snapshots",
     bounds: ["one client", "pipelined requests", "snapshots"],
     witnesses: [LEADER_CHANGE, SNAPSHOT],
-    states: 89_038_296,
+    states: 87_358_168,
   },
   {
     configuration: "two-slots-snapshots-restart",
     bounds: ["one client", "pipelined requests", "snapshots", "one crash"],
     witnesses: [LEADER_CHANGE, SNAPSHOT, CRASH],
-    states: 213_202_368,
+    states: 210_293_184,
   },
 ];
 

@@ -1,61 +1,62 @@
 /** The sizes of the replicated log's state spaces, and the lengths of its seeded bugs' counterexamples. */
-import type { BugName } from "../../../models/replicated-log/bugs.ts";
+import { type BugName, bugs } from "../../../models/replicated-log/bugs.ts";
 import { caughtAfter, holdsIn, type Pinned } from "../pinned.ts";
 
 /** The distinct states and depth of each configuration. */
 export const spaces: Readonly<Record<string, readonly [distinct: number, depth: number]>> = {
   "": [152, 11],
   pipelining: [10_152, 18],
-  duplication: [5736, 19],
+  duplication: [4712, 15],
   takeover: [17_096, 18],
   gap: [410_568, 24],
   "two-takeovers": [2_263_137, 29],
   "third-leader": [10_518, 24],
   "state-machine": [10_152, 18],
   "re-election": [233, 18],
-  reordering: [178, 9],
+  reordering: [160, 8],
   impatience: [37_296, 18],
   restart: [80_596, 20],
-  "votes-apart": [74_931, 25],
+  "votes-apart": [75_861, 25],
   "catching-up": [71_080, 21],
   loss: [317, 14],
   snapshots: [534_036, 23],
   "snapshots-restart": [176, 11],
-  "snapshots-behind": [338, 21],
+  "snapshots-behind": [336, 21],
+  termination: [3276, 24],
   "snapshots-loss": [88, 13],
   recovery: [237_072, 22],
   "recovery-restart": [16_575, 19],
   "recovery-retry": [60_730, 19],
   "recovery-and-snapshots": [3_594_906, 26],
-  sessions: [258, 11],
-  "sessions-retry": [178, 12],
+  sessions: [256, 11],
+  "sessions-retry": [174, 12],
   "sessions-gap": [326, 19],
-  "too-many-sessions": [9438, 13],
-  members: [98_352, 27],
+  "too-many-sessions": [9090, 13],
+  members: [97_086, 27],
   "members-loss": [1262, 16],
-  "members-restart": [516_147, 29],
-  "members-three-clients": [32_518_048, 37],
+  "members-restart": [513_500, 29],
+  "members-three-clients": [29_810_854, 37],
   served: [9629, 33],
   "served-refusals": [2752, 22],
-  "served-pipelining": [375, 24],
-  "served-eviction": [484, 28],
-  "served-recovery": [8882, 33],
+  "served-pipelining": [349, 23],
+  "served-eviction": [454, 27],
+  "served-recovery": [8226, 33],
   "served-skipping": [1874, 22],
   "served-leadership": [3017, 17],
   "served-elections": [19_212, 26],
   "served-stalls": [2491, 25],
   "served-forwarding": [931, 28],
-  "served-rejoining": [178_992, 37],
-  "served-disk-loss": [2_545_481, 38],
+  "served-rejoining": [172_716, 37],
+  "served-disk-loss": [2_366_957, 38],
   syncs: [9241, 22],
-  "syncs-takeover": [602_751, 34],
+  "syncs-takeover": [607_203, 34],
   "syncs-recovery": [200_996, 26],
   "served-syncs": [61_937, 36],
   "served-syncs-leadership": [20_669, 27],
   "served-syncs-forwarding": [22_496, 41],
   "served-syncs-members": [197_543, 44],
   "served-syncs-elections": [658_410, 38],
-  "served-syncs-recovery": [335_644, 47],
+  "served-syncs-recovery": [320_825, 46],
 };
 
 /** The length of the shortest counterexample for each bug. */
@@ -67,6 +68,7 @@ export const lengths: Readonly<Record<BugName, number>> = {
   "half-is-enough": 3,
   "adopts-any-vote": 12,
   "noop-over-a-vote": 8,
+  "invents-a-request": 8,
   "executes-over-a-gap": 6,
   "executes-again": 13,
   "forgets-replies": 5,
@@ -82,10 +84,21 @@ export const lengths: Readonly<Record<BugName, number>> = {
   "numbers-begin-again": 9,
   "members-count-at-once": 10,
   "members-without-the-past": 16,
+  "leaves-a-gap": 19,
+  "votes-once-per-slot": 6,
+  "withholds-its-snapshot": 9,
+  "never-prepares-again": 11,
+  "stalls-after-a-snapshot": 16,
+  "ignores-its-own-proposal": 0,
 };
 
+/** The bugs that are safe, but prevent progress. */
+export const stalls = Object.entries(bugs)
+  .filter(([, { violates }]) => violates === "termination" || violates === "a-stable-leader-answers")
+  .map(([name]) => name);
+
 /** The distinct states of the configurations that use `replicatedStateMachine`. */
-export const WITH_FACTS = { "five-guarantees": 3_079, "five-guarantees-takeover": 410_568 };
+export const WITH_FACTS = { "five-guarantees": 2_195, "five-guarantees-takeover": 410_568 };
 
 export const pinned: readonly Pinned[] = [
   ...Object.entries(spaces).map(([name, [distinct, depth]]) =>
