@@ -70,7 +70,7 @@ export class LogGate implements Gate {
         return admittedIf(isCurrent && openProposal(self, message.slot)?.voters.has(from) === false);
       }
       case "learn":
-        return admittedIf(this.isNews(self, message.slot));
+        return admittedIf(isNews(self, message.slot));
       case "missing":
         // A server repeats its question sooner than a long answer can arrive.
         return admittedIf(lengthSince(self, message.slot) < MAX_BACKLOG || this.repeated.add(`missing ${from}`));
@@ -124,14 +124,10 @@ export class LogGate implements Gate {
     this.queuedLength += command.length;
     return "skip";
   }
-
-  private isNews(self: State, slot: Slot): boolean {
-    const { chosen, executed, snapshot } = self;
-    if ((slot >= snapshot.executed && !chosen.has(slot)) || openProposal(self, slot) !== undefined) return true;
-    // After a snapshot has been installed, it takes a decision, even a known one, to execute the slots that follow.
-    return chosen.has(executed) && this.repeated.add(`learn ${executed}`);
-  }
 }
+
+const isNews = (self: State, slot: Slot): boolean =>
+  (slot >= self.snapshot.executed && !self.chosen.has(slot)) || openProposal(self, slot) !== undefined;
 
 const openProposal = ({ leadership }: State, slot: Slot) =>
   leadership?.phase === "leading" ? leadership.open.get(slot) : undefined;

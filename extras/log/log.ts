@@ -121,6 +121,12 @@ const LATER_FEATURES: readonly Feature[] = ["rejoining", "leadership", "forwardi
 /** The first journal format whose servers record shared objects. */
 const SHARING_VERSION = 4;
 
+/** Switches off the rules that the servers of a journal format lacked, so that their steps replay as they happened. */
+const rulesOfFormat = (version: number): Bug["breaks"] => ({
+  ...(version < 2 && { mayDecide: () => true, mayTakeOver: () => true }),
+  ...(version < 5 && { resume() {}, lacksOnlySnapshot: () => false, isAcknowledged: () => false, ownVotes: () => [] }),
+});
+
 /** Returns the server node, which combines the core protocol with all extensions. */
 export function serverOf<State, All extends Commands<State>>(
   log: ReplicatedLog<State, All>,
@@ -128,8 +134,8 @@ export function serverOf<State, All extends Commands<State>>(
   sizes: typeof SIZES = SIZES,
   /** Rules to override, for seeding a bug. */
   broken: Bug["breaks"] = {},
-  /** The journal format. A node for an earlier format behaves as the servers that wrote it did. */
-  version = SHARING_VERSION,
+  /** A journal format, if the node is to behave as the servers that wrote it did. */
+  version = Number.POSITIVE_INFINITY,
 ): ServerNode {
   const all = addressesOf(servers);
   const commands = { ...log.commands, [MEMBERS]: (_: State, ...named: readonly number[]) => membersFrom(named, all) };
@@ -139,7 +145,7 @@ export function serverOf<State, All extends Commands<State>>(
   const program = validates ? programByMark(machine, version >= SHARING_VERSION) : uncheckedProgramOf(machine);
   const features = ALL_FEATURES.filter((each) => validates || !LATER_FEATURES.includes(each));
   const allSizes = servedSizes({ servers, ...sizes, maxLength: validates ? MAX_LENGTH_IN_FLIGHT : undefined });
-  const node = assemble(allSizes, features, { program, isKnown, membersIn }, broken);
+  const node = assemble(allSizes, features, { program, isKnown, membersIn }, { ...rulesOfFormat(version), ...broken });
   return validates ? marking(node) : node;
 }
 

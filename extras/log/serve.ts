@@ -88,9 +88,6 @@ const LARGE: NonNullable<HostOptions["large"]> = {
   },
 };
 
-/** The servers that wrote journal format 1 lacked two rules, so their steps must be replayed without them. */
-const RULES_OF_VERSION_1: Bug["breaks"] = { mayDecide: () => true, mayTakeOver: () => true };
-
 /** Describes the server's status for the operational log. */
 function describe(self: Server & Recovering, index: number, commands: object): string {
   const { leadership, chosen, executed, unheard } = self;
@@ -180,7 +177,7 @@ export function serveWith<State, All extends Commands<State>>(
     says: (state: Server & Recovering) => describe(state, self, log.commands),
     measure,
     inPlace: true,
-    earlierVersions: { 1: earlier(1), 2: earlier(2), 3: earlier(3) },
+    earlierVersions: { 1: earlier(1), 2: earlier(2), 3: earlier(3), 4: earlier(4) },
   });
 }
 
@@ -191,7 +188,6 @@ export function journalsOf<State, All extends Commands<State>>(log: ReplicatedLo
     inPlace: true,
     large: Object.keys(LARGE),
     binding: BINDING,
-    nodeOf: (_self, { length }, version) =>
-      serverOf(log, length, undefined, version === 1 ? RULES_OF_VERSION_1 : {}, version),
+    nodeOf: (_self, { length }, version) => serverOf(log, length, undefined, {}, version),
   };
 }

@@ -5,13 +5,13 @@ import { type Credentials, type Identity, originOf } from "./identity.ts";
 import type { Network } from "./network.ts";
 
 /**
- * The range of message and journal format versions that this build supports. Any change to either format, including in
- * the nodes shipped with this package, must increment `NEWEST` and keep supporting the previous version, so that
- * rolling upgrades remain possible.
+ * The range of protocol versions that this build supports. Any change to the format of messages, including those of the
+ * nodes shipped with this package, must increment `NEWEST` and keep supporting the previous version, so that rolling
+ * upgrades remain possible.
  */
 const OLDEST = 1;
 export const NEWEST = 4;
-/** The version that introduced identities and the transfer of large messages. */
+/** The protocol version and journal format that introduced identities and the transfer of large messages. */
 export const IDENTIFIED = 3;
 
 /** The maximum line length in characters, and the maximum number of bytes buffered for a slow receiver. */

@@ -22,9 +22,15 @@ import {
   type Value,
 } from "../../../src/internal.ts";
 import type { Letter } from "./caller.ts";
-import { IDENTIFIED, NEWEST } from "./connection.ts";
+import { IDENTIFIED } from "./connection.ts";
 import { reactInPlace } from "./in-place.ts";
 import { ANY_ANSWERS, requireHostable, requireNoRequests } from "./unsupported.ts";
+
+/**
+ * The format in which journals are written. It must also be incremented when a node shipped with this package handles
+ * an event differently, because a journal is replayed by the rules that wrote it. Peers do not see this number.
+ */
+export const JOURNAL_FORMAT = 5;
 
 /** A system whose nodes run as hosts. `synod follow` accepts a module that exports one. */
 export interface HostedSystem {
@@ -77,7 +83,7 @@ export class HostedNode {
   count = 0;
   /** These two are replaced while lines of an earlier format version are replayed. */
   definition: AnyNode;
-  version = NEWEST;
+  version = JOURNAL_FORMAT;
   /** The state before a start or replacement, in place of the definition's initial state. */
   firstState: Value | undefined;
   readonly identity: Identity;

@@ -1,8 +1,14 @@
 /** Decides what the journal records about each step of a node, and about its state in a snapshot. */
 import { detached, type Value } from "../../../src/internal.ts";
 import { isLargeState } from "./compaction.ts";
-import { NEWEST } from "./connection.ts";
-import { digestOf, type HostedEvent, type HostedNode, isBeginning, type Posted } from "./hosted-node.ts";
+import {
+  digestOf,
+  type HostedEvent,
+  type HostedNode,
+  isBeginning,
+  JOURNAL_FORMAT,
+  type Posted,
+} from "./hosted-node.ts";
 import type { Identity } from "./identity.ts";
 import { type JournalLine, textOf } from "./journal.ts";
 import type { HostOptions } from "./options.ts";
@@ -63,7 +69,7 @@ export class Recorder {
     const { value: identity, origin } = this.parts.identity ?? {};
     const salvaged = options.salvage?.([{ n, salvaged: this.salvaged }], node.state as never);
     this.salvaged = salvaged;
-    const about = { version: NEWEST, nodes, renewed: [...peers.renewed], identity, origin, salvaged };
+    const about = { version: JOURNAL_FORMAT, nodes, renewed: [...peers.renewed], identity, origin, salvaged };
     const isUpgraded = wire.isUpgraded || undefined;
     return { n, node: options.self, state: detached(node.state), ...about, isUpgraded };
   }
@@ -79,8 +85,9 @@ export class Recorder {
 
   private fieldsOfBeginning({ kind }: HostedEvent): Partial<JournalLine> {
     const { nodes, state } = this.parts.node;
-    if (kind === "start") return { version: NEWEST, nodes, ...(this.mustStoreState && { state }) };
-    if (kind === "replace") return { version: NEWEST, nodes, state };
-    return isLargeState(state) && !this.mustStoreState ? { version: NEWEST } : { version: NEWEST, state };
+    const version = JOURNAL_FORMAT;
+    if (kind === "start") return { version, nodes, ...(this.mustStoreState && { state }) };
+    if (kind === "replace") return { version, nodes, state };
+    return isLargeState(state) && !this.mustStoreState ? { version } : { version, state };
   }
 }

@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { type AnyNode, SynodError } from "../../../src/internal.ts";
 import { restoredOrigin } from "./beginning.ts";
-import { NEWEST } from "./connection.ts";
-import type { HostedNode } from "./hosted-node.ts";
+import { type HostedNode, JOURNAL_FORMAT } from "./hosted-node.ts";
 import { JOURNAL, type Journal, type JournalLine, textOf } from "./journal.ts";
 import type { HostOptions } from "./options.ts";
 import type { ProgressFile } from "./progress.ts";
@@ -49,7 +48,7 @@ export function recover(parts: Parts, progress: ProgressFile): Recovery {
     throw truncation(folder, node.count, synced);
   if (restored === undefined) return { lines, unwritten: [], work };
   const origin = restoredOrigin(restored.identity);
-  const snapshot = { n: 1, node: self, version: NEWEST, nodes: node.nodes, state: restored.state, origin };
+  const snapshot = { n: 1, node: self, version: JOURNAL_FORMAT, nodes: node.nodes, state: restored.state, origin };
   const unwritten = [textOf(snapshot)];
   replayOwn(parts, [snapshot]);
   return { lines: [snapshot], unwritten, work };

@@ -2,8 +2,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, type AnyNode, roleOf, SynodError, type Value } from "../../../src/internal.ts";
-import { NEWEST } from "./connection.ts";
-import { digestOf, HostedNode, type HostedSystem, type Posted } from "./hosted-node.ts";
+import { digestOf, HostedNode, type HostedSystem, JOURNAL_FORMAT, type Posted } from "./hosted-node.ts";
 import { JOURNAL, type JournalLine, JournalReader } from "./journal.ts";
 import { ProgressFile } from "./progress.ts";
 
@@ -47,10 +46,10 @@ interface Replaying {
 
 /** Replays the lines after the last snapshot. Throws SYN024 if the node cannot repeat what it did. */
 export function replay(node: HostedNode, lines: readonly JournalLine[], { place, definitionOf, binding }: Replaying) {
-  const newer = lines.find(({ version = NEWEST }) => version > NEWEST);
+  const newer = lines.find(({ version = JOURNAL_FORMAT }) => version > JOURNAL_FORMAT);
   if (newer !== undefined)
     throw new SynodError("cannotRead", `the journal in ${place} has a newer format version (${newer.version})`, {
-      hint: `This release reads journals up to version ${NEWEST}. Upgrade to a newer one.`,
+      hint: `This release reads journals up to version ${JOURNAL_FORMAT}. Upgrade to a newer one.`,
     });
   node.count = 0;
   const snapshot = lines.findLastIndex(({ state }) => state !== undefined);
@@ -65,7 +64,7 @@ export function replay(node: HostedNode, lines: readonly JournalLine[], { place,
         hint: "The code has changed since the journal was written. Run the old version again and stop it with close().",
       });
   }
-  node.behaveAs(definitionOf(NEWEST), NEWEST);
+  node.behaveAs(definitionOf(JOURNAL_FORMAT), JOURNAL_FORMAT);
 }
 
 /** The last state in a journal, with the node that wrote it and the number of the step that led to it. */
@@ -95,7 +94,7 @@ export function lastStateIn(system: HostedSystem, path: string): LastState {
   if (self === undefined) throw new SynodError("cannotRead", `${path} is neither a complete backup nor a journal`);
   const nodes = lines[0]?.nodes ?? [self];
   const definitionOf = (version: number) => system.nodeOf(self, nodes, version);
-  const node = new HostedNode(definitionOf(NEWEST), self, nodes, system.inPlace, system.large);
+  const node = new HostedNode(definitionOf(JOURNAL_FORMAT), self, nodes, system.inPlace, system.large);
   replay(node, lines, { place: path, definitionOf, binding: system.binding });
   if (node.count < synced)
     throw new SynodError("cannotRead", truncation(path, node.count, synced).message, {
