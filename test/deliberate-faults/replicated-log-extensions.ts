@@ -122,15 +122,6 @@ export const logExtensionFaults: readonly CaughtByProperty[] = [
     property: "sessions-follow-from-log",
   },
   {
-    what: "lets an acknowledged request close its session",
-    file: "models/replicated-log/extensions/sessions.ts",
-    right: "undefined && number > session",
-    wrong: "undefined && number >= session",
-    model: replicatedLog,
-    configuration: "sessions-retry",
-    property: "sessions-follow-from-log",
-  },
-  {
     what: "never closes a session",
     file: "models/replicated-log/extensions/sessions.ts",
     right: "self.sessions.delete(client);",

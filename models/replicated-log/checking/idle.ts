@@ -18,7 +18,7 @@ export function idleIn(options: Options): readonly string[] {
     "client: restart": restarts > 0 && options.extension !== "served",
     "server: ask": has(options, "catching-up") && !asks && !(hasMembers && timeouts > 0 && hasSeveralSlots),
     "server: missing": has(options, "catching-up") && !asks && !(hasMembers && timeouts > 0),
-    "server: snapshot": hasSnapshots && !refersToOldSlots,
+    "server: snapshot": hasSnapshots && (!refersToOldSlots || options.bug === "withholds-its-snapshot"),
     // A membership change includes a snapshot.
     "server: take a snapshot": hasMembers && !hasSeveralSlots,
     "server: recover": (hasSnapshots || has(options, "recovery")) && !losesVotes(options),

@@ -18,7 +18,7 @@ testEveryConfiguration(replicatedLog, pinned, { elsewhere: [...OF_GUARANTEES, "s
 
 test("replicated-log/served-three", async () => {
   const result = await check(replicatedLog.configured("served-three"), { engine: "diagrams" });
-  expect(result).toMatchObject({ verdict: "held", distinct: 46_270_329_206, notIdle: [] });
+  expect(result).toMatchObject({ verdict: "held", distinct: 32_093_386_060, notIdle: [] });
 });
 
 test(`replicated-log/${DEEP_BUG}`, async () => {

@@ -61,6 +61,13 @@ describe("a late copy of a request whose reply has been evicted", () => {
     expect(answerTo(0, OPEN)[0]).toMatchObject({ type: "accept", slot: 3 });
   });
 
+  test("does not close its session if another leader gets it chosen", () => {
+    const { state, learn } = serverWith("sessions", leading(4));
+    for (const [slot, command] of [OPEN, "old", "old"].entries()) learn(slot, slot, command);
+    expect(learn(3, 1, "old")).toEqual([{ type: "closed", number: 1 }]);
+    expect(state.sessions.has("client 0")).toBe(true);
+  });
+
   test("is not executed again if another leader gets it chosen", () => {
     const { state, learn } = serverWith([]);
     for (const [slot, number] of [1, 2, 1].entries()) learn(slot, number, "old");
