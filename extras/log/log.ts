@@ -124,7 +124,12 @@ const SHARING_VERSION = 4;
 /** Switches off the rules that the servers of a journal format lacked, so that their steps replay as they happened. */
 const rulesOfFormat = (version: number): Bug["breaks"] => ({
   ...(version < 2 && { mayDecide: () => true, mayTakeOver: () => true }),
-  ...(version < 5 && { resume() {}, lacksOnlySnapshot: () => false, isAcknowledged: () => false, ownVotes: () => [] }),
+  ...(version < 5 && {
+    resume() {},
+    lacksOnlySnapshot: () => false,
+    isAcknowledged: () => false,
+    unreportedVotes: () => [],
+  }),
 });
 
 /** Returns the server node, which combines the core protocol with all extensions. */

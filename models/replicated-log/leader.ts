@@ -69,7 +69,7 @@ const isLater = (vote: Vote, other: Vote | undefined): boolean =>
  * A leader considers its own votes even if the others' promises arrive first. Those may answer a destroyed server that
  * prepared the same epoch from a later slot, and then omit the earlier slots (recovery.ts).
  */
-const ownVotes = ({ votes }: Server): Iterable<readonly [Slot, Vote]> => votes;
+const unreportedVotes = ({ votes }: Server): Iterable<readonly [Slot, Vote]> => votes;
 
 /** If no vote was reported, nothing was chosen in the slot, and a noop fills the gap. */
 const adopt = (latest: Vote | undefined): Value => latest?.value ?? NOOP;
@@ -85,7 +85,7 @@ export const onPromise: On<"promise", LeaderOptions> = (self, { epoch, votes }, 
   promisers.add(context.from);
   consider(votes);
   if (!rules.isQuorum(promisers, servers)) return;
-  if (!promisers.has(context.self)) consider(rules.ownVotes(self));
+  if (!promisers.has(context.self)) consider(rules.unreportedVotes(self));
   const leading: Leading = { phase: "leading", next: self.executed, open: new Map() };
   self.leadership = leading;
   const last = Math.max(-1, ...reported.keys());
@@ -163,4 +163,4 @@ export function onRequest(self: Server, request: Request, context: ServerContext
 
 // ---- The rules that a seeded bug can replace
 
-export const leaderRules = { nextEpoch, isQuorum, isLater, ownVotes, adopt, propose, mayDecide, isAcknowledged };
+export const leaderRules = { nextEpoch, isQuorum, isLater, unreportedVotes, adopt, propose, mayDecide, isAcknowledged };

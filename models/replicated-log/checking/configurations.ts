@@ -7,7 +7,7 @@ import { type Bug, type BugName, bugs } from "../bugs.ts";
 import type { parameters } from "./parameters.ts";
 
 const takeover = { timeouts: 1, impatient: "server 1" } as const;
-const terminating = { ...takeover, termination: true } as const;
+const terminating = { ...takeover, termination: "auto" } as const;
 const served = { extension: "served", window: 1, diskLosses: 0 } as const;
 const powerFailure = { syncs: true, restarts: 1 } as const;
 

@@ -57,9 +57,10 @@ export const parameters = {
     default: false,
     about: "whether to check a fault-free run from every state, which suits only small state spaces",
   }),
-  termination: flag({
-    default: false,
-    about: "whether to check termination; it applies to one takeover by server 1, if no client needs to resend",
+  termination: choice({
+    default: "off",
+    of: ["off", "auto", "on"],
+    about: "whether to search for runs that never answer; auto omits that if a client may have to resend",
   }),
   refinement: flag({
     default: false,
@@ -96,18 +97,29 @@ export const losesVotes = (options: Options): boolean => has(options, "recovery"
 /** Whether the clients can neither reach server 0 nor hear from it. */
 export const isCutOff = ({ late }: Options): boolean => late === "request to server 0";
 
-/**
- * Whether `termination` is requested and applies. A client can use up its retries before it needs one, so the property
- * is limited to bounds in which no request or reply gets lost. For other bounds, use `liveness`.
- */
+/** Throws if `termination` is required, but does not apply. */
 export function checksTermination(options: Options): boolean {
-  const { termination, clients, timeouts, impatient, late, losses, extension } = options;
+  const needed = neededForTermination(options);
+  if (options.termination === "on" && needed !== undefined) throw new Error(`termination=on needs ${needed}`);
+  return options.termination !== "off" && needed === undefined;
+}
+
+/**
+ * Returns a setting that `termination` needs, if one is missing. A client can use up its retries before it needs one,
+ * so the property is limited to bounds in which no request or reply gets lost.
+ */
+function neededForTermination(options: Options): string | undefined {
+  const { clients, timeouts, impatient, late, losses, extension } = options;
+  if (options.facts) return "facts=false";
+  if (clients === 0) return "a client";
+  if (losses > 0) return "losses=0";
   // A leader that times out itself may execute a request without replying, and a power failure loses held messages.
-  const keepsRequests = impatient === "server 1" && timeouts <= 1 && !options.syncs;
-  if (!termination || clients === 0 || losses > 0 || !keepsRequests) return false;
+  if (impatient !== "server 1" || timeouts > 1) return 'impatient="server 1" and at most one timeout';
+  if (options.syncs) return "syncs=false";
   // If followers learn, a snapshot from one of them can make the leader skip a request that nobody has answered.
-  if (extension === "snapshots") return late === "learn";
-  return extension === "none" && (late === "nothing" || late === "learn");
+  if (extension === "snapshots") return late === "learn" ? undefined : "late=learn if there are snapshots";
+  if (extension !== "none") return "extension=none or extension=snapshots";
+  return late === "nothing" || late === "learn" ? undefined : "late=nothing or late=learn";
 }
 
 /** A server may take a snapshot after every slot. */

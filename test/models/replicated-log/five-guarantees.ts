@@ -2,7 +2,7 @@
 import type { BugName } from "../../../models/replicated-log/bugs.ts";
 
 /** The parameters that the page states for every search. */
-export const COMMON = { timeouts: 1, impatient: "server 1", termination: true };
+export const COMMON = { timeouts: 1, impatient: "server 1", termination: "auto" };
 
 /** The parameters that each phrase in the column of bounds stands for. */
 export const BOUNDS = {

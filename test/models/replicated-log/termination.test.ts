@@ -31,4 +31,5 @@ test.each<Partial<Options>>([
   { extension: "members" },
 ])("termination is not claimed with %j, where a client may have to resend", (set) => {
   expect(replicatedLog.configured("termination", set).properties.map(({ name }) => name)).not.toContain("termination");
+  expect(() => replicatedLog.configured("termination", { ...set, termination: "on" })).toThrow("termination=on needs");
 });
