@@ -70,7 +70,7 @@ export const ROWS: readonly Row[] = [
   // Messages can be lost or duplicated at almost any point, so each state has many successors.
   withFourInvariants(row("multi-paxos/pipelining", { losses: 4, duplications: 2 }, 6_817_375, "large", ["yardstick"])),
   // No other checker can finish these.
-  { ...byDefault("replicated-log/members", { servers: 3 }, 39_606_611_290), properties: ["one-order"] },
+  { ...byDefault("replicated-log/members", { servers: 3 }, 37_871_136_264), properties: ["one-order"] },
   byDefault("multi-paxos/snapshots-announced", { epochs: 3 }, 22_212_019_618),
   byDefault("replicated-log", { clients: 2, timeouts: 2, impatient: "servers 0 and 1", late: "learn" }, 1_222_339_064),
 ];

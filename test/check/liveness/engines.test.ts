@@ -182,8 +182,11 @@ describe.each(["explicit", "diagrams"] as const)("with the engine %s", (engine) 
 
   test("a goal that remembers having been true is refused", async () => {
     let hasBeenTrue = false;
-    const latch = eventually<Components>("latch", (state) => (hasBeenTrue ||= state["counter 0"] !== 0));
-    await expect(resultOf(modelOf(counters([20, 20]), latch))).rejects.toMatchObject({ code: "SYN013" });
+    const latch = eventually<Components>("latch", (state) => {
+      if (state["counter 0"] !== 0) hasBeenTrue = true;
+      return hasBeenTrue;
+    });
+    await expect(resultOf(modelOf(counters([20]), latch))).rejects.toMatchObject({ code: "SYN013" });
   });
 
   test("an exception in a trigger has a trace", async () => {
