@@ -7,7 +7,7 @@ import type { Address, Event, Message, OfType } from "../define/event.ts";
 import { addedTo, type Inbox, type Network } from "../define/network.ts";
 import type { NodeDefinition } from "../define/node.ts";
 import { printedAs, printedAsRead, type Show } from "../define/shown.ts";
-import type { Projection, Read } from "../define/system.ts";
+import type { Projection, Read, System } from "../define/system.ts";
 import type { ObserverTable, RecordedEvent } from "../define/table.ts";
 import { isRecord, trackedRecord, withComponents } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
@@ -145,17 +145,23 @@ function messagesOf(type: string, known: typeof read): Projection {
   });
 }
 
-/** Attaches its read function to a state. `schedules` builds a state for every step, so this must be cheap. */
-class StateStamp extends Extension {
-  readonly #reads: Read;
+/** The system to which a state belongs, and the function that reads its components. */
+interface Origin {
+  readonly system: System<unknown>;
+  readonly read: Read;
+}
 
-  constructor(state: object, reads: Read) {
+/** Attaches its origin to a state. `schedules` builds a state for every step, so this must be cheap. */
+class StateStamp extends Extension {
+  readonly #origin: Origin;
+
+  constructor(state: object, origin: Origin) {
     super(state);
-    this.#reads = reads;
+    this.#origin = origin;
   }
 
-  static on(state: object): Read | undefined {
-    return #reads in Object(state) ? (state as StateStamp).#reads : undefined;
+  static on(state: unknown): Origin | undefined {
+    return #origin in Object(state) ? (state as StateStamp).#origin : undefined;
   }
 }
 
@@ -180,10 +186,11 @@ export function actorView<R extends Roles, O extends Observers>(
   roles: readonly string[],
   nodes: readonly Node[],
   observers: readonly PlacedObserver[],
-  reads: Read,
+  origin: Origin,
   typesRead: Set<string>,
   use?: "snapshot",
 ): ActorState<R, O> {
+  const reads = origin.read;
   const arrayOf = use === "snapshot" ? plainArray : lazyArray;
   const membersOf = (role: string) => nodes.filter((node) => node.role === role);
   const byRole: Record<string, readonly Value[]> = {};
@@ -201,15 +208,17 @@ export function actorView<R extends Roles, O extends Observers>(
   const network = printedAs({ ofType: (type: string) => ofType(type, read), all }, all);
   new NetworkStamp(network, (type) => ofType(type, compared));
   const state = { nodes: byRole, network, observed };
-  new StateStamp(state, reads);
+  new StateStamp(state, origin);
   return state as unknown as ActorState<R, O>;
 }
 
-/** Returns the function that reads a state's components. Throws SYN006 unless the state was passed to a property. */
-export function valuesAt(state: object): (component: number) => Value {
-  const reads = StateStamp.on(state);
-  if (reads !== undefined) return reads;
-  throw new SynodError("badDefinition", "a fault-free run can only start from a state that was passed to a property");
+/** Throws SYN006 unless the state is one of an actor system, and was passed to a property. */
+export function originOf(state: unknown): Origin {
+  const origin = StateStamp.on(state);
+  if (origin !== undefined) return origin;
+  throw new SynodError("badDefinition", "a fault-free run can only start from a state that was passed to a property", {
+    hint: "It also needs an actorSystem. In a transitionSystem, use `eventually` or `possible`.",
+  });
 }
 
 /**

@@ -46,7 +46,8 @@ export class Layers {
     const { nodes, network, time } = parts;
     this.parts = parts;
     const add = (name: string, internal: NonNullable<Component["internal"]>, value: Value) => {
-      this.components.push({ name, internal, show: () => undefined });
+      const isPermanent = internal === "cut links" && this.budgetFor("partition")?.heals === false;
+      this.components.push({ name, internal, show: () => undefined, ...(isPermanent && { isPermanent }) });
       return first + this.values.push(value) - 1;
     };
     const targetsOf = (budget: Budget | undefined) => nodes.filter((node) => budget && mayStrike(budget, node));

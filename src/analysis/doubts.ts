@@ -74,11 +74,17 @@ function doubtsAboutReads<State>(
   if (property.kind === "sometimes") return [];
   const own = viewedBy(property);
   const direct = "goal" in property ? { check: property.goal } : property;
-  const viewed = own ?? ({ view: (state) => state, property: direct } as Viewed);
+  const viewed = withGoalAsCheck(own ?? ({ view: (state) => state, property: direct } as Viewed));
   const reads = new RecordedReads(property.name, viewed, sample);
   // After a partial search, a field of a view may be yet to appear.
   const ofView = own !== undefined && checked.valuesHad !== undefined ? mistakesInView(property.name, reads) : [];
   return [...ofView, ...emptyFieldsIn(property, viewed, reads, checked)];
+}
+
+/** The check of `recovers` reads the whole state, so only its goal can show a mistake. */
+function withGoalAsCheck(viewed: Viewed): Viewed {
+  const { recovery } = viewed.property;
+  return recovery ? { ...viewed, property: { check: (view) => recovery.goal(view, recovery.down(view)) } } : viewed;
 }
 
 /** As in TLA+, an action that changes nothing is still a step, so no state in which it is enabled is terminal. */

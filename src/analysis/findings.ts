@@ -4,7 +4,7 @@ import { isOwnDefinition, located } from "../base/site.ts";
 import { roleOf } from "../define/event.ts";
 import type { Ending } from "../define/liveness.ts";
 import { nearest } from "../define/names.ts";
-import type { Property } from "../define/property.ts";
+import { isRecovery, type Property } from "../define/property.ts";
 import { isRefinement } from "../define/property-list.ts";
 import type { StoppedTimer } from "../define/system.ts";
 import type { CoveredStep } from "../engine/covered.ts";
@@ -179,8 +179,10 @@ function propertyResults<State>(search: Search<State>, progress: ProgressCheck<S
   ];
 }
 
-export const kindOf = <State>(property: Property<State>): Pick<PropertyResult, "isRefinement"> =>
-  isRefinement(property) ? { isRefinement: true } : {};
+export function kindOf<State>(property: Property<State>): Pick<PropertyResult, "isRefinement" | "isRecovery"> {
+  if (isRecovery(property)) return { isRecovery: true };
+  return isRefinement(property) ? { isRefinement: true } : {};
+}
 
 /** A counterexample usually fails to reproduce because of an impure function, so this lets the audit identify it. */
 export function blamingImpurity<State, Result>(space: Space<State>, reproduce: () => Result): Result {
@@ -232,6 +234,7 @@ export function warningsOn<State>(
     ...(space.system.oversights ?? []),
     ...(space.system.warnings?.(space.valuesHad, hasSeenAll) ?? []),
     ...absentFields(space, hasSeenAll),
+    ...new Set(evaluator.properties.flatMap(({ continuations }) => [...continuations.warnings])),
     ...withheldWarnings(evaluator.properties.filter(({ decidedAt }) => decidedAt < 0)),
     ...(hasSeenAll
       ? [...unchangedFields(space, evaluator), ...unchangedVariables(evaluator), ...withoutMembers(evaluator)]

@@ -1,4 +1,5 @@
 /** Withdraws "held" where a complete search has examined less than it seems to have. */
+import { NEVER_WAITED } from "../define/continuations.ts";
 import type { Property } from "../define/property.ts";
 import type { System, ValuesOf } from "../define/system.ts";
 import type { Evaluator } from "../engine/evaluation/evaluator.ts";
@@ -26,7 +27,10 @@ export function unacceptedStops(
   return [...(stoppingTime?.() ?? [])].filter((bound) => !accepted.includes(bound)).sort();
 }
 
-/** Leaves a property undecided if it drops its violations, or if time stopped in runs that might have violated it. */
+/**
+ * Leaves a property undecided if it drops its violations, if its fault-free runs were cut off or never needed, or if
+ * time stopped in runs that might have violated it.
+ */
 export function withoutFalsePasses<State>(
   results: readonly PropertyResult[],
   properties: readonly Property<State>[],
@@ -37,7 +41,10 @@ export function withoutFalsePasses<State>(
     if (result.status === "violated") return result;
     const tracked = evaluator.properties.find(({ property }) => property.name === result.name);
     if (tracked && losesEvidence(tracked)) return revised(result, { status: "unknown", saysNothing: LOST_EVIDENCE });
+    const { undecided, hasWaited } = tracked?.continuations ?? {};
+    if (undecided !== undefined) return revised(result, { status: "unknown", undecided });
     if (result.status !== "held") return result;
+    if (result.isRecovery && !hasWaited) return revised(result, { status: "unknown", saysNothing: NEVER_WAITED });
     const timeStoppedAt = unacceptedStops(
       system,
       properties.find(({ name }) => name === result.name),

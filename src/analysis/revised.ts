@@ -7,7 +7,16 @@ import type { PropertyResult } from "./result.ts";
  */
 export function revised(result: PropertyResult, changes: Partial<PropertyResult>): PropertyResult {
   const fields = Object.getOwnPropertyDescriptors(result);
-  for (const name of ["cutOff", "isEmpty", "restsOn", "saysNothing", "hasNoEnds", "timeStoppedAt", "isShortest"])
+  for (const name of [
+    "cutOff",
+    "undecided",
+    "isEmpty",
+    "restsOn",
+    "saysNothing",
+    "hasNoEnds",
+    "timeStoppedAt",
+    "isShortest",
+  ])
     Reflect.deleteProperty(fields, name);
   return Object.defineProperties({}, { ...fields, ...Object.getOwnPropertyDescriptors(changes) }) as PropertyResult;
 }

@@ -10,7 +10,7 @@ import type { Checkable, Model } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import type { Sometimes } from "../define/property.ts";
 import { SynodError } from "../errors.ts";
-import { FaultFreeSchedule } from "../simulate/fault-free-schedule.ts";
+import { OrderedSchedule } from "../simulate/fault-free/ordered-schedule.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { DelayCounter } from "./delays.ts";
 
@@ -82,7 +82,7 @@ export function costOf<State>(model: Checkable<State>, span: Span, surroundings:
   const isCounted = (sent: InFlight<Message>) =>
     !isNear(sent) && ![sent.from, sent.to].some((node) => outside.includes(roleOf(node)));
   const run = new DelayCounter(system, isNear);
-  const schedule = new FaultFreeSchedule(run, MOST_TIMEOUTS);
+  const schedule = new OrderedSchedule(run, MOST_TIMEOUTS);
   let steps = 0;
   const takeStep = (): boolean => {
     const next = steps++ < MOST_STEPS ? schedule.next() : undefined;

@@ -10,6 +10,7 @@ import { types } from "node:util";
 import { SynodError } from "../errors.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { whatIs } from "../values/value.ts";
+import { unlessCutOff } from "./continuations.ts";
 import {
   type Evidence,
   evidenceMade,
@@ -131,10 +132,10 @@ export function noteSource(readSource: ReadSource): void {
 /** Runs an invariant. A violation that it creates only once is a constant, and does not count as lost. */
 function checkedBy(name: string, withheld: Origins | undefined, evaluate: () => unknown): Finding {
   const made = evidenceMade();
-  const finding = evidenceOf(name, evaluate);
+  const finding = unlessCutOff(() => evidenceOf(name, evaluate));
   if (finding !== undefined || evidenceMade() === made) return finding;
   setEvidenceMade(made);
-  return tracingEvidence(withheld, () => evidenceOf(name, evaluate));
+  return tracingEvidence(withheld, () => unlessCutOff(() => evidenceOf(name, evaluate)));
 }
 
 /** While an engine evaluates a refinement, the variables that no step has changed so far. */
@@ -181,7 +182,7 @@ export function isTriggered<State>({ name, from }: Eventual<State>, state: State
 }
 
 /** Returns evidence explaining why a state does not satisfy the goal. */
-export function missingIn<State>({ name, missing }: Aimed<State>, state: State): Finding {
+export function missingIn<State>({ name, missing }: Pick<Aimed<State>, "name" | "missing">, state: State): Finding {
   return evidenceOf(name, () => missing(state));
 }
 

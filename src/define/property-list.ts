@@ -3,7 +3,7 @@ import { paced } from "../base/long-work.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import type { Value } from "../values/value.ts";
 import type { Finding } from "./evidence.ts";
-import { checkingAll, type Property } from "./property.ts";
+import { checkingAll, isRecovery, type Property } from "./property.ts";
 import type { System } from "./system.ts";
 
 interface Listing<State> {
@@ -68,7 +68,8 @@ function withOwnNames<State, Model extends Listing<State>>(model: Model & Listin
 /** Merges the state invariants into one property and the step properties into another. Witnesses are listed last. */
 function joined<State>(alike: readonly Property<State>[]): readonly Property<State>[] {
   return [
-    ...inTurn(alike.filter((each) => each.kind === "always")),
+    ...inTurn(alike.filter((each) => each.kind === "always").filter((each) => !isRecovery(each))),
+    ...alike.filter(isRecovery),
     ...inTurn(alike.filter((each) => each.kind === "step").filter((each) => !isRefinement(each))),
     ...alike.filter(isRefinement),
     ...alike.filter(({ kind }) => kind !== "always" && kind !== "step" && kind !== "sometimes"),

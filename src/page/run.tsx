@@ -91,7 +91,7 @@ export function Run({ picture, beside, shown, onShow }: RunOf) {
         <section class="right" aria-label="The state" tabIndex={0}>
           <Now picture={picture} at={selected} />
           {cause?.step === selected && <Cause {...cause} />}
-          {selected === last && <Afterwards steps={picture.afterwards} />}
+          {selected === last && <Afterwards sections={picture.afterwards} />}
           {selected === last && picture.abstractSteps && <AbstractSteps {...picture.abstractSteps} />}
           {beside?.(selected, complete)}
           {picture.tables.map((tables) => (
@@ -135,18 +135,27 @@ function isLeft({ isReceived, goneIn }: Flight): boolean {
   return !isReceived && goneIn === undefined;
 }
 
-function Afterwards({ steps }: { readonly steps: readonly string[] }) {
-  if (steps.length === 0) return null;
+function Afterwards({ sections }: { readonly sections: Picture["afterwards"] }) {
+  if (sections.length === 0) return null;
   return (
     <section class="afterwards" aria-labelledby="afterwards">
-      <h2 id="afterwards">Continuation without further faults</h2>
-      <ol>
-        {steps.map((step, at) => (
-          <li key={at}>
-            <Text text={step} limit={200} />
-          </li>
-        ))}
-      </ol>
+      <h2 id="afterwards">Afterwards</h2>
+      {sections.map(({ title, lines }) => (
+        <div key={title}>
+          <p>
+            <Text text={title} limit={400} />
+          </p>
+          {lines.length > 0 && (
+            <ul>
+              {lines.map((line, at) => (
+                <li key={at}>
+                  <Text text={line} limit={1000} />
+                </li>
+              ))}
+            </ul>
+          )}
+        </div>
+      ))}
     </section>
   );
 }

@@ -13,9 +13,8 @@ import { type Events, textOfEvents } from "../trace/retrace.ts";
 import { inCausalOrder } from "./causal-order.ts";
 import { shortcutFor, withoutDetours } from "./detours.ts";
 import { isLower, renamingsOf, simplificationsOf } from "./lower-numbers.ts";
-import { STEP } from "./passes.ts";
 import { removalsFrom, without } from "./removals.ts";
-import { type Run, Runs, type Shrinkable } from "./runs.ts";
+import { type Run, Runs, type Shrinkable, STEP } from "./runs.ts";
 import { MOST_STEPS, STAGE, Stages, skip } from "./stages.ts";
 
 /** How many steps the search for a shorter run to the same state may take. */

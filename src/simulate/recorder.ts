@@ -54,7 +54,7 @@ export class Recorder<State> {
   }
 
   private get part(): Statistics["part"] {
-    const { properties } = this.runner.checked.evaluator;
+    const { properties, recoveries } = this.runner.checked.evaluator;
     const { monitors } = this.runner.checked.progress;
     const evaluations = new Map(properties.map(({ property, evaluations }) => [property.name, evaluations]));
     for (const { property, evaluator } of monitors)
@@ -65,6 +65,8 @@ export class Recorder<State> {
       empty: namesOf(properties.filter(({ isEmpty }) => isEmpty)),
       losing: namesOf(properties.filter(losesEvidence)),
       untriggered: namesOf(monitors.filter(({ property, isTriggered }) => isLiveness(property) && !isTriggered)),
+      neverWaiting: namesOf(recoveries.filter(({ continuations }) => !continuations.hasWaited)),
+      undecided: new Map(properties.map(({ property, continuations }) => [property.name, continuations.undecided])),
       reached: new Map(this.reached),
       enabled: new Map(this.enabled),
     };

@@ -12,7 +12,7 @@ export type SimulationVerdict = "violated" | "no-failure" | "inconclusive";
 
 /** Why a simulation is inconclusive. Limits and vacuity are reported in the same way as for a check. */
 export type SimulationInconclusive =
-  | Extract<Inconclusive, { readonly kind: "limit" | "vacuous" }>
+  | Extract<Inconclusive, { readonly kind: "limit" | "vacuous" | "cut off" }>
   /** The expected violation of this property was not found. */
   | { readonly kind: "missed"; readonly property: string }
   /** The shard has no runs. */
@@ -29,7 +29,16 @@ export interface RunFailure {
   readonly strategy: string;
 }
 
-type OfProperty = "name" | "about" | "source" | "definedAt" | "evaluations" | "isEmpty" | "saysNothing";
+type OfProperty =
+  | "name"
+  | "about"
+  | "source"
+  | "definedAt"
+  | "evaluations"
+  | "isEmpty"
+  | "saysNothing"
+  | "isRecovery"
+  | "undecided";
 
 /** The result for one property. `evaluations` is summed over all threads, each of which has its own verdict cache. */
 export interface SimulatedProperty extends Pick<PropertyResult, OfProperty> {

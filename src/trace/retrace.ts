@@ -5,6 +5,7 @@
  */
 
 import { plural } from "../base/numbers.ts";
+import { newTally, tallying } from "../define/continuations.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { isEvaluable, type Property } from "../define/property.ts";
 import type { System } from "../define/system.ts";
@@ -46,14 +47,18 @@ export function retrace<State>(
 ): Retraced {
   const replayed = (initial: number, steps: readonly TraceStep[]) =>
     withHistory(system, property, replay(system, initial, steps, events.loop));
+  const tally = newTally("evidence");
   for (const way of ["as given", "any"] as const)
     for (const { initial, steps, states } of waysInto(system, events, way)) {
       if (steps.length < events.steps.length && !isEvaluable(property)) continue;
-      const evidence = evidenceAtEnd(system, property, { states, steps, loop: events.loop }, mostStates);
+      const course = { states, steps, loop: events.loop };
+      const evidence = tallying(tally, () => evidenceAtEnd(system, property, course, mostStates));
       if (evidence === undefined) continue;
       const run = replayed(initial, steps);
       return { initial, run, evidence: withEarlierSteps(evidence, run.steps) };
     }
+  if (tally.undecided !== undefined)
+    throw new SynodError("undecided", `${property.name} is undecided: ${tally.undecided}`);
   const { initial, steps } = events;
   return { initial, run: replayed(initial, steps), evidence: undefined };
 }

@@ -123,12 +123,12 @@ describe("a fault-free run", () => {
     expect(run(stateOf(system, system.initial[0] ?? []))).toBe(true);
   });
 
-  test("does not update observers", () => {
+  test("updates observers", () => {
     const run = faultFreeRuns(systemOf(), {
       timeouts: 1,
       until: ({ nodes, observed }) => (nodes.server[0]?.ticks ? observed.heard : undefined),
     });
-    expect(run(initial(systemOf()))).toBe(0);
+    expect(run(initial(systemOf()))).toBe(3);
   });
 
   test("ends as soon as `until` returns a value", () => {

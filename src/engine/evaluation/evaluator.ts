@@ -4,6 +4,7 @@
  * reads. If a step changes nothing that a part has read, even the lookup is skipped (read-sets.ts).
  */
 import { performance } from "node:perf_hooks";
+import { newTally, type Tally, tallying } from "../../define/continuations.ts";
 import { decides, isEmptyIn, type Span, setUnchangedVariables, spansOf, type Views } from "../../define/evaluate.ts";
 import type { Origins } from "../../define/evidence.ts";
 import type { Evaluable } from "../../define/property.ts";
@@ -40,6 +41,7 @@ export interface TrackedProperty<State> extends PropertyStatus<State> {
   readonly reads: Set<number>;
   /** Where it has created evidence in the evaluations that returned none. */
   readonly withheld: Origins;
+  readonly continuations: Tally;
   readonly examples: Examples;
   /** For a refinement, the mapped variables that no step has changed. */
   readonly unchanged: Set<string>;
@@ -115,6 +117,7 @@ export class Evaluator<State> {
       evaluations: 0,
       reads: new Set(),
       withheld: new Map(),
+      continuations: newTally("verdicts"),
       examples: new Examples(),
       unchanged: new Set(property.kind === "step" ? property.variables : []),
       elapsed: 0,
@@ -141,6 +144,11 @@ export class Evaluator<State> {
 
   get evaluations(): number {
     return this.properties.reduce((sum, { evaluations }) => sum + evaluations, 0);
+  }
+
+  /** The work of the fault-free runs that the properties have made. */
+  get workOfContinuations(): number {
+    return this.properties.reduce((sum, { continuations }) => sum + continuations.work, 0);
   }
 
   /** The size of the memoised results in bytes. */
@@ -324,7 +332,9 @@ export class Evaluator<State> {
     const startedAt = performance.now();
     this.isEvaluating = true;
     setUnchangedVariables(tracked.unchanged);
-    const hasDecided = decides(tracked.property, span, this.views, tracked.withheld);
+    const hasDecided = tallying(tracked.continuations, () =>
+      decides(tracked.property, span, this.views, tracked.withheld),
+    );
     setUnchangedVariables(undefined);
     const isEmpty = tracked.isEmpty && isEmptyIn(tracked.property, this.views);
     // The property may have caught the exception.

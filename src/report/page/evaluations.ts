@@ -1,4 +1,5 @@
 /** Evaluates a model's properties in every state of a run. */
+import { newTally, tallying } from "../../define/continuations.ts";
 import { findingOf, isReached, type Views, WHOLE } from "../../define/evaluate.ts";
 import type { Checkable } from "../../define/model.ts";
 import { type Evaluable, isEvaluable } from "../../define/property.ts";
@@ -73,7 +74,9 @@ function verdictsAt<State>(model: Checkable<State>, before: Values | undefined, 
 function verdictOn<State>(property: Evaluable<State>, views: Views<State>): Verdict {
   try {
     if (property.kind === "sometimes") return { status: isReached(property, views.after) ? "reached" : "not reached" };
-    const finding = findingOf(property, WHOLE, views);
+    const tally = newTally("evidence");
+    const finding = tallying(tally, () => findingOf(property, WHOLE, views));
+    if (finding === undefined && tally.undecided !== undefined) return NOT_EVALUATED;
     return finding === undefined ? { status: "holds" } : { status: "violated", message: finding.message };
   } catch (thrown) {
     return { status: "threw", message: reasonOf(thrown) };

@@ -5,7 +5,7 @@
 
 import { memoised } from "../../base/memo.ts";
 import { plural } from "../../base/numbers.ts";
-import { afterwardsIn, type Evidence } from "../../define/evidence.ts";
+import { afterwardsIn, type Evidence, type Section } from "../../define/evidence.ts";
 import type { ParameterValue, SetTo } from "../../define/parameters.ts";
 import { outcomeTexts, sentText } from "../../trace/change-text.ts";
 import { eventWords, timeText } from "../../trace/describe.ts";
@@ -155,20 +155,23 @@ export function commandLines(purpose: string, command: string | undefined, width
   return line.length <= width ? [line] : [`    ${purpose}:`, command];
 }
 
-/** The maximum number of continuation steps to show, and of lines per step. */
-const AFTERWARDS = 16;
-const LINES = 2;
+/** The maximum number of steps or nodes to show in a section after the trace, and of characters for each. */
+const AFTERWARDS = 12;
+const LONGEST_AFTERWARDS = 210;
 
-function afterwardsLines(steps: readonly string[], width: number): string[] {
-  if (steps.length === 0) return [];
-  const left = steps.length - AFTERWARDS;
-  const shown = [...steps.slice(0, AFTERWARDS), ...(left > 0 ? [`… ${plural(left, "step")} more`] : [])];
-  const lines = shown.flatMap((step) => {
-    const [first = "", ...rest] = wrapped(printable(step), width - 8);
-    const below = rest.slice(0, LINES - 1).map((line) => `        ${line}`);
-    return [`      ${first}`, ...below.map((line) => (rest.length < LINES ? line : `${line} …`))];
+function afterwardsLines(sections: readonly Section[], width: number): string[] {
+  return sections.length === 0 ? [] : ["", ...sections.flatMap((section) => sectionLines(section, width))];
+}
+
+/** A long section loses its middle, since its end shows where the run gets stuck. */
+function sectionLines({ title, lines: all }: Section, width: number): string[] {
+  const left = all.length - AFTERWARDS;
+  const shown = left > 1 ? all.toSpliced(AFTERWARDS / 4, left, `… ${left} more`) : all;
+  const lines = shown.flatMap((text) => {
+    const [first = "", ...rest] = wrapped(printable(text, LONGEST_AFTERWARDS), width - 8);
+    return [`      ${first}`, ...rest.map((line) => `        ${line}`)];
   });
-  return ["", "    continuation without further faults:", ...lines];
+  return [...hanging(title, width), ...lines];
 }
 
 function repetitionText(steps: number, loop: number): string {

@@ -29,7 +29,7 @@ test.each(caught)("%s is caught after %i steps: %s", async (bug, steps, what) =>
 
 test("the evidence lists the subsequent steps, which show a snapshot without its reply cache", async () => {
   const { evidence } = (await counterexampleIn("snapshot-no-cache")) ?? {};
-  const afterwards = afterwardsIn(evidence?.details);
+  const afterwards = afterwardsIn(evidence?.details).flatMap(({ lines }) => lines);
   expect(afterwards.filter((step) => step.includes("promise"))[0]).toContain("cache []");
   expect(afterwards.join()).not.toContain("server 2");
 });

@@ -3,7 +3,7 @@
  * time. When none can be, nodes take their actions, and when no action is enabled, the timer that has fired least often
  * fires. Among equals the first step wins, so a handler that chooses takes its first option, and the run is unique.
  */
-import type { Event } from "../define/event.ts";
+import type { Event } from "../../define/event.ts";
 
 /** The steps of a run, in whatever form the run represents them. */
 export interface StepSource<Step> {
@@ -16,7 +16,7 @@ export interface StepSource<Step> {
 const timerOf = (event: Event) => (event.kind === "timeout" ? `${event.node} ${event.timer}` : "");
 
 /** Chooses the steps of one run. */
-export class FaultFreeSchedule<Step> {
+export class OrderedSchedule<Step> {
   /** The number of timers that have fired. */
   timeouts = 0;
   private readonly source: StepSource<Step>;

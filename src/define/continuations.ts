@@ -1,0 +1,61 @@
+/**
+ * An invariant may run the system on from the state that it checks (simulate/fault-free/). Such a *continuation* takes
+ * work, and may be cut off before it shows anything. It reports both here, since it runs inside a user's function.
+ */
+import type { Finding } from "./evidence.ts";
+
+/** What the continuations of one property have done so far. */
+export interface Tally {
+  /** Their work (engine/costs.ts). */
+  work: number;
+  /** Their steps, including those of memoised runs. Unlike the work, this does not depend on what is cached. */
+  steps: number;
+  /** Whether one of them has begun in a state that lacks its goal. */
+  hasWaited: boolean;
+  /** Why the first inconclusive one was cut off. */
+  undecided: string | undefined;
+  readonly warnings: Set<string>;
+  /** Whether anybody reads the evidence of a violation, which takes far longer than the verdict. */
+  readonly needsEvidence: boolean;
+}
+
+export function newTally(needs: "verdicts" | "evidence"): Tally {
+  const needsEvidence = needs === "evidence";
+  return { work: 0, steps: 0, hasWaited: false, undecided: undefined, warnings: new Set(), needsEvidence };
+}
+
+export const NEVER_WAITED = "its goal is already true in every state that was tried";
+
+/** The tally and the cut-off of the evaluation that is running. A model may import its own copy of this package. */
+const CURRENT = Symbol.for("synod.continuations");
+type Current = { tally: Tally | undefined; cutOff: string | undefined };
+const shared: typeof globalThis & { [CURRENT]?: Current } = globalThis;
+shared[CURRENT] ??= { tally: undefined, cutOff: undefined };
+const current = shared[CURRENT];
+
+/** Runs evaluations, and adds their continuations to a tally. */
+export function tallying<Result>(tally: Tally, evaluate: () => Result): Result {
+  const outer = current.tally;
+  current.tally = tally;
+  try {
+    return evaluate();
+  } finally {
+    current.tally = outer;
+  }
+}
+
+export const currentTally = (): Tally => current.tally ?? newTally("evidence");
+
+/** Records that a continuation was cut off, so that its failure is no evidence of a violation. */
+export function noteCutOff(reason: string): void {
+  current.cutOff ??= reason;
+}
+
+/** Evaluates an invariant. If its violation rests on a continuation that was cut off, tallies that instead. */
+export function unlessCutOff(evaluate: () => Finding): Finding {
+  current.cutOff = undefined;
+  const finding = evaluate();
+  if (finding === undefined || current.cutOff === undefined) return finding;
+  currentTally().undecided ??= current.cutOff;
+  return undefined;
+}
