@@ -15,10 +15,13 @@ import { kafkaEpochTruncation } from "./kafka-epoch-truncation.ts";
 import { lwtSerialRead } from "./lwt-serial-read.ts";
 import { mongodbCommitPoint } from "./mongodb-commit-point.ts";
 import { natsTruncatedLog } from "./nats-truncated-log.ts";
+import { openraftRemovedLeader } from "./openraft-removed-leader.ts";
 import { paxosAcceptWithoutPromise } from "./paxos-accept-without-promise.ts";
 import { raftPartialPartition } from "./raft-partial-partition.ts";
 import { raftSingleServerChange } from "./raft-single-server-change.ts";
 import { raftVoteInTwoWrites } from "./raft-vote-in-two-writes.ts";
+import { scyllaStrayRefusal } from "./scylla-stray-refusal.ts";
+import { tigerbeetleAbdication } from "./tigerbeetle-abdication.ts";
 import { vrDisklessRecovery } from "./vr-diskless-recovery.ts";
 import { zabEpochBeforeHistory } from "./zab-epoch-before-history.ts";
 
@@ -35,10 +38,13 @@ export {
   lwtSerialRead,
   mongodbCommitPoint,
   natsTruncatedLog,
+  openraftRemovedLeader,
   paxosAcceptWithoutPromise,
   raftPartialPartition,
   raftSingleServerChange,
   raftVoteInTwoWrites,
+  scyllaStrayRefusal,
+  tigerbeetleAbdication,
   vrDisklessRecovery,
   zabEpochBeforeHistory,
 };
