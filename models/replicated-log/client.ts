@@ -13,12 +13,16 @@ export interface Client {
 export interface ClientOptions {
   readonly outstanding: number;
   readonly commandOf: (client: number, number: number) => string | undefined; // undefined after the last one
+  readonly rules?: typeof clientRules;
 }
+
+/** The rule that a seeded bug can replace. */
+export const clientRules = { mustResend: ({ waiting }: Client): boolean => waiting.size > 0 };
 
 /** Recorded for the checker only. */
 export type Answered = { readonly type: "answered"; readonly number: number; readonly reply: string };
 
-export function client({ outstanding, commandOf }: ClientOptions) {
+export function client({ outstanding, commandOf, rules = clientRules }: ClientOptions) {
   /**
    * Sends as many requests as the window of `outstanding` numbers allows (slide 14). The window starts at the oldest
    * unanswered request, so that each request acknowledges the replies before its window (slide 19).
@@ -52,7 +56,7 @@ export function client({ outstanding, commandOf }: ClientOptions) {
       // The request may be lost, the leader may have failed, or the reply may be lost or merely slow (slide 16). The
       // client cannot tell which, so it resends the request with the same number.
       resend: {
-        enabled: ({ waiting }) => waiting.size > 0,
+        enabled: rules.mustResend,
         run({ waiting }, { broadcast }) {
           for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))
             broadcast("server", { type: "request", number, command });

@@ -17,6 +17,7 @@ import { factChecksIn } from "./checking/facts.ts";
 import { idleIn } from "./checking/idle.ts";
 import { livenessIn } from "./checking/liveness.ts";
 import { parameters } from "./checking/parameters.ts";
+import { progressIn } from "./checking/progress.ts";
 import { landmarksIn, propertiesIn } from "./checking/properties.ts";
 import { refinesStateMachine } from "./checking/refinement.ts";
 import { stabilityIn } from "./checking/stability.ts";
@@ -40,6 +41,7 @@ export const replicatedLog = defineModel({
         ...over<LogState, LogView>(view, propertiesIn(options)),
         ...over<LogState, LogView>(view, options.refinement ? [refinesStateMachine(options)] : []),
         ...livenessIn(options),
+        ...progressIn(options),
         ...stabilityIn(options),
       ].map((property) => ({ ...property, mayBeEmpty }));
     return {

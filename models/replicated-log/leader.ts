@@ -144,6 +144,10 @@ export function slotOf(self: Server, { open, next }: Leading, client: Address, n
 const isAcknowledged = ({ sessions }: Server, { client, number }: Request): boolean =>
   number <= (sessions.get(client)?.acknowledged ?? -1);
 
+function replyAgain({ client, number }: Request, reply: string, context: ServerContext): void {
+  context.send(client, { type: "reply", number, reply });
+}
+
 /** The lecture's three cases: a request is already executed, still in flight, or new. */
 export function onRequest(self: Server, request: Request, context: ServerContext, options: LeaderOptions): void {
   const { window, rules } = options;
@@ -151,7 +155,7 @@ export function onRequest(self: Server, request: Request, context: ServerContext
   const { client, number } = request;
   const reply = self.sessions.get(client)?.replies.get(number);
   // 1. Already executed: resend the reply; otherwise a lost reply would never be recovered.
-  if (reply !== undefined) return context.send(client, { type: "reply", number, reply });
+  if (reply !== undefined) return rules.replyAgain(request, reply, context);
   // If the reply has been evicted, this is a late copy for which nobody waits; otherwise it would look new.
   if (rules.isAcknowledged(self, request)) return;
   // 2. In flight: wait; otherwise every duplicate would waste a slot.
@@ -163,4 +167,14 @@ export function onRequest(self: Server, request: Request, context: ServerContext
 
 // ---- The rules that a seeded bug can replace
 
-export const leaderRules = { nextEpoch, isQuorum, isLater, unreportedVotes, adopt, propose, mayDecide, isAcknowledged };
+export const leaderRules = {
+  nextEpoch,
+  isQuorum,
+  isLater,
+  unreportedVotes,
+  adopt,
+  propose,
+  mayDecide,
+  isAcknowledged,
+  replyAgain,
+};

@@ -10,6 +10,18 @@ const takeover = { timeouts: 1, impatient: "server 1" } as const;
 const terminating = { ...takeover, termination: "auto" } as const;
 const served = { extension: "served", window: 1, diskLosses: 0 } as const;
 const powerFailure = { syncs: true, restarts: 1 } as const;
+const large = {
+  servers: 5,
+  clients: 3,
+  requests: 3,
+  outstanding: 3,
+  ownVotes: "apart",
+  extension: "snapshots",
+  timeouts: 6,
+  restarts: 2,
+  losses: 2,
+  duplications: 2,
+} as const;
 
 const sound: readonly Configuration<typeof parameters>[] = [
   { name: "", about: "One request and no faults. Small enough to draw." },
@@ -402,18 +414,19 @@ const sound: readonly Configuration<typeof parameters>[] = [
   {
     name: "large",
     about: "Five servers with snapshots, nine pipelined requests, timeouts, crashes, and lost and duplicated messages.",
-    set: {
-      servers: 5,
-      clients: 3,
-      requests: 3,
-      outstanding: 3,
-      ownVotes: "apart",
-      extension: "snapshots",
-      timeouts: 6,
-      restarts: 2,
-      losses: 2,
-      duplications: 2,
-    },
+    set: large,
+    simulateOnly: true,
+  },
+  {
+    name: "large-progress",
+    about: "Like large, but ignored messages are lost. After the faults, one election gets every request answered.",
+    set: { ...large, progress: "all up" },
+    simulateOnly: true,
+  },
+  {
+    name: "large-minority-down",
+    about: "Like large-progress, but two of the five servers stay down.",
+    set: { ...large, progress: "minority down" },
     simulateOnly: true,
   },
 ];

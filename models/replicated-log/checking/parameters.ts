@@ -57,6 +57,11 @@ export const parameters = {
     default: false,
     about: "whether to check a fault-free run from every state, which suits only small state spaces",
   }),
+  progress: choice({
+    default: "off",
+    of: ["off", "all up", "minority down"],
+    about: "whether to check that the servers recover after the faults, on a network that drops ignored messages",
+  }),
   termination: choice({
     default: "off",
     of: ["off", "auto", "on"],
@@ -113,6 +118,7 @@ function neededForTermination(options: Options): string | undefined {
   if (options.facts) return "facts=false";
   if (clients === 0) return "a client";
   if (losses > 0) return "losses=0";
+  if (options.progress !== "off") return "progress=off";
   // A leader that times out itself may execute a request without replying, and a power failure loses held messages.
   if (impatient !== "server 1" || timeouts > 1) return 'impatient="server 1" and at most one timeout';
   if (options.syncs) return "syncs=false";

@@ -1,7 +1,7 @@
 /** The nodes, the network and the faults of the model. */
 import { type Address, actorSystem, bag, extendNode, type NodeExtension } from "synod";
-import { bugs } from "../bugs.ts";
-import { type Answered, type Client, client } from "../client.ts";
+import { type Bug, bugs } from "../bugs.ts";
+import { type Answered, type Client, client, clientRules } from "../client.ts";
 import { type Application, addressesOf, assemble, type ServerNode } from "../extensions/assembly.ts";
 import { withRetries } from "../extensions/retries.ts";
 import { CLOSE, type Closed, inSession } from "../extensions/sessions.ts";
@@ -28,11 +28,15 @@ import { replies, votes } from "./view.ts";
 /** The timers with which a served leader keeps or gives up its role. */
 export const LEADER_TIMERS = ["heartbeat", "check quorum", "hand over"];
 
-/** `stopped` names the timers of servers that never fire. */
-export function systemOf(options: Options, stopped: readonly string[] = stoppedIn(options)) {
+/** `stopped` names the timers of servers that never fire, and `adapt` changes the servers in other ways. */
+export function systemOf(
+  options: Options,
+  stopped: readonly string[] = stoppedIn(options),
+  adapt = (server: ServerNode) => (checksTermination(options) ? withUnfairTimers(server) : server),
+) {
   const { clients, timeouts, impatient, restarts, losses, duplications } = options;
   const all = addressesOf(options.servers);
-  const server = checksTermination(options) ? withUnfairTimers(serverIn(options)) : serverIn(options);
+  const server = adapt(serverIn(options));
   const timers = Object.keys(server.timers ?? {}).filter((name) => stopped.includes(name));
   // The facts come first, so that a message which `bounded` suppresses is not recorded.
   const one = extendNode(options.facts ? serverWithFacts(server, options) : server, bounded(options, timers));
@@ -46,7 +50,7 @@ export function systemOf(options: Options, stopped: readonly string[] = stoppedI
   };
   return actorSystem({
     nodes: { server: all.map(() => one), client: Array.from({ length: clients }, () => asking) },
-    network: bag({ noop: "leave" }),
+    network: bag({ noop: options.progress === "off" ? "leave" : "consume" }),
     faults: {
       timeout: impatient === "all" ? timeouts : { times: timeouts, only: impatientNodes[impatient] },
       restart: restarts,
@@ -61,6 +65,8 @@ export function systemOf(options: Options, stopped: readonly string[] = stoppedI
 
 const stoppedIn = ({ impatient }: Options) => (impatient === "learners" ? ["timeout", ...LEADER_TIMERS] : []);
 
+const brokenIn = ({ bug }: Options): Bug["breaks"] => (bug === "none" ? {} : bugs[bug].breaks);
+
 function serverIn(options: Options) {
   const next = nextMembersOf(options);
   const application: Application = {
@@ -68,7 +74,7 @@ function serverIn(options: Options) {
     isKnown: (command) => command !== UNKNOWN,
     membersIn: (command) => (command === CHANGE ? next : undefined),
   };
-  const broken = options.bug === "none" ? {} : bugs[options.bug].breaks;
+  const broken = brokenIn(options);
   const server = assemble(sizesOf(options), featuresOf(options), application, broken);
   return options.syncs ? withSyncs(server, addressesOf(options.servers), { ...syncRules, ...broken }) : server;
 }
@@ -82,8 +88,10 @@ function withUnfairTimers(node: ServerNode): ServerNode {
 function clientIn(options: Options): ReturnType<typeof client> {
   const { clients, requests, outstanding, extension, unknownCommand } = options;
   const hasSessions = has(options, "sessions");
+  const rules = { ...clientRules, ...brokenIn(options) };
   if (extension === "served") {
     const served = servedClient({
+      rules,
       outstanding,
       commandOf(index, number) {
         if (number > requests) return undefined;
@@ -94,6 +102,7 @@ function clientIn(options: Options): ReturnType<typeof client> {
     return served as unknown as ReturnType<typeof client>;
   }
   const plain = client({
+    rules,
     outstanding,
     commandOf(index, number) {
       if (number <= requests) return commandOf(index, number);
