@@ -6,11 +6,11 @@
  *
  * - `quick`: three bugs of a small Raft, beside a hand-written scheduler.
  * - `snapshot`: a bug of Raft that needs a snapshot to be overtaken by a longer append.
- * - `published`: the published bugs.
+ * - `published`: the published bugs. With `--against`, only those that both checkouts have.
  *
  * A command that has not found its bug after `--seconds` has missed it. In the mean, a miss counts as that time.
  */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -121,7 +121,8 @@ try {
     bySynod("this version", folder, ROOT, seconds),
     ...(values.against === undefined ? [] : [bySynod("other version", folder, resolve(values.against), seconds)]),
   ];
-  const medians = bugs.map((bug) => ({ title: `\`${bug.title}\``, times: mediansOf(contenders, bug, seeds) }));
+  const shared = bugs.filter(({ file }) => contenders.every(({ project }) => existsSync(join(project, file))));
+  const medians = shared.map((bug) => ({ title: `\`${bug.title}\``, times: mediansOf(contenders, bug, seeds) }));
   const columnOf = (at: number) => medians.map(({ times }) => times[at] as number);
   const means = { title: "geometric mean", times: contenders.map((_, at) => meanOf(columnOf(at), seconds)) };
   const rows = what === "published" ? [...medians, means] : medians;

@@ -1,8 +1,9 @@
 /**
  * Measures how long random runs take to the first failure of any property, for the published bugs and for twenty bugs
  * among five servers. With another version, the two take turns seed by seed, and both get the same published models.
+ * Those that use `recovers` are left out if the other version lacks it.
  */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "rolldown";
@@ -12,7 +13,7 @@ import { columnsOf, table } from "../markdown.ts";
 import { ROOT } from "../root.ts";
 import { CASES, type Edit } from "./five-server-cases.ts";
 import { isMostlyMissed, median, type Sampling, timeOrMiss } from "./seeds.ts";
-import { modelIn, secondsToFind, type Version, versionIn } from "./version.ts";
+import { builtIn, modelIn, secondsToFind, type Version, versionIn } from "./version.ts";
 
 /** The search was tuned with seeds below this one. */
 const FIRST_SEED = 1001;
@@ -56,8 +57,13 @@ async function bundled(input: string, root: string, output: string, edit?: Edit)
 async function contenderIn(root: string, folder: string): Promise<Contender> {
   const version = await versionIn(root);
   const bugs = new Map<string, () => Checkable>();
-  const published = await bundled(join(ROOT, "models/published/index.ts"), root, join(folder, "published.mjs"));
-  for (const model of Object.values<Model>(published)) bugs.set(model.modelName, () => model.configured("natural"));
+  const hasRecovers = "recovers" in (await builtIn(root, "synod.js"));
+  for (const { modelName } of Object.values<Model>(await builtIn(ROOT, "models/published.js"))) {
+    const file = join(ROOT, "models/published", `${modelName}.ts`);
+    if (!hasRecovers && /\brecovers[<(]/.test(readFileSync(file, "utf8"))) continue;
+    const models = Object.values<Model>(await bundled(file, root, join(folder, `${modelName}.mjs`)));
+    bugs.set(modelName, () => modelIn({ models }, modelName).configured("natural"));
+  }
   for (const { model, name, configuration, set, edit } of CASES) {
     const output = join(folder, `${name}.mjs`);
     const { models } = edit === undefined ? version : await bundled(join(root, "models/index.ts"), root, output, edit);
@@ -74,7 +80,7 @@ export async function timeFirstFailures(against: string | undefined, sampling: S
   const contenders = [await contenderIn(ROOT, join(folder, "this"))];
   if (against !== undefined) contenders.push(await contenderIn(against, join(folder, "other")));
   const medians = new Map<string, readonly number[]>();
-  for (const title of [...(contenders[0] as Contender).bugs.keys()].filter((each) => row.test(each))) {
+  for (const title of [...(contenders.at(-1) as Contender).bugs.keys()].filter((each) => row.test(each))) {
     const samples = contenders.map((contender) => ({ ...contender, times: [] as number[] }));
     for (let seed = FIRST_SEED; seed < FIRST_SEED + seeds; seed++)
       for (const { version, bugs, times } of samples) {

@@ -23,6 +23,7 @@ import {
 import { type Fact, replicatedStateMachine } from "synod/properties";
 
 type Entry = { index: number; term: number; id: string | null; members?: Address[] };
+type Peer = { next: number; match: number };
 type Message =
   | { type: "request"; id: string }
   | { type: "reply"; id: string; reply: string[] }
@@ -40,11 +41,13 @@ interface Server {
   log: Entry[];
   role: "follower" | "candidate" | "leader";
   votes: Set<Address>;
-  peers: Map<Address, { next: number; match: number }>;
+  peers: Map<Address, Peer>;
   commit: number;
   state: string[];
 }
 
+/** A leader has an entry for every other server. */
+const peerOf = (leader: Server, node: Address) => leader.peers.get(node) as Peer;
 const entryAt = (self: Server, index: number) => self.log.find((entry) => entry.index === index);
 const lastOf = (self: Server) => self.log.at(-1) ?? { index: 0, term: 0 };
 const termAt = (self: Server, index: number) => (index === 0 ? 0 : (entryAt(self, index)?.term ?? -1));
@@ -88,7 +91,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
 
   function replicate(self: Server, to: Address, io: Io) {
     const { term, commit } = self;
-    const previous = self.peers.get(to)!.next - 1;
+    const previous = peerOf(self, to).next - 1;
     const entries = self.log.filter(({ index }) => index > previous);
     io.send(to, { type: "append", term, previous, previousTerm: termAt(self, previous), entries, commit });
   }
@@ -103,7 +106,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
 
   function commitUpTo(self: Server, index: number, io: Io) {
     while (self.commit < index) {
-      const { id } = entryAt(self, ++self.commit)!;
+      const { id } = entryAt(self, ++self.commit) as Entry;
       if (id !== null && !self.state.includes(id)) self.state = [...self.state, id];
       io.record({ type: "decided", slot: self.commit, id });
       io.record({ type: "executed", slot: self.commit, state: [...self.state] });
@@ -113,7 +116,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
 
   function advance(self: Server, io: Io) {
     for (const { index, term } of self.log)
-      if (term === self.term && isQuorum(self, (node) => node === io.self || self.peers.get(node)!.match >= index))
+      if (term === self.term && isQuorum(self, (node) => node === io.self || peerOf(self, node).match >= index))
         commitUpTo(self, index, io);
     if (!isChanging(self) && !voters(self).includes(io.self)) become(self, "follower");
   }
@@ -207,7 +210,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
       },
       appended(self, { term, match }, io) {
         if (!isCurrent(self, term) || self.role !== "leader") return;
-        const peer = self.peers.get(io.from)!;
+        const peer = peerOf(self, io.from);
         if (match < peer.next && match <= peer.match) return;
         peer.match = Math.max(peer.match, match);
         peer.next = peer.match + 1;
@@ -215,7 +218,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
       },
       refused(self, { term, previous }, io) {
         if (!isCurrent(self, term) || self.role !== "leader") return;
-        const peer = self.peers.get(io.from)!;
+        const peer = peerOf(self, io.from);
         if (previous <= peer.match || previous !== peer.next - 1) return; // an old refusal
         peer.next -= 1;
         replicate(self, io.from, io);
@@ -256,7 +259,7 @@ function isDone({ nodes }: State, requests: number): boolean {
     return nodes.server.every(({ state }, index) => !members.includes(`server ${index}`) || state.length === requests);
   };
   return (
-    nodes.client[0]!.answered === requests && nodes.server.some((each) => each.role === "leader" && isFollowed(each))
+    nodes.client[0]?.answered === requests && nodes.server.some((each) => each.role === "leader" && isFollowed(each))
   );
 }
 

@@ -23,6 +23,7 @@ import { type Fact, replicatedStateMachine } from "synod/properties";
 
 type Entry = { index: number; term: number; id: string | null };
 type Snapshot = { index: number; term: number; state: string[] };
+type Peer = { next: number; match: number };
 type Message =
   | { type: "request"; id: string }
   | { type: "reply"; id: string; reply: string[] }
@@ -42,11 +43,13 @@ interface Server {
   snapshot: Snapshot;
   role: "follower" | "candidate" | "leader";
   votes: Set<Address>;
-  peers: Map<Address, { next: number; match: number }>;
+  peers: Map<Address, Peer>;
   commit: number;
   state: string[];
 }
 
+/** A leader has an entry for every other server. */
+const peerOf = (leader: Server, node: Address) => leader.peers.get(node) as Peer;
 const entryAt = (self: Server, index: number) => self.log.find((entry) => entry.index === index);
 const lastOf = (self: Server) => self.log.at(-1) ?? self.snapshot;
 const termAt = (self: Server, index: number) =>
@@ -86,7 +89,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
 
   function replicate(self: Server, to: Address, io: Io) {
     const { term, commit } = self;
-    const previous = self.peers.get(to)!.next - 1;
+    const previous = peerOf(self, to).next - 1;
     if (previous < self.snapshot.index) return io.send(to, { type: "install", term, snapshot: self.snapshot });
     const entries = self.log.filter(({ index }) => index > previous);
     io.send(to, { type: "append", term, previous, previousTerm: termAt(self, previous), entries, commit });
@@ -102,7 +105,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
 
   function commitUpTo(self: Server, index: number, io: Io) {
     while (self.commit < index) {
-      const { id } = entryAt(self, ++self.commit)!;
+      const { id } = entryAt(self, ++self.commit) as Entry;
       if (id !== null && !self.state.includes(id)) self.state = [...self.state, id];
       io.record({ type: "decided", slot: self.commit, id });
       io.record({ type: "executed", slot: self.commit, state: [...self.state] });
@@ -112,7 +115,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
 
   function advance(self: Server, io: Io) {
     for (const { index, term } of self.log)
-      if (term === self.term && isQuorum((node) => node === io.self || self.peers.get(node)!.match >= index))
+      if (term === self.term && isQuorum((node) => node === io.self || peerOf(self, node).match >= index))
         commitUpTo(self, index, io);
   }
 
@@ -215,7 +218,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
       },
       appended(self, { term, match }, io) {
         if (!isCurrent(self, term) || self.role !== "leader") return;
-        const peer = self.peers.get(io.from)!;
+        const peer = peerOf(self, io.from);
         if (match < peer.next && match <= peer.match) return;
         peer.match = Math.max(peer.match, match);
         peer.next = peer.match + 1;
@@ -223,7 +226,7 @@ function server({ bug, servers, terms }: { bug: boolean; servers: number; terms:
       },
       refused(self, { term, previous }, io) {
         if (!isCurrent(self, term) || self.role !== "leader") return;
-        const peer = self.peers.get(io.from)!;
+        const peer = peerOf(self, io.from);
         if (previous <= peer.match || previous !== peer.next - 1) return; // an old refusal
         peer.next -= 1;
         replicate(self, io.from, io);
@@ -258,7 +261,7 @@ type State = {
 };
 
 const isDone = ({ nodes }: State, requests: number) =>
-  nodes.client[0]!.answered === requests && nodes.server.every(({ state }) => state.length === requests);
+  nodes.client[0]?.answered === requests && nodes.server.every(({ state }) => state.length === requests);
 
 export const scyllaStrayRefusal = defineModel({
   name: "scylla-stray-refusal",

@@ -24,6 +24,7 @@ import {
 import { type Fact, replicatedStateMachine } from "synod/properties";
 
 type Entry = { view: number; id: string };
+type Offer = { logView: number; log: Entry[] };
 type Message =
   | { type: "request"; id: string }
   | { type: "reply"; id: string; reply: string[] }
@@ -44,7 +45,7 @@ interface Replica {
   commit: number;
   acknowledged: Map<Address, number>;
   complaints: Set<Address>;
-  offers: Map<Address, { logView: number; log: Entry[] }>;
+  offers: Map<Address, Offer>;
   isAbdicating: boolean;
 }
 
@@ -80,7 +81,7 @@ function replica({ bug, replicas, views }: { bug: boolean; replicas: number; vie
 
   function commitUpTo(self: Replica, op: number, io: Io) {
     while (self.commit < op) {
-      const { id } = self.log[self.commit++]!;
+      const { id } = self.log[self.commit++] as Entry;
       io.record({ type: "decided", slot: self.commit, id });
       io.record({ type: "executed", slot: self.commit, state: stateAt(self, self.commit) });
       if (leads(self, io.index)) io.send("client 0", { type: "reply", id, reply: stateAt(self, self.commit) });
@@ -88,7 +89,7 @@ function replica({ bug, replicas, views }: { bug: boolean; replicas: number; vie
   }
 
   const prepareLast = ({ log }: Replica, io: Io) =>
-    io.broadcast("replica", { type: "prepare", op: log.length, entry: log.at(-1)! });
+    io.broadcast("replica", { type: "prepare", op: log.length, entry: log.at(-1) as Entry });
   const acknowledge = ({ view, log }: Replica, io: Io) =>
     io.send(primaryOf(view), { type: "prepareOk", view, op: log.length });
   const askForView = (view: number, io: Io) => io.send(primaryOf(view), { type: "requestStartView", view });
@@ -188,7 +189,7 @@ function replica({ bug, replicas, views }: { bug: boolean; replicas: number; vie
         self.offers.set(io.from, { logView, log });
         if (2 * (self.offers.size + 1) <= replicas) return;
         const all = [{ logView: self.logView, log: self.log }, ...self.offers.values()];
-        const latest = all.sort((a, b) => b.logView - a.logView || b.log.length - a.log.length)[0]!;
+        const latest = all.sort((a, b) => b.logView - a.logView || b.log.length - a.log.length)[0] as Offer;
         self.log = latest.log.map((each) => ({ ...each }));
         self.logView = view;
         enter(self, view);
@@ -235,7 +236,7 @@ type State = {
 };
 
 const isDone = ({ nodes }: State, requests: number) =>
-  nodes.client[0]!.answered === requests && nodes.replica.every(({ isDead, commit }) => isDead || commit === requests);
+  nodes.client[0]?.answered === requests && nodes.replica.every(({ isDead, commit }) => isDead || commit === requests);
 
 export const tigerbeetleAbdication = defineModel({
   name: "tigerbeetle-abdication",

@@ -8,9 +8,11 @@ import { reproduces } from "../../../src/trace/reproduces.ts";
 import { readTrace } from "../../../src/trace/trace-file.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
 import { livelocks } from "../models/published/shortest-runs.ts";
+import { stalls } from "../models/published/stalls.ts";
 
 const folder = temporaryFolder("incomplete-fixes", IN_REPOSITORY);
-const safetyBugs = Object.values<Model>(published).filter((model) => !livelocks.includes(model));
+const progressBugs = [...livelocks, ...stalls.map(({ model }) => model)];
+const safetyBugs = Object.values<Model>(published).filter((model) => !progressBugs.includes(model));
 
 function failsSavedTrace(model: Model): boolean {
   const trace = readTrace(traceOf(model.modelName));

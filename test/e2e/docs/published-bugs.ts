@@ -107,6 +107,13 @@ export const descriptions: readonly Description[] = [
     bounds: "3 servers, 3 terms, 2 entries, 4 timeouts, 2 crashes",
   },
   {
+    model: published.openraftRemovedLeader,
+    system: "Openraft",
+    bug: "A leader is deposed after appending its own removal, and then neither campaigns nor grants its vote.",
+    sources: [{ title: "Openraft issue 2091", url: "https://github.com/databendlabs/openraft/issues/2091" }],
+    bounds: "3 servers, 3 requests, 4 terms, 12 timeouts, 3 losses, 2 crashes, 1 partition",
+  },
+  {
     model: published.paxosAcceptWithoutPromise,
     system: '"Paxos Made Simple"',
     bug: "An acceptor does not raise its promise when it accepts, so a lower ballot overwrites a chosen proposal.",
@@ -148,6 +155,20 @@ export const descriptions: readonly Description[] = [
       "which then wins with a stale log.",
     sources: [{ title: "hashicorp/raft issue 661", url: "https://github.com/hashicorp/raft/issues/661" }],
     bounds: "3 servers, 4 terms, 2 entries, 8 timeouts, 2 crashes",
+  },
+  {
+    model: published.scyllaStrayRefusal,
+    system: "ScyllaDB",
+    bug: "A follower refuses an append that begins inside its snapshot, and the leader resends it forever.",
+    sources: [{ title: "ScyllaDB issue 9552", url: "https://github.com/scylladb/scylladb/issues/9552" }],
+    bounds: "3 servers, 3 requests, 4 terms, 12 timeouts, 3 losses, 2 crashes, 1 partition",
+  },
+  {
+    model: published.tigerbeetleAbdication,
+    system: "TigerBeetle",
+    bug: "A backup misses the start of a view, and the primary stops the heartbeats from which it would learn of it.",
+    sources: [{ title: "TigerBeetle pull request 494", url: "https://github.com/tigerbeetle/tigerbeetle/pull/494" }],
+    bounds: "3 replicas, 3 requests, 3 view changes, 12 timeouts, 3 losses, 2 crashes, 1 partition, 1 dead replica",
   },
   {
     model: published.vrDisklessRecovery,

@@ -20,6 +20,7 @@ import {
   vrDisklessRecovery,
   zabEpochBeforeHistory,
 } from "synod/models/published";
+import { stalls } from "./stalls.ts";
 
 interface ShortestRun {
   readonly model: Model;
@@ -479,4 +480,5 @@ export const shortestRuns: readonly ShortestRun[] = [
       server 0 -> server 2  ack
     `,
   },
+  ...stalls,
 ];
