@@ -18,9 +18,10 @@ import {
   type Environment,
   flag,
   integer,
+  type Peers,
   recovers,
 } from "synod";
-import { type Fact, replicatedStateMachine } from "synod/properties";
+import { type Fact, type MachineObservers, replicatedStateMachine } from "synod/properties";
 
 type Entry = { index: number; term: number; id: string | null; members?: Address[] };
 type Peer = { next: number; match: number };
@@ -33,7 +34,7 @@ type Message =
   | { type: "appended"; term: number; match: number }
   | { type: "refused"; term: number; previous: number }
   | { type: "outdated"; term: number };
-type Io = Context<Message, Fact> & Environment;
+type Io = Context<Message, Fact> & Environment & Peers<Message>;
 
 interface Server {
   term: number;
@@ -272,14 +273,14 @@ export const openraftRemovedLeader = defineModel({
     requests: integer({ default: 3, min: 1, max: 9, about: "the number of requests" }),
     terms: integer({ default: 4, min: 1, max: 9999, about: "the highest term" }),
     timeouts: integer({ default: 12, max: 99, about: "the timeout budget, or 0 for none" }),
+    facts: flag({ default: false, about: "whether progress is checked from facts alone, as termination" }),
   },
   configurations: [
     { name: "natural", about: "three servers, three requests, four terms, twelve timeouts" },
     { name: "large", about: "five servers", set: { servers: 5, terms: 6, timeouts: 20 } },
   ],
-  build({ bug, servers, requests, terms, timeouts }) {
-    const { observers, properties } = replicatedStateMachine({ firstSlot: 1, without: ["gc-safety"] });
-    const systemUpTo = (terms: number) =>
+  build({ bug, servers, requests, terms, timeouts, facts }) {
+    const systemUpTo = (terms: number, observers: MachineObservers) =>
       actorSystem({
         nodes: {
           server: Array<ReturnType<typeof server>>(servers).fill(server({ bug, servers, terms })),
@@ -290,12 +291,22 @@ export const openraftRemovedLeader = defineModel({
         observers,
         bounds: { terms },
       });
-    const system = systemUpTo(terms);
+    // The faults may use up the terms, and the recovery then needs more.
+    const unbounded = (observers: MachineObservers) => systemUpTo(1e9, observers);
+    const { observers, properties } = replicatedStateMachine({
+      firstSlot: 1,
+      without: ["gc-safety"],
+      termination: facts && { by: "recovers", system: unbounded },
+    });
+    const system = systemUpTo(terms, observers);
     const progress = recovers<State>("progress", (state) => isDone(state, requests), {
       about: "Once the faults stop, the client gets its replies and the servers catch up.",
-      // The faults may use up the terms, and the recovery then needs more.
-      system: systemUpTo(1e9),
+      system: unbounded(observers),
     });
-    return { system, view: (state: ReturnType<typeof system.state>) => state, properties: [...properties, progress] };
+    return {
+      system,
+      view: (state: ReturnType<typeof system.state>) => state,
+      properties: facts ? properties : [...properties, progress],
+    };
   },
 });

@@ -17,6 +17,7 @@ import {
   type Environment,
   flag,
   integer,
+  type Peers,
   recovers,
 } from "synod";
 import { type Fact, replicatedStateMachine } from "synod/properties";
@@ -34,7 +35,7 @@ type Message =
   | { type: "appended"; term: number; match: number }
   | { type: "refused"; term: number; previous: number }
   | { type: "outdated"; term: number };
-type Io = Context<Message, Fact> & Environment;
+type Io = Context<Message, Fact> & Environment & Peers<Message>;
 
 interface Server {
   term: number;

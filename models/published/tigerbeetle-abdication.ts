@@ -21,7 +21,7 @@ import {
   integer,
   recovers,
 } from "synod";
-import { type Fact, replicatedStateMachine } from "synod/properties";
+import { type Fact, type MachineObservers, replicatedStateMachine } from "synod/properties";
 
 type Entry = { view: number; id: string };
 type Offer = { logView: number; log: Entry[] };
@@ -247,14 +247,14 @@ export const tigerbeetleAbdication = defineModel({
     requests: integer({ default: 3, min: 1, max: 9, about: "the number of requests" }),
     views: integer({ default: 3, min: 1, max: 9999, about: "the highest view" }),
     timeouts: integer({ default: 12, max: 99, about: "the timeout budget, or 0 for none" }),
+    facts: flag({ default: false, about: "whether progress is checked from facts alone, as termination" }),
   },
   configurations: [
     { name: "natural", about: "three replicas, three requests, three view changes, twelve timeouts" },
     { name: "large", about: "five replicas", set: { replicas: 5, views: 5, timeouts: 20 } },
   ],
-  build({ bug, replicas, requests, views, timeouts }) {
-    const { observers, properties } = replicatedStateMachine({ firstSlot: 1, without: ["gc-safety"] });
-    const systemUpTo = (views: number) =>
+  build({ bug, replicas, requests, views, timeouts, facts }) {
+    const systemUpTo = (views: number, observers: MachineObservers) =>
       actorSystem({
         nodes: {
           replica: Array<ReturnType<typeof replica>>(replicas).fill(replica({ bug, replicas, views })),
@@ -265,12 +265,22 @@ export const tigerbeetleAbdication = defineModel({
         observers,
         bounds: { views },
       });
-    const system = systemUpTo(views);
+    // The faults may use up the views, and the recovery then needs more.
+    const unbounded = (observers: MachineObservers) => systemUpTo(1e9, observers);
+    const { observers, properties } = replicatedStateMachine({
+      firstSlot: 1,
+      without: ["gc-safety"],
+      termination: facts && { by: "recovers", system: unbounded },
+    });
+    const system = systemUpTo(views, observers);
     const progress = recovers<State>("progress", (state) => isDone(state, requests), {
       about: "Once the faults stop, the client gets its replies and the replicas catch up.",
-      // The faults may use up the views, and the recovery then needs more.
-      system: systemUpTo(1e9),
+      system: unbounded(observers),
     });
-    return { system, view: (state: ReturnType<typeof system.state>) => state, properties: [...properties, progress] };
+    return {
+      system,
+      view: (state: ReturnType<typeof system.state>) => state,
+      properties: facts ? properties : [...properties, progress],
+    };
   },
 });

@@ -1,34 +1,34 @@
 /** The five guarantees of any replicated state machine, checked on the facts that its nodes record. */
-import {
-  always,
-  endsOnlyWhen,
-  type Observer,
-  type Property,
-  type RecordedEvent,
-  SynodError,
-  sometimes,
-  violation,
-} from "synod";
+import { always, endsOnlyWhen, type Property, type RecordedEvent, sometimes, violation } from "synod";
 import { type AnyFact, type Breach, factIn, needsQuorum } from "./facts.ts";
 import { gridOf } from "./grid.ts";
 import type { MachineHistory } from "./history.ts";
-import { GUARANTEES, type Guarantee, type Settings, type StateMachineOptions, settingsFrom } from "./options.ts";
+import { historyIn, type MachineObservers, type ObservedMachine, requestsIn } from "./observed.ts";
+import { GUARANTEES, type Guarantee, type SafetyOptions, type Settings, settingsFrom } from "./options.ts";
+import { requestObserver } from "./requests.ts";
 import { Rules } from "./rules.ts";
+import { type Termination, terminationFor } from "./termination.ts";
 
 export type { Fact, SlotContent, StorageFact } from "./facts.ts";
 export type { MachineHistory } from "./history.ts";
-export type { Guarantee, StateMachineOptions } from "./options.ts";
+export type { MachineObservers, ObservedMachine } from "./observed.ts";
+export type { Guarantee } from "./options.ts";
 export { requestList, type SequentialProgram } from "./sequential.ts";
+export type { Termination } from "./termination.ts";
 
-/** The part of a state that the guarantees read. */
-export interface ObservedMachine {
-  readonly observed: { readonly stateMachine: MachineHistory };
+/** Options for `replicatedStateMachine`. */
+export interface StateMachineOptions<State = unknown, Command = never> extends SafetyOptions<State, Command> {
+  /**
+   * Adds the property `termination`: every submitted request is answered, unless it is only ever refused. Its goal is
+   * that no request is outstanding, so the clients must not submit forever.
+   */
+  readonly termination?: Termination | false;
 }
 
 /** What `replicatedStateMachine` adds to a model. */
 export interface StateMachineChecks {
   /** For `actorSystem`. */
-  readonly observers: { readonly stateMachine: Observer<MachineHistory, AnyFact> };
+  readonly observers: MachineObservers;
   /** The guarantees, and a witness for each. */
   readonly properties: readonly Property<ObservedMachine>[];
 }
@@ -83,7 +83,7 @@ const DESCRIPTIONS: Readonly<Record<Guarantee, Description>> = {
 
 /**
  * Returns an observer and the properties that check agreement, integrity, in-order execution, exactly-once replies and
- * GC safety. The nodes record a `Fact` whenever a request or a slot makes progress.
+ * GC safety, and termination on request. The nodes record a `Fact` whenever a request or a slot makes progress.
  *
  * @example
  * const { observers, properties } = replicatedStateMachine({ without: ["gc-safety"] });
@@ -107,12 +107,19 @@ export function replicatedStateMachine<State, Command = string>(
     const wrong = checked.map((guarantee) => ({ guarantee, ...rules.breachOf(history, guarantee) }));
     return gridOf(events, wrong, settings);
   };
+  const { termination = false } = options;
+  const observers = {
+    stateMachine: { initial: rules.initial, observe, hidden: true, tabulate },
+    ...(termination && { stateMachineRequests: requestObserver }),
+  };
   return {
-    observers: { stateMachine: { initial: rules.initial, observe, hidden: true, tabulate } },
+    observers,
     properties: [
       ...checked.map((name) => invariantFor(name, rules, settings, noticed)),
       ...(hasLateReplies ? [repliesAtTheEnd(rules)] : []),
+      ...(termination === false ? [] : [terminationFor(termination, settings, observers)]),
       ...checked.map(witnessFor),
+      ...(termination && !checked.includes("exactly-once") ? [witnessOfTermination()] : []),
       ...(settings.reads ? [witnessOfReads()] : []),
     ],
   };
@@ -168,15 +175,14 @@ function witnessOfReads(): Property<ObservedMachine> {
   return sometimes("a-read-is-answered", (state) => historyIn(state).reads?.hasAnswered === true, { about });
 }
 
+/** It stands in for the witness of exactly-once. */
+function witnessOfTermination(): Property<ObservedMachine> {
+  const about = "Otherwise termination is vacuous: record `submitted` and `answered`.";
+  return sometimes(DESCRIPTIONS["exactly-once"].witness, (state) => requestsIn(state).answered.size > 0, { about });
+}
+
 function witnessFor(guarantee: Guarantee): Property<ObservedMachine> {
   const { witness, needs, isReached } = DESCRIPTIONS[guarantee];
   const about = `Otherwise ${guarantee} is vacuous: record \`${needs}\`, or pass without: ["${guarantee}"].`;
   return sometimes(witness, (state) => isReached(historyIn(state)), { about });
-}
-
-function historyIn({ observed }: ObservedMachine): MachineHistory {
-  if (observed?.stateMachine !== undefined) return observed.stateMachine;
-  throw new SynodError("badDefinition", "the system lacks the observers of replicatedStateMachine", {
-    hint: "Write it as in: actorSystem({ nodes, network, observers })",
-  });
 }

@@ -1,4 +1,4 @@
-/** The options of `replicatedStateMachine`, and their validation. */
+/** The options of `replicatedStateMachine`, and their validation. Those of termination are in termination.ts. */
 import { SynodError } from "synod";
 import { requestList, type SequentialProgram } from "./sequential.ts";
 
@@ -6,7 +6,7 @@ export const GUARANTEES = ["agreement", "integrity", "in-order-execution", "exac
 
 export type Guarantee = (typeof GUARANTEES)[number];
 
-export interface StateMachineOptions<State = unknown, Command = never> {
+export interface SafetyOptions<State = unknown, Command = never> {
   /** What the replicas execute. The default is `requestList`. */
   readonly program?: SequentialProgram<State, Command>;
   /** The number of the first slot. The default is 0. */
@@ -43,7 +43,7 @@ export interface StateMachineOptions<State = unknown, Command = never> {
 }
 
 /** The options with their defaults. A `quorum` of 0 means that storage is not recorded. */
-export type Settings = Required<StateMachineOptions>;
+export type Settings = Required<SafetyOptions>;
 
 const DEFAULTS: Settings = {
   program: requestList,
@@ -57,18 +57,20 @@ const DEFAULTS: Settings = {
   without: [],
 };
 
+const NAMES = [...Object.keys(DEFAULTS), "termination"];
+
 const FORM = 'replicatedStateMachine({ program: { initial, apply }, firstSlot: 1, without: ["gc-safety"] })';
 
 /** Fills in the defaults. Throws SYN006 for an unknown option or a wrong value. */
-export function settingsFrom(options: StateMachineOptions, others: readonly unknown[]): Settings {
+export function settingsFrom(options: SafetyOptions, others: readonly unknown[]): Settings {
   const refuse = (problem: string, hint = `Write it as in: ${FORM}`) =>
     new SynodError("badDefinition", `replicatedStateMachine ${problem}`, { hint });
   if (typeof options !== "object" || options === null || Array.isArray(options) || others.length > 0)
     throw refuse("takes one object of options");
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
-  const [unknown] = given.find(([name]) => !Object.hasOwn(DEFAULTS, name)) ?? [];
+  const [unknown] = given.find(([name]) => !NAMES.includes(name)) ?? [];
   if (unknown !== undefined)
-    throw refuse(`has no option ${unknown}`, `It has ${Object.keys(DEFAULTS).join(", ")}. Write it as in: ${FORM}`);
+    throw refuse(`has no option ${unknown}`, `It has ${NAMES.join(", ")}. Write it as in: ${FORM}`);
   const settings: Settings = { ...DEFAULTS, ...Object.fromEntries(given) };
   const { program, firstSlot, snapshots, replicas, reads, quorum, without } = settings;
   if (typeof program?.apply !== "function" || program.initial === undefined)

@@ -125,12 +125,23 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
   ],
 };
 
-export const stateMachineFaults: readonly CaughtByTest[] = Object.entries(RULES).flatMap(([file, rules]) =>
-  rules.map(([what, right, wrong]) => ({
-    what: `replicatedStateMachine: ${what}`,
-    file: `properties/state-machine/${file}`,
-    right,
-    wrong,
-    test: "test/properties/state-machine.test.ts",
-  })),
-);
+const TERMINATION_RULES: typeof RULES = {
+  "requests.ts": [["termination ignores a repeated read", " && !fact.readOnly", ""]],
+  "termination.ts": [["termination accepts the refusal of a duplicate", "slots.every(", "slots.some("]],
+};
+
+const caughtBy = (test: string, rulesByFile: typeof RULES): CaughtByTest[] =>
+  Object.entries(rulesByFile).flatMap(([file, rules]) =>
+    rules.map(([what, right, wrong]) => ({
+      what: `replicatedStateMachine: ${what}`,
+      file: `properties/state-machine/${file}`,
+      right,
+      wrong,
+      test,
+    })),
+  );
+
+export const stateMachineFaults: readonly CaughtByTest[] = [
+  ...caughtBy("test/properties/state-machine.test.ts", RULES),
+  ...caughtBy("test/properties/termination.test.ts", TERMINATION_RULES),
+];

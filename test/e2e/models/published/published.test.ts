@@ -1,5 +1,5 @@
 // Each published bug is reachable within its natural bounds, and its fix removes it.
-import { type Checkable, scenario, shrink, simulate } from "synod";
+import { type Checkable, type Model, scenario, shrink, simulate } from "synod";
 import { models } from "synod/models";
 import * as published from "synod/models/published";
 import { describe, expect, test } from "vitest";
@@ -71,3 +71,16 @@ describe("jraft-lease-read, checked from facts alone", () => {
     expect((await simulate(withFacts(false), { seed: 1, runs: 2, depth: 100 })).failures).toEqual([]);
   });
 });
+
+test.for<Model>([published.openraftRemovedLeader, published.tigerbeetleAbdication])(
+  "$modelName violates termination, checked from facts alone, unless it is fixed",
+  (model) => {
+    const script = shortestRuns.find((run) => run.model === model)?.script ?? "";
+    const violatedWith = (bug: boolean) => {
+      const configured = model.configured("natural", { bug, facts: true });
+      return violatedIn(configured, scenario(configured.system, script).end);
+    };
+    expect(violatedWith(true)).toEqual(["termination"]);
+    expect(violatedWith(false)).toEqual([]);
+  },
+);

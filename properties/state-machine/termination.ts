@@ -1,0 +1,110 @@
+/** Termination: every submitted request is answered. One goal serves both `recovers` and a liveness property. */
+import {
+  type AboutEventual,
+  type AboutRecovery,
+  type Address,
+  leadsTo,
+  type Property,
+  recovers,
+  SynodError,
+  type System,
+  violation,
+} from "synod";
+import { historyIn, type MachineObservers, type ObservedMachine, requestsIn } from "./observed.ts";
+import type { Settings } from "./options.ts";
+import type { Log } from "./sequential.ts";
+
+interface Workload {
+  /** How many different requests must be answered. Without it, a client that stops submitting goes unnoticed. */
+  readonly requests?: number;
+}
+
+/** The requests of a node that stays `down` need no reply. */
+interface ByRecovery extends Workload, Pick<AboutRecovery<never>, "within" | "down"> {
+  readonly by: "recovers";
+  /** Builds the system with larger bounds, which needs these observers too. */
+  readonly system?: (observers: MachineObservers) => System<unknown>;
+}
+
+interface ByLiveness extends Workload, Pick<AboutEventual<never>, "upTo" | "unless"> {
+  readonly by: "eventually";
+}
+
+type Options = ByRecovery | ByLiveness;
+
+/**
+ * How termination is checked: by `"recovers"`, on one fault-free run from each state, or by `"eventually"`, in every
+ * fair run. An object also takes the options of that function.
+ */
+export type Termination = Options["by"] | Options;
+
+const FIELDS: Readonly<Record<Options["by"], readonly string[]>> = {
+  recovers: ["requests", "within", "down", "system"],
+  eventually: ["requests", "upTo", "unless"],
+};
+
+export function terminationFor(
+  termination: Termination,
+  { refusals }: Settings,
+  observers: MachineObservers,
+): Property<ObservedMachine> {
+  const { requests = 0, ...options } = validated(termination);
+  const unansweredIn = (state: ObservedMachine) =>
+    [...requestsIn(state).waiting].filter(([id]) => !(refusals && isRefused(historyIn(state), id)));
+  const isDone = (state: ObservedMachine, down: readonly Address[] = []) =>
+    unansweredIn(state).every(([, client]) => down.includes(client)) && requestsIn(state).answered.size >= requests;
+  const missing = (state: ObservedMachine) => {
+    const { answered } = requestsIn(state);
+    const waits = unansweredIn(state).map(
+      ([id, client]) => `${client} has no reply to ${answered.has(id) ? "the repeated read" : "request"} ${id}`,
+    );
+    const shortfall = `${answered.size} of ${requests} requests are answered, and no other is outstanding`;
+    return violation(waits.length > 0 ? waits.sort().join("; ") : shortfall);
+  };
+  const described = { about: "Every submitted request is answered.", missing };
+  return { ...propertyFor(options, observers, isDone, described), shows: ["submitted", "answered"] };
+}
+
+/** The casts are for `down` and `unless`, which get the model's state, whose type is not known here. */
+function propertyFor(
+  options: Options,
+  observers: MachineObservers,
+  isDone: (state: ObservedMachine, down?: readonly Address[]) => boolean,
+  described: Pick<AboutEventual<ObservedMachine>, "about" | "missing">,
+): Property<ObservedMachine> {
+  if (options.by === "eventually") {
+    const { by: _, ...passed } = options;
+    const about = { ...passed, ...described } as AboutEventual<ObservedMachine>;
+    // `eventually` itself would be satisfied before the first request, or between two of them.
+    return leadsTo("termination", (state) => !isDone(state), isDone, about);
+  }
+  const { by: _, system: build, ...passed } = options;
+  const system = build?.(observers);
+  if (build !== undefined && !system) throw refusal("has a `system` that returns no system");
+  return recovers("termination", isDone, { ...passed, ...described, system } as AboutRecovery<ObservedMachine>);
+}
+
+/** Returns whether every slot that holds a request has refused it. Its client then records nothing. */
+function isRefused({ decided, refused }: Log, id: string): boolean {
+  const slots = [...decided].filter(([, ids]) => ids.includes(id));
+  return slots.length > 0 && slots.every(([slot]) => refused?.get(slot)?.includes(id));
+}
+
+const FORM = 'Write it as in: termination: "recovers", or termination: { by: "eventually", requests: 2 }';
+
+const refusal = (problem: string, hint = FORM) =>
+  new SynodError("badDefinition", `\`termination\` of replicatedStateMachine ${problem}`, { hint });
+
+/** `recovers` and `leadsTo` validate the options that are passed on to them. */
+function validated(termination: Termination): Options {
+  const options: Options = typeof termination === "string" ? { by: termination } : termination;
+  if (!Object.keys(FIELDS).includes(options?.by)) throw refusal('must be checked by "recovers" or "eventually"');
+  const { by, requests } = options;
+  const unknown = Object.keys(options).find((name) => name !== "by" && !FIELDS[by].includes(name));
+  if (unknown !== undefined) throw refusal(`has no option ${unknown} with "${by}"`, `It has ${FIELDS[by].join(", ")}.`);
+  if (requests !== undefined && !(Number.isInteger(requests) && requests > 0))
+    throw refusal("needs a positive integer as `requests`");
+  if (options.by === "recovers" && options.system !== undefined && typeof options.system !== "function")
+    throw refusal("needs a function as `system`", "Write it as in: (observers) => actorSystem({ …, observers })");
+  return options;
+}
