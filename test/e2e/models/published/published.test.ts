@@ -72,9 +72,11 @@ describe("jraft-lease-read, checked from facts alone", () => {
   });
 });
 
-test.for<Model>([published.openraftRemovedLeader, published.tigerbeetleAbdication])(
-  "$modelName violates termination, checked from facts alone, unless it is fixed",
-  (model) => {
+const unanswering: readonly Model[] = [published.openraftRemovedLeader, published.tigerbeetleAbdication];
+
+test.for(unanswering.map((model) => [model.modelName, model] as const))(
+  "%s violates termination, checked from facts alone, unless it is fixed",
+  ([, model]) => {
     const script = shortestRuns.find((run) => run.model === model)?.script ?? "";
     const violatedWith = (bug: boolean) => {
       const configured = model.configured("natural", { bug, facts: true });
