@@ -1,5 +1,5 @@
 /**
- * Counts the message delays of a fault-free run (fault-free-schedule.ts). Each message takes one delay, and steps take
+ * Counts the message delays of a fault-free run (ordered-schedule.ts). Each message takes one delay, and steps take
  * no time. Messages that arrive together are delivered in the order they were sent, and a message that a node cannot
  * handle yet waits.
  *

@@ -5,6 +5,7 @@ import { engineFaults } from "./engines.ts";
 import { livenessFaults } from "./liveness.ts";
 import { protocolFaults } from "./protocols.ts";
 import { randomRunFaults } from "./random-runs.ts";
+import { recoveryFaults } from "./recovers.ts";
 import { regressions } from "./regressions.ts";
 import { logFaults } from "./replicated-log.ts";
 import { logExtensionFaults } from "./replicated-log-extensions.ts";
@@ -17,6 +18,7 @@ export const checkerFaults = [
   ...engineFaults,
   ...confinementFaults,
   ...livenessFaults,
+  ...recoveryFaults,
   ...diagramLivenessFaults,
   ...stateMachineFaults,
   ...shrinkingFaults,

@@ -1,6 +1,6 @@
 /**
- * Between two timeouts, a synchronous system delivers its messages and takes its fair actions. That is a *burst*. It has
- * a limited length, so that time passes even if the messages never stop.
+ * Between two timeouts, a synchronous system delivers its messages and takes its fair actions. That is a *burst*. It
+ * has a limited length, so that time passes even if the messages never stop.
  */
 import type { Random } from "../random.ts";
 import type { Move } from "../walk/moves.ts";

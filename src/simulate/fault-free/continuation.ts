@@ -1,7 +1,7 @@
 /**
  * Continues from the states that properties see, for `recovers` and for `faultFreeRuns`. This carries a state over to
- * the system of the run, takes the steps, shows the later states to a goal, memoises outcomes and accounts for the work.
- * The caller only decides which step comes next.
+ * the system of the run, takes the steps, shows the later states to a goal, memoises outcomes and accounts for the
+ * work. The caller only decides which step comes next.
  */
 import { originOf } from "../../actors/actors.ts";
 import { memoised } from "../../base/memo.ts";

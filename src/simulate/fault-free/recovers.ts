@@ -27,8 +27,8 @@ export interface AboutRecovery<View> extends About {
   /** A system with the same nodes and observers, but larger bounds, in which the run takes place. */
   readonly system?: System<unknown>;
   /**
-   * The nodes that stay down, or a function that picks them in the state in which the faults stop. Their earlier messages
-   * still arrive. The goal sees them in their initial states, and gets their addresses as its second argument.
+   * The nodes that stay down, or a function that picks them in the state in which the faults stop. Their earlier
+   * messages still arrive. The goal sees them in their initial states, and gets their addresses as its second argument.
    */
   readonly down?: readonly Address[] | ((view: View) => readonly Address[]);
   /** Explains a state that lacks the goal, such as which node is waiting and for what. */

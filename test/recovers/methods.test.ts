@@ -1,0 +1,95 @@
+// Every way to check a model gives a `recovers` property the same verdict.
+import fc from "fast-check";
+import { type CheckOptions, check, defineModel, recovers, schedules, sharedBy, shrink, simulate } from "synod";
+import { describe, expect, test } from "vitest";
+import { merged } from "../../src/simulate/conclusion.ts";
+import { retry } from "../../src/trace/saved.ts";
+import { modelOf } from "../model-of.ts";
+import { isDone, type ServiceState, service } from "./clusters.ts";
+
+const TWO = { servers: 2, faults: { loss: 4 } };
+const progress = recovers("progress", isDone);
+const sound = () => modelOf(service({ ...TWO, resends: "on a timer" }), progress);
+const stuck = () => modelOf(service(TWO), progress);
+const bounded = () => modelOf(service({ ...TWO, resends: "on a timer", attempts: 1 }), progress);
+const trivial = () =>
+  modelOf(
+    service(),
+    recovers("progress", () => true),
+  );
+
+const CUT_OFF = { asExpected: false, inconclusive: { kind: "cut off", properties: ["progress"] } };
+const VACUOUS = { asExpected: false, inconclusive: { kind: "vacuous", witnesses: ["progress"] } };
+const RUNS = { seed: 1, runs: 60 };
+
+test.each<CheckOptions>([{}, { engine: "explicit" }, { engine: "diagrams" }, { reduce: true }, { external: 1 }])(
+  "a check with %j",
+  async (options) => {
+    expect(await check(sound(), options)).toMatchObject({ verdict: "held", warnings: [] });
+    expect((await check(stuck(), options)).properties[0]?.counterexample?.steps).toHaveLength(2);
+    expect(await check(bounded(), options)).toMatchObject(CUT_OFF);
+    expect(await check(trivial(), options)).toMatchObject(VACUOUS);
+  },
+);
+
+describe("random runs", () => {
+  test("give the same verdicts", async () => {
+    expect(await simulate(sound(), RUNS)).toMatchObject({ verdict: "no-failure", properties: [{ isRecovery: true }] });
+    expect(await simulate(stuck(), RUNS)).toMatchObject({ verdict: "violated" });
+    expect(await simulate(bounded(), RUNS)).toMatchObject(CUT_OFF);
+    expect(await simulate(trivial(), RUNS)).toMatchObject(VACUOUS);
+  });
+
+  test("keep those verdicts when shards are merged", async () => {
+    const shard = (part: number) => ({ ...RUNS, shard: { part, of: 2 } });
+    expect(merged([await simulate(bounded(), shard(2)), await simulate(bounded(), shard(1))])).toMatchObject(CUT_OFF);
+    expect(merged([await simulate(trivial(), shard(2)), await simulate(trivial(), shard(1))])).toMatchObject(VACUOUS);
+  });
+
+  test("always try their last state", async () => {
+    const never = modelOf(
+      service({ faults: {} }),
+      recovers("progress", () => false),
+    );
+    for (let seed = 0; seed < 8; seed++)
+      expect((await simulate(never, { seed, runs: 1, strategy: "uniform" })).verdict).toBe("violated");
+  });
+
+  test("shrink to the fatal step", async () => {
+    const { failures } = await simulate(stuck(), RUNS);
+    const { steps } = await shrink(stuck(), failures[0]?.counterexample as never);
+    expect(steps.map(({ event }) => event.kind)).toEqual(["lose", "lose"]);
+  });
+});
+
+test("schedules fails for a stuck run, and throws for an undecided one", () => {
+  const tested = (model: ReturnType<typeof sound>) =>
+    fc.check(
+      fc.property(schedules(model), ({ holds }) => holds),
+      { seed: 1, numRuns: 60 },
+    );
+  expect(tested(sound()).failed).toBe(false);
+  expect(tested(stuck()).counterexample?.[0].events).toHaveLength(2);
+  expect(() => tested(bounded())).toThrow(expect.objectContaining({ code: "SYN025" }));
+});
+
+test("a saved failure is not fixed by a bound", async () => {
+  const trace = (await check(stuck())).properties[0]?.counterexample as never;
+  const silenced = modelOf(service({ ...TWO, resends: "on a timer", attempts: 0 }), progress);
+  const outcomes = [stuck(), sound(), silenced].map((model) => retry(model, { path: "saved.json", trace }).outcome);
+  expect(outcomes).toEqual(["fails", "fixed", "lost"]);
+});
+
+test("an added property reads the model's view", async () => {
+  const view = sharedBy((state: ServiceState) => ({
+    get isServed() {
+      return isDone(state);
+    },
+  }));
+  const checked = (system: ReturnType<typeof service>) => {
+    const model = defineModel({ name: "viewed", about: "", build: () => ({ system, view, properties: [] }) });
+    return check(model.withProperties(recovers("served", ({ isServed }) => isServed))());
+  };
+  expect(await checked(service())).toMatchObject({ verdict: "violated" });
+  expect(await checked(service({ resends: "on a timer" }))).toMatchObject({ verdict: "held", warnings: [] });
+});
