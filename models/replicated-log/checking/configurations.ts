@@ -419,14 +419,14 @@ const sound: readonly Configuration<typeof parameters>[] = [
   },
   {
     name: "large-progress",
-    about: "Like large, but ignored messages are lost. After the faults, one election gets every request answered.",
-    set: { ...large, progress: "all up" },
+    about: "Like large, with partitions. Once the faults are over, one election must get every request answered.",
+    set: { ...large, partitions: 2, progress: "all up" },
     simulateOnly: true,
   },
   {
     name: "large-minority-down",
     about: "Like large-progress, but two of the five servers stay down.",
-    set: { ...large, progress: "minority down" },
+    set: { ...large, partitions: 2, progress: "minority down" },
     simulateOnly: true,
   },
 ];

@@ -5,7 +5,7 @@
  */
 import { always, faultFreeRuns, type Property, violation } from "synod";
 import type { Feature } from "../extensions/assembly.ts";
-import { CHANGE, has, isCutOff, losesVotes, nextMembersOf, type Options } from "./parameters.ts";
+import { CHANGE, has, isCutOff, losesMessages, losesVotes, nextMembersOf, type Options } from "./parameters.ts";
 import { LEADER_TIMERS, systemOf } from "./system.ts";
 import { type LogState, type LogView, type ServerView, viewOf } from "./view.ts";
 
@@ -30,13 +30,13 @@ const goals: readonly Goal[] = [
     about: "The leader of the latest epoch answers every request without another election.",
     // Only catching-up resends a proposal, and not to the leader itself.
     appliesTo: (options) =>
-      !losesVotes(options) && !has(options, "votes apart") && (options.losses === 0 || has(options, "catching-up")),
+      !losesVotes(options) && !has(options, "votes apart") && (!losesMessages(options) || has(options, "catching-up")),
     isReached: (view) => clientsHaveFinished(view) || !isLatest("leading", view),
   },
   {
     name: "the-latest-election-ends",
     about: "The server that prepares the latest epoch gets its promises.",
-    appliesTo: (options) => !losesVotes(options) && options.losses === 0,
+    appliesTo: (options) => !losesVotes(options) && !losesMessages(options),
     isReached: (view) => !isLatest("preparing", view),
   },
   {
@@ -118,7 +118,8 @@ const TIMEOUTS = 40;
 /** Returns the parameters of a fault-free run. A cut link stays cut. */
 export function calm(options: Options): Options {
   const late = isCutOff(options) ? options.late : "nothing";
-  return { ...options, timeouts: 1, impatient: "all", late, restarts: 0, losses: 0, duplications: 0, diskLosses: 0 };
+  const faults = { restarts: 0, losses: 0, duplications: 0, partitions: 0, diskLosses: 0 };
+  return { ...options, ...faults, timeouts: 1, impatient: "all", late };
 }
 
 export function livenessIn(options: Options): readonly Property<LogState>[] {
@@ -137,7 +138,7 @@ function propertiesFor(some: readonly Goal[], hasElections: boolean, options: Op
   // A leader hands over only when it is closed. Its other timers would hide an idle feature, as elections do.
   const stopped = hasElections ? ["hand over"] : ["timeout", ...LEADER_TIMERS];
   const runsTo = (wanted: readonly Goal[]) =>
-    faultFreeRuns(systemOf(calm(options), stopped), {
+    faultFreeRuns(systemOf(calm(options), { stopped }), {
       timeouts: TIMEOUTS,
       until: (state) => wanted.every(({ isReached }) => isReached(view(state), options)) || undefined,
     });

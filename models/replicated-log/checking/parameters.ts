@@ -39,6 +39,7 @@ export const parameters = {
   }),
   losses: integer({ default: 0, max: 9, about: "maximum number of lost messages" }),
   duplications: integer({ default: 0, max: 9, about: "maximum number of duplicated messages" }),
+  partitions: integer({ default: 0, max: 9, about: "maximum number of network partitions, which lose messages" }),
   extension: choice({
     default: "none",
     of: ["none", "catching-up", "snapshots", "recovery", "all", "sessions", "members", "served"],
@@ -60,7 +61,7 @@ export const parameters = {
   progress: choice({
     default: "off",
     of: ["off", "all up", "minority down"],
-    about: "whether to check that the servers recover after the faults, on a network that drops ignored messages",
+    about: "whether to check that every request is answered after the faults, by all servers or by a bare majority",
   }),
   termination: choice({
     default: "off",
@@ -99,6 +100,8 @@ export const has = (options: Options, feature: Feature): boolean => featuresOf(o
 /** Whether a server may be destroyed with its disk, and replaced. */
 export const losesVotes = (options: Options): boolean => has(options, "recovery") && options.diskLosses > 0;
 
+export const losesMessages = ({ losses, partitions }: Options): boolean => losses + partitions > 0;
+
 /** Whether the clients can neither reach server 0 nor hear from it. */
 export const isCutOff = ({ late }: Options): boolean => late === "request to server 0";
 
@@ -118,7 +121,7 @@ function neededForTermination(options: Options): string | undefined {
   if (options.facts) return "facts=false";
   if (clients === 0) return "a client";
   if (losses > 0) return "losses=0";
-  if (options.progress !== "off") return "progress=off";
+  if (options.partitions > 0) return "partitions=0";
   // A leader that times out itself may execute a request without replying, and a power failure loses held messages.
   if (impatient !== "server 1" || timeouts > 1) return 'impatient="server 1" and at most one timeout';
   if (options.syncs) return "syncs=false";

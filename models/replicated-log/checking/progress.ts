@@ -1,17 +1,17 @@
 /**
  * Progress at any size: once the faults are over, every request is answered and every known decision is executed.
  *
- * The other parameters model a system that would hide a missing retransmission. Its network keeps an ignored request
- * until its recipient leads, and its followers take over again and again, which repeats nearly everything. With
- * `progress`, an ignored message is lost (system.ts), and the elections come to an end.
+ * The checked system would hide a missing retransmission. Its network keeps an ignored request until the recipient
+ * leads, and its followers take over again and again, which repeats nearly everything. After the faults, an ignored
+ * message is therefore lost, and the elections come to an end.
  */
-import { type Address, extendNode, type Finding, over, type Property, recovers, violation } from "synod";
+import { type Address, extendNode, over, type Property, recovers, violation } from "synod";
 import type { Epoch } from "../../basic-paxos/epoch.ts";
 import { majority } from "../../basic-paxos/quorum.ts";
 import { addressesOf, type ServerNode } from "../extensions/assembly.ts";
 import { calm } from "./liveness.ts";
 import { has, losesVotes, type Options } from "./parameters.ts";
-import { systemOf } from "./system.ts";
+import { serverIn, systemOf } from "./system.ts";
 import { type LogState, type LogView, viewOf } from "./view.ts";
 
 export function progressIn(options: Options): readonly Property<LogState>[] {
@@ -21,22 +21,22 @@ export function progressIn(options: Options): readonly Property<LogState>[] {
     recovers<LogView>("progress", (view) => missing(view) === undefined, {
       about: "Once the faults are over, every request is answered, and learners that ask for missing slots catch up.",
       // A leader hands over only when it is closed.
-      system: systemOf(calm(options), ["hand over"], (server) => withElections(server, options)),
+      system: systemOf(calm(options), { stopped: ["hand over"], server: electingServerIn(options), noop: "consume" }),
       down: downIn(options),
-      missing,
+      missing: (view) => violation(missing(view) ?? ""),
     }),
   ]);
 }
 
-function unanswered({ clients }: LogView): Finding {
+function unanswered({ clients }: LogView): string | undefined {
   const client = clients.find(({ outstanding }) => outstanding.length > 0);
-  return client && violation(`${client.name} has no answer to request ${Math.min(...client.outstanding)}`);
+  return client && `${client.name} has no answer to request ${Math.min(...client.outstanding)}`;
 }
 
-function unexecuted({ learners }: LogView): Finding {
+function unexecuted({ learners }: LogView): string | undefined {
   for (const { name, learned, executed } of learners) {
     const waiting = learned.find(({ slot }) => slot >= executed);
-    if (waiting !== undefined) return violation(`${name} has learned slot ${waiting.slot}, but does not execute it`);
+    if (waiting !== undefined) return `${name} has learned slot ${waiting.slot}, but does not execute it`;
   }
   return undefined;
 }
@@ -54,10 +54,18 @@ function downIn(options: Options): readonly Address[] {
   return others.slice(0, servers - majority(servers));
 }
 
-function withElections(server: ServerNode, options: Options): ServerNode {
+function electingServerIn(options: Options): ServerNode {
+  const server = withFairSnapshots(serverIn(options));
   if (has(options, "leadership")) return withFrequentHeartbeats(server);
   // A replacement ignores an election, but may need one to finish its recovery.
   return losesVotes(options) ? server : withOneElection(server, lastLeaderOf(options));
+}
+
+/** A real server takes every snapshot that is due, so one that lags behind cannot count on the logs of the others. */
+function withFairSnapshots(server: ServerNode): ServerNode {
+  const snapshot = server.actions?.["take a snapshot"];
+  if (snapshot === undefined) return server;
+  return { ...server, actions: { ...server.actions, "take a snapshot": { ...snapshot, fair: true } } };
 }
 
 /** Later than every epoch that the budgets allow. */

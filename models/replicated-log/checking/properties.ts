@@ -67,13 +67,13 @@ export function propertiesIn(options: Options): Properties {
     ...terminationIn(options),
     aValueIsChosen,
     aRequestIsAnswered,
-    ...(options.bug === "none" ? [...answersIn(options), ...witnessesIn(options)] : []),
+    ...(options.bug === "none" ? [...progressIn(options), ...witnessesIn(options)] : []),
   ];
 }
 
 /** Liveness: every request is answered in a fault-free run, and can still be answered if every node may retry. */
-function answersIn({ timeouts, impatient, late, restarts, losses, extension, progress }: Options): Properties {
-  if (restarts + losses > 0 || extension !== "none" || progress !== "off") return [];
+function progressIn({ timeouts, impatient, late, restarts, losses, partitions, extension }: Options): Properties {
+  if (restarts + losses + partitions > 0 || extension !== "none") return [];
   if (timeouts === 0) return [everyRequestIsAnswered];
   return impatient === "all" && late === "nothing" ? [everyRequestCanBeAnswered] : [];
 }

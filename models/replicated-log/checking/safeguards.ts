@@ -27,8 +27,9 @@ export function safeguardsIn(options: Options): Properties {
     ...(options.syncs && !losesVotes(options) ? [promisesOutliveDisks] : []),
     leadsOnlyWhenEntitled,
     ...(has(options, "leadership") && options.timeouts > 0 && options.servers > 2 ? [preVotesChangeNoPromise] : []),
-    // This one concerns progress, not safety.
+    // These two concern progress, not safety.
     ...(options.liveness ? [closesDecidedProposals] : []),
+    ...(options.progress === "off" ? [] : [executesWhatIsReady]),
     // Otherwise a leader closes a proposal in the step in which it counts the deciding vote.
     ...(has(options, "votes apart") || options.servers > 3 ? [countsOnlyCurrentVotes] : []),
     ...(hasMembers ? [votesOnlyAfterTheChange] : []),
@@ -115,6 +116,17 @@ const closesDecidedProposals = stepEach<LogView, ServerView>(
     return slot === undefined ? undefined : violation(`slot ${slot}: ${name} learns the decision, but waits for votes`);
   },
   { about: "A leader stops waiting for votes in a slot when it learns the decision or gets a snapshot of the slot." },
+);
+
+/** Any later decision ends such a stall, so `progress` notices it only in the very last slot. */
+const executesWhatIsReady = alwaysEach<LogView, ServerView>(
+  "executes-what-is-ready",
+  servers,
+  ({ name, learned, executed }) => {
+    if (learned.every(({ slot }) => slot !== executed)) return undefined;
+    return violation(`slot ${executed}: ${name} knows the decision and has no gap before it, but does not execute it`);
+  },
+  { about: "A server executes a slot as soon as it knows the decision and has executed all earlier slots." },
 );
 
 const knowsDecision = ({ base, learned }: ServerView, slot: number): boolean =>

@@ -117,7 +117,7 @@ function propertyFor(trial: Trial, options: Options): Property<LogState> {
   const view = viewOf(options);
   const stopped = TIMERS.filter((each) => !timers.includes(each));
   const newRun = () =>
-    faultFreeRuns(systemOf({ ...calm(options), impatient }, stopped), {
+    faultFreeRuns(systemOf({ ...calm(options), impatient }, { stopped }), {
       timeouts: TIMEOUTS,
       until: (state) => outcome(view(state)) || undefined,
     });

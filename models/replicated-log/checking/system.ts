@@ -28,15 +28,19 @@ import { replies, votes } from "./view.ts";
 /** The timers with which a served leader keeps or gives up its role. */
 export const LEADER_TIMERS = ["heartbeat", "check quorum", "hand over"];
 
-/** `stopped` names the timers of servers that never fire, and `adapt` changes the servers in other ways. */
-export function systemOf(
-  options: Options,
-  stopped: readonly string[] = stoppedIn(options),
-  adapt = (server: ServerNode) => (checksTermination(options) ? withUnfairTimers(server) : server),
-) {
-  const { clients, timeouts, impatient, restarts, losses, duplications } = options;
+/** How the system of a fault-free run differs from the checked one. */
+interface Variant {
+  /** The timers of servers that never fire. */
+  readonly stopped?: readonly string[];
+  readonly server?: ServerNode;
+  /** What becomes of a message that has no effect. */
+  readonly noop?: "leave" | "consume";
+}
+
+export function systemOf(options: Options, variant: Variant = {}) {
+  const { stopped = stoppedIn(options), server = checkedServerIn(options), noop = "leave" } = variant;
+  const { clients, timeouts, impatient, restarts, losses, duplications, partitions } = options;
   const all = addressesOf(options.servers);
-  const server = adapt(serverIn(options));
   const timers = Object.keys(server.timers ?? {}).filter((name) => stopped.includes(name));
   // The facts come first, so that a message which `bounded` suppresses is not recorded.
   const one = extendNode(options.facts ? serverWithFacts(server, options) : server, bounded(options, timers));
@@ -50,13 +54,14 @@ export function systemOf(
   };
   return actorSystem({
     nodes: { server: all.map(() => one), client: Array.from({ length: clients }, () => asking) },
-    network: bag({ noop: options.progress === "off" ? "leave" : "consume" }),
+    network: bag({ noop }),
     faults: {
       timeout: impatient === "all" ? timeouts : { times: timeouts, only: impatientNodes[impatient] },
       restart: restarts,
       destroy: losesVotes(options) ? 1 : 0,
       loss: losses,
       duplication: duplications,
+      ...(partitions > 0 && { partition: partitions }),
     },
     observers: { votes, replies, ...(options.facts && factChecksIn(options).observers) },
     show: shown,
@@ -67,7 +72,7 @@ const stoppedIn = ({ impatient }: Options) => (impatient === "learners" ? ["time
 
 const brokenIn = ({ bug }: Options): Bug["breaks"] => (bug === "none" ? {} : bugs[bug].breaks);
 
-function serverIn(options: Options) {
+export function serverIn(options: Options) {
   const next = nextMembersOf(options);
   const application: Application = {
     program: list,
@@ -78,6 +83,9 @@ function serverIn(options: Options) {
   const server = assemble(sizesOf(options), featuresOf(options), application, broken);
   return options.syncs ? withSyncs(server, addressesOf(options.servers), { ...syncRules, ...broken }) : server;
 }
+
+const checkedServerIn = (options: Options): ServerNode =>
+  checksTermination(options) ? withUnfairTimers(serverIn(options)) : serverIn(options);
 
 /** Lets timeouts stop. A fair timer that the budget cuts off would exempt every run in which its server is stuck. */
 function withUnfairTimers(node: ServerNode): ServerNode {
