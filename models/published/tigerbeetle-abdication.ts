@@ -5,7 +5,8 @@
  *
  * The bug: a backup misses `startView`. The primary resends a prepare of the earlier view, which tells the backup
  * nothing, and then stops the heartbeats that would. One complaint is not a quorum.
- * The fix: a replica in a view change keeps asking for `startView`.
+ * The fix: a replica in a view change keeps asking for `startView`. A primary that has stopped its heartbeats also
+ * complains, or it and the primary of an earlier view could wait for each other forever.
  *
  * Source: https://github.com/tigerbeetle/tigerbeetle/pull/494
  */
@@ -128,7 +129,7 @@ function replica({ bug, replicas, views }: { bug: boolean; replicas: number; vie
       },
       silence: {
         after: 250,
-        enabled: (self, index) => !self.isDead && !leads(self, index),
+        enabled: (self, index) => !self.isDead && (!leads(self, index) || (!bug && self.isAbdicating)),
         run(self, io) {
           if (self.view >= views) return io.reached("views");
           io.broadcast("replica", { type: "complain", view: self.view });

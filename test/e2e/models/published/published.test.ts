@@ -86,3 +86,19 @@ test.for(unanswering.map((model) => [model.modelName, model] as const))(
     expect(violatedWith(false)).toEqual([]);
   },
 );
+
+test("the fix of tigerbeetle-abdication also covers an old primary that misses the whole view change", () => {
+  const script = `
+    client 0 -> replica 0   request
+    replica 0 -> replica 2  prepare
+    replica 2               silence
+    replica 1               silence
+    replica 1 -> replica 2  complain
+    replica 2 -> replica 1  doViewChange
+    replica 1               abdicate
+    replica 2               is destroyed and replaced
+    network                 partition replica 0, client 0 ↮ replica 1, replica 2
+  `;
+  expect(scenario(published.tigerbeetleAbdication({ bug: true }), script).violated).toEqual(["progress"]);
+  expect(scenario(published.tigerbeetleAbdication({ bug: false }), script).violated).toEqual([]);
+});
