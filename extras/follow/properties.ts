@@ -6,8 +6,11 @@ import {
   evidenceMade,
   findingOf,
   isEmptyIn,
+  newTally,
+  requireNoCutOff,
   type Step,
   type System,
+  tallying,
   type Views,
   viewsOf,
   WHOLE,
@@ -64,7 +67,9 @@ export class Properties<State> {
 
 function evaluate<State>(tally: Tally<State>, views: Views<State>) {
   const made = evidenceMade();
-  const finding = findingOf(tally.property, WHOLE, views);
+  const continuations = newTally("evidence");
+  const finding = tallying(continuations, () => findingOf(tally.property, WHOLE, views));
+  requireNoCutOff(tally.property.name, continuations);
   tally.evaluations++;
   tally.isEmpty &&= isEmptyIn(tally.property, views);
   if (finding !== undefined) tally.isViolated = true;

@@ -49,13 +49,15 @@ export function terminationFor(
   observers: MachineObservers,
 ): Property<ObservedMachine> {
   const { requests = 0, ...options } = validated(termination);
-  const unansweredIn = (state: ObservedMachine) =>
-    [...requestsIn(state).waiting].filter(([id]) => !(refusals && isRefused(historyIn(state), id)));
+  const unansweredIn = (state: ObservedMachine, down: readonly Address[]) =>
+    [...requestsIn(state).waiting].filter(
+      ([id, client]) => !down.includes(client) && !(refusals && isRefused(historyIn(state), id)),
+    );
   const isDone = (state: ObservedMachine, down: readonly Address[] = []) =>
-    unansweredIn(state).every(([, client]) => down.includes(client)) && requestsIn(state).answered.size >= requests;
-  const missing = (state: ObservedMachine) => {
+    unansweredIn(state, down).length === 0 && requestsIn(state).answered.size >= requests;
+  const missing = (state: ObservedMachine, down: readonly Address[] = []) => {
     const { answered } = requestsIn(state);
-    const waits = unansweredIn(state).map(
+    const waits = unansweredIn(state, down).map(
       ([id, client]) => `${client} has no reply to ${answered.has(id) ? "the repeated read" : "request"} ${id}`,
     );
     const shortfall = `${answered.size} of ${requests} requests are answered, and no other is outstanding`;

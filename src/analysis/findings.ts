@@ -46,6 +46,8 @@ export interface Findings extends Pick<CheckResult, Reported> {
   readonly covered: readonly CoveredStep[];
   /** The `possible` properties whose goal holds in no state. */
   readonly vacuous: readonly string[];
+  /** The `recovers` properties whose goal was false in some state, so that a later stage cannot make them vacuous. */
+  readonly waited?: readonly string[];
   readonly reduction: ReductionResult | undefined;
   /** Undefined if the search was exhaustive. */
   readonly growth: Growth | undefined;
@@ -81,6 +83,9 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
     ...(search.isComplete && { stoppedTimers: stoppedTimersIn(space) }),
     covered: space.covered.steps,
     vacuous: progress.vacuous,
+    waited: evaluator.properties.flatMap(({ property, continuations }) =>
+      continuations.hasWaited ? property.name : [],
+    ),
     warnings: [
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete ? uselessBounds(space, [...search.liveness, ...search.endings], open) : []),

@@ -44,11 +44,11 @@ export function withoutFalsePasses<State>(
     const { undecided, hasWaited } = tracked?.continuations ?? {};
     if (undecided !== undefined) return revised(result, { status: "unknown", undecided });
     if (result.status !== "held") return result;
-    if (result.isRecovery && !hasWaited) return revised(result, { status: "unknown", saysNothing: NEVER_WAITED });
     const timeStoppedAt = unacceptedStops(
       system,
       properties.find(({ name }) => name === result.name),
     );
-    return timeStoppedAt.length === 0 ? result : revised(result, { status: "unknown", timeStoppedAt });
+    if (timeStoppedAt.length > 0) return revised(result, { status: "unknown", timeStoppedAt });
+    return result.isRecovery && !hasWaited ? revised(result, { status: "unknown", saysNothing: NEVER_WAITED }) : result;
   });
 }

@@ -8,6 +8,7 @@ import { never, reproduced } from "../analysis/counterexample.ts";
 import type { Findings } from "../analysis/findings.ts";
 import type { Counterexample, PropertyResult } from "../analysis/result.ts";
 import { revised } from "../analysis/revised.ts";
+import { NEVER_WAITED } from "../define/continuations.ts";
 import { isReached } from "../define/evaluate.ts";
 import { type BuiltStage, type Checkable, propertyNamed } from "../define/model.ts";
 import type { Property } from "../define/property.ts";
@@ -184,9 +185,13 @@ function mergeFindings({ found: before, steps: { length } }: Passed, found: Find
   const { exactDistinct: exact, zones } = found.coverage;
   const earlier = BigInt(before.coverage.distinct);
   const withEarlierGap = (property: PropertyResult) => {
-    const { saysNothing } = before.properties.find(({ name }) => name === property.name) ?? {};
-    const isFine = saysNothing === undefined || property.status === "violated";
-    return isFine ? property : revised(property, { status: "unknown", saysNothing });
+    const { saysNothing, undecided } = before.properties.find(({ name }) => name === property.name) ?? {};
+    if (property.status === "violated") return property;
+    if (undecided !== undefined) return revised(property, { status: "unknown", undecided });
+    if (saysNothing !== undefined && saysNothing !== NEVER_WAITED)
+      return revised(property, { status: "unknown", saysNothing });
+    const hasWaitedEarlier = property.saysNothing === NEVER_WAITED && before.waited?.includes(property.name);
+    return hasWaitedEarlier ? revised(property, { status: "held" }) : property;
   };
   return {
     ...found,
@@ -205,6 +210,7 @@ function mergeFindings({ found: before, steps: { length } }: Passed, found: Find
       return steps === undefined ? witness : { ...witness, reached: true, steps };
     }),
     stages: before.stages,
+    waited: [...(before.waited ?? []), ...(found.waited ?? [])],
     exercised: new Set([...before.exercised, ...found.exercised]),
   };
 }

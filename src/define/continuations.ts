@@ -2,6 +2,7 @@
  * An invariant may run the system on from the state that it checks (simulate/fault-free/). Such a *continuation* takes
  * work, and may be cut off before it shows anything. It reports both here, since it runs inside a user's function.
  */
+import { SynodError } from "../errors.ts";
 import type { Finding } from "./evidence.ts";
 
 /** What the continuations of one property have done so far. */
@@ -46,9 +47,14 @@ export function tallying<Result>(tally: Tally, evaluate: () => Result): Result {
 
 export const currentTally = (): Tally => current.tally ?? newTally("evidence");
 
-/** Records that a continuation was cut off, so that its failure is no evidence of a violation. */
-export function noteCutOff(reason: string): void {
-  current.cutOff ??= reason;
+/** Records whether the latest continuation was cut off, in which case its failure is no evidence of a violation. */
+export function noteCutOff(reason: string | undefined): void {
+  current.cutOff = reason;
+}
+
+/** Throws SYN025 if the continuations of a property were cut off, for a caller whose result cannot say so. */
+export function requireNoCutOff(property: string, { undecided }: Tally): void {
+  if (undecided !== undefined) throw new SynodError("undecided", `${property} is undecided: ${undecided}`);
 }
 
 /** Evaluates an invariant. If its violation rests on a continuation that was cut off, tallies that instead. */

@@ -5,7 +5,7 @@
  */
 
 import { plural } from "../base/numbers.ts";
-import { newTally, tallying } from "../define/continuations.ts";
+import { newTally, requireNoCutOff, tallying } from "../define/continuations.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { isEvaluable, type Property } from "../define/property.ts";
 import type { System } from "../define/system.ts";
@@ -57,8 +57,7 @@ export function retrace<State>(
       const run = replayed(initial, steps);
       return { initial, run, evidence: withEarlierSteps(evidence, run.steps) };
     }
-  if (tally.undecided !== undefined)
-    throw new SynodError("undecided", `${property.name} is undecided: ${tally.undecided}`);
+  requireNoCutOff(property.name, tally);
   const { initial, steps } = events;
   return { initial, run: replayed(initial, steps), evidence: undefined };
 }

@@ -4,6 +4,7 @@
  */
 
 import { printable } from "../base/printable.ts";
+import { newTally, requireNoCutOff, tallying } from "../define/continuations.ts";
 import { type Event, sameEvent } from "../define/event.ts";
 import { requireForm } from "../define/form.ts";
 import type { Built, Checkable } from "../define/model.ts";
@@ -66,7 +67,17 @@ export function scenario<State>(given: Built<State> | System<State>, text: strin
   if (!("system" in given)) return played;
   const isViolated = (property: Property<State>) =>
     ["always", "step", "ending"].includes(property.kind) && evidenceAtEnd(system, property, run) !== undefined;
-  return Object.assign(played, { violated: [...new Set(given.properties.filter(isViolated).map(({ name }) => name))] });
+  const tally = newTally("verdicts");
+  const violated = [...new Set(tallying(tally, () => given.properties.filter(isViolated)).map(({ name }) => name))];
+  const verdicts = {
+    ...played,
+    // An empty array would pass for "all properties hold".
+    get violated() {
+      if (violated.length === 0) requireNoCutOff("a property", tally);
+      return violated;
+    },
+  };
+  return verdicts;
 }
 
 /** Matches the end of an address with a lane, as in `api 0·a` or `api 0··b`. */

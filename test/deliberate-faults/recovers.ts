@@ -32,8 +32,8 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "a recovery was stuck for good although a timer could have fired",
     file: "src/simulate/fault-free/clocks.ts",
-    right: "if (earliest <= this.now) this.heldSince",
-    wrong: "if (false) this.heldSince",
+    right: "if (earliest <= this.now) this.postponedSince",
+    wrong: "if (false) this.postponedSince",
     test: RULES,
     name: "merely unlikely",
   },
@@ -96,8 +96,8 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "a saved failure counted as fixed although its recovery was cut off",
     file: "src/trace/retrace.ts",
-    right: "tally.undecided !== undefined",
-    wrong: "false",
+    right: "requireNoCutOff(property.name, tally);",
+    wrong: "",
     test: METHODS,
     name: "not fixed by a bound",
   },

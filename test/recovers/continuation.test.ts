@@ -21,8 +21,8 @@ describe("once the faults are over", () => {
     const { counterexample } = (await resultOf(service(), isDone)) ?? {};
     expect(counterexample?.steps.map(({ event }) => event.kind)).toEqual(["lose"]);
     expect(counterexample?.evidence.details.continuation).toEqual([
-      { title: "after 0 more steps without faults, no fair step is enabled", lines: [] },
-      { title: "the nodes in the end:", lines: ["client 0: isDone false, attempts 0", "server 0: no state"] },
+      { title: "no fair step is enabled", lines: [] },
+      { title: "the nodes in the end:", lines: ["client 0: isDone false, attempts 0"] },
     ]);
   });
 
@@ -31,7 +31,7 @@ describe("once the faults are over", () => {
   });
 
   test.each(["on an unfair timer", "in an unfair action"] as const)("a resend %s is no rescue", async (resends) => {
-    const result = await resultOf(service({ resends }), isDone);
+    const result = await resultOf(service({ resends, attempts: 2 }), isDone);
     expect(result).toMatchObject(STUCK);
     expect(JSON.stringify(result?.counterexample?.evidence)).toContain("enabled, but not fair: client 0 resend");
   });
@@ -56,6 +56,22 @@ describe("once the faults are over", () => {
 
   test("an election that is merely unlikely is not ruled out for good", async () => {
     expect(await resultOf(heartbeats(150.001), hasEntry)).toMatchObject(LATE);
+  });
+
+  test("nor is one that follows when the heartbeats stop", async () => {
+    const system = ticker({
+      beat: {
+        after: 1,
+        enabled: ({ count }) => count < 100,
+        run(self, { resetTimer }) {
+          self.count++;
+          resetTimer("election");
+        },
+      },
+      election: { after: 3, run: (self) => void Object.assign(self, { count: 200 }) },
+    });
+    expect(await resultOf(system, (state) => countIn(state) === 200)).toMatchObject(LATE);
+    expect(await resultOf(system, (state) => countIn(state) === 200, { within: 50 })).toMatchObject(HELD);
   });
 
   test("a running timer has not expired", async () => {
@@ -150,6 +166,24 @@ describe("the verdict", () => {
     expect((await resultOf(system, (state) => countIn(state) > 0))?.undecided).toContain("100,000 steps");
   });
 
+  test("needs no deadline if the states are exhausted", async () => {
+    const system = ticker({ poll: { after: 1, run() {} }, cleanUp: { after: 1e9, run() {} } });
+    expect(await resultOf(system, (state) => countIn(state) > 0)).toMatchObject(STUCK);
+  });
+
+  test("comes with a warning about a misspelt field", async () => {
+    const typo = recovers<ServiceState>("progress", ({ nodes }) => Object(nodes.client[0]).isDon);
+    expect((await check(modelOf(service(), typo))).warnings.join()).toContain("did you mean isDone?");
+  });
+
+  test("is an error with a trace if a handler throws in the fault-free run", async () => {
+    const system = ticker({ tick: { run: (self) => void (++self.count > 3 && JSON.parse("boom")) } });
+    await expect(resultOf(system, () => false)).rejects.toMatchObject({
+      message: expect.stringContaining("in the fault-free run after the last step, ticker 0: tick threw"),
+      run: { steps: [] },
+    });
+  });
+
   test("includes what is missing at the end", async () => {
     const result = await resultOf(service(), isDone, { missing: ({ observed }) => violation(`${observed.open} open`) });
     expect(result?.counterexample?.evidence.message).toBe("stuck for good, although the faults are over: 1 open");
@@ -201,6 +235,11 @@ describe("an invariant with faultFreeRuns", () => {
   test("gets a warning only if it needs a timer that is always reset in time", async () => {
     expect((await checked(heartbeats(50), hasEntry)).warnings).toEqual([expect.stringContaining("`resetTimer`")]);
     expect(await checked(heartbeats(400), hasEntry)).toMatchObject({ verdict: "held", warnings: [] });
+  });
+
+  test("accepts a duration that it ignores", async () => {
+    const result = await checked(ticker({ tick: { ...tick, after: 0 } }), (state) => countIn(state) > 1);
+    expect(result).toMatchObject({ verdict: "held", warnings: [] });
   });
 
   test("holds if a timer ends messages that circle", async () => {

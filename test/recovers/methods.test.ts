@@ -1,6 +1,18 @@
 // Every way to check a model gives a `recovers` property the same verdict.
 import fc from "fast-check";
-import { type CheckOptions, check, defineModel, recovers, schedules, sharedBy, shrink, simulate } from "synod";
+import {
+  type CheckOptions,
+  check,
+  defineModel,
+  recovers,
+  scenario,
+  schedules,
+  sharedBy,
+  shrink,
+  simulate,
+  sometimes,
+  violation,
+} from "synod";
 import { describe, expect, test } from "vitest";
 import { merged } from "../../src/simulate/conclusion.ts";
 import { retry } from "../../src/trace/saved.ts";
@@ -55,6 +67,10 @@ describe("random runs", () => {
       expect((await simulate(never, { seed, runs: 1, strategy: "uniform" })).verdict).toBe("violated");
   });
 
+  test("try the early states of short runs too", async () => {
+    expect((await simulate(modelOf(service({ faults: {} }), progress), RUNS)).verdict).toBe("no-failure");
+  });
+
   test("shrink to the fatal step", async () => {
     const { failures } = await simulate(stuck(), RUNS);
     const { steps } = await shrink(stuck(), failures[0]?.counterexample as never);
@@ -78,6 +94,31 @@ test("a saved failure is not fixed by a bound", async () => {
   const silenced = modelOf(service({ ...TWO, resends: "on a timer", attempts: 0 }), progress);
   const outcomes = [stuck(), sound(), silenced].map((model) => retry(model, { path: "saved.json", trace }).outcome);
   expect(outcomes).toEqual(["fails", "fixed", "lost"]);
+});
+
+test("a scenario does not pass if it is undecided", () => {
+  const model = modelOf(service({ resends: "on a timer", attempts: 0 }), progress);
+  const played = scenario(model, "client 0 ↛ server 0 request");
+  expect(() => played.violated).toThrow(expect.objectContaining({ code: "SYN025" }));
+});
+
+test("the earlier stages of a search count", async () => {
+  const staged = ({ system }: ReturnType<typeof sound>) => {
+    const first = { system, properties: [progress, sometimes("done", isDone)], reach: "done" };
+    return check({
+      ...modelOf(system, progress),
+      idle: system.actions,
+      stages: [first, { system, properties: [progress] }],
+    });
+  };
+  expect(await staged(sound())).toMatchObject({ verdict: "held" });
+  expect(await staged(modelOf(service({ resends: "on a timer", attempts: 0 })))).toMatchObject(CUT_OFF);
+});
+
+test("a goal may be defined by what is missing", async () => {
+  const missing = (state: ServiceState) => (isDone(state) ? undefined : violation("waiting"));
+  const property = recovers<ServiceState>("progress", (state) => missing(state) === undefined, { missing });
+  expect(await check(modelOf(sound().system, property))).toMatchObject({ verdict: "held", warnings: [] });
 });
 
 test("an added property reads the model's view", async () => {

@@ -42,7 +42,7 @@ export class Clocks {
   private readonly random: Random;
   private readonly running = new Map<Move, Running>();
   /** For each timer, the time in periods since which it has always been reset or stopped before it could fire. */
-  private readonly heldSince = new Map<Move, number>();
+  private readonly postponedSince = new Map<Move, number>();
 
   constructor(cluster: Cluster, { groups }: Survivors, random: Random, { cells }: Moment) {
     this.cluster = cluster;
@@ -88,9 +88,11 @@ export class Clocks {
   }
 
   /** Returns the timers that have always been reset or stopped in time during the second half of the run. */
-  get held(): Move[] {
+  get postponed(): Move[] {
     const isOverdue = (move: Move) => (this.running.get(move)?.earliest ?? Number.POSITIVE_INFINITY) <= this.now;
-    return [...this.heldSince].flatMap(([move, since]) => (since < this.periods / 2 && !isOverdue(move) ? [move] : []));
+    return [...this.postponedSince].flatMap(([move, since]) =>
+      since < this.periods / 2 && !isOverdue(move) ? [move] : [],
+    );
   }
 
   isRunning(move: Move): boolean {
@@ -99,8 +101,8 @@ export class Clocks {
 
   private stop({ timer: { move }, earliest }: Running): void {
     this.running.delete(move);
-    if (earliest <= this.now) this.heldSince.delete(move);
-    else if (!this.heldSince.has(move)) this.heldSince.set(move, this.periods);
+    if (earliest <= this.now) this.postponedSince.delete(move);
+    else if (!this.postponedSince.has(move)) this.postponedSince.set(move, this.periods);
   }
 
   private startAll(enabled: readonly Timer[]): void {

@@ -19,7 +19,7 @@ import { type Enabled, type Moment, observerAt, StateMap } from "./moment.ts";
 /** How the component of a run gets its first value: from a component of the checked state, as it is, or empty. */
 export type Start = number | "initial" | "empty";
 
-export interface Setting<State> {
+export interface Setup<State> {
   readonly cluster: Cluster<State>;
   readonly starts: readonly Start[];
 }
@@ -35,7 +35,7 @@ export class Continuation<State, Outcome extends object = object> {
   /** The observers that the run has read since it has looked for a memoised outcome. */
   readonly observers = new Set<number>();
   private readSource!: Read;
-  private readonly starts: readonly Start[];
+  readonly starts: readonly Start[];
   /** One view serves all moments, since building it takes longer than most goals. */
   private readonly view: State;
   private viewed!: Moment;
@@ -43,7 +43,7 @@ export class Continuation<State, Outcome extends object = object> {
   /** A search passes the same frozen values again and again. */
   private readonly adopted: readonly WeakMap<object, Cell>[];
 
-  constructor({ cluster, starts }: Setting<State>) {
+  constructor({ cluster, starts }: Setup<State>) {
     this.cluster = cluster;
     this.starts = starts;
     this.adopted = starts.map(() => new WeakMap());
@@ -136,18 +136,30 @@ export class Continuation<State, Outcome extends object = object> {
  * Returns a function that continues from a state. Each copy of a checked system has its own memoised results, so the
  * work of a search does not depend on how far the random runs beside it have come.
  */
-export function continuing<State, Outcome extends object>(settingFor: (source: System<unknown>) => Setting<State>) {
+export function continuing<State, Outcome extends object>(setupFor: (source: System<unknown>) => Setup<State>) {
   const known = new WeakMap<System<unknown>, Continuation<State, Outcome>>();
   return <Result>(from: State, stopped: readonly Address[], run: (each: Continuation<State, Outcome>) => Result) => {
     const { system, read } = originOf(from);
     if (known.get(system)?.cluster.isFull) known.delete(system);
-    const continuation = memoised(known, system, () => new Continuation<State, Outcome>(settingFor(system)));
+    const continuation = memoised(known, system, () => new Continuation<State, Outcome>(setupFor(system)));
     const { work } = continuation.cluster;
     continuation.begin(read, stopped);
-    const result = run(continuation);
-    currentTally().work += continuation.cluster.work - work;
-    return result;
+    try {
+      return run(continuation);
+    } catch (thrown) {
+      throw withContext(thrown);
+    } finally {
+      currentTally().work += continuation.cluster.work - work;
+    }
   };
+}
+
+/** The trace of such an exception ends before the step that throws. */
+function withContext(thrown: unknown): unknown {
+  if (!(thrown instanceof SynodError) || thrown.kind !== "reducerThrew") return thrown;
+  return new SynodError(thrown.kind, `in the fault-free run after the last step, ${thrown.message}`, {
+    cause: thrown.cause,
+  });
 }
 
 export const cutOffBy = (bound: string): string =>

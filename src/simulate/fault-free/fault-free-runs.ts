@@ -16,7 +16,7 @@ import type { Move } from "../walk/moves.ts";
 import { isSameState } from "../walk/step.ts";
 import { BURST } from "./bursts.ts";
 import { Cluster } from "./cluster.ts";
-import { type Continuation, continuing, cutOffBy, type Setting, type Start } from "./continuation.ts";
+import { type Continuation, continuing, cutOffBy, type Setup, type Start } from "./continuation.ts";
 import { type Enabled, type Moment, momentsBetween } from "./moment.ts";
 import { OrderedSchedule } from "./ordered-schedule.ts";
 import { SynchronousRun, WITHIN } from "./synchronous-run.ts";
@@ -62,13 +62,13 @@ export function faultFreeRuns<R extends Roles, O extends Observers, Outcome>(
       hint: "Pass a system with the same nodes and no `time`. Its runs can start from the states of the timed system.",
     });
   type State = ActorState<R, O>;
-  const continueFrom = continuing<State, Ending<Outcome>>((source) => settingFor(system, source));
+  const continueFrom = continuing<State, Ending<Outcome>>((source) => setupFor(system, source));
 
   const outcomeFrom = (from: State, without: readonly Address[] = []) =>
     continueFrom(from, without, (continuation) => {
       const run = new OrderedRun(continuation, options);
       const { outcome, bound, warning } = continuation.outcomeFrom(run.moment, () => run.finish());
-      if (bound !== undefined) noteCutOff(cutOffBy(bound));
+      noteCutOff(bound && cutOffBy(bound));
       if (warning !== undefined) currentTally().warnings.add(warning);
       return outcome;
     });
@@ -86,7 +86,7 @@ export function faultFreeRuns<R extends Roles, O extends Observers, Outcome>(
 
 const eventOf = ({ move, step }: Enabled): Event => (step.traced ?? move).event;
 
-function settingFor<State>(system: System<State>, source: System<unknown>): Setting<State> {
+function setupFor<State>(system: System<State>, source: System<unknown>): Setup<State> {
   const starts = system.components.map(({ name, isBudget, internal }): Start => {
     const own = source.components.findIndex((each) => each.name === name);
     return own < 0 || isBudget || internal !== undefined ? "initial" : own;
@@ -175,8 +175,14 @@ class OrderedRun<State, Outcome> {
       event.kind === "timeout" && (components[actor]!.definition as AnyNode).timers?.[event.timer]?.after !== undefined;
     if (!fired.some(hasDuration)) return undefined;
     const timed = new SynchronousRun(this.continuation, settled, "all");
-    if (timed.reaches((moment) => timed.isQuiescent && this.outcomeAt(moment) !== undefined, WITHIN)) return undefined;
-    if (!timed.clocks!.held.some((move) => fired.includes(move))) return undefined;
+    try {
+      if (timed.reaches((moment) => timed.isQuiescent && this.outcomeAt(moment) !== undefined, WITHIN))
+        return undefined;
+    } catch {
+      // Nobody has asked for this run, so its exceptions are no failures.
+      return undefined;
+    }
+    if (!timed.clocks!.postponed.some((move) => fired.includes(move))) return undefined;
     return "faultFreeRuns ignores `after` and `resetTimer`, and needs a timer that is always reset in time; use `recovers`";
   }
 }

@@ -4,7 +4,7 @@ import { currentTally, noteCutOff } from "../../define/continuations.ts";
 import { noteCreated } from "../../define/created.ts";
 import { missingIn } from "../../define/evaluate.ts";
 import type { Address } from "../../define/event.ts";
-import type { About, Evidence, Finding } from "../../define/evidence.ts";
+import { type About, type Evidence, evidenceMade, type Finding, setEvidenceMade } from "../../define/evidence.ts";
 import { validateFields } from "../../define/fields.ts";
 import { requireForm } from "../../define/form.ts";
 import { isSystem } from "../../define/model.ts";
@@ -15,9 +15,9 @@ import { requireFinished } from "../../values/purity/call.ts";
 import { requireKind, whatIs } from "../../values/value.ts";
 import { BURST } from "./bursts.ts";
 import { Cluster } from "./cluster.ts";
-import { type Continuation, continuing, type Setting, type Start } from "./continuation.ts";
+import { type Continuation, continuing, type Setup, type Start } from "./continuation.ts";
 import { type Moment, momentsBetween } from "./moment.ts";
-import { explain } from "./stuck.ts";
+import { explain, isExhausted } from "./stuck.ts";
 import { SynchronousRun, WITHIN } from "./synchronous-run.ts";
 
 /** Options for `recovers`. */
@@ -32,7 +32,7 @@ export interface AboutRecovery<View> extends About {
    */
   readonly down?: readonly Address[] | ((view: View) => readonly Address[]);
   /** Explains a state that lacks the goal, such as which node is waiting and for what. */
-  readonly missing?: (view: View) => Finding;
+  readonly missing?: (view: View, down: readonly Address[]) => Finding;
 }
 
 const MOST_PERIODS = 10_000;
@@ -113,11 +113,19 @@ interface Outcome {
 const UNEXPLAINED: Evidence = { message: "the goal is not reached", details: {} };
 
 function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: State) => Finding {
-  const continueFrom = continuing<State, Outcome>((source) => settingFor(settings, source));
+  const continueFrom = continuing<State, Outcome>((source) => setupFor(settings, source));
   return (state) => {
     const down = recovery.down(state);
     requireKind(`property ${settings.name}: the result of down`, down, "a list");
-    return continueFrom(state, down, (continuation) => findingFrom(continuation, settings, recovery, down));
+    // A goal may compare a violation with undefined, which does not lose it.
+    const made = evidenceMade();
+    // The checked state tracks its reads, which lets states share this answer, and exposes a misspelt field.
+    const isMet = down.length === 0 && asBoolean(settings.name, recovery.goal(state, down));
+    const finding = isMet
+      ? undefined
+      : continueFrom(state, down, (each) => findingFrom(each, settings, recovery, down));
+    setEvidenceMade(made);
+    return finding;
   };
 }
 
@@ -135,11 +143,12 @@ function findingFrom<State>(
   const settling = new SynchronousRun(continuation, continuation.start);
   settling.settle(10 * BURST);
   const settled = settling.moment;
-  const runOn = (run = new SynchronousRun(continuation, settled)): Outcome => ({
-    isReached: run.reaches(isGoal, within) || hasPassedGoal(run),
-    cutOff: run.cutOff,
-    steps: run.moment.depth - settled.depth,
-  });
+  const runOn = (run = new SynchronousRun(continuation, settled)): Outcome => {
+    const isReached = run.reaches(isGoal, within) || hasPassedGoal(run);
+    // Quick heartbeats can use up the steps long before the deadline, which a proof does not need.
+    const isDecided = isReached || (run.isAtLimit && isExhausted({ continuation, run, isGoal }));
+    return { isReached, cutOff: isDecided ? undefined : run.cutOff, steps: run.moment.depth - settled.depth };
+  };
   const { isReached, cutOff, steps } =
     settling.cutOff === undefined
       ? continuation.outcomeFrom(settled, runOn)
@@ -148,13 +157,13 @@ function findingFrom<State>(
   tally.hasWaited = true;
   tally.steps += settled.depth + steps;
   if (isReached || hasPassedGoal(settling)) return undefined;
-  if (cutOff !== undefined) noteCutOff(cutOff);
+  noteCutOff(cutOff);
   if (cutOff !== undefined || !tally.needsEvidence) return UNEXPLAINED;
 
   const run = new SynchronousRun(continuation, settled);
   runOn(run);
   const { problem, isStuckForGood, sections } = explain({ continuation, run, isGoal, within, down });
-  const reason = missingIn({ name, missing }, continuation.stateAt(run.moment));
+  const reason = missingIn({ name, missing: (state: State) => missing(state, down) }, continuation.stateAt(run.moment));
   return {
     message: reason === undefined ? problem : `${problem}: ${reason.message}`,
     details: { ...reason?.details, isStuckForGood, continuation: sections },
@@ -170,7 +179,7 @@ function asBoolean(name: string, answer: unknown): boolean {
   });
 }
 
-function settingFor<State>({ name, system: larger }: Settings, source: System<unknown>): Setting<State> {
+function setupFor<State>({ name, system: larger }: Settings, source: System<unknown>): Setup<State> {
   const links = source.components.some(({ isPermanent }) => isPermanent) ? "stay cut" : "heal";
   const system = (larger ?? source).synchronous!(links) as System<State>;
   if (visibleNames(system) !== visibleNames(source))

@@ -12,7 +12,12 @@ const ALLOWANCE = 12;
 /** It counts only steps, so that the sample does not depend on what a thread has memoised. */
 export class RecoverySampler {
   private credit = 0;
-  private skipped = 0;
+  private skipped: number;
+
+  /** Runs with different `offset`s pick different states, including the initial one. */
+  constructor(offset: number) {
+    this.skipped = offset % INTERVAL;
+  }
 
   /** Returns whether to evaluate the state after a move. */
   picks(move: Move | undefined): boolean {

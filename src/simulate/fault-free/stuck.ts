@@ -8,6 +8,7 @@ import { shownEvent, shownIfPossible } from "../../define/shown.ts";
 import { isRecord } from "../../define/views.ts";
 import { describeEvent, showValue } from "../../trace/describe.ts";
 import type { Value } from "../../values/value.ts";
+import { Mailbox } from "../walk/mailbox.ts";
 import type { Move } from "../walk/moves.ts";
 import { outcomesOf } from "../walk/step.ts";
 import type { Continuation } from "./continuation.ts";
@@ -43,16 +44,18 @@ export function explain<State>(miss: Miss<State>): Explained {
     describeEvent(shownEvent(event, continuation.cluster.system.show));
   const own = [...continuation.enabledIn(moment, "act"), ...continuation.enabledIn(moment, "timeout")];
   const unfair = own.filter((each) => !isFair(each)).map(({ move }) => textOf(move));
-  const held = clocks!.held.filter((move) => clocks!.isRunning(move)).map(textOf);
+  const postponed = clocks!.postponed.filter((move) => clocks!.isRunning(move)).map(textOf);
   const notes = [
     ["down", down],
-    ["always reset in time", held.sort()],
+    ["lost", continuation.starts.includes("empty") ? ["all earlier messages, as a set network allows"] : []],
+    ["always reset in time", postponed.sort()],
+    ["in flight, but ignored", run.isQuiescent ? messageTypesIn(moment) : []],
     ["enabled, but not fair", unfair],
   ] as const;
   const isDead = isStuckForGood && run.isQuiescent && !own.some(isFair);
   const last = isDead ? [] : withBroadcasts(lastSteps(run)).map(textOf);
   const title = isDead
-    ? `after ${plural(moment.depth, "more step")} without faults, no fair step is enabled`
+    ? `${moment.depth === 0 ? "" : `after ${plural(moment.depth, "more step")} without faults, `}no fair step is enabled`
     : `without further faults, these steps ${isStuckForGood ? "repeat forever" : "come last"}:`;
   return {
     problem: isStuckForGood
@@ -67,14 +70,23 @@ export function explain<State>(miss: Miss<State>): Explained {
   };
 }
 
+function messageTypesIn({ cells }: Moment): string[] {
+  const types = cells.flatMap((cell) => (cell instanceof Mailbox ? cell.deliverable.map(({ sort }) => sort) : []));
+  return [...new Set(types)].sort();
+}
+
 const isFair = ({ move }: Enabled) => move.fairness !== undefined;
 
 /**
  * Tries every order of the deliveries, fair actions, choices and timers from the end of the run, except for the timers
  * that were always reset in time. Returns whether that has exhausted the states without reaching the goal or a bound.
  */
-function isExhausted<State>({ continuation, run, isGoal }: Miss<State>): boolean {
-  const { held } = run.clocks!;
+export function isExhausted<State>({ continuation, run, isGoal }: Omit<Miss<State>, "within" | "down">): boolean {
+  const { postponed } = run.clocks!;
+  // Only in the states of its second half has the run shown that those timers are reset in time.
+  const shown = new StateMap<boolean>();
+  for (const { cells } of momentsBetween(run.periodStarts[run.periodStarts.length >> 1]!, run.moment))
+    shown.ensure(cells, () => true);
   const observers = [...continuation.observers];
   const visited = new StateMap<Moment>();
   const moments = [run.moment];
@@ -90,8 +102,8 @@ function isExhausted<State>({ continuation, run, isGoal }: Miss<State>): boolean
     steps.push(...[...continuation.enabledIn(moment, "act")].filter(isFair));
     // If the messages never stop, timers fire among them.
     if (steps.length === 0 || !run.isQuiescent)
-      for (const timer of continuation.enabledIn(moment, "timeout"))
-        if (isFair(timer) && !held.includes(timer.move)) steps.push(timer);
+      for (const timer of [...continuation.enabledIn(moment, "timeout")].filter(isFair))
+        if (!postponed.includes(timer.move) || !shown.ensure(moment.cells, () => false)) steps.push(timer);
     for (const { move, step } of steps)
       for (const outcome of outcomesOf(step)) {
         if (outcome.bound !== undefined) return false;
@@ -102,10 +114,10 @@ function isExhausted<State>({ continuation, run, isGoal }: Miss<State>): boolean
 }
 
 /** Returns one step for each timer, action, and type of message on a link, that occurs at the end of a run. */
-function lastSteps<State>({ periods, first, moment }: SynchronousRun<State>): Enabled[] {
+function lastSteps<State>({ periodStarts, first, moment }: SynchronousRun<State>): Enabled[] {
   const keyOf = ({ sort, sender, actor }: Move) => `${sort} ${sender} ${actor}`;
   const distinct = new Map<string, Enabled>();
-  for (const { taken } of momentsBetween(periods.at(-SHOWN_PERIODS) ?? first, moment))
+  for (const { taken } of momentsBetween(periodStarts.at(-SHOWN_PERIODS) ?? first, moment))
     memoised(distinct, keyOf(taken!.move), () => taken!);
   return [...distinct.values()];
 }
@@ -123,14 +135,15 @@ function withBroadcasts(steps: readonly Enabled[]): { readonly event: Event }[] 
   });
 }
 
-/** Describes the nodes that are up. One that resembles an earlier node of its role lists only the other fields. */
+/** Describes the nodes that are up and have a state. One that resembles an earlier one lists only its differences. */
 function nodeTexts<State>({ cluster, survivors }: Continuation<State>, { cells }: Moment): string[] {
   const nodes = cluster.system.components.flatMap(({ name, definition, show }, component) =>
     definition !== undefined && survivors.isUp[component]
       ? [{ name, fields: fieldTexts(shownIfPossible(cells[component]!.value, show)) }]
       : [],
   );
-  return nodes.map(({ name, fields }, at) => {
+  return nodes.flatMap(({ name, fields }, at) => {
+    if (fields.size === 0) return [];
     const peers = nodes.slice(0, at).filter((each) => roleOf(each.name) === roleOf(name));
     const comparisons = peers.map((peer) => {
       const names = [...new Set([...fields.keys(), ...peer.fields.keys()])];
@@ -138,7 +151,7 @@ function nodeTexts<State>({ cluster, survivors }: Continuation<State>, { cells }
       return others.length === 0 ? `like ${peer.name}` : `like ${peer.name}, but ${listOf(others, fields)}`;
     });
     const [shortest] = [listOf([...fields.keys()], fields), ...comparisons].sort((a, b) => a.length - b.length);
-    return `${name}: ${shortest || "no state"}`;
+    return `${name}: ${shortest}`;
   });
 }
 

@@ -26,12 +26,14 @@ export class SynchronousRun<State> {
   moment: Moment;
   /** Why the run could not go on until its deadline, if that is so. */
   cutOff: string | undefined;
+  /** Whether that is one of Synod's limits, and not a bound of the model. */
+  isAtLimit = false;
   /** Whether only timers are enabled. */
   isQuiescent = false;
   /** Undefined until the timers have started. */
   clocks: Clocks | undefined;
   /** For each period so far, the moment before its first timeout. */
-  readonly periods: Moment[] = [];
+  readonly periodStarts: Moment[] = [];
   private readonly continuation: Continuation<State>;
   private readonly random: Random;
   private readonly bursts: Bursts;
@@ -60,11 +62,13 @@ export class SynchronousRun<State> {
     const clocks = new Clocks(cluster, survivors, this.random, this.moment);
     this.clocks = clocks;
     for (let timeouts = 0; !isGoal(this.moment); timeouts++) {
-      this.cutOff ??= this.exceededLimit(timeouts);
       if (this.cutOff !== undefined || clocks.periods >= within) return false;
+      this.cutOff = this.exceededLimit(timeouts);
+      this.isAtLimit = this.cutOff !== undefined;
+      if (this.isAtLimit) return false;
       heartbeat();
       const due = clocks.advance(this.moment.cells);
-      while (this.periods.length < clocks.periods) this.periods.push(this.moment);
+      while (this.periodStarts.length < clocks.periods) this.periodStarts.push(this.moment);
       this.bursts.isShuffled = clocks.periods > ORDERLY;
       if (due?.step) this.take({ move: due.move, step: drawnFrom(due.step, this.random) });
       this.settle();
@@ -75,7 +79,7 @@ export class SynchronousRun<State> {
   private exceededLimit(timeouts: number): string | undefined {
     const { depth, cells } = this.moment;
     if (Math.max(timeouts, depth - this.first.depth) > MOST_STEPS)
-      return `a fault-free run takes over ${count(MOST_STEPS)} steps, and reaches neither its goal nor its deadline`;
+      return `a fault-free run takes over ${count(MOST_STEPS)} steps before its deadline; bring the timeouts closer together`;
     if (cells.some((cell) => cell instanceof Mailbox && cell.arrivals.length > MOST_MESSAGES))
       return `a fault-free run piles up over ${count(MOST_MESSAGES)} messages to one node before it reaches its goal`;
     return undefined;
