@@ -7,7 +7,7 @@ import { printable } from "../base/printable.ts";
 import { type Event, sameEvent } from "../define/event.ts";
 import type { Evidence } from "../define/evidence.ts";
 import type { Checkable } from "../define/model.ts";
-import { isEvaluable } from "../define/property.ts";
+import { isEvaluable, isRecovery } from "../define/property.ts";
 import { shownEvent } from "../define/shown.ts";
 import { type Component, type System, zoneComponentOf } from "../define/system.ts";
 import { isRecord } from "../define/views.ts";
@@ -110,7 +110,8 @@ function causeOf<State>(
       const alike = withResultOf(event, outcomes);
       return [{ at, expected: alike[choice] ?? alike[0] ?? outcomes[0] ?? { event, after: before } }];
     });
-    const isOfStates = properties.some((each) => each.name === property && isEvaluable(each));
+    // Correcting one step says little about a goal, since the bug is still present in all that follows.
+    const isOfStates = subject !== undefined && isEvaluable(subject) && !isRecovery(subject);
     const tried = differing.slice(0, isOfStates ? Math.ceil(MOST_STEPS / steps.length) : 0);
     // Usually the same properties fail again, so check those first; that is faster than checking them all.
     const suspects = { ...model, properties: properties.filter(({ name }) => broken.includes(name)) };
@@ -190,14 +191,17 @@ interface Versions<State> {
 /** A step's index and its outcome in the correct model. */
 type Otherwise = { readonly at: number; readonly expected: Enabled };
 
-/** The maximum number of states to search beyond the end of the run. */
+/** The maximum number of states to search beyond the end of the run, and of steps to compare there. */
 const MOST_STATES = 1_000;
+const MOST_COMPARED = 3_000;
 
 function causeAfter<State>(versions: Versions<State>, { states, steps }: Replay): Cause | undefined {
   const { system, sound } = versions;
   const reached = new Map([["", states.at(-1) as Values]]);
+  let compared = 0;
   for (const end of reached.values()) {
     for (const expected of enabledIn(sound, end)) {
+      if (++compared > MOST_COMPARED) return undefined;
       const { event, after } = expected;
       const own = outcomesOf(system, end, event);
       if (sameValue(end, after) || own.some((each) => sameValue(each.after, after))) continue;

@@ -74,7 +74,7 @@ function verdictsAt<State>(model: Checkable<State>, before: Values | undefined, 
 function verdictOn<State>(property: Evaluable<State>, views: Views<State>): Verdict {
   try {
     if (property.kind === "sometimes") return { status: isReached(property, views.after) ? "reached" : "not reached" };
-    const tally = newTally("evidence");
+    const tally = newTally("verdicts");
     const finding = tallying(tally, () => findingOf(property, WHOLE, views));
     if (finding === undefined && tally.undecided !== undefined) return NOT_EVALUATED;
     return finding === undefined ? { status: "holds" } : { status: "violated", message: finding.message };

@@ -110,7 +110,7 @@ interface Outcome {
   readonly steps: number;
 }
 
-const UNEXPLAINED: Evidence = { message: "the goal is not reached", details: {} };
+const UNEXPLAINED: Evidence = { message: "the fault-free run from here does not reach the goal", details: {} };
 
 function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: State) => Finding {
   const continueFrom = continuing<State, Outcome>((source) => setupFor(settings, source));
