@@ -1,0 +1,62 @@
+/**
+ * Draws the parameters of the replicated log, and checks its safety and progress on random runs. The configurations
+ * cover only a few combinations of them.
+ */
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { type Parameter, simulate } from "synod";
+import { losesVotes, type Options, parameters } from "../../models/replicated-log/checking/parameters.ts";
+import { replicatedLog } from "../../models/replicated-log/index.ts";
+
+const RUNS = 16;
+
+const between = (min: number, max: number) => fc.integer({ min, max });
+const mostly = <T>(usual: T, others: readonly T[]) => fc.oneof(fc.constant(usual), fc.constantFrom(...others));
+const valuesOf = <T extends string>({ accepts }: Parameter<T>) => accepts.split(", ") as T[];
+
+const drawn = fc.record(
+  {
+    servers: mostly(3, [1, 2, 2, 4, 5]),
+    clients: between(1, 3),
+    requests: between(1, 4),
+    outstanding: between(1, 3),
+    window: fc.constantFrom(1, 2, 3, 9),
+    extension: fc.constantFrom(...valuesOf(parameters.extension)),
+    ownVotes: fc.constantFrom(...valuesOf(parameters.ownVotes)),
+    syncs: mostly(false, [false, true]),
+    unknownCommand: mostly(false, [false, true]),
+    late: mostly("nothing", valuesOf(parameters.late)),
+    impatient: mostly("all", valuesOf(parameters.impatient)),
+    timeouts: between(0, 9),
+    retries: between(0, 2),
+    restarts: between(0, 2),
+    losses: between(0, 3),
+    duplications: between(0, 2),
+    partitions: between(0, 2),
+    diskLosses: between(0, 1),
+    progress: fc.constantFrom("all up", "minority down"),
+  },
+  { noNullPrototype: true },
+);
+
+function isMeaningful(set: Partial<Options>): boolean {
+  const options = set as Options;
+  const { servers, extension, impatient, late, progress } = options;
+  if (losesVotes(options) && (servers === 1 || progress === "minority down")) return false;
+  const isCutOff = late === "request to server 0";
+  if (servers === 1 && (extension === "members" || impatient === "server 1" || isCutOff)) return false;
+  return extension === "served" || !(isCutOff || options.unknownCommand);
+}
+
+export const logParameters: fc.Arbitrary<Partial<Options>> = fc.noBias(drawn).filter(isMeaningful);
+
+export async function logHolds(set: Partial<Options>, seed: number): Promise<void> {
+  const model = replicatedLog.configured("", set);
+  // A few runs need not reach every witness.
+  const properties = model.properties.filter(({ kind }) => kind === "always" || kind === "step");
+  const result = await simulate({ ...model, properties }, { runs: RUNS, seed });
+  const failure = result.failures[0]?.counterexample;
+  if (failure !== undefined) assert.fail(`${failure.property}: ${failure.evidence.message}`);
+  // Nor need they run every handler.
+  if (result.inconclusive?.kind !== "vacuous") assert.equal(result.inconclusive, undefined);
+}
