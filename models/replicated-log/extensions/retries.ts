@@ -18,7 +18,8 @@ export function withRetries(plain: ClientNode, times: number): ClientNode {
   if (times === 0 || resend === undefined) return plain;
   const retrying: NodeExtension<Client, Retrying, Message, Answered> = {
     initial: () => ({ retries: 0 }),
-    durable: ["retries"],
+    // A client without this list never crashes. With a list of one field, it would lose all the others.
+    ...(plain.durable && { durable: ["retries"] }),
     actions: {
       retry: {
         enabled: (self, index) => self.retries < times && resend.enabled?.(self, index) !== false,
