@@ -8,6 +8,7 @@ import { type Parameter, simulate } from "synod";
 import { losesVotes, type Options, parameters } from "../../models/replicated-log/checking/parameters.ts";
 import { replicatedLog } from "../../models/replicated-log/index.ts";
 
+/** A case takes about three seconds. */
 const RUNS = 16;
 
 const between = (min: number, max: number) => fc.integer({ min, max });
@@ -39,16 +40,19 @@ const drawn = fc.record(
   { noNullPrototype: true },
 );
 
-function isMeaningful(set: Partial<Options>): boolean {
-  const options = set as Options;
-  const { servers, extension, impatient, late, progress } = options;
-  if (losesVotes(options) && (servers === 1 || progress === "minority down")) return false;
+/** Whether the protocol claims to work with these parameters. */
+function isSupported(set: Partial<Options>): boolean {
+  const { servers, extension, impatient, late, progress, unknownCommand } = set;
+  // A replacement recovers from all the other servers.
+  if (losesVotes(set as Options) && (servers === 1 || progress === "minority down")) return false;
   const isCutOff = late === "request to server 0";
-  if (servers === 1 && (extension === "members" || impatient === "server 1" || isCutOff)) return false;
-  return extension === "served" || !(isCutOff || options.unknownCommand);
+  const needsServer1 = extension === "members" || impatient === "server 1" || isCutOff;
+  if (servers === 1 && needsServer1) return false;
+  // These need forwarding and refusals.
+  return extension === "served" || !(isCutOff || unknownCommand);
 }
 
-export const logParameters: fc.Arbitrary<Partial<Options>> = fc.noBias(drawn).filter(isMeaningful);
+export const logParameters: fc.Arbitrary<Partial<Options>> = fc.noBias(drawn).filter(isSupported);
 
 export async function logHolds(set: Partial<Options>, seed: number): Promise<void> {
   const model = replicatedLog.configured("", set);
@@ -57,6 +61,8 @@ export async function logHolds(set: Partial<Options>, seed: number): Promise<voi
   const result = await simulate({ ...model, properties }, { runs: RUNS, seed });
   const failure = result.failures[0]?.counterexample;
   if (failure !== undefined) assert.fail(`${failure.property}: ${failure.evidence.message}`);
-  // Nor need they run every handler.
+  const progress = result.properties.find(({ name }) => name === "progress");
+  assert.ok(progress !== undefined && progress.undecided === undefined, "progress is undecided");
+  // A few runs need not reach every handler either.
   if (result.inconclusive?.kind !== "vacuous") assert.equal(result.inconclusive, undefined);
 }

@@ -90,11 +90,13 @@ export const lengths: Readonly<Record<BugName, number>> = {
   "never-prepares-again": 11,
   "stalls-after-a-snapshot": 16,
   "ignores-its-own-proposal": 0,
+  "never-resends": 1,
+  "never-answers-again": 2,
 };
 
 /** The bugs that are safe, but prevent progress. */
 export const stalls = Object.entries(bugs)
-  .filter(([, { violates }]) => violates === "termination" || violates === "a-stable-leader-answers")
+  .filter(([, { violates }]) => ["termination", "a-stable-leader-answers", "progress"].includes(violates))
   .map(([name]) => name);
 
 /** The distinct states of the configurations that use `replicatedStateMachine`. */
