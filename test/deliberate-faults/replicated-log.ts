@@ -256,7 +256,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   {
     what: "never resends a reply",
     file: "models/replicated-log/leader.ts",
-    right: 'return context.send(client, { type: "reply", number, reply });',
+    right: "return rules.replyAgain(request, reply, context);",
     wrong: "return;",
     model: replicatedLog,
     configuration: "loss",
@@ -405,6 +405,24 @@ export const logFaults: readonly CaughtByProperty[] = [
     model: replicatedLog,
     configuration: "snapshots-behind",
     property: "the-latest-election-ends",
+  },
+  {
+    what: "leaves a ready slot unexecuted",
+    file: "models/replicated-log/extensions/snapshots.ts",
+    right: "const value = self.chosen.get(self.executed);",
+    wrong: "const value = undefined;",
+    model: replicatedLog,
+    configuration: "progress",
+    property: "executes-what-is-ready",
+  },
+  {
+    what: "resends only while several requests are outstanding",
+    file: "models/replicated-log/client.ts",
+    right: "waiting.size > 0",
+    wrong: "waiting.size > 1",
+    model: replicatedLog,
+    configuration: "progress",
+    property: "progress",
   },
   {
     what: "stops executing at a snapshot",

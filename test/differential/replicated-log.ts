@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { type Parameter, simulate } from "synod";
-import { losesVotes, type Options, parameters } from "../../models/replicated-log/checking/parameters.ts";
+import { losesVotes, type Options, parameters, sizesOf } from "../../models/replicated-log/checking/parameters.ts";
 import { replicatedLog } from "../../models/replicated-log/index.ts";
 
 /** A case takes about three seconds. */
@@ -43,8 +43,9 @@ const drawn = fc.record(
 /** Whether the protocol claims to work with these parameters. */
 function isSupported(set: Partial<Options>): boolean {
   const { servers, extension, impatient, late, progress, unknownCommand } = set;
-  // A replacement recovers from all the other servers.
-  if (losesVotes(set as Options) && (servers === 1 || progress === "minority down")) return false;
+  // A replacement needs an answer from every other server, and nothing survives the disk of the only member.
+  const canReplace = progress === "all up" && sizesOf(set as Options).first.length > 1;
+  if (losesVotes(set as Options) && !canReplace) return false;
   const isCutOff = late === "request to server 0";
   const needsServer1 = extension === "members" || impatient === "server 1" || isCutOff;
   if (servers === 1 && needsServer1) return false;

@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import fc from "fast-check";
 import { writeFixedCase } from "../differential/fixed-cases.ts";
 
-/** Small enough that repeating a batch takes seconds, and large enough that fast-check also draws large cases. */
+/** Small enough that most batches take seconds, and large enough that fast-check also draws large cases. */
 const CASES_PER_BATCH = 100;
 const SHRINKING_SECONDS = 60;
 

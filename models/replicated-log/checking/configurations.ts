@@ -174,6 +174,11 @@ const sound: readonly Configuration<typeof parameters>[] = [
     set: { ...terminating, servers: 2, requests: 2, late: "learn", extension: "snapshots" },
   },
   {
+    name: "progress",
+    about: "The bounds of termination. From every state, one more election and retries get every request answered.",
+    set: { ...takeover, servers: 2, requests: 2, late: "learn", extension: "snapshots", progress: "all up" },
+  },
+  {
     name: "snapshots-loss",
     about: "Any one message may be lost, so a learner may need a snapshot to catch up. Checks liveness.",
     set: { servers: 2, requests: 2, losses: 1, late: "learn and request", extension: "snapshots", liveness: true },

@@ -5,10 +5,22 @@
  * leads, and its followers take over again and again, which repeats nearly everything. After the faults, an ignored
  * message is therefore lost, and the elections come to an end.
  */
-import { type Address, extendNode, over, type Property, recovers, violation } from "synod";
+import {
+  type Address,
+  type Environment,
+  extendNode,
+  type NodeExtension,
+  over,
+  type Property,
+  recovers,
+  violation,
+} from "synod";
 import type { Epoch } from "../../basic-paxos/epoch.ts";
 import { majority } from "../../basic-paxos/quorum.ts";
 import { addressesOf, type ServerNode } from "../extensions/assembly.ts";
+import type { Message } from "../messages.ts";
+import type { LeadershipMessage } from "../served/leadership.ts";
+import type { Server, Voted } from "../server.ts";
 import { calm } from "./liveness.ts";
 import { has, losesVotes, type Options } from "./parameters.ts";
 import { serverIn, systemOf } from "./system.ts";
@@ -55,17 +67,10 @@ function downIn(options: Options): readonly Address[] {
 }
 
 function electingServerIn(options: Options): ServerNode {
-  const server = withFairSnapshots(serverIn(options));
+  const server = serverIn(options);
   if (has(options, "leadership")) return withFrequentHeartbeats(server);
   // A replacement ignores an election, but may need one to finish its recovery.
-  return losesVotes(options) ? server : withOneElection(server, lastLeaderOf(options));
-}
-
-/** A real server takes every snapshot that is due, so one that lags behind cannot count on the logs of the others. */
-function withFairSnapshots(server: ServerNode): ServerNode {
-  const snapshot = server.actions?.["take a snapshot"];
-  if (snapshot === undefined) return server;
-  return { ...server, actions: { ...server.actions, "take a snapshot": { ...snapshot, fair: true } } };
+  return losesVotes(options) ? server : withOneElection(withUntimelySnapshots(server), lastLeaderOf(options));
 }
 
 /** Later than every epoch that the budgets allow. */
@@ -86,9 +91,20 @@ function withOneElection(server: ServerNode, leader: number): ServerNode {
   });
 }
 
+/**
+ * Servers take every snapshot that is due before the election, and none after it. The new leader can then rely neither
+ * on the logs of the others nor on further snapshots.
+ */
+function withUntimelySnapshots(server: ServerNode): ServerNode {
+  if (server.actions?.["take a snapshot"] === undefined) return server;
+  return extendNode(server, {
+    actions: { "take a snapshot": { fair: true, run: ({ promised }, _, plain) => promised < LATE_EPOCH && plain() } },
+  });
+}
+
 /** Heartbeats prevent elections, as in `serve`. Timers without a duration take half to all of the election timeout. */
 function withFrequentHeartbeats(server: ServerNode): ServerNode {
-  return extendNode(server, {
+  const timed: NodeExtension<Server, object, Message | LeadershipMessage, Voted, Environment> = {
     timers: {
       heartbeat: { after: 1, run: (_, __, plain) => plain() },
       timeout: { after: [3, 6], run: (_, __, plain) => plain() },
@@ -99,5 +115,7 @@ function withFrequentHeartbeats(server: ServerNode): ServerNode {
         resetTimer("timeout");
       },
     },
-  });
+  };
+  // The type of a server lists only the messages of the core protocol.
+  return extendNode(server, timed) as ServerNode;
 }

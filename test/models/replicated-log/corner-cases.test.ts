@@ -2,8 +2,10 @@
 import { describe, expect, test } from "vitest";
 import { ALL_FEATURES } from "../../../models/replicated-log/extensions/assembly.ts";
 import { CLOSE, OPEN } from "../../../models/replicated-log/extensions/sessions.ts";
+import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import { serverWith } from "./one-server.ts";
 import { choose, logWithFirstSlot, logWithLeader, takeOver } from "./phases.ts";
+import { Run } from "./run.ts";
 
 const leading = (next: number) => ({ leadership: { phase: "leading", next, open: new Map() } });
 
@@ -73,4 +75,10 @@ describe("a late copy of a request whose reply has been evicted", () => {
     for (const [slot, number] of [1, 2, 1].entries()) learn(slot, number, "old");
     expect(state).toMatchObject({ executed: 3, state: "old old" });
   });
+});
+
+test("retries do not make a served client crash and forget its requests", () => {
+  const run = new Run(replicatedLog({ servers: 1, extension: "served", diskLosses: 0, retries: 1, restarts: 1 }));
+  expect(run.play("client 0 retry").client[0]).toMatchObject({ retries: 1 });
+  expect(() => run.play("client 0 crashes and restarts")).toThrow("is not possible");
 });

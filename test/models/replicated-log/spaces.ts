@@ -23,6 +23,7 @@ export const spaces: Readonly<Record<string, readonly [distinct: number, depth: 
   "snapshots-restart": [176, 11],
   "snapshots-behind": [336, 21],
   termination: [3276, 24],
+  progress: [3276, 24],
   "snapshots-loss": [88, 13],
   recovery: [237_072, 22],
   "recovery-restart": [16_575, 19],

@@ -1,0 +1,29 @@
+// Random runs of five servers and three clients find every seeded stall of the replicated log, and no other.
+import { simulate } from "synod";
+import { expect, test } from "vitest";
+import { replicatedLog } from "../../../models/replicated-log/index.ts";
+import { stalls } from "../../models/replicated-log/spaces.ts";
+
+const withMembers = { extension: "members", window: 2 };
+
+test.each([
+  ["large-progress", {}],
+  ["large-progress", withMembers],
+  ["large-minority-down", {}],
+  ["served-large", { progress: "all up" }],
+])("replicated-log/%s recovers with %j", async (name, set) => {
+  const { failures, properties } = await simulate(replicatedLog.configured(name, set), { seed: 1, runs: 40 });
+  expect(failures).toEqual([]);
+  const progress = properties.find(({ name }) => name === "progress");
+  expect(progress?.evaluations).toBeGreaterThan(0);
+  expect(progress?.undecided).toBeUndefined();
+});
+
+test.each(stalls)("random runs find %s", async (bug) => {
+  const model = replicatedLog.configured("large-progress", {
+    bug,
+    ...(bug === "ignores-its-own-proposal" && withMembers),
+  });
+  const { failures } = await simulate(model, { seed: 1, runs: 300 });
+  expect(["progress", "executes-what-is-ready"]).toContain(failures[0]?.counterexample.property);
+});
