@@ -8,7 +8,7 @@ import { type Parameter, simulate } from "synod";
 import { losesVotes, type Options, parameters, sizesOf } from "../../models/replicated-log/checking/parameters.ts";
 import { replicatedLog } from "../../models/replicated-log/index.ts";
 
-/** A case takes about three seconds. */
+/** A case takes about two seconds. */
 const RUNS = 16;
 
 const between = (min: number, max: number) => fc.integer({ min, max });
