@@ -129,11 +129,11 @@ export function redirects() {
   return actorSystem({ nodes, network: bag({ noop: "consume" }), faults: { timeout: 1 } });
 }
 
-type Ticker = ReturnType<typeof defineNode<{ count: number }, { readonly type: "up" }>>;
+type Ticker = Parameters<typeof defineNode<{ count: number }, { readonly type: "up" }>>[0];
 
 /** One node with a count, which a message raises. */
 export function ticker(timers: NonNullable<Ticker["timers"]>) {
-  const node: Ticker = defineNode({
+  const node = defineNode<{ count: number }, { readonly type: "up" }>({
     name: "ticker",
     initial: () => ({ count: 0 }),
     timers,

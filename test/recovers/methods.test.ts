@@ -73,8 +73,8 @@ describe("random runs", () => {
 
   test("shrink to the fatal step", async () => {
     const { failures } = await simulate(stuck(), RUNS);
-    const { steps } = await shrink(stuck(), failures[0]?.counterexample as never);
-    expect(steps.map(({ event }) => event.kind)).toEqual(["lose", "lose"]);
+    const shrunk = await shrink(stuck(), failures[0]?.counterexample as never);
+    expect(shrunk?.steps.map(({ event }) => event.kind)).toEqual(["lose", "lose"]);
   });
 });
 
