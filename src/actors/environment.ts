@@ -4,11 +4,13 @@
  */
 import { pacer } from "../base/long-work.ts";
 import type { Address, Event, Message } from "../define/event.ts";
+import { requireKnown } from "../define/names.ts";
 import type { Call, Environment } from "../define/node.ts";
 import { SynodError } from "../errors.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { detached } from "../values/purity/returned.ts";
 import { asKept, type Value } from "../values/value.ts";
+import type { AnyNode } from "./actors.ts";
 import { MOST_OUTCOMES, optionAmong, type Ranking, tooMany } from "./options.ts";
 
 export interface Sent {
@@ -48,6 +50,19 @@ export interface Requests {
 }
 
 export const noRequests = (): Requests => ({ choices: [], syncs: [], resets: [], readings: [] });
+
+/** Throws SYN006 for a request that would be ignored, since the check would be weaker than it looks. */
+export function requireDeclared(what: string, { unsynced, timers }: AnyNode, requests: Requests): void {
+  if (requests.syncs.length > 0 && !unsynced)
+    throw new SynodError("badDefinition", `${what} calls sync(), but its node has no disk with unsynced writes`, {
+      hint: 'Add unsynced: "prefix" or "subset" to the node. Without it, every write to a durable field is synced.',
+    });
+  for (const name of [...requests.resets, ...requests.readings]) {
+    requireKnown(`${what} names the timer`, String(name), Object.keys(timers ?? {}));
+    if (timers?.[name]?.after === undefined)
+      throw new SynodError("badDefinition", `${what} names the timer ${name}, which has no \`after\``);
+  }
+}
 
 /** The environment's answers for one run of a reducer. */
 export interface Answers {
@@ -201,8 +216,10 @@ export function forAllChoices(what: string, run: (way: Way) => readonly Choice[]
   }
 }
 
+export const optionsTaken = (choices: readonly Choice[]): Value[] => choices.flatMap(({ taken = [] }) => taken);
+
 /** Adds a reducer's choices to its event. */
 export function withChoices(event: Event, choices: readonly Choice[] | undefined): Event {
-  const chose = choices?.flatMap(({ taken = [] }) => taken);
+  const chose = choices && optionsTaken(choices);
   return chose === undefined || chose.length === 0 ? event : Object.freeze({ ...event, chose: Object.freeze(chose) });
 }

@@ -6,7 +6,6 @@
 import { memoised } from "../../base/memo.ts";
 import { driftOf, type Range, rangeOf, type Time, UNBOUNDED } from "../../define/durations.ts";
 import type { Message } from "../../define/event.ts";
-import { requireKnown } from "../../define/names.ts";
 import type { Timer } from "../../define/node.ts";
 import type { TimerChanges } from "../../define/system.ts";
 import { SynodError } from "../../errors.ts";
@@ -50,13 +49,6 @@ export class Timers {
     if (!this.areTimed || !this.names.includes(name)) return false;
     const { after, fair } = this.timerOf(name);
     return typeof after === "function" ? fair !== false : this.rangeIn(this.node.initial, name)[1] !== UNBOUNDED;
-  }
-
-  /** Throws SYN006 unless a timer that a reducer has named exists and has a duration. */
-  requireDuration(what: string, name: string): void {
-    requireKnown(`${what} names the timer`, String(name), Object.keys(this.node.definition.timers ?? {}));
-    if (!this.names.includes(name))
-      throw new SynodError("badDefinition", `${what} names the timer ${name}, which has no \`after\``);
   }
 
   runningIn(local: Value): readonly string[] {
