@@ -167,7 +167,7 @@ test("a liveness property that holds only through exemptions is vacuous", async 
   expect(await verdict(true, false, upToThat)).toEqual([
     "vacuous",
     "unknown",
-    "it would hold even if the goal were never reached, as every run would reach the bound calls (give its timers fair: false, or use faultFreeRuns)",
+    "it would hold even if the goal were never reached, as every run would reach the bound calls (give its timers fair: false, or use `recovers`)",
   ]);
   expect(await verdict(true, false, unlessLast)).toEqual([
     "vacuous",

@@ -2,7 +2,6 @@
  * The data for a run's HTML page. The browser reads it without the model or Node, so this file may import only types.
  */
 import type { Event } from "../../define/event.ts";
-import type { Section } from "../../define/evidence.ts";
 import type { ParameterValue } from "../../define/parameters.ts";
 import type { TableRow } from "../../define/table.ts";
 
@@ -44,7 +43,7 @@ export interface Picture {
   readonly unsynced: readonly UnsyncedWrites[];
   readonly judgements: readonly Evaluation[];
   /** A description of what happens after the last state, if that is where the failure lies. */
-  readonly afterwards: readonly Section[];
+  readonly afterwards: readonly { readonly title: string; readonly lines: readonly string[] }[];
   /** If the last step violates a refinement, the steps that the specification allowed instead. */
   readonly abstractSteps?: AbstractSteps | undefined;
   /** Absent unless the run fails. */
