@@ -2,7 +2,7 @@
  * Measures how long `synod simulate` takes to find bugs, as the CPU time of the whole command without shrinking. Run
  * `node build.mjs` first, here and in the checkout given by `--against`.
  *
- *     node --import tsx bench/simulate.ts WHAT [--seeds N] [--seconds N] [--against DIR]
+ *     node --import tsx bench/simulate.ts WHAT [--seeds N] [--seconds N] [--row PATTERN] [--against DIR]
  *
  * - `quick`: three bugs of a small Raft, beside a hand-written scheduler.
  * - `snapshot`: a bug of Raft that needs a snapshot to be overtaken by a longer append.
@@ -103,14 +103,15 @@ const meanOf = (times: readonly number[], ofMiss: number) =>
 
 const text = { type: "string" } as const;
 const { values, positionals } = parseArgs({
-  options: { against: text, seeds: text, seconds: text },
+  options: { against: text, row: text, seeds: text, seconds: text },
   allowPositionals: true,
 });
 const [what = ""] = positionals;
-const bugs = SETS[what];
+const bugs = SETS[what]?.filter(({ title }) => new RegExp(values.row ?? "").test(title));
 const seeds = Number(values.seeds ?? 9);
 const seconds = Number(values.seconds ?? 20);
 if (bugs === undefined) throw new BenchFailure(`say what to measure: ${Object.keys(SETS).join(", ")}`);
+if (bugs.length === 0) throw new BenchFailure("--row matches no bug");
 if (!Number.isInteger(seeds) || seeds < 1) throw new BenchFailure("--seeds must be a positive integer");
 if (!(seconds > 0)) throw new BenchFailure("--seconds must be a positive number");
 
