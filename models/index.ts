@@ -11,6 +11,7 @@ import { lamportPaxos } from "./lamport-paxos/index.ts";
 import { leaderElection } from "./leader-election/index.ts";
 import { leaderLease } from "./leader-lease/index.ts";
 import { multiPaxos } from "./multi-paxos/index.ts";
+import { paxos } from "./paxos/index.ts";
 import { paxosRefinement } from "./paxos-refinement/index.ts";
 import { primaryBackup } from "./primary-backup/index.ts";
 import { raft } from "./raft/index.ts";
@@ -22,6 +23,7 @@ import { voting } from "./voting/index.ts";
 
 export const models: readonly Model[] = [
   basicPaxos,
+  paxos,
   replicatedLog,
   multiPaxos,
   leaderElection,

@@ -9,6 +9,9 @@ export type Epoch = number & { readonly [brand]: "Epoch" };
 /** Lower than every epoch. It means that nothing has been promised or used yet. */
 export const NO_EPOCH = -1 as Epoch;
 
+/** Makes an epoch from its number, for example in a test. */
+export const epochOf = (number: number): Epoch => number as Epoch;
+
 export function ownerOf(epoch: Epoch, proposers: number): number {
   return epoch % proposers;
 }

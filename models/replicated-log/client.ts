@@ -4,6 +4,7 @@
  */
 import { type Context, defineNode } from "synod";
 import { acknowledgedBy, type Message } from "./messages.ts";
+import { commandOf as uniqueCommand } from "./program.ts";
 
 export interface Client {
   sent: number; // the number of its latest request
@@ -22,7 +23,9 @@ export const clientRules = { mustResend: ({ waiting }: Client): boolean => waiti
 /** Recorded for the checker only. */
 export type Answered = { readonly type: "answered"; readonly number: number; readonly reply: string };
 
-export function client({ outstanding, commandOf, rules = clientRules }: ClientOptions) {
+/** By default, it never runs out of commands. `outstanding` must not be larger than that of the servers. */
+export function client(options: Partial<ClientOptions> = {}) {
+  const { outstanding = 2, commandOf = uniqueCommand, rules = clientRules } = options;
   /**
    * Sends as many requests as the window of `outstanding` numbers allows (slide 14). The window starts at the oldest
    * unanswered request, so that each request acknowledges the replies before its window (slide 19).

@@ -24,7 +24,11 @@ import { stabilityIn } from "./checking/stability.ts";
 import { systemOf } from "./checking/system.ts";
 import { type LogState, type LogView, viewOf } from "./checking/view.ts";
 
+export { type Epoch, epochOf, NO_EPOCH } from "../basic-paxos/epoch.ts";
 export { type StateMachine, stateMachine } from "./checking/state-machine.ts";
+export { type Answered, type Client, type ClientOptions, client } from "./client.ts";
+export { type Message, NOOP, type Request, type Slot, type Value, type Vote } from "./messages.ts";
+export { type Program, type Server, type ServerOptions, server, soundRules, type Voted } from "./server.ts";
 export { type LogView as ReplicatedLogView, refinesStateMachine };
 
 export const replicatedLog = defineModel({

@@ -54,8 +54,10 @@ export function takeOver(self: Server, context: ServerContext, { servers, rules 
 
 // ---- Adoption: propose again any value that may have been chosen, and fill gaps with noops (slides 9 and 11)
 
-/** Any two majorities intersect, so a new leader sees a vote for every chosen value. */
-const isQuorum = (some: ReadonlySet<Address>, servers: number): boolean => some.size >= majority(servers);
+/** Each quorum of promises must intersect each quorum of votes, so that a new leader sees every chosen value. */
+const quorumSizes = (servers: number) => ({ promises: majority(servers), votes: majority(servers) });
+
+const isQuorum = (some: ReadonlySet<Address>, size: number): boolean => some.size >= size;
 
 /**
  * The latest vote wins, because once a value is chosen all later votes are for it. Otherwise an outdated value could be
@@ -84,7 +86,7 @@ export const onPromise: On<"promise", LeaderOptions> = (self, { epoch, votes }, 
   };
   promisers.add(context.from);
   consider(votes);
-  if (!rules.isQuorum(promisers, servers)) return;
+  if (!rules.isQuorum(promisers, rules.quorumSizes(servers).promises)) return;
   if (!promisers.has(context.self)) consider(rules.unreportedVotes(self));
   const leading: Leading = { phase: "leading", next: self.executed, open: new Map() };
   self.leadership = leading;
@@ -121,7 +123,7 @@ export const onAccepted: On<"accepted", LeaderOptions> = (
   if (proposal === undefined) return; // already closed by the leader's own `learn`
   proposal.voters.add(context.from);
   if (!rules.mayDecide(proposal.voters, context.self)) return;
-  if (rules.isQuorum(proposal.voters, servers)) toAll({ type: "learn", slot, value }, context);
+  if (rules.isQuorum(proposal.voters, rules.quorumSizes(servers).votes)) toAll({ type: "learn", slot, value }, context);
 };
 
 // ---- Requests: the leader recognises those that are resent (slides 15 and 17)
@@ -169,6 +171,7 @@ export function onRequest(self: Server, request: Request, context: ServerContext
 
 export const leaderRules = {
   nextEpoch,
+  quorumSizes,
   isQuorum,
   isLater,
   unreportedVotes,

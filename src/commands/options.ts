@@ -201,6 +201,7 @@ const OPTIONS = {
   servers: option("--servers N", "number of server processes", "torture", servers, "3"),
   clients: option("--clients N", "number of client processes", "torture", clients, "4"),
   text: option("--text", "use the terminal instead of a browser, such as over ssh", "explore", isGiven),
+  paxos: option("--paxos", "create a Multi-Paxos to edit instead", "init", isGiven),
   replication: option("--replication", "create a replicated state machine instead", "init", isGiven),
   services: option("--services", "create a service with a queue and a database instead", "init", isGiven),
   out: option("--out FOLDER", "output folder", WRITING, lastOr("reports"), "reports"),

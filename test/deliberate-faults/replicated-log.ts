@@ -111,7 +111,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   {
     what: "chooses with one vote",
     file: "models/replicated-log/leader.ts",
-    right: "rules.isQuorum(proposal.voters, servers)",
+    right: "rules.isQuorum(proposal.voters, rules.quorumSizes(servers).votes)",
     wrong: "true",
     model: replicatedLog,
     configuration: "",

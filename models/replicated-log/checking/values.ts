@@ -1,23 +1,12 @@
 /** The commands that the model's clients send, and the names under which properties and traces see slot values. */
-import type { Program, SeenRequest } from "synod/properties";
+import type { SeenRequest } from "synod/properties";
 import { NOOP, type Request } from "../messages.ts";
+import { commandOf } from "../program.ts";
 
-/** An append-only list. Each reply is the whole list, so it shows which commands were executed earlier. */
-export const list: Program = {
-  initial: "",
-  apply(state, command) {
-    const next = state === "" ? command : `${state} ${command}`;
-    return { state: next, reply: next };
-  },
-};
+export { commandOf, list, shown } from "../program.ts";
 
 /** A command that only newer servers would know. */
 export const UNKNOWN = "new";
-
-/** Returns a unique command name. For example, `b2` is the second command of client 1. */
-export function commandOf(client: number, number: number): string {
-  return `${String.fromCharCode(97 + client)}${number}`;
-}
 
 /**
  * Returns a name that identifies a value. That is its command, unless a session has renumbered the request: `close#b4`
@@ -41,10 +30,4 @@ export function requestIn(name: string): NamedRequest | null {
   const [op = "", id = op, acknowledged = "0"] = name.split(/[#/]/);
   const client = `client ${id.charCodeAt(0) - 97}`;
   return { id, client, seq: Number(id.slice(1)), op, acknowledged: Number(acknowledged) };
-}
-
-/** Traces show a request as its command. */
-export function shown(value: unknown): string | undefined {
-  const isRequest = typeof value === "object" && value !== null && "client" in value && "command" in value;
-  return isRequest ? String(value.command) : undefined;
 }

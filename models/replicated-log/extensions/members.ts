@@ -73,7 +73,7 @@ export function serverWithMembers(
 
   const counting = (self: Server): ServerOptions => ({
     ...options,
-    rules: { ...rules, isQuorum: (some, servers) => rules.isQuorum(some, servers, memberedIn(self).members) },
+    rules: { ...rules, isQuorum: (some, size) => rules.isQuorum(some, size, memberedIn(self).members) },
   });
   const executing = (self: Server): ServerOptions => ({
     ...options,
@@ -104,7 +104,7 @@ export const memberRules = {
   begin: (slot: Slot, alpha: number): Slot => slot + alpha,
 
   /** A quorum is a majority of the current members, which `serverWithMembers` passes in. */
-  isQuorum: (some: ReadonlySet<Address>, _servers: number, members: readonly Address[] = []): boolean =>
+  isQuorum: (some: ReadonlySet<Address>, _size: number, members: readonly Address[] = []): boolean =>
     2 * members.filter((each) => some.has(each)).length > members.length,
   mayLead: (self: Server, index: number): boolean => memberedIn(self).members.includes(`server ${index}`),
   /**

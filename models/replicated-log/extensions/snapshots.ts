@@ -10,11 +10,12 @@ import type { Epoch } from "../../basic-paxos/epoch.ts";
 import type { Message, Slot } from "../messages.ts";
 import type { Server, Voted } from "../server.ts";
 import type { Missing } from "./catching-up.ts";
-import type { Recover } from "./recovery.ts";
 
 type Snapshot = Pick<Server, "executed" | "state" | "sessions">;
 export type SnapshotMessage = { readonly type: "snapshot"; readonly snapshot: Snapshot };
-type Said = Message | Missing | Recover | SnapshotMessage;
+/** Only servers with recovery.ts send this message. */
+type Recover = { readonly type: "recover"; readonly slot: Slot };
+export type Said = Message | Missing | Recover | SnapshotMessage;
 type Self = Draft<Server & Snapshotting>;
 type Handlers = Pick<NodeDefinition<Server, Message, Voted>["on"], "learn">;
 

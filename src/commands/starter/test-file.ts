@@ -1,7 +1,7 @@
 /** Writes a starter's test for the project's test runner. */
 import { posix } from "node:path";
 import type { Placement } from "./placement.ts";
-import { type Starter, starterText } from "./starters.ts";
+import { importingFrom, type Starter, starterText } from "./starters.ts";
 import { isAtLeast, type TestRunner } from "./test-runner.ts";
 
 /** The file extensions that the test may have, best first. JavaScript needs no loader or transform. */
@@ -19,9 +19,9 @@ export function hasMatchers(runner: TestRunner): boolean {
 
 /** The test in `starter/`, which uses the Vitest matchers. */
 export function matcherTest({ directory, model }: Starter, place: Placement): string {
-  const path = posix.relative(posix.dirname(place.test), `${place.directory}/${model}.js`);
+  const path = posix.relative(posix.dirname(place.test), place.directory) || ".";
   const specifier = path.startsWith(".") ? path : `./${path}`;
-  return starterText(`${directory}/${model}.test.ts`).replace(`./${model}.js`, specifier);
+  return importingFrom(specifier, starterText(`${directory}/${model}.test.ts`));
 }
 
 /**

@@ -9,6 +9,7 @@ import { lock } from "../../../starter/protocols/lock.ts";
 import { protocolFaults } from "../../deliberate-faults/protocols.ts";
 import { logFaults } from "../../deliberate-faults/replicated-log.ts";
 import { logExtensionFaults } from "../../deliberate-faults/replicated-log-extensions.ts";
+import { edits } from "../commands/paxos-edits.ts";
 import { alsoViolated } from "./also-violated.ts";
 
 /** test/e2e/commands/replication-starter.test.ts violates each of these. */
@@ -26,6 +27,7 @@ test("every shipped property has a case in which it fails", () => {
     ...alsoViolated.map(([property]) => property),
     ...protocolFaults.map(({ property }) => property),
     ...GUARANTEES,
+    ...edits.map(({ violates }) => violates),
   ]);
   expect(names).toEqual(expect.arrayContaining(["log-matching", "validity", "mutual-exclusion"]));
   expect([...new Set(names)].filter((name) => !failing.has(name))).toEqual([]);

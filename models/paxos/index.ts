@@ -1,0 +1,2 @@
+/** The protocol of ../replicated-log/ in a short model. `synod init --paxos` copies model.ts and all that it imports. */
+export { paxos, paxos as default } from "./model.ts";

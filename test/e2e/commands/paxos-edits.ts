@@ -1,0 +1,65 @@
+/** One-line edits to the project of `synod init --paxos`, and the property that each violates. */
+const SIZES = "promises: majority(servers), votes: majority(servers)";
+
+export const withQuorums = (sizes: string) => ({ file: "leader.ts", right: SIZES, wrong: sizes });
+
+export const edits = [
+  { violates: "agreement", at: "paxos/", ...withQuorums("promises: majority(servers), votes: 1") },
+  { violates: "agreement", at: "paxos/", ...withQuorums("promises: 1, votes: majority(servers)") },
+  {
+    violates: "agreement",
+    at: "paxos/crash",
+    file: "replica.ts",
+    right: '["promised", "votes"]',
+    wrong: '["promised"]',
+  },
+  {
+    violates: "integrity",
+    at: "paxos/",
+    file: "leader.ts",
+    right: "latest?.value ?? NOOP",
+    wrong: 'latest?.value ?? { client: "client 0", number: 9, command: "a9" }',
+  },
+  {
+    violates: "in-order-execution",
+    at: "paxos/pipelining",
+    file: "replica.ts",
+    right: "chosen.has(executed)",
+    wrong: "chosen.size > executed",
+  },
+  {
+    violates: "exactly-once",
+    at: "paxos/pipelining",
+    file: "snapshots.ts",
+    right: "new Map(sessions)",
+    wrong: "new Map()",
+  },
+  {
+    violates: "gc-safety",
+    at: "paxos/pipelining",
+    file: "snapshots.ts",
+    right: "slot < snapshot.executed",
+    wrong: "slot <= snapshot.executed",
+  },
+  {
+    violates: "termination",
+    at: "paxos/",
+    file: "replica.ts",
+    right: "!rules.mayVote(self, epoch, slot)",
+    wrong: "!rules.mayVote(self, epoch, slot) || self.votes.has(slot)",
+  },
+  {
+    violates: "termination",
+    at: "paxos/crash",
+    file: "snapshots.ts",
+    right: "rules.prepareAgain(self, context)",
+    wrong: "return",
+  },
+  {
+    violates: "a-vote-implies-a-promise",
+    at: "paxos/",
+    file: "replica.ts",
+    right: "self.promised = epoch;\n  // Step",
+    wrong: "// Step",
+  },
+];
