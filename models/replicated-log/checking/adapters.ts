@@ -44,8 +44,14 @@ function executorView(server: ServerView, view: LogView) {
     get application() {
       return server.application;
     },
+    /** Has one name for each value, because saved traces include it as evidence. */
     get caches() {
-      return server.caches;
+      return server.caches.map(({ client, floor, replies, used }) => ({
+        client,
+        floor,
+        replies: replies.map(({ seq, reply }) => ({ seq, reply })),
+        used,
+      }));
     },
     /** The executed slots that the server has learned or has in its snapshot. */
     get learned() {

@@ -24,8 +24,12 @@ import { has, type Options } from "./parameters.ts";
 import { referenceOf, valuesOf } from "./reference.ts";
 import { commandOf, list, nameOf, requestIn } from "./values.ts";
 
+/** The shared properties also serve protocols without slots, but here every vote and decision has one. */
+type InSlot<T> = T & { readonly slot: Slot };
+type Chosen = Required<Decision>;
+
 /** Every vote ever cast. A leader is the first to vote for its own proposal, so this includes all proposals. */
-export const votes: Observer<readonly CastVote[], Voted | Answered> = {
+export const votes: Observer<readonly InSlot<CastVote>[], Voted | Answered> = {
   initial: [],
   observe(seen, event, acceptor) {
     if (event.type !== "voted") return seen;
@@ -54,6 +58,14 @@ export const replies: Observer<ReadonlyMap<Address, readonly Reply[]>, Voted | A
   },
 };
 
+/** Adds the protocol's name for what the shared properties call `seq`. */
+const withNumber = <T extends { readonly seq: number }>(item: T) => ({ ...item, number: item.seq });
+
+function numberedRequestIn(value: string) {
+  const request = requestIn(value);
+  return request && withNumber(request);
+}
+
 type Decided = { readonly slot: Slot; readonly value: string };
 
 export type LogState = ActorState<
@@ -73,7 +85,7 @@ export function viewOf(options: Options) {
     const values = new Map(reference.chosenIn(votes).map(({ slot = 0, value }) => [slot, value]));
     return inOrder([...values].map(([slot, value]) => ({ slot, value })));
   });
-  const proposalsIn = derived((votes: readonly CastVote[]) =>
+  const proposalsIn = derived((votes: readonly InSlot<CastVote>[]) =>
     votes.filter(({ acceptor, epoch }) => acceptor === names[ownerOf(epoch as never, servers)]),
   );
   return sharedBy((state: LogState) => {
@@ -89,7 +101,7 @@ export function viewOf(options: Options) {
         },
       })),
     );
-    const chosen = (): Decision[] => withVoters(chosenIn(observed, "votes"));
+    const chosen = (): Chosen[] => withVoters(chosenIn(observed, "votes"));
     const all = nodes.server.map((self, index) => serverView(`server ${index}`, self, options));
     // Most properties ask for the same execution in turn.
     const executionOf = memoised((log: readonly Decided[], end?: Slot) => reference.execute(valuesOf(log), end));
@@ -104,7 +116,7 @@ export function viewOf(options: Options) {
       /** The application. It appends each command to a string, and replies with the result, such as "a1 b1". */
       program: list,
       /** Parses a value into the request that it names, or returns null for a no-op. */
-      requestIn,
+      requestIn: numberedRequestIn,
       reference,
       /** All servers. `holders`, `learners` and `leaders` are the same array. */
       acceptors: all,
@@ -122,7 +134,7 @@ export function viewOf(options: Options) {
         },
         /** The replies of the program, which exclude the one that opens a session. */
         get returned() {
-          return (observed.replies.get(`client ${index}`) ?? []).filter(({ seq }) => seq > 0);
+          return (observed.replies.get(`client ${index}`) ?? []).filter(({ seq }) => seq > 0).map(withNumber);
         },
         get submitted() {
           return submittedBy(self, index, options);
@@ -139,10 +151,7 @@ export function viewOf(options: Options) {
       get proposals() {
         return [...proposalsIn(observed, "votes")];
       },
-      /**
-       * The values that a quorum has voted for, once per epoch, even if no node knows it. `by` names the voters. `slot`
-       * and `epoch` are always set.
-       */
+      /** The values that a quorum has voted for, once per epoch, even if no node knows it. `by` names the voters. */
       get chosen() {
         return chosen();
       },
@@ -155,7 +164,7 @@ export function viewOf(options: Options) {
         return executionOf(end === 0 ? [] : this.log, end);
       },
       /** `chosen`, and the decisions that servers store. */
-      get decisions() {
+      get decisions(): InSlot<Decision>[] {
         const known = this.learners.flatMap(({ name, learned }) =>
           learned.map(({ slot, value }) => ({ by: name, slot, value })),
         );
@@ -295,14 +304,15 @@ function serverView(name: Address, self: ServerState, options: Options) {
       return textOfCache(self.sessions);
     },
     /**
-     * Each client's cached replies. Those up to `floor` are evicted. `used`, the client's last slot, is undefined
-     * unless `extension` is `sessions` or `served`.
+     * Each client's cached replies. Those up to `acknowledged` are evicted. `used`, the client's last slot, is
+     * undefined unless `extension` is `sessions` or `served`.
      */
     get caches() {
       return [...self.sessions].map(([client, session]) => ({
         client,
+        acknowledged: session.acknowledged,
         floor: session.acknowledged,
-        replies: [...session.replies].map(([seq, reply]) => ({ seq, reply })),
+        replies: [...session.replies].map(([seq, reply]) => withNumber({ seq, reply })),
         used: (session as Partial<OpenSession>).used,
       }));
     },
@@ -322,6 +332,9 @@ function serverView(name: Address, self: ServerState, options: Options) {
  *
  * Values are strings: "noop", or a command such as "a1" (client 0, request 1) or "b2". With sessions a value can have
  * more parts, as in "close#a4", so parse it with `requestIn`.
+ *
+ * Requests and replies have a `number`, and reply caches have `acknowledged`, as in the protocol. The shared properties
+ * read the same values as `seq` and `floor`.
  */
 export type LogView = ReturnType<ReturnType<typeof viewOf>>;
 export type ServerView = ReturnType<typeof serverView>;
