@@ -63,10 +63,11 @@ export function growthIn<State>(space: Space<State>): Growth | undefined {
     if (components[at]?.isHidden) return FEWER_EVENTS;
     return hasNodes ? inNodes(growth, components, valuesOf(at).at(-1)) : inVariables(growth);
   };
+  const timeouts = hasNodes && hasEndlessTimers(space) ? "limit timeouts, as in faults: { timeout: 2 }" : undefined;
   const advice = [
-    shrinking(),
+    // A report may show only the first suggestion, and a timer without a budget is the likeliest to fill an inbox.
+    ...(message === undefined ? [shrinking(), timeouts] : [timeouts, shrinking()]),
     ...(internal === "zone" && system.assumptions?.delay !== undefined ? [NO_DELAY] : []),
-    ...(hasNodes && hasEndlessTimers(space) ? ["limit timeouts, as in faults: { timeout: 2 }"] : []),
     boundsText("lower a bound", system, (isBudget, limit) => !isBudget && Number(limit) > 1),
     hasNodes
       ? // Each unit of a budget multiplies the states.

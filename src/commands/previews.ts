@@ -1,62 +1,49 @@
 /**
- * Shows a counterexample as soon as it is found, if its report has to wait: for a shorter trace, or for the
- * configurations before it. Previews go to stderr, like all progress, so that stdout stays one final report.
+ * Names a violation as soon as it is found, if its report has to wait: for a shorter trace, or for the configurations
+ * before it. Only the report shows the trace. Previews go to stderr, like all progress.
  */
 import type { Counterexample } from "../analysis/result.ts";
 import { printable } from "../base/printable.ts";
 import type { Checkable } from "../define/model.ts";
-import { previewText } from "../report/parts/failure.ts";
-import { ShownRuns } from "../report/parts/shown-runs.ts";
+import { indented, wrapped } from "../report/parts/layout.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
 import type { StatusLine } from "./status-line.ts";
-import { layoutOf, type Terminal } from "./terminal.ts";
 
 /** Returns whether a model's violation is worth a preview. A seeded bug among other configurations gets one line. */
 export function isPreviewed({ expect }: Checkable, { isText, verbose }: Options, configurations: number): boolean {
   return isText && (expect === undefined || configurations === 1 || verbose);
 }
 
+const SHRINKING = "looking for a shorter trace; Ctrl-C ends that and shows the best one";
 const AHEAD = "finishing the earlier runs, which may give another trace; Ctrl-C ends that";
+const QUEUED = "its trace follows the earlier configurations; check it alone to see it now";
 
 export class Previews {
-  private readonly terminal: Terminal;
   private readonly options: Options;
   private readonly status: StatusLine;
+  private readonly width: number;
   /** By the name of the configuration. */
-  private readonly shown = new Map<string, Counterexample>();
   private readonly queued = new Map<string, Counterexample>();
+  private readonly violatedIn = new Set<string>();
   private readonly thrownIn = new Set<string>();
-  /** Separate from those of the report, which must not depend on the timing of previews. */
-  private readonly runs = new ShownRuns();
 
-  constructor(terminal: Terminal, options: Options, status: StatusLine) {
-    this.terminal = terminal;
+  constructor(options: Options, status: StatusLine, width: number) {
     this.options = options;
     this.status = status;
+    this.width = width;
   }
 
-  /** Shows a violation for which a shorter trace is being sought, or that a worker has found ahead of its turn. */
+  /** Names a violation for which a shorter trace is being sought, or that a worker has found ahead of its turn. */
   show({ name }: Chosen, counterexample: Counterexample, isAhead = false): void {
-    const note = isAhead ? AHEAD : "looking for a shorter trace; Ctrl-C ends that and saves the best one";
-    this.print(name, counterexample, note);
+    this.showViolation(name, counterexample, isAhead ? AHEAD : SHRINKING);
   }
 
-  /**
-   * Names a violation that a worker of a simulation has found ahead of its turn. Its run is too long to show, and must
-   * not be shrunk before the result is safe from a call that never returns.
-   */
-  announce({ name }: Chosen, { property, evidence }: Counterexample): void {
-    this.status.keep(`${name}  ${printable(property)} is violated: ${printable(evidence.message)}\n    ${AHEAD}`);
-  }
-
-  /** Shows an exception in a random run, while the search looks for an earlier failure. */
+  /** Names an exception in a random run, while the search looks for an earlier failure. */
   showError(name: string, message: string): void {
-    if (!this.options.isText || this.thrownIn.has(name)) return;
+    if (this.thrownIn.has(name)) return;
     this.thrownIn.add(name);
-    this.status.keep(
-      `${name}  ${printable(message)}\n    looking for a shorter trace; Ctrl-C ends that and shows this one`,
-    );
+    this.print(name, message, SHRINKING);
   }
 
   /** Keeps the violation of a configuration that has finished before its turn, in case that turn is long in coming. */
@@ -65,24 +52,24 @@ export class Previews {
   }
 
   showQueued(): void {
-    for (const [name, counterexample] of this.queued)
-      this.print(name, counterexample, "the report follows those of the earlier configurations");
+    for (const [name, counterexample] of this.queued) this.showViolation(name, counterexample, QUEUED);
     this.queued.clear();
   }
 
-  /** Notes that a configuration is being reported. Returns its preview if the reader of the report has seen that. */
-  settle(name: string): Counterexample | undefined {
-    const { stdout, stderr } = this.terminal;
+  /** Notes that a configuration is being reported, and so no longer needs a preview. */
+  settle(name: string): void {
     this.queued.delete(name);
-    return stdout.isTTY && stderr.isTTY ? this.shown.get(name) : undefined;
   }
 
-  private print(name: string, counterexample: Counterexample, note: string): void {
-    const { terminal, options } = this;
-    if (!options.isText || this.shown.has(name)) return;
-    this.shown.set(name, counterexample);
-    const layout = { ...layoutOf({ ...terminal, stdout: terminal.stderr }, options), shown: this.runs };
-    this.status.clear();
-    terminal.stderr.write(`${previewText(name, counterexample, note, layout)}\n\n`);
+  private showViolation(name: string, { property, evidence }: Counterexample, note: string): void {
+    if (this.violatedIn.has(name)) return;
+    this.violatedIn.add(name);
+    this.print(name, `${property} is violated: ${evidence.message}`, note);
+  }
+
+  private print(name: string, failure: string, note: string): void {
+    if (!this.options.isText) return;
+    const [first, ...rest] = wrapped(`${printable(name)}  ${printable(failure)}`, this.width - 4);
+    this.status.keep([first, ...indented([...rest, note], this.width)].join("\n"));
   }
 }

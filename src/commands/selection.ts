@@ -1,6 +1,6 @@
 /** Selects configurations according to the command-line arguments and options. */
 import { relative, resolve } from "node:path";
-import { withText } from "../base/shell.ts";
+import { quoted, withText } from "../base/shell.ts";
 import { addedTo, type Checkable, type Model, withWarnings } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
@@ -10,6 +10,7 @@ import { additionsIn, leftOutOf, nothingAdded, withAdditions } from "./additions
 import { partsOf, type Word } from "./model-argument.ts";
 import { loadModels, modelNamed } from "./models.ts";
 import type { Options } from "./options.ts";
+import { settingThatAdds } from "./other-settings.ts";
 
 export interface Chosen {
   readonly name: string;
@@ -30,6 +31,8 @@ export interface Chosen {
   readonly about?: readonly [model: string, configuration: string];
   /** The command-line arguments that select only this configuration. */
   readonly words?: string;
+  /** Returns a change of one parameter that adds a missing property, if there is one. */
+  readonly settingFor?: (property: string) => Options["set"] | undefined;
   /** Set if this is not a configuration to search, but a saved failure to replay. */
   readonly replays?: SavedFailure;
 }
@@ -205,7 +208,7 @@ function modelNeededFor(set: Options["set"], entries: readonly Entry[]): SynodEr
 
 export const settingsText = (set: Options["set"]): string =>
   Object.entries(set)
-    .map(([parameter, value]) => ` --set ${parameter}=${value}`)
+    .map(([parameter, value]) => ` --set ${quoted(`${parameter}=${value}`)}`)
     .join("");
 
 /** A configuration whose definition throws has no outline, and reports that error later. */
@@ -241,7 +244,9 @@ function chosenFrom(entry: Entry, name: string, options: Options): Chosen {
   const about = [model.about, model.configurations.find((each) => each.name === configuration)?.about ?? ""] as const;
   const words = `${selectorOf(entry)}${settingsText(set)}${withText(options.with)}`;
   const added = options.with.length > 0 && { with: options.with };
-  const chosen = { name, file, ...added, about, words, build: () => ({ ...build(entry, set), name }) };
+  const settingFor = (property: string) =>
+    settingThatAdds(property, model.parameters, (change) => build(entry, { ...set, ...change }));
+  const chosen = { name, file, ...added, about, words, settingFor, build: () => ({ ...build(entry, set), name }) };
   try {
     const { parameters, definedAt, addedAt } = build(entry, set);
     return { ...chosen, outline: { name, parameters, definedAt, addedAt } };
@@ -285,11 +290,17 @@ function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[]
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new SynodError("unknownProperty", `the selected models have no property ${unknown}`, {
-      hint: suggestion(unknown, known),
+      hint: settingHint(chosen, unknown) ?? suggestion(unknown, known),
     });
   return chosen
     .filter((_, at) => all[at]?.some((name) => names.includes(name)))
     .map((each) => ({ ...each, build: () => narrowed(each.build(), names), whole: each.build }));
+}
+
+/** Tries only the first configuration, because a model is built once for each value of each parameter. */
+function settingHint([first]: readonly Chosen[], property: string): string | undefined {
+  const setting = first?.settingFor?.(property);
+  return first && setting && `${first.name} has it with${settingsText(setting)}.`;
 }
 
 /** Keeps the named properties, and drops the expected violation if its property is not among them. */

@@ -11,14 +11,11 @@ import { reasonOf } from "../errors.ts";
 import { accountOf } from "../report/account.ts";
 import type { ShownFailure, ShownResult, ShrunkFailure } from "../report/run.ts";
 import { shrinkException } from "../shrink/exception.ts";
-import { counterexampleIn, QUICK_EFFORT, type ShrinkOptions, shrinkWith, TIME } from "../shrink/shrink.ts";
+import { counterexampleIn, type ShrinkOptions, shrinkWith, TIME } from "../shrink/shrink.ts";
 import type { SimulationResult } from "../simulate/result.ts";
 import { ModelError } from "../trace/exception.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
-
-/** The result of `previewOf` for each original. Shrinking often ends at the same run. */
-const trimmings = new WeakMap<Counterexample, Counterexample>();
 
 /** Returns the runs that are to be shrunk. A saved failure is shown as it is. */
 function shownRuns(result: SimulationResult, { verbose, shrinkTime }: Options): readonly Counterexample[] {
@@ -49,7 +46,7 @@ export async function shrunkFailures(
     };
     // A simulation does not audit the failures on the way to an expected one.
     const isAudited = result.expected === undefined || result.expected === original.property;
-    const confirmed = isAudited ? [original, trimmings.get(original) ?? original] : [];
+    const confirmed = isAudited ? [original] : [];
     const shrunk = await shrinkWith(build(), original, { ...budget.left, confirmed }, note).catch(note);
     if (shrunk === undefined) return { counterexample: original, isShortest: false, error };
     const { isShortest, stoppedBy } = shrunk;
@@ -100,7 +97,7 @@ const TICK = 100;
 /** The time for shrinking: `--shrink-time`, or what the runs have left of `--time` if that is less. */
 class Budget {
   readonly timeOption: string;
-  readonly seconds: number;
+  private readonly seconds: number;
   private readonly otherLimits: ShrinkOptions;
   private readonly startedAt = performance.now();
 
@@ -130,28 +127,4 @@ class Budget {
   private get elapsed(): number {
     return (performance.now() - this.startedAt) / 1000;
   }
-}
-
-/** The seconds in which a trace must be fit to be shown. */
-const TRIMMING = 1;
-
-/** Returns a result's first failure without its needless events, unless no costly shrinking is left to wait for. */
-export async function previewOf(
-  { name, build }: Chosen,
-  result: SimulationResult,
-  options: Options,
-  signal: AbortSignal,
-): Promise<Counterexample | undefined> {
-  const [original] = shownRuns(result, options);
-  if (original === undefined || signal.aborted) return undefined;
-  const budget = new Budget(options, result.seconds, signal);
-  const limits = { ...QUICK_EFFORT, ...budget.left, time: Math.min(budget.seconds, TRIMMING), confirmed: [original] };
-  lookingAt(name, budget.seconds);
-  // The shrinking that follows reports any error.
-  const ignore = () => undefined;
-  const trimmed = await shrinkWith(build(), original, limits, ignore).catch(ignore);
-  if (trimmed === undefined) return undefined;
-  const counterexample = counterexampleIn(trimmed);
-  trimmings.set(original, counterexample);
-  return trimmed.isShortest ? undefined : counterexample;
 }

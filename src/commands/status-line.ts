@@ -6,7 +6,6 @@
 import type { Progressing } from "../analysis/result.ts";
 import { count, megabytes, rough, seconds } from "../base/numbers.ts";
 import { growthTexts } from "../report/account.ts";
-import { remedyTexts } from "../report/external.ts";
 import { fitted } from "../report/parts/layout.ts";
 import type { SimulationProgress } from "../simulate/simulate.ts";
 import type { Terminal } from "./terminal.ts";
@@ -60,7 +59,6 @@ export class StatusLine {
   cover(name: string, covered: Covered, elapsed: number): void {
     if ("growth" in covered && covered.growth !== undefined)
       this.keep(`${name}  ${growthTexts(covered.growth)[0]} in ${seconds(elapsed)}`);
-    if ("remedies" in covered) for (const remedy of remedyTexts(covered.remedies)) this.keep(`    ${remedy}`);
     const level = "level" in covered ? `level ${covered.level}  ` : "";
     this.show(name, level + figuresOf(covered, elapsed), elapsed);
   }

@@ -1,6 +1,6 @@
-/** Says what a search with limited external events has covered, and which options may let a search finish. */
+/** Says what a search with limited external events has covered. */
 import { isSafety } from "../analysis/conclusion.ts";
-import type { CheckResult, ExternalResult, Remedy } from "../analysis/result.ts";
+import type { CheckResult, ExternalResult } from "../analysis/result.ts";
 import { count, plural } from "../base/numbers.ts";
 import { present, printable } from "./parts/layout.ts";
 
@@ -68,14 +68,4 @@ export function lostTraceText({ missing, events }: ExternalResult): string {
 export function foundText(external: ExternalResult): string {
   if (external.isReplay) return `${traceText(external)} still fails, so nothing was searched`;
   return `found ${scopeText(external, external.searched)}`;
-}
-
-const REMEDIES: Readonly<Record<Remedy, string>> = {
-  reduce: "add --reduce, which gives the same verdicts and may need fewer states",
-  external:
-    "add --external 2, which checks only safety, in the runs with at most 2 timeouts, actions and faults, then raise it",
-};
-
-export function remedyTexts(remedies: readonly Remedy[] = []): string[] {
-  return remedies.map((remedy, at) => `${at === 0 ? "to finish," : "or"} ${REMEDIES[remedy]}`);
 }

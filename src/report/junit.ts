@@ -10,7 +10,6 @@ import { SIMULATE_ONLY } from "./page/survey.ts";
 import { failureText } from "./parts/failure.ts";
 import { PAGE, printable } from "./parts/layout.ts";
 import { xmlText } from "./parts/markup.ts";
-import { settingsText } from "./parts/trace-text.ts";
 import {
   type AnyOutcome,
   type CommandRun,
@@ -112,7 +111,9 @@ function propertiesXml(result: Result): string[] {
         depth: ifKnown(depth),
         reduced: reducedText(result) || undefined,
       };
-  const all = { verdict, ...figures, parameters: settingsText(parameters), warnings: warnings.join("; ") || undefined };
+  // Programs read this value, so it has no quotes.
+  const settings = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
+  const all = { verdict, ...figures, parameters: settings.join(" "), warnings: warnings.join("; ") || undefined };
   const lines = Object.entries(all).flatMap(([name, value]) =>
     value === undefined ? [] : element("property", { name, value: printable(String(value), MESSAGE) }),
   );

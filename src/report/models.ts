@@ -6,6 +6,7 @@ import {
   besideName,
   columnsOf,
   fitted,
+  flowed,
   indented,
   type Layout,
   type Paint,
@@ -14,6 +15,7 @@ import {
   widest,
   wrapped,
 } from "./parts/layout.ts";
+import { settingText } from "./parts/trace-text.ts";
 
 type ModelData = ReturnType<typeof modelData>;
 
@@ -63,28 +65,40 @@ export function overviewText(models: readonly ModelData[], { style, width }: Lay
   return [header, ...rows, "", ...indented(ending, width, String, 0)].join("\n");
 }
 
+/** A model with more entries than this gets only their names, unless the layout is verbose. */
+const MOST_DESCRIBED = 30;
+
+type Sections = Readonly<Record<string, readonly Row[]>>;
+
 export function modelText(model: ModelData, layout: Layout): string {
   const { name, about, source, configurations, parameters, properties, bounds } = model;
   const ofKind = (...kinds: readonly string[]) =>
     properties.flatMap((each): Row[] => (kinds.includes(each.kind) ? [[each.name, each.about]] : []));
-  const sections: Readonly<Record<string, readonly Row[]>> = {
+  const definition: Sections = {
     properties: ofKind("always", "step", "ending"),
     "goals (must remain reachable)": ofKind("possible"),
     "liveness properties": ofKind("eventually"),
     "witnesses (must be reached)": ofKind("sometimes"),
     "parameters (--set name=value)": parameters.map(({ name, default: value, about, accepts }) => {
-      return [`${name}=${value}`, `${about} (${accepts})`];
+      return [settingText(name, value), `${about} (${accepts})`];
     }),
+  };
+  const details: Sections = {
+    ...definition,
     bounds: bounds.map((bound) => [bound.name, String(bound.limit)]),
     configurations: configurations.filter((each) => !isSeededBug(each)).map(configurationRow),
     "seeded bugs (must fail)": configurations.filter(isSeededBug).map(configurationRow),
   };
+  const isBrief = !layout.verbose && Object.values(details).flat().length > MOST_DESCRIBED;
+  const sections = isBrief ? { ...definition, ...configurationsByUse(model) } : details;
+  const linesOf = isBrief ? nameLines : table;
   const filled = Object.entries(sections).filter(([, rows]) => rows.length > 0);
   return [
     layout.style.bold(name),
     ...below(about, layout),
     ...below(source, layout, layout.style.dim),
-    ...filled.flatMap(([title, rows]) => ["", `  ${title}`, ...table(rows, layout)]),
+    ...filled.flatMap(([title, rows]) => ["", `  ${title}`, ...linesOf(rows, layout)]),
+    ...(isBrief ? ["", ...below("add --verbose for a description of each", layout)] : []),
   ].join("\n");
 }
 
@@ -98,6 +112,25 @@ function configurationRow({ name, about, expect, full, simulateOnly }: Configura
     ...(simulateOnly ? [SIMULATE_ONLY] : []),
   ];
   return [name, remarks.length === 0 ? about : `${about} (${remarks.join("; ")})`];
+}
+
+/** Groups the configurations by how they are run, and omits the model's name from theirs. */
+function configurationsByUse({ name: model, configurations }: ModelData): Sections {
+  const rowsOf = (some: readonly Configuration[]) =>
+    some.map(({ name, about }): Row => [name.slice(model.length + 1) || "(unnamed)", about]);
+  const sound = configurations.filter((each) => !isSeededBug(each));
+  const searched = sound.filter(({ simulateOnly }) => !simulateOnly);
+  return {
+    [`configurations (${model}/NAME)`]: rowsOf(searched.filter(({ full }) => !full)),
+    "only by name or with --full": rowsOf(searched.filter(({ full }) => full)),
+    [SIMULATE_ONLY]: rowsOf(sound.filter(({ simulateOnly }) => simulateOnly)),
+    "seeded bugs (must fail)": rowsOf(configurations.filter(isSeededBug)),
+  };
+}
+
+function nameLines(rows: readonly Row[], { width }: Layout): string[] {
+  const names = rows.map(([name]) => printable(name, 100));
+  return indented(flowed(names, ",", width - 4), width);
 }
 
 function table(rows: readonly Row[], layout: Layout): string[] {

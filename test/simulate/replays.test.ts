@@ -1,8 +1,6 @@
 // An audited replay is the slowest way to execute a run, so a failure gets exactly one on its way to the report.
 import { always, simulate, violation } from "synod";
 import { expect, test } from "vitest";
-import type { Options } from "../../src/commands/options.ts";
-import { previewOf, shrunkFailures } from "../../src/commands/shrink-failures.ts";
 import { pictureOfTrace } from "../../src/commands/traces.ts";
 import { traceOf } from "../../src/report/trace/trace-of.ts";
 import { replay } from "../../src/trace/replay.ts";
@@ -46,21 +44,4 @@ test("the page of a failure calls no reducer", async () => {
   expect(takeCalls()).toBe(0);
   expect(picture?.steps).toHaveLength(counterexample.steps.length);
   expect(picture).toEqual(draw([...counterexample.steps]));
-});
-
-test("shrinking does not audit the run that the preview has already confirmed", async () => {
-  const { model, takeCalls, ofAudit } = counting();
-  const chosen = { name: model.name, file: undefined, build: () => model };
-  const options = { shrinkTime: 1e6, limits: {} } as Options;
-  const { signal } = new AbortController();
-  const result = await simulate(model, RUNS);
-  const callsOfShrinking = async () => {
-    takeCalls();
-    const [failure] = await shrunkFailures(chosen, result, options, signal, () => {});
-    expect(failure?.shrunk?.counterexample.steps).toHaveLength(LIMIT);
-    return takeCalls();
-  };
-  const withoutPreview = await callsOfShrinking();
-  await previewOf(chosen, result, options, signal);
-  expect(await callsOfShrinking()).toBe(withoutPreview - ofAudit);
 });

@@ -2,6 +2,7 @@
  * The backend of the explorer page. It provides the page data for a run, the enabled steps at its end, and the
  * lookahead results.
  */
+
 import { sameEvent } from "../../define/event.ts";
 import type { Checkable } from "../../define/model.ts";
 import { shownEvent } from "../../define/shown.ts";
@@ -10,6 +11,7 @@ import { evaluationsOf } from "../../report/page/evaluations.ts";
 import type { Here, Outlook } from "../../report/page/exploring.ts";
 import type { Picture } from "../../report/page/picture.ts";
 import { partsOf, pictureOf, shownIn } from "../../report/page/picture-of.ts";
+import { settingsText } from "../../report/parts/trace-text.ts";
 import { traceOf } from "../../report/trace/trace-of.ts";
 import { changesBy } from "../../trace/change-text.ts";
 import { eventWords, showValue } from "../../trace/describe.ts";
@@ -147,9 +149,9 @@ export class Explorer<State> {
     const { name, parameters: own } = this.model;
     if (baseOf(model) !== baseOf(name))
       throw new SynodError("unknownModel", `this is a run of ${model}, not of ${name}`);
-    const others = Object.keys(own).filter((each) => each in parameters && parameters[each] !== own[each]);
+    const others = Object.entries(parameters).filter(([each, value]) => each in own && value !== own[each]);
     if (others.length === 0) return this.onwards([initial], steps);
-    const settings = others.map((each) => `${each}=${parameters[each]}`).join(" ");
+    const settings = settingsText(Object.fromEntries(others));
     throw new SynodError("unknownModel", `this is a run with ${settings}: open it with synod explore TRACE`);
   }
 

@@ -18,6 +18,7 @@ import {
 } from "../../mutants/result.ts";
 import { RESTRICTED } from "../page/survey.ts";
 import { present } from "../parts/layout.ts";
+import { settingText } from "../parts/trace-text.ts";
 import type { SourceRun } from "./run.ts";
 
 export function resultsOf({ plan, outcomes }: SourceRun): MutantResult[] {
@@ -132,7 +133,7 @@ export function commandOf(outcome: MutantStatus): string | undefined {
 }
 
 function unconfirmedText(failure: Failure & Pick<Proof, "set">): string {
-  const settings = Object.entries(failure.set).map(([name, value]) => `${name}=${value}`);
+  const settings = Object.entries(failure.set).map(([name, value]) => settingText(name, value));
   const where = settings.length === 0 ? "" : ` with ${settings.join(", ")}`;
   return `${failureText(failure)}${where}, but no command was found there that the unchanged model passes`;
 }

@@ -1,12 +1,11 @@
 /** Renders counterexamples, exceptions and replayed traces as text, with notes on how they were found. */
 
-import type { CheckResult, Counterexample } from "../../analysis/result.ts";
+import type { CheckResult } from "../../analysis/result.ts";
 import { count, plural, seconds } from "../../base/numbers.ts";
 import type { Evidence } from "../../define/evidence.ts";
 import type { SetTo } from "../../define/parameters.ts";
 import type { Chance, ExceptionRun, Shrinking } from "../../trace/exception.ts";
 import type { Replay } from "../../trace/replay.ts";
-import { textOfEvents } from "../../trace/retrace.ts";
 import type { Retried, Surroundings } from "../../trace/saved.ts";
 import type { Trace } from "../../trace/trace-file.ts";
 import { type Failure, guidedText, reducedText, shortestText, stagesText, statesText, zonesText } from "../account.ts";
@@ -18,8 +17,6 @@ import { briefSettings, commandLines, lengthText, type Screen, type TraceView, t
 
 export interface Saved extends Pick<Found, "result" | "replays" | "pictures" | "explanations" | "command"> {
   readonly traces?: Found["traces"];
-  /** A counterexample that the reader has just seen. */
-  readonly onScreen?: Counterexample | undefined;
 }
 
 /** Returns the counterexample to show, which is the shrunk one if there is one, with its explanation and files. */
@@ -31,7 +28,7 @@ export function shownOf({ replays, pictures, explanations }: Saved, { counterexa
 
 /** Renders a failure. `more` contains additional notes. */
 export function failureText(saved: Saved, failure: Failure, options: Screen, more: readonly string[] = []): string {
-  const { result, traces, onScreen } = saved;
+  const { result, traces } = saved;
   const { shrunk, counterexample: original } = failure;
   const { counterexample, explanation, replay, picture } = shownOf(saved, failure);
   const isExpected = original.property === result.expected;
@@ -47,8 +44,6 @@ export function failureText(saved: Saved, failure: Failure, options: Screen, mor
       isExpected && "as expected",
     ).join(", "),
     explanation,
-    isRepeated:
-      onScreen?.property === counterexample.property && textOfEvents(onScreen) === textOfEvents(counterexample),
     notes: [...notesOn(result, failure), briefSettings(result), ...more],
     commands: {
       replay,
@@ -57,12 +52,6 @@ export function failureText(saved: Saved, failure: Failure, options: Screen, mor
     },
   };
   return traceText(view, options);
-}
-
-/** Renders a counterexample whose report is still to come. `note` says why. */
-export function previewText(model: string, counterexample: Counterexample, note: string, options: Screen): string {
-  const ending = `violated ${lengthText(counterexample)}`;
-  return traceText({ ...counterexample, mark: "✗", model, ending, notes: [note] }, options);
 }
 
 function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure | Shrinking): string {

@@ -5,6 +5,7 @@
 
 import { memoised } from "../../base/memo.ts";
 import { plural } from "../../base/numbers.ts";
+import { quoted } from "../../base/shell.ts";
 import { afterwardsIn, type Evidence, type Section } from "../../define/evidence.ts";
 import type { ParameterValue, SetTo } from "../../define/parameters.ts";
 import { outcomeTexts, sentText } from "../../trace/change-text.ts";
@@ -37,8 +38,6 @@ export interface TraceView extends Pick<Replay, "start" | "steps" | "loop" | "re
   readonly explanation?: Explanation | undefined;
   /** The source location of an exception. */
   readonly thrownAt?: string | undefined;
-  /** Whether the steps are left out, because the reader has just seen them. */
-  readonly isRepeated?: boolean;
   /** Whether the run ends in an error rather than a violation. */
   readonly isError?: boolean;
   readonly notes?: readonly string[];
@@ -74,11 +73,11 @@ export function traceText(view: TraceView, options: Screen): string {
       ? breakTexts(breaks).flatMap((text, at) => hanging(text, width, at === 0 ? style.bold : String))
       : indented([printable(evidence?.message ?? "")], width, style.bold)),
     ...beginning,
-    ...(view.isRepeated ? [] : timers),
+    ...timers,
     ...(cause === undefined || breaks.length < 2 ? [] : [""]),
     ...(cause === undefined ? [] : causeTexts(cause).flatMap((text) => hanging(text, width))),
   ];
-  const body = [...reason, "", ...(view.isRepeated ? indented(["the trace is shown above"], width) : run)];
+  const body = [...reason, "", ...run];
   const reference = options.shown?.referenceFor(view, { reason, run: [...beginning, ...timers, ...run] }, width);
   return [
     ...title.map((line, index) => `${index === 0 ? "" : "  "}${inColour(mark, line, style)}`),
@@ -121,9 +120,14 @@ function initialTimersText([first]: readonly ReplayedStep[]): string {
   return texts.length === 0 ? "" : `running from the start: ${texts.join("; ")}`;
 }
 
+/** Formats one parameter. Spaces separate parameters, so a value that contains one is quoted. */
+export function settingText(name: string, value: ParameterValue): string {
+  return `${name}=${typeof value === "string" && /\s/.test(value) ? quoted(value) : value}`;
+}
+
 export function settingsText(parameters: Readonly<Record<string, ParameterValue>>): string {
   return Object.entries(parameters)
-    .map(([name, value]) => `${name}=${value}`)
+    .map(([name, value]) => settingText(name, value))
     .join(" ");
 }
 

@@ -38,8 +38,16 @@ describe("the details of a model", () => {
     expect(/\n\n {2}(.*)/.exec(await listed(80, "replicated-log"))?.[1]).toBe("properties");
   });
 
+  test("are only names if there are many", async () => {
+    const text = await listed(80, "replicated-log");
+    const { configurations } = models.find(({ modelName }) => modelName === "replicated-log") ?? expect.unreachable();
+    expect(text.split(/,?\s+/)).toEqual(expect.arrayContaining(configurations.map(({ name }) => name)));
+    expect(text.split("\n").length).toBeLessThan(75);
+    expect(text).toContain("--verbose");
+  });
+
   test("list the seeded bugs together, even those that need --full", async () => {
-    const sections = (await listed(80, "replicated-log")).split("\n\n");
+    const sections = (await listed(80, "replicated-log", "--verbose")).split("\n\n");
     const names = sections.find((each) => each.startsWith("  seeded bugs"))?.match(/(?<=^ {4}replicated-log\/)\S+/gm);
     expect(names).toEqual(seeded.map(({ name }) => name));
   });

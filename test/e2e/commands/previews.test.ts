@@ -1,4 +1,4 @@
-// A counterexample is shown when it is found, and the report that follows stays complete.
+// A violation is named when it is found, and only the report that follows shows its trace.
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { RandomRuns } from "../../../src/check/random-runs.ts";
@@ -18,10 +18,9 @@ function ran(args: readonly string[], isTTY = false) {
   return withTurns([...times(3, "explicit"), "random"], () => run(folder, [...args, "--workers", "1"], surroundings));
 }
 
-test.each(Object.entries(COMMANDS))("%s previews a trace in a log, and reports it in full", async (_, args) => {
-  const { code, stdout, stderr, text } = await ran(args);
-  expect([code, stepsIn(stderr), stepsIn(stdout)]).toEqual([1, 1, 1]);
-  expect(text.indexOf("looking for a shorter trace")).toBeLessThan(text.indexOf("synod replay"));
+test.each(Object.entries(COMMANDS))("%s prints one trace in a log", async (_, args) => {
+  const { code, stdout, stderr } = await ran(args);
+  expect([code, stepsIn(stderr), stepsIn(stdout)]).toEqual([1, 0, 1]);
 });
 
 test("a failure that a worker has found ahead of its turn comes with no promise of a shorter trace", async () => {
@@ -34,22 +33,21 @@ test("a failure that a worker has found ahead of its turn comes with no promise 
     return advance.call(this, Math.min(target, 0));
   });
   const { code, stderr } = await ran(COMMANDS.check);
-  expect([code, stepsIn(stderr)]).toEqual([1, 1]);
+  expect([code, stepsIn(stderr)]).toEqual([1, 0]);
   expect(stderr).toContain("may give another trace");
   expect(stderr).not.toContain("shorter");
 });
 
-test("a terminal does not show the same trace twice", async () => {
-  const { text, stdout } = await ran(COMMANDS.check, true);
+test("a terminal names the violation at once, and then shows one trace", async () => {
+  const { text } = await ran(COMMANDS.check, true);
   expect(stepsIn(text)).toBe(1);
-  expect(stdout).toContain("the trace is shown above");
-  expect(stdout).toContain("synod replay");
+  expect(text).toMatch(/is violated: .*looking for a shorter trace.*25 +append.*synod replay/s);
 });
 
 test("JSON stays one final report", async () => {
   const { stdout, stderr } = await ran([...COMMANDS.check, "--reporter", "json"]);
   expect(JSON.parse(stdout).verdict).toBe("violated");
-  expect(stepsIn(stderr)).toBe(0);
+  expect(stderr).not.toContain("is violated");
 });
 
 test("a trace that is known to be shortest needs no preview", async () => {
@@ -57,9 +55,10 @@ test("a trace that is known to be shortest needs no preview", async () => {
   expect([code, stderr]).toEqual([1, ""]);
 });
 
-test("the preview of a staged search starts from the initial state", async () => {
-  const { code, stderr } = await ran(["check", `${OVERFLOW}/staged`]);
-  expect([code, stepsIn(stderr)]).toEqual([1, 1]);
+test("a staged search is previewed, and its trace starts from the initial state", async () => {
+  const { code, stdout, stderr } = await ran(["check", `${OVERFLOW}/staged`]);
+  expect([code, stepsIn(stdout)]).toEqual([1, 1]);
+  expect(stderr).toContain("is violated");
 });
 
 test("an exception in a random run is shown while the search goes on", async () => {
@@ -70,12 +69,12 @@ test("an exception in a random run is shown while the search goes on", async () 
   expect(text).toMatch(/out of room\n +looking for a shorter trace.*SYN016/s);
 });
 
-test("after a miss, the report says how to go on, and then mentions the growth", async () => {
+test("after a miss, the report mentions the growth, and says how to go on", async () => {
   const stop = new AbortController();
   const checking = () => run(folder, ["check", OVERFLOW, "--set", "room=40", "--strict"], { signal: stop.signal });
   const { stdout } = await withTurns([...times(3, "explicit"), "random"], checking, (turn) => turn > 4 && stop.abort());
   expect(stdout).toMatch(
-    /random\s+runs?\s.*with\s+seed\s+1.*synod simulate .*--set room=40 --strict --seed 2.*--shard 1\/4.*fastest growing/s,
+    /random\s+runs?\s.*with\s+seed\s+1.*fastest growing.*synod simulate .*--set room=40 --strict --seed 2/s,
   );
 });
 

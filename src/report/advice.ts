@@ -1,0 +1,63 @@
+/** Chooses what to advise after a search. Without `--verbose`, only one that a limit has stopped gets any advice. */
+import type { CheckResult, Remedy } from "../analysis/result.ts";
+import { growthTexts } from "./account.ts";
+import { indented, type Layout, printable } from "./parts/layout.ts";
+import { commandLines } from "./parts/trace-text.ts";
+import { slownessTexts } from "./slowness.ts";
+
+interface NextStep {
+  readonly text: string;
+  readonly command?: string;
+}
+
+/** The number of next steps that are shown without `--verbose`. */
+const BEST = 2;
+
+const REMEDIES: Readonly<Record<Remedy, string>> = {
+  reduce: "add --reduce, which gives the same verdicts and may need fewer states",
+  external: "add --external 2, which checks only safety, in the runs with at most 2 timeouts, actions and faults",
+};
+
+/** `check` is the command that repeats the search, if there is one. */
+export function adviceLines(result: CheckResult, check: string | undefined, layout: Layout): string[] {
+  const { style, width, verbose } = layout;
+  const remarks = (texts: readonly string[]) => indented(texts, width, style.yellow);
+  const slowness = verbose ? remarks(slownessTexts(result)) : [];
+  if (result.inconclusive?.kind !== "limit") return slowness;
+  const [growing = ""] = result.growth ? growthTexts(result.growth) : [];
+  const steps = nextSteps(result, check);
+  const lines = (verbose ? steps : steps.slice(0, BEST)).flatMap(({ text, command }, at) => {
+    const sentence = `${at === 0 ? "next:" : "or"} ${text}`;
+    return command === undefined ? remarks([sentence]) : commandLines(sentence, command, width);
+  });
+  return [...remarks([growing]), ...lines, ...slowness];
+}
+
+/** Returns the best step of each kind, followed by the others. */
+function nextSteps(result: CheckResult, check: string | undefined): NextStep[] {
+  const { growth } = result;
+  const options = optionsFor(result);
+  const runs = randomRunsAfter(result, check);
+  const edits = (growth?.advice ?? []).map((each) => ({ text: printable(each, 160) }));
+  // A single field or length that keeps growing suggests an infinite state space, which needs a change to the model.
+  const seemsInfinite = growth?.field !== undefined || growth?.took === "lengths";
+  const kinds = seemsInfinite ? [edits, options, runs] : [options, runs, edits];
+  return [...kinds.flatMap((steps) => steps.slice(0, 1)), ...kinds.flatMap((steps) => steps.slice(1))];
+}
+
+/** Only the explicit search can be reduced, so that is poor advice once diagrams have overtaken it. */
+function optionsFor({ remedies = [], engine }: CheckResult): NextStep[] {
+  const areDiagramsAhead = engine.levels !== undefined;
+  return remedies.filter((each) => each !== "reduce" || !areDiagramsAhead).map((each) => ({ text: REMEDIES[each] }));
+}
+
+/** Returns the commands that go on with random runs, if the check has made some or has run out of time or memory. */
+function randomRunsAfter({ guided, inconclusive }: CheckResult, check: string | undefined): NextStep[] {
+  const isExhausted = inconclusive?.kind === "limit" && ["time", "memory"].includes(inconclusive.limit);
+  if (check === undefined || (guided === undefined && !isExhausted)) return [];
+  const command = `${check.replace(/\bcheck\b(?= )/, "simulate")} --seed ${(guided?.seed ?? 0) + 1} --time 10m`;
+  return [
+    { text: "try random runs", command },
+    { text: "simulate on four machines, followed by synod merge", command: `${command} --shard 1/4` },
+  ];
+}
