@@ -37,7 +37,7 @@ test("the README's examples have no type errors", async () => {
 });
 
 test("the README's failing check fits in 35 lines of 80 columns", async () => {
-  const args = /npm run check -- (.*--set bug=.*)/.exec(readme)?.[1]?.split(" ") ?? [];
+  const args = /npm run check -- (.*--set \S+)/.exec(readme)?.[1]?.split(" ") ?? [];
   const { stdout, code } = await run(folder, ["check", ...args, "--workers", "1"], { env: { COLUMNS: "80" } });
   expect(code).toBe(1);
   expect(stdout.trimEnd().split("\n").length).toBeLessThanOrEqual(35);
