@@ -73,6 +73,7 @@ export const paxos = defineModel({
       about: "Two servers and three pipelined requests, without a takeover.",
       set: { servers: 2, requests: 3, outstanding: 3, timeouts: 0 },
     },
+    { name: "gap", about: "With three servers and pipelining, noops fill gaps.", set: { outstanding: 2 }, full: true },
     {
       name: "large",
       about: "Five servers, two clients and every fault, for random runs.",

@@ -16,6 +16,13 @@ export const edits = [
   {
     violates: "integrity",
     at: "paxos/",
+    file: "server.ts",
+    right: "context.from, number, command }",
+    wrong: "context.from, number, command: command.toUpperCase() }",
+  },
+  {
+    violates: "integrity",
+    at: "paxos/gap",
     file: "leader.ts",
     right: "latest?.value ?? NOOP",
     wrong: 'latest?.value ?? { client: "client 0", number: 9, command: "a9" }',

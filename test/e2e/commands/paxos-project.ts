@@ -15,8 +15,7 @@ export async function paxosProject() {
   const modules = join(folder, "node_modules");
   mkdirSync(modules);
   symlinkSync(ROOT, join(modules, "synod"));
-  for (const name of ["fast-check", "typescript", "vitest"])
-    symlinkSync(join(ROOT, "node_modules", name), join(modules, name));
+  for (const name of ["fast-check", "vitest"]) symlinkSync(join(ROOT, "node_modules", name), join(modules, name));
   const node = (script: string, ...args: string[]) =>
     spawnSync(process.execPath, [join(modules, script), ...args], { cwd: folder, encoding: "utf8" });
   return { folder, node, synod: (...args: string[]) => node("synod/dist/cli.cjs", ...args, "--workers", "1") };

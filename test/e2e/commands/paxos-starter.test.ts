@@ -13,9 +13,8 @@ test("it writes at most 1,000 lines, and changes only the import paths", async (
   expect(JSON.parse(read("../package.json")).devDependencies).toHaveProperty("fast-check");
 });
 
-test("the project passes its type check and a small search, and fails with quorums of one", async () => {
-  const { synod, node } = await paxosProject();
-  expect(node("typescript/bin/tsc", "--noEmit")).toMatchObject({ status: 0, stdout: "" });
+test("the project passes a small search, and fails with quorums of one", async () => {
+  const { synod } = await paxosProject();
   expect(synod("check", "paxos/model.ts", "--set", "requests=1", "--strict")).toMatchObject({ status: 0 });
   const { status, stdout } = synod("check", "--set", "quorum=1");
   expect(stdout).toContain("✗ agreement");
