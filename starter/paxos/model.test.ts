@@ -14,7 +14,8 @@ test("a replica promises a later epoch", () => {
   expect(sent).toMatchObject([{ to: "server 2", message: { type: "promise", epoch: 2 } }]);
 });
 
-test("random runs of five servers violate no property", { timeout: 300_000 }, () => {
-  const holds = fc.property(schedules(paxos.configured("large")), (run) => run.holds);
+// A plain `synod check` skips these configurations.
+test.for(["gap", "large"])("random runs of paxos/%s violate no property", { timeout: 300_000 }, (name) => {
+  const holds = fc.property(schedules(paxos.configured(name)), (run) => run.holds);
   return fc.assert(holds, { seed: 1, numRuns: 100 });
 });

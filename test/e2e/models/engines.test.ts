@@ -8,6 +8,7 @@ const SMALL: Readonly<Record<string, string>> = {
   "basic-paxos": "alone",
   "leader-election": "two-values",
   "leader-lease": "one-leader",
+  paxos: "burst",
   raft: "three-commands",
   "register-paxos": "one-client",
   voting: "two-ballots",
