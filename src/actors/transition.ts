@@ -53,8 +53,8 @@ export function initialTransition<Local, M extends Message, Recorded>(
  * Returns a node's next state after an event, and what it sends and records. It never changes its arguments. A message
  * without a handler has no effect, and neither has a timer or an action that is disabled.
  *
- * Throws SYN006 for an event that the node cannot have, or if `event.chose` does not match the handler's calls of
- * `choose`. A handler that throws or is impure causes the same error as in a search.
+ * Throws SYN006 for a node with sequential code, for an event that the node cannot have, or if `event.chose` does not
+ * match the handler's calls of `choose`. A handler that throws or is impure causes the same error as in a search.
  */
 export function transition<Local, M extends Message, Recorded>(
   definition: NodeDefinition<Local, M, Recorded>,
@@ -87,6 +87,10 @@ function loneNode(definition: AnyNode, options: TransitionOptions): LoneNode {
   const address = options.address ?? `${definition.name} 0`;
   emitWarnings(validateNode(address, definition));
   validateOptions(definition, options);
+  if (definition.sequential)
+    throw new SynodError("badDefinition", `${address} runs sequential code, whose calls involve other nodes`, {
+      hint: "Use `scenario` to step a whole system.",
+    });
   const counts = new Map(Object.entries(options.roles ?? {}));
   const addressesOf = (role: string) => {
     const length = counts.get(role);

@@ -98,6 +98,11 @@ test("a running timer has expired only if the caller says so", () => {
   expect(transition(counter, { ...open(), isOpen: false }, read).recorded).toEqual([true]);
 });
 
+test("a node with sequential code is refused", () => {
+  const sequential = { pending: () => [], resume() {} };
+  expect(() => initialTransition({ ...counter, sequential })).toThrow("runs sequential code");
+});
+
 test.each([
   [{ kind: "act", action: "roll" }, {}, "counter 0: roll has 4 outcomes"],
   [{ kind: "act", action: "roll", chose: [1] }, {}, "cannot choose [1]"],

@@ -53,13 +53,13 @@ export function widest(texts: readonly string[], most = Number.POSITIVE_INFINITY
   return Math.min(most, Math.max(0, ...texts.map(columnsOf)));
 }
 
-/**
- * Wraps plain text at word boundaries. A number stays with the word before it, a setting such as `a='b c'` stays
- * together, and overlong words are split.
- */
+/** A space, except between a word and a number, or within a setting such as `a='b c'`. */
+const BREAKING_SPACE = /(?: (?!-?\d)|(?<!\p{L}) )(?<!='[^']{1,40})/u;
+
+/** Wraps plain text at word boundaries. Overlong words are split. */
 export function wrapped(text: string, columns: number): string[] {
   const words = text
-    .split(/(?: (?!-?\d)|(?<!\p{L}) )(?<!='[^']{1,40})/u)
+    .split(BREAKING_SPACE)
     .flatMap((words) => (columnsOf(words) <= columns ? [words] : words.split(" ")))
     .flatMap((word) => cut(word, columns));
   return filled(words, columns);
