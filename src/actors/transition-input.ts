@@ -1,4 +1,4 @@
-/** The event and the options that `transition` takes, and their validation. */
+/** The state, event and options that `transition` takes, and their validation. */
 import { type Address, type Message, numberOf, roleOf } from "../define/event.ts";
 import { emitWarnings, type Fields, validateFields } from "../define/fields.ts";
 import { requireKnown } from "../define/names.ts";
@@ -43,6 +43,12 @@ const REQUIRED_FIELDS: Readonly<Record<NodeEvent["kind"], Fields["required"]>> =
 /** These mark a call of sequential code, or a crash that interrupts a step or loses writes. */
 const NEEDING_A_SYSTEM = ["connection", "during", "within", "lost"];
 
+/** Throws SYN006 for the whole result of an earlier step, on which many handlers would silently do nothing. */
+export function validateState(state: unknown): void {
+  if (Object.keys(Object(state)).join() !== "state,sent,recorded,reached") return;
+  throw new SynodError("badDefinition", "the state is the whole result of a step", { hint: "Pass its field `state`." });
+}
+
 /** Throws SYN006 if the event is invalid. */
 export function validateEvent(event: NodeEvent, { address }: TransitionOptions): void {
   if (event.kind === undefined)
@@ -50,6 +56,7 @@ export function validateEvent(event: NodeEvent, { address }: TransitionOptions):
       hint: 'To deliver a message, pass { kind: "deliver", from, message }.',
     });
   requireKnown("the event has the kind", String(event.kind), Object.keys(REQUIRED_FIELDS));
+  if ("to" in event) throw new SynodError("badDefinition", "an event names its receiver in `node`, not in `to`");
   const unsupported = NEEDING_A_SYSTEM.find((field) => field in event);
   if (unsupported !== undefined)
     throw new SynodError("badDefinition", `an event with \`${unsupported}\` depends on more than the node's state`, {

@@ -12,7 +12,13 @@ import { asKept, mapParts, pathFrom, requireValue, sameValue, shortText, type Va
 import type { AnyNode, Identity } from "./actors.ts";
 import { type Answers, forAllChoices, optionsTaken, requireDeclared } from "./environment.ts";
 import { beginningOf, deliveryTo, initialStateOf, type Reaction, reactInFull, type Stimulus } from "./reaction.ts";
-import { type NodeEvent, type TransitionOptions, validateEvent, validateOptions } from "./transition-input.ts";
+import {
+  type NodeEvent,
+  type TransitionOptions,
+  validateEvent,
+  validateOptions,
+  validateState,
+} from "./transition-input.ts";
 import { validateNode } from "./validation.ts";
 import { survivorOf } from "./variants.ts";
 
@@ -50,8 +56,8 @@ export function initialTransition<Local, M extends Message, Recorded>(
 }
 
 /**
- * Returns a node's next state after an event, and what it sends and records. It never changes its arguments. A message
- * without a handler has no effect, and neither has a timer or an action that is disabled.
+ * Returns a node's next state after an event, and what it sends and records. It never changes its arguments. A timer
+ * or an action that is disabled has no effect.
  *
  * Throws SYN006 for a node with sequential code, for an event that the node cannot have, or if `event.chose` does not
  * match the handler's calls of `choose`. A handler that throws or is impure causes the same error as in a search.
@@ -64,6 +70,7 @@ export function transition<Local, M extends Message, Recorded>(
 ): Transition<Local, M, Recorded> {
   const given = [definition, state, event, options];
   requireForm("transition(node, state, event, options)", given, ["an object", "a value", "an object", "an object"]);
+  validateState(state);
   validateEvent(event, options);
   const node = loneNode(definition, { ...options, address: options.address ?? event.node });
   const before = frozenCopy("the state", state);
@@ -126,6 +133,7 @@ function reactionTo(
 
   switch (event.kind) {
     case "deliver":
+      requireKnown("the message needs the handler", event.message.type, Object.keys(definition.on));
       return chosenReaction(node, before, deliveryTo(address, definition, event), event.chose, isExpired);
     case "timeout":
       return ownStep("timer", event.timer, definition.timers);

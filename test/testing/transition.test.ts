@@ -103,11 +103,17 @@ test("a node with sequential code is refused", () => {
   expect(() => initialTransition({ ...counter, sequential })).toThrow("runs sequential code");
 });
 
+test("the result of a step is not a state", () => {
+  expect(() => transition(counter, initialTransition(counter) as never, close)).toThrow("the whole result of a step");
+});
+
 test.each([
   [{ kind: "act", action: "roll" }, {}, "counter 0: roll has 4 outcomes"],
   [{ kind: "act", action: "roll", chose: [1] }, {}, "cannot choose [1]"],
   [{ kind: "act", action: "rol" }, {}, "names the action rol, which does not exist"],
   [{ kind: "act", action: "flush" }, {}, "has no disk with unsynced writes"],
+  [{ kind: "deliver", from: "client 0", message: { type: "raed" } }, {}, "the handler raed, which does not exist"],
+  [{ ...delivery({ type: "read" }), to: "counter 1" }, {}, "in `node`, not in `to`"],
   [{ type: "add" }, {}, "has no `kind`"],
   [{ kind: "lose" }, {}, "has the kind lose"],
   [{ kind: "restart", lost: ["total"] }, {}, "depends on more than the node's state"],
