@@ -42,13 +42,18 @@ function nextSteps(result: CheckResult, check: string | undefined): NextStep[] {
   // A single field or length that keeps growing suggests an infinite state space, which needs a change to the model.
   const seemsInfinite = growth?.field !== undefined || growth?.took === "lengths";
   const kinds = seemsInfinite ? [edits, options, runs] : [options, runs, edits];
+  if (kinds.flat().length === 0) return [{ text: "raise the limit" }];
   return [...kinds.flatMap((steps) => steps.slice(0, 1)), ...kinds.flatMap((steps) => steps.slice(1))];
 }
 
-/** Only the explicit search can be reduced, so that is poor advice once diagrams have overtaken it. */
-function optionsFor({ remedies = [], engine }: CheckResult): NextStep[] {
-  const areDiagramsAhead = engine.levels !== undefined;
-  return remedies.filter((each) => each !== "reduce" || !areDiagramsAhead).map((each) => ({ text: REMEDIES[each] }));
+function optionsFor({ remedies = [], engine, properties }: CheckResult): NextStep[] {
+  const isGoodAdvice: Readonly<Record<Remedy, boolean>> = {
+    // Only the explicit search can be reduced, which helps little once diagrams have overtaken it.
+    reduce: engine.levels === undefined,
+    // Such a search passes without deciding the other kinds of property, and so would hide their violations.
+    external: properties.every(({ kind }) => kind === "always" || kind === "step"),
+  };
+  return remedies.filter((each) => isGoodAdvice[each]).map((each) => ({ text: REMEDIES[each] }));
 }
 
 /** Returns the commands that go on with random runs, if the check has made some or has run out of time or memory. */

@@ -27,6 +27,11 @@ test.each([
   expect(linesOf({ ...unfinished, ...change })).toEqual(expected);
 });
 
+test("--external is not advised if it would leave a liveness property unchecked", () => {
+  const properties = held.properties.map((each) => ({ ...each, kind: "eventually" as const }));
+  expect(linesOf({ ...unfinished, properties }, true).join()).not.toContain("--external");
+});
+
 test("--verbose adds the other steps", () => {
   expect(linesOf(unfinished, true).join()).toMatch(/store less.*--external.*--shard 1\/4.*lower a bound/);
 });
