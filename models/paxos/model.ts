@@ -10,8 +10,8 @@ import { snapshotRules, snapshots } from "../replicated-log/extensions/snapshots
 import { commandOf, list, shown } from "../replicated-log/program.ts";
 import { server, soundRules } from "../replicated-log/server.ts";
 import { clientWithFacts, serverWithFacts } from "./facts.ts";
-import { invariants } from "./invariants.ts";
-import { needsTimeout, oneElection, unfair } from "./termination.ts";
+import { invariants, type State } from "./invariants.ts";
+import { needsTimeout, oneElection, withUnfairTimers } from "./termination.ts";
 
 const parameters = {
   servers: integer({ default: 3, min: 2, max: 7, about: "the number of servers" }),
@@ -32,10 +32,10 @@ function systemOf(bounds: Values<typeof parameters>, observers: MachineObservers
   const rules = quorum === 0 ? soundRules : { ...soundRules, quorumSizes: () => ({ promises: quorum, votes: quorum }) };
   const core = extendNode(server({ servers, outstanding, rules }), catchingUp);
   const whole = extendNode(core, snapshots(bounds.snapshots ? 1 : Infinity, snapshotRules, core.on));
-  const serverNode = serverWithFacts(extendNode(whole, isRecovering ? oneElection : unfair("timeout", "ask")));
+  const serverNode = serverWithFacts(isRecovering ? extendNode(whole, oneElection) : withUnfairTimers(whole));
   const commands = (index: number, number: number) => (number <= requests ? commandOf(index, number) : undefined);
   const asking = client({ outstanding, commandOf: commands });
-  const clientNode = clientWithFacts(isRecovering ? asking : extendNode(asking, unfair("resend")));
+  const clientNode = clientWithFacts(isRecovering ? asking : withUnfairTimers(asking));
   const only: Address[] = retries ? ["server 1", "client 0"] : ["server 1"];
   const faults = lossy ? { timeout: timeouts, loss: 2, duplication: 2 } : { timeout: { times: timeouts, only } };
   return actorSystem({
@@ -75,6 +75,12 @@ export const paxos = defineModel({
     },
     { name: "gap", about: "With three servers and pipelining, noops fill gaps.", set: { outstanding: 2 }, full: true },
     {
+      name: "duel",
+      about: "Three servers take over from each other again and again, for random runs.",
+      set: { clients: 2, outstanding: 2, timeouts: 6, lossy: true },
+      simulateOnly: true,
+    },
+    {
       name: "large",
       about: "Five servers, two clients and every fault, for random runs.",
       set: { servers: 5, clients: 2, outstanding: 2, timeouts: 6, restarts: 2, snapshots: true, lossy: true },
@@ -84,17 +90,13 @@ export const paxos = defineModel({
   build(bounds) {
     const { clients, timeouts, restarts, retries, lossy } = bounds;
     const requests = clients * bounds.requests;
+    const unless = (state: State) => needsTimeout(state, restarts > 0);
     const { observers, properties } = replicatedStateMachine({
       program: list,
       without: bounds.snapshots ? [] : ["gc-safety"],
       termination: lossy
         ? { by: "recovers", system: (same) => systemOf(bounds, same, true), requests }
-        : {
-            by: "eventually",
-            upTo: ["timeout budget"],
-            unless: (state) => needsTimeout(state, restarts > 0),
-            requests,
-          },
+        : { by: "eventually", upTo: ["timeout budget"], unless, requests },
     });
     const applicable = properties.filter(({ name }) => requests > 1 || name !== "two-slots-are-executed");
     return {

@@ -9,9 +9,10 @@ import type { State } from "./invariants.ts";
  * A fair timer that the budget cuts off would exempt every run in which its server is stuck. For the same reason, a
  * step that progress depends on, such as sending a batch, should be an action with `fair: true` instead of a timer.
  */
-export const unfair = (...timers: string[]): NodeExtension<object, object, Message, never> => ({
-  timers: Object.fromEntries(timers.map((name) => [name, { fair: false, run: (_, __, plain) => plain() }])),
-});
+export function withUnfairTimers<Node extends { readonly timers?: object }>(node: Node): Node {
+  const timers = Object.entries(node.timers ?? {}).map(([name, timer]) => [name, { ...timer, fair: false }]);
+  return { ...node, timers: Object.fromEntries(timers) };
+}
 
 /** Without message loss, every fair run answers all requests, unless it needs a timeout beyond the budget. */
 export function needsTimeout({ nodes }: State, mayCrash: boolean): boolean {

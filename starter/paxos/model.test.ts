@@ -15,7 +15,7 @@ test("a replica promises a later epoch", () => {
 });
 
 // A plain `synod check` skips these configurations.
-test.for(["gap", "large"])("random runs of paxos/%s violate no property", { timeout: 300_000 }, (name) => {
+test.for(["gap", "duel", "large"])("random runs of %s violate no property", { timeout: 300_000 }, (name) => {
   const holds = fc.property(schedules(paxos.configured(name)), (run) => run.holds);
   return fc.assert(holds, { seed: 1, numRuns: 100 });
 });

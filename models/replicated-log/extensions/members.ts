@@ -104,7 +104,7 @@ export const memberRules = {
   begin: (slot: Slot, alpha: number): Slot => slot + alpha,
 
   /** A quorum is a majority of the current members, which `serverWithMembers` passes in. */
-  isQuorum: (some: ReadonlySet<Address>, _size: number, members: readonly Address[] = []): boolean =>
+  isQuorum: (some: ReadonlySet<Address>, _unused: number, members: readonly Address[] = []): boolean =>
     2 * members.filter((each) => some.has(each)).length > members.length,
   mayLead: (self: Server, index: number): boolean => memberedIn(self).members.includes(`server ${index}`),
   /**

@@ -25,7 +25,7 @@ export function matcherTest({ directory, model }: Starter, place: Placement): st
 }
 
 /**
- * A test that runs `synod check`. Importing the model would need a TypeScript loader, and Jest cannot import an ES
+ * A test that runs `synod`. Importing the model would need a TypeScript loader, and Jest cannot import an ES
  * module such as Synod without further setup.
  */
 export function commandTest({ test }: Starter, place: Placement, runner: TestRunner, exec: string, isModule: boolean) {
@@ -44,7 +44,7 @@ export function commandTest({ test }: Starter, place: Placement, runner: TestRun
     ...imports[runner.name],
     "",
     `test("${test.title}", () => {`,
-    `  const command = "${exec} synod check ${place.model} ${test.options}";`,
+    `  const command = "${exec} synod ${test.command ?? "check"} ${place.model} ${test.options}";`,
     '  const { status, stdout, stderr } = spawnSync(command, { shell: true, encoding: "utf8" });',
     "  if (status !== 0) throw new Error(stdout + stderr);",
     `}${runner.name === "Vitest" ? ", 60_000" : ""});`,

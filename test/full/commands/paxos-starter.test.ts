@@ -5,12 +5,14 @@ import { expect, test } from "vitest";
 import { edits, withQuorums } from "../../e2e/commands/paxos-edits.ts";
 import { paxosProject } from "../../e2e/commands/paxos-project.ts";
 
-async function editedProject({ file, right, wrong }: ReturnType<typeof withQuorums>) {
+async function editedProject(...changes: ReturnType<typeof withQuorums>[]) {
   const project = await paxosProject();
-  const path = join(project.folder, "paxos", file);
-  const parts = readFileSync(path, "utf8").split(right);
-  expect(parts).toHaveLength(2);
-  writeFileSync(path, parts.join(wrong));
+  for (const { file, right, wrong } of changes) {
+    const path = join(project.folder, "paxos", file);
+    const parts = readFileSync(path, "utf8").split(right);
+    expect(parts).toHaveLength(2);
+    writeFileSync(path, parts.join(wrong));
+  }
   return project;
 }
 
@@ -28,7 +30,41 @@ test("a client that never resends violates termination in random runs", async ()
 test("the random runs of its tests reach a gap in the log, which the routine searches do not", async () => {
   const wrong = '?? { client: "client 0", number: 9, command: "a9" }';
   const { node } = await editedProject({ file: "leader.ts", right: "?? NOOP", wrong });
-  expect(node("vitest/vitest.mjs", "run")).toMatchObject({ status: 1, stderr: expect.stringContaining("integrity") });
+  expect(node("vitest/vitest.mjs", "run", "-t", "gap")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("integrity"),
+  });
+});
+
+test("the random runs of its tests catch a leader that adopts an outdated vote", async () => {
+  const { node } = await editedProject({ file: "leader.ts", right: " || vote.epoch > other.epoch", wrong: "" });
+  expect(node("vitest/vitest.mjs", "run", "-t", "duel")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("agreement"),
+  });
+});
+
+test("an added timer does not hide a stall", async () => {
+  const heartbeat =
+    'heartbeat: { run: (_, { broadcast }) => broadcast("client", { type: "reply", number: 0, reply: "" }) }';
+  const { synod } = await editedProject(
+    { file: "server.ts", right: "timers: {", wrong: `timers: { ${heartbeat},` },
+    { file: "replica.ts", right: "epoch >= promised", wrong: "epoch === 0 && epoch >= promised" },
+  );
+  expect(synod("check", "--set", "servers=2", "--set", "timeouts=2").stdout).toContain("✗ termination ");
+});
+
+test("a server may take a snapshot in the step in which it learns", async () => {
+  const right = "// Otherwise a delayed message";
+  const wrong = `if (self.executed >= self.snapshot.executed + 2) takeSnapshot(self); ${right}`;
+  const { synod } = await editedProject({ file: "snapshots.ts", right, wrong });
+  expect(synod("check", "paxos/pipelining", "--strict")).toMatchObject({ status: 0 });
+});
+
+test("a client may submit from an action", async () => {
+  const wrong = "actions: { submit: { fair: true, enabled: ({ sent }) => sent === 0, run: requestMore } }";
+  const { synod } = await editedProject({ file: "client.ts", right: "start: requestMore", wrong });
+  expect(synod("check", "paxos/burst", "--strict")).toMatchObject({ status: 0 });
 });
 
 test("flexible quorums that intersect pass the check and the tests", async () => {
