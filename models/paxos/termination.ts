@@ -1,8 +1,9 @@
 /** Paxos terminates only if the elections come to an end. These are the assumptions under which that is checked. */
 import type { NodeExtension } from "synod";
 import { epochOf } from "../basic-paxos/epoch.ts";
+import type { Snapshotting } from "../replicated-log/extensions/snapshots.ts";
 import type { Message } from "../replicated-log/messages.ts";
-import type { Server } from "../replicated-log/state.ts";
+import type { Server, Voted } from "../replicated-log/state.ts";
 import type { State } from "./invariants.ts";
 
 /**
@@ -29,7 +30,7 @@ export function needsTimeout({ nodes }: State, mayCrash: boolean): boolean {
 const LATE_EPOCH = epochOf(1000);
 
 /** Stands in for a failure detector once the faults are over: server 1 takes over, exactly once. */
-export const oneElection: NodeExtension<Server, object, Message, never> = {
+export const oneElection: NodeExtension<Server & Snapshotting, object, Message, Voted> = {
   timers: {
     timeout: {
       enabled: ({ promised }, index) => index === 1 && promised < LATE_EPOCH,
