@@ -42,7 +42,6 @@ function nextSteps(result: CheckResult, check: string | undefined): NextStep[] {
   // A single field or length that keeps growing suggests an infinite state space, which needs a change to the model.
   const seemsInfinite = growth?.field !== undefined || growth?.took === "lengths";
   const kinds = seemsInfinite ? [edits, options, runs] : [options, runs, edits];
-  if (kinds.flat().length === 0) return [{ text: "raise the limit" }];
   return [...kinds.flatMap((steps) => steps.slice(0, 1)), ...kinds.flatMap((steps) => steps.slice(1))];
 }
 
