@@ -19,22 +19,25 @@ function storyWith(details: Readonly<Record<string, unknown>>, width = 60): stri
     .join("\n");
 }
 
-test("prints each step on one line, or two if it is long", () => {
+test("wraps a long step, and cuts a very long one", () => {
   const afterwards = ["server 1 timeout", `server 1 → server 0 prepare ${"and so on ".repeat(20)}`, "one\u001b[2J"];
   expect(storyWith({ afterwards })).toMatchInlineSnapshot(`
     "
         continuation without further faults:
           server 1 timeout
           server 1 → server 0 prepare and so on and so on and
-            so on and so on and so on and so on and so on and so …
+            so on and so on and so on and so on and so on and so
+            on and so on and so on and so on and so on and so on
+            and so on and so on and so on and so on and so on a…
           one\\u{1b}[2J"
   `);
 });
 
-test("prints only as many steps as fit on a screen", () => {
+test("prints only as many steps as fit on a screen, including the last", () => {
   const lines = storyWith({ afterwards: Array.from({ length: 40 }, (_, step) => `step ${step}`) }).split("\n");
-  expect(lines).toHaveLength(2 + 16 + 1);
-  expect(lines.at(-1)).toBe("      … 24 steps more");
+  expect(lines).toHaveLength(2 + 12 + 1);
+  expect(lines).toContain("      … 28 more");
+  expect(lines.at(-1)).toBe("      step 39");
 });
 
 test("ignores an `afterwards` detail that is not a list of steps", () => {
