@@ -99,8 +99,10 @@ export function sequenceOf(node: Node, settings: Settings): Node {
 const newRoot = (flow: string, caller?: Root["caller"]): Root => ({ flow, calls: {}, connections: {}, caller });
 
 /** Reports a warning about a flow, once per role rather than once per process. */
-const warn = (context: Context<Request>, flow: string, sentence: string) =>
-  context.warn?.(`${context.self.replace(/ \d+$/, "")}: ${flow} ${sentence}`);
+function warn(context: Context<Request>, flow: string, sentence: string): void {
+  const role = context.self.replace(/ \d+$/, "");
+  context.warn?.(`${role}: ${flow} ${sentence} [sequential-code: ${role}: ${flow}]`);
+}
 
 class Sequence {
   readonly roots = new Roots((flow) => this.positions.get(flow) as Positions);

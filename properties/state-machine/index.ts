@@ -125,9 +125,11 @@ export function replicatedStateMachine<State, Command = string>(
   };
 }
 
-const ON_IGNORED_STORAGE = "replicatedStateMachine ignores `stored` and `truncated` without the option `quorum`";
+const ON_IGNORED_STORAGE =
+  "replicatedStateMachine ignores `stored` and `truncated` without the option `quorum` [ignored-storage]";
 const ON_EARLY_REPLIES =
-  "a reply is accepted before its request is decided, and no replica holds it, so an endless run could lose it unseen";
+  "a reply is accepted before its request is decided, and no replica holds it, " +
+  "so an endless run could lose it unseen [early-reply]";
 
 /** The witnesses tell better than a warning would whether one of these fields should have members. */
 const mayBeEmptyIn = ({ initial }: Rules) => Object.keys(initial).map((field) => `observed.stateMachine.${field}`);

@@ -1,4 +1,6 @@
 /** The context that a handler receives. Searches and random runs both use it, so they validate the same things. */
+
+import { handlerWarning } from "../base/warning.ts";
 import type { Address, Message } from "../define/event.ts";
 import { wrongForm } from "../define/form.ts";
 import type { Delivery, Environment, Peers } from "../define/node.ts";
@@ -18,8 +20,7 @@ export interface Effects {
   send(to: Address, kept: Message): void;
   record(kept: Value): void;
   reached(bound: string): void;
-  /** Only the first warning for each subject is reported. */
-  warn(subject: string, sentence: string): void;
+  warn(warning: string): void;
   listExchanged(): readonly unknown[];
   readonly environment: Environment;
 }
@@ -56,7 +57,7 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
       effects.record(effects.keep(event));
     },
     reached: effects.reached,
-    warn: (sentence) => effects.warn(sentence, sentence),
+    warn: (sentence) => effects.warn(sentence),
     choose(options, extra?: unknown) {
       if (Array.isArray(extra)) warnOfExtra(effects, "choose", "write it as in: choose([first, second])");
       return environment.choose(options);
@@ -86,5 +87,5 @@ function examineExtra(effects: Effects, called: string, extra: Readonly<Record<s
 
 function warnOfExtra(effects: Effects, called: string, advice: string): void {
   const sentence = `${effects.what()} calls ${called} with an argument too many, which is ignored; ${advice}`;
-  effects.warn(`an argument too many in ${called}`, sentence);
+  effects.warn(handlerWarning("ignored-argument", effects.what(), sentence, called));
 }

@@ -2,6 +2,8 @@
  * Detects likely mistakes in an actor system, most of them typos: messages with no handler, durable fields that do not
  * exist, and observers that ignore every event. All of these are legal, so they only cause warnings.
  */
+
+import { warning } from "../base/warning.ts";
 import { insteadOf, nearest } from "../define/names.ts";
 import type { Inbox } from "../define/network.ts";
 import type { ValuesOf } from "../define/system.ts";
@@ -32,14 +34,26 @@ export function unusedOnCalls(nodes: Nodes, budgets: readonly Budget[], valuesOf
   const loss = budgets.find(({ fault }) => fault === "loss");
   if (loss === undefined || loss.calls || valuesOf(loss.component).some((left) => left !== loss.limit)) return [];
   if (nodes.every(({ definition }) => definition.sequential?.notify === undefined)) return [];
-  return [`the loss budget applies to calls only with \`loss: { times: ${loss.limit}, calls: true }\``];
+  return [
+    warning(
+      "ineffective-option",
+      [loss.name],
+      `the loss budget applies to calls only with \`loss: { times: ${loss.limit}, calls: true }\``,
+    ),
+  ];
 }
 
 /** Returns a warning for each reported bound that is undeclared, provided that the system declares its bounds. */
 export function unknownAmong(reached: readonly string[], known: readonly string[] = reached): string[] {
   return reached
     .filter((bound) => !known.includes(bound))
-    .map((bound) => `a node reports the bound ${bound}, which does not exist${insteadOf(bound, known)}`);
+    .map((bound) =>
+      warning(
+        "unknown-bound",
+        [bound],
+        `a node reports the bound ${bound}, which does not exist${insteadOf(bound, known)}`,
+      ),
+    );
 }
 
 /** Caps the messages scanned after a partial search, which usually fails to finish because inboxes keep growing. */
@@ -51,7 +65,13 @@ function unreadBy(role: string, nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: bo
   return [...typesSentTo(nodes, valuesOf, hasSeenAll)]
     .filter((type) => !read.has(type))
     .sort()
-    .map((type) => `${role} receives ${type}, but has no handler for it${insteadOf(type, [...read])}`);
+    .map((type) =>
+      warning(
+        "unhandled-message",
+        [role, type],
+        `${role} receives ${type}, but has no handler for it${insteadOf(type, [...read])}`,
+      ),
+    );
 }
 
 /**
@@ -68,8 +88,12 @@ export function unknownTypes(read: ReadonlySet<string>, nodes: Nodes, valuesOf: 
     .map(String)
     .filter((type) => !known.includes(type) && (hasSeenAll || nearest(type, known) !== undefined))
     .sort()
-    .map(
-      (type) => `a property reads messages of type ${type}, which no node handles or ${sends}${insteadOf(type, known)}`,
+    .map((type) =>
+      warning(
+        "unknown-message",
+        [type],
+        `a property reads messages of type ${type}, which no node handles or ${sends}${insteadOf(type, known)}`,
+      ),
     );
 }
 
@@ -95,11 +119,23 @@ function missingIn(role: string, nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: b
   if (missing.length === 0) return [];
   const known = fieldsAmong(states);
   if (hasSeenAll)
-    return missing.map((field) => `no ${role} ever has the durable field ${field}${insteadOf(field, known)}`);
+    return missing.map((field) =>
+      warning(
+        "unknown-durable-field",
+        [role, field],
+        `no ${role} ever has the durable field ${field}${insteadOf(field, known)}`,
+      ),
+    );
   const lost = known.filter((field) => !durable.has(field));
   return missing
     .filter((field) => nearest(field, lost) !== undefined)
-    .map((field) => `no ${role} seen so far has the durable field ${field}${insteadOf(field, lost)}`);
+    .map((field) =>
+      warning(
+        "unknown-durable-field",
+        [role, field],
+        `no ${role} seen so far has the durable field ${field}${insteadOf(field, lost)}`,
+      ),
+    );
 }
 
 /** Returns whether an event changes the initial observation. Reads of missing fields are collected in `missed`. */
@@ -123,7 +159,9 @@ function blindAmong(observers: Placed, valuesOf: ValuesOf): string[] {
     const { name, definition, component } = observer;
     const isBlind = valuesOf(component).every((value) => sameValue(value, definition.initial));
     const reason = isBlind ? whyBlind(observer, observers) : undefined;
-    return reason === undefined ? [] : [`observer ${name} never changes: ${reason}`];
+    return reason === undefined
+      ? []
+      : [warning("constant-observer", [name], `observer ${name} never changes: ${reason}`)];
   });
 }
 

@@ -4,7 +4,8 @@
  */
 
 import { type Draft, enableMapSet, Immer } from "immer";
-import { type Address, type Answer, type Message, roleOf } from "../define/event.ts";
+import { handlerWarning } from "../base/warning.ts";
+import type { Address, Answer, Message } from "../define/event.ts";
 import type { Envelope } from "../define/network.ts";
 import type { Delivery } from "../define/node.ts";
 import { printable } from "../define/shown.ts";
@@ -45,8 +46,8 @@ export interface Reaction extends ReducerResult {
 
 /** The outcome of one run of a reducer. */
 interface ReducerResult extends PartialReducerResult {
-  /** Likely mistakes. Only the first warning for each subject is reported. */
-  readonly warnings: readonly (readonly [subject: string, sentence: string])[];
+  /** Likely mistakes. Only the first warning with each label is reported. */
+  readonly warnings: readonly string[];
   /** The answer, if the event was a call. */
   readonly answer?: Answer | undefined;
   readonly requests: Requests | undefined;
@@ -165,7 +166,8 @@ function runOnDraft(
   const recipe = (draft: Draft<object>) => {
     self = draft;
     const result = run(printable(draft), context);
-    if (isAsyncNothing(result)) warnings.push(["async", `${what} is async, but a step cannot wait`]);
+    if (isAsyncNothing(result))
+      warnings.push(handlerWarning("async-handler", what, `${what} is async, but a step cannot wait`));
     else returned = returnedBy(what, result);
   };
   const drafted = freeze(
@@ -181,10 +183,16 @@ function runOnDraft(
     otherVariantThan(base, definition),
   );
   const doubt = left === drafted ? undefined : doubtAbout(base, left, definition);
-  if (doubt !== undefined) warnings.push([`${roleOf(identity.address)}: ${doubt}`, `${what} ${doubt}`]);
+  if (doubt !== undefined) warnings.push(handlerWarning("dropped-field", what, `${what} ${doubt}`));
   const outcome = outcomeWith(left);
   if (left !== drafted && outcome.requests?.syncs.length)
-    warnings.push([`${what}: sync`, `${what} returns its state after sync(), which syncs only the changes to self`]);
+    warnings.push(
+      handlerWarning(
+        "return-after-sync",
+        what,
+        `${what} returns its state after sync(), which syncs only the changes to self`,
+      ),
+    );
   return outcome;
 }
 
@@ -237,7 +245,7 @@ function recorderOf(
   const sent: Sent[] = [];
   const recorded: Value[] = [];
   const reached: string[] = [];
-  const warnings: [string, string][] = [];
+  const warnings: string[] = [];
   let answer: Answer | undefined = call && {};
   const listExchanged = () => [heard, ...sent.map(({ message }) => message), ...recorded];
   const soFar = () => ({
@@ -253,7 +261,7 @@ function recorderOf(
     send: (to, message) => void sent.push({ to, message }),
     record: (event) => void recorded.push(event),
     reached: (bound) => void reached.push(bound),
-    warn: (subject, sentence) => void warnings.push([subject, sentence]),
+    warn: (warning) => void warnings.push(warning),
     listExchanged,
     environment,
   });

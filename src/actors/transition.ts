@@ -163,12 +163,12 @@ function chosenReaction(
   chose: NodeEvent["chose"],
   isExpired: Answers["isExpired"] = () => true,
 ): Reaction {
-  const audit = new PlainAudit((_, sentence) => emitWarnings([sentence]));
+  const audit = new PlainAudit((warning) => emitWarnings([warning]));
   const reactions: Reaction[] = [];
   forAllChoices(stimulus.what, (way) => {
     const reaction = reactInFull(node, before, stimulus, audit, { ...way, isExpired });
     if (reaction.requests !== undefined) requireDeclared(stimulus.what, node.definition, reaction.requests);
-    emitWarnings(reaction.warnings.map(([, sentence]) => sentence));
+    emitWarnings(reaction.warnings);
     reactions.push(reaction);
     return reaction.requests?.choices;
   });

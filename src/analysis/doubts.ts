@@ -1,4 +1,6 @@
 /** Warns about properties that may hold only by accident. These warnings are the same for searches and random runs. */
+
+import { warning } from "../base/warning.ts";
 import type { Span } from "../define/evaluate.ts";
 import { isEnding, type Property, type Viewed, viewedBy } from "../define/property.ts";
 import type { System } from "../define/system.ts";
@@ -92,5 +94,11 @@ function hiddenDeadlocks(property: string, { stuttering }: System<unknown>): str
   const advice = "return undefined if it has nothing to do";
   return [...(stuttering?.() ?? [])]
     .sort()
-    .map((action) => `action ${action} can change nothing, which hides a deadlock from ${property}; ${advice}`);
+    .map((action) =>
+      warning(
+        "hidden-deadlock",
+        [action, property],
+        `action ${action} can change nothing, which hides a deadlock from ${property}; ${advice}`,
+      ),
+    );
 }

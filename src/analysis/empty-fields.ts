@@ -6,6 +6,7 @@
  */
 
 import { isOwnDefinition } from "../base/site.ts";
+import { warning } from "../base/warning.ts";
 import type { Property, Viewed } from "../define/property.ts";
 import type { Read, System, ValuesOf } from "../define/system.ts";
 import { elsewhere } from "../values/purity/audit.ts";
@@ -46,18 +47,23 @@ export function emptyFieldsIn<State>(
   // The properties of a library read optional fields on purpose, and a goal often waits for a collection to be empty.
   const isGuessed = absent.length > 0 && (property.isAdded || isOwnDefinition(property.definedAt));
   return [
-    ...sentences(`property ${name} iterates over`, "goal" in property ? [] : empty, "empty"),
-    ...sentences(`property ${name} reads`, isGuessed ? absent : [], "undefined"),
+    ...sentences(name, "goal" in property ? [] : empty, "empty"),
+    ...sentences(name, isGuessed ? absent : [], "undefined"),
   ];
 }
 
 const isEmpty = (field: unknown): boolean => field === undefined || sizeOf(field) === 0;
 
-function sentences(start: string, fields: readonly (readonly [string, unknown])[], what: string): string[] {
+function sentences(
+  property: string,
+  fields: readonly (readonly [string, unknown])[],
+  what: "empty" | "undefined",
+): string[] {
   const names = fields.map(([name]) => name).join(" and ");
-  return fields.length === 0
-    ? []
-    : [`${start} ${names}, which ${fields.length > 1 ? "are" : "is"} ${what} in every state`];
+  if (fields.length === 0) return [];
+  const start = `property ${property} ${what === "empty" ? "iterates over" : "reads"}`;
+  const sentence = `${start} ${names}, which ${fields.length > 1 ? "are" : "is"} ${what} in every state`;
+  return [warning(`${what}-field`, [property, names], sentence)];
 }
 
 /** Returns whether a field satisfies a condition for every value of the component that it depends on, if any. */

@@ -1,6 +1,8 @@
 /** Collects the findings of a search, from which the result of a check is built. */
 
 import { isOwnDefinition, located } from "../base/site.ts";
+import { warning } from "../base/warning.ts";
+import { type Warned, warningsIn } from "../define/accepted-warnings.ts";
 import { roleOf } from "../define/event.ts";
 import type { Ending } from "../define/liveness.ts";
 import { nearest } from "../define/names.ts";
@@ -121,7 +123,7 @@ export function withEarlier(findings: Findings, earlier: Findings): Findings {
   });
   const obsolete = violated.map(({ name }) => withoutTrace(name));
   const warnings = [...new Set([...findings.warnings, ...earlier.warnings])];
-  return { ...findings, properties, warnings: warnings.filter((warning) => !obsolete.includes(warning)) };
+  return { ...findings, properties, warnings: warnings.filter((each) => !obsolete.includes(each)) };
 }
 
 /** Adds the distances of the witnesses that an unfinished explicit search has reached, since diagrams lack them. */
@@ -134,14 +136,15 @@ export function withDistances(findings: Findings, known: readonly WitnessResult[
 
 /** The warning for a violation that a limit has left without a counterexample. */
 export function withoutTrace(property: string): string {
-  return `${property} fails in some state, but the search stopped before it had a trace`;
+  return warning(
+    "violation-without-trace",
+    [property],
+    `${property} fails in some state, but the search stopped before it had a trace`,
+  );
 }
 
-export function knowsViolationWithoutTrace({
-  properties,
-  warnings,
-}: Pick<Findings, "properties" | "warnings">): boolean {
-  return properties.some(({ name }) => warnings.includes(withoutTrace(name)));
+export function knowsViolationWithoutTrace(found: Pick<Findings, "properties"> & Warned): boolean {
+  return found.properties.some(({ name }) => warningsIn(found).includes(withoutTrace(name)));
 }
 
 type PropertyStatus = Pick<
@@ -263,7 +266,11 @@ export function uselessBounds<State>(
   return properties.flatMap(({ name, upTo }) =>
     (open.includes(name) ? upTo.filter((bound) => !known.includes(bound) && !implicit.includes(bound)) : []).map(
       (bound) =>
-        `\`upTo\` of ${name} names ${bound}, which never cuts off a run; these bounds can: ${known.join(", ")}`,
+        warning(
+          "unknown-bound",
+          [bound, name],
+          `\`upTo\` of ${name} names ${bound}, which never cuts off a run; these bounds can: ${known.join(", ")}`,
+        ),
     ),
   );
 }
@@ -277,14 +284,18 @@ function absentFields<State>({ projections, domains, system }: Space<State>, has
   const sentences = projections.places.flatMap(({ component, projection }) => {
     const field = projection?.field;
     if (field === undefined) return [];
-    const role = roles[component];
+    const role = roles[component]!;
     const states = domains.flatMap((domain, at) => (roles[at] === role ? domain.examples : [])).map(Object);
     if (states.some((state) => Object.hasOwn(state, field))) return [];
     const meant = nearest(field, fieldsAmong(states));
     return meant === undefined
       ? []
       : [
-          `a property reads ${field}, which no ${role} ${hasSeenAll ? "ever" : "seen so far"} has (did you mean ${meant}?)`,
+          warning(
+            "undefined-field",
+            [role, field],
+            `a property reads ${field}, which no ${role} ${hasSeenAll ? "ever" : "seen so far"} has (did you mean ${meant}?)`,
+          ),
         ];
   });
   return [...new Set(sentences)];
@@ -295,9 +306,12 @@ function withoutMembers<State>({ properties }: Evaluator<State>): string[] {
   return properties
     .filter(({ property, isEmpty }) => isEmpty && !property.mayBeEmpty?.includes("members"))
     .filter(({ property }) => isOwnDefinition(property.definedAt))
-    .map(
-      ({ property }) =>
+    .map(({ property }) =>
+      warning(
+        "no-members",
+        [property.name],
         `property ${property.name} never has a member to check; if that is intended, pass { mayBeEmpty: ["members"] }`,
+      ),
     );
 }
 
@@ -307,7 +321,11 @@ function unchangedVariables<State>({ properties }: Evaluator<State>): string[] {
     unchanged.size === 0
       ? []
       : [
-          `the mapping of ${name} never changes ${[...unchanged].join(", ")}; if that is intended, list it in \`constant\``,
+          warning(
+            "constant-mapping",
+            [name, [...unchanged].join(", ")],
+            `the mapping of ${name} never changes ${[...unchanged].join(", ")}; if that is intended, list it in \`constant\``,
+          ),
         ],
   );
 }
@@ -323,6 +341,12 @@ function unchangedFields<State>({ projections }: Space<State>, evaluator: Evalua
         : [projection.field];
     });
     if (fields.length === 0) return [];
-    return [`no handler changes ${[...new Set(fields)].join(", ")}, which property ${property.name} reads`];
+    return [
+      warning(
+        "constant-field",
+        [property.name],
+        `no handler changes ${[...new Set(fields)].join(", ")}, which property ${property.name} reads`,
+      ),
+    ];
   });
 }

@@ -1,5 +1,6 @@
 /** The actions that a model declares idle, so that it is no vacuity if they are never enabled. */
 import { FAULTS } from "../actors/faults.ts";
+import { warning } from "../base/warning.ts";
 import { insteadOf } from "../define/names.ts";
 import type { StoppedTimer } from "../define/system.ts";
 import type { Inconclusive } from "./result.ts";
@@ -35,5 +36,11 @@ export function unknownIdle(idle: readonly string[], actions: readonly string[])
   const isFault = (name: string) => (FAULTS as readonly string[]).includes(name.replace(/^.*: /, ""));
   return idle
     .filter((name) => !actions.includes(name) && !isFault(name))
-    .map((name) => `${name} is declared idle, but no action has that name${insteadOf(name, actions)}`);
+    .map((name) =>
+      warning(
+        "unknown-action",
+        [name],
+        `${name} is declared idle, but no action has that name${insteadOf(name, actions)}`,
+      ),
+    );
 }

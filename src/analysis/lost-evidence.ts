@@ -4,6 +4,7 @@
  */
 import { memoised } from "../base/memo.ts";
 import type { Sites } from "../base/site.ts";
+import { warning } from "../base/warning.ts";
 import type { Named, Origins } from "../define/evidence.ts";
 import { isDiscarded, returnsToForEach } from "../rewrite/value-flow.ts";
 
@@ -29,9 +30,23 @@ export function withheldWarnings(unviolated: readonly Evaluated[]): string[] {
     .flatMap(({ property, withheld }) => {
       const what = `property ${property.name}`;
       if (withheld.size > 0)
-        return [`${what} creates a violation that it does not return; create it only where it is returned`];
+        return [
+          warning(
+            "unreturned-violation",
+            [property.name],
+            `${what} creates a violation that it does not return; create it only where it is returned`,
+          ),
+        ];
       // A violation that was created beforehand leaves no trace when it is discarded.
       const isIgnored = property.written !== undefined && returnsToForEach(property.written);
-      return isIgnored ? [`${what} returns a value to forEach, which ignores it; use a for loop`] : [];
+      return isIgnored
+        ? [
+            warning(
+              "unreturned-violation",
+              [property.name],
+              `${what} returns a value to forEach, which ignores it; use a for loop`,
+            ),
+          ]
+        : [];
     });
 }

@@ -1,6 +1,7 @@
 /** `--with FILE`: adds the properties that a file exports to the selected models, and warns if it leaves any out. */
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
+import { warning } from "../base/warning.ts";
 import { creatingAsync, itemsIn, returnedFor, unusedAmong } from "../define/created.ts";
 import type { Named } from "../define/evidence.ts";
 import { isProperty } from "../define/misplaced.ts";
@@ -57,7 +58,15 @@ export function leftOutOf(model: Model, { additions, created }: Additions, set: 
   return created.flatMap(({ file, properties }) => {
     if (unusedAmong(properties, exported).length === 0) return [];
     const lost = unusedAmong(properties, [...exported, ...returnedByFunctions(model, additions, set)]);
-    return lost.length === 0 ? [] : [`--with ignores ${lost.join(", ")}, which ${file} creates but does not export`];
+    return lost.length === 0
+      ? []
+      : [
+          warning(
+            "unchecked-property",
+            [lost.join(", ")],
+            `--with ignores ${lost.join(", ")}, which ${file} creates but does not export`,
+          ),
+        ];
   });
 }
 
@@ -84,10 +93,11 @@ function exportedBy({ file, exports }: Loaded): Omit<Additions, "created"> {
   const additions = [...others.flatMap(([, value]) => propertiesIn(value)), ...factory] as Additions["additions"];
   const isIgnored = (item: unknown) => isFunction(item) && !additions.includes(item as never);
   const ignored = others.filter(([, value]) => itemsIn(value).some(isIgnored)).map(([name]) => name);
-  const warnings = ignored.length === 0 ? [] : [`--with ignores ${ignored.join(", ")} in ${file}: ${RULE}`];
+  const problems = ignored.length === 0 ? [] : [`--with ignores ${ignored.join(", ")} in ${file}: ${RULE}`];
+  const warnings = problems.map((problem) => warning("unchecked-property", [ignored.join(", ")], problem));
   if (additions.length > 0) return { additions, warnings };
   throw new SynodError("noModels", `${file} exports no properties`, {
-    hint: warnings[0] ?? 'Export each one, as in: export const mine = always("mine", …).',
+    hint: problems[0] ?? 'Export each one, as in: export const mine = always("mine", …).',
   });
 }
 

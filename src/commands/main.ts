@@ -2,7 +2,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { limitMemory, lookingAt } from "../base/running.ts";
-import { forgetWarnings, requireNoWarnings } from "../define/fields.ts";
+import { requireNoWarnings } from "../define/accepted-warnings.ts";
+import { forgetWarnings } from "../define/fields.ts";
 import { SynodError } from "../errors.ts";
 import { documentText } from "../report/json.ts";
 import { errorData, TOOL, verdictOn } from "../report/run.ts";
@@ -68,7 +69,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   // The output is machine-readable, so keep anything that models print out of it.
   if (!options.isText || options.format !== "text") terminal.reserveStdout?.();
   return await runWithReports(terminal, command.name, options, () => {
-    if (options.strict) requireNoWarnings(warnings);
+    if (options.strict) requireNoWarnings({ warnings });
     return runCommand(terminal, options);
   });
 }

@@ -1,5 +1,6 @@
 /** The command-line options. Each is declared once, and the declaration drives both parsing and the help text. */
 import { isDeepStrictEqual, parseArgs } from "node:util";
+import { warning } from "../base/warning.ts";
 import { ENGINES, MOST_EXTERNAL } from "../check/options.ts";
 import { suggestion } from "../define/names.ts";
 import type { SetTo } from "../define/parameters.ts";
@@ -269,7 +270,7 @@ export function readOptions(args: readonly string[], command: CommandName, warn 
     }
     return [key, value];
   });
-  if (ignored.length > 0) warn(`synod ${command} ignores ${ignored.join(", ")}`);
+  if (ignored.length > 0) warn(warning("ignored-option", [], `synod ${command} ignores ${ignored.join(", ")}`));
   const limits = Object.fromEntries(read.filter(([key, value]) => key in LIMITS && value !== undefined));
   const options = Object.fromEntries(read) as Values<typeof OPTIONS>;
   return { ...options, words: positionals, limits, isText: options.reporters.includes("text") };

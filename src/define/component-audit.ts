@@ -1,6 +1,6 @@
 /** Applies the plain-data audit (plain-audit.ts) to functions that read components of a transition system. */
 
-import { memoised } from "../base/memo.ts";
+import { DistinctWarnings } from "../base/warning.ts";
 import type { AuditMode } from "../values/purity/audit.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import type { Value } from "../values/value.ts";
@@ -22,14 +22,13 @@ export interface ComponentReader<T> {
 
 export class ComponentAudit {
   /** Warning messages keyed by subject. */
-  readonly warnings = new Map<string, string>();
+  readonly warnings = new DistinctWarnings();
   private readonly audit: PlainAudit | undefined;
   /** The most recent state. The actions in a group read the same values, so they can share its copies. */
   private last: Readonly<Record<string, Value>> = {};
 
   constructor(mode: AuditMode, initial: readonly object[]) {
-    const warn = (subject: string, sentence: string) => void memoised(this.warnings, subject, () => sentence);
-    this.audit = mode === "checked" ? new PlainAudit(warn) : undefined;
+    this.audit = mode === "checked" ? new PlainAudit(this.warnings.add) : undefined;
     for (const state of initial) this.audit?.noteInitial("the initial state", state, state);
   }
 

@@ -2,6 +2,8 @@
  * Runtime validation of definitions, options and recorded data. They reach Synod without being type-checked, and
  * silently ignoring a field would make a check weaker than the user intended.
  */
+
+import { warning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
 import { isKind, type Kind, requireKind } from "../values/value.ts";
 import { placeFor } from "./misplaced.ts";
@@ -53,7 +55,8 @@ function unknownField(what: string, values: Readonly<Record<string, unknown>>, n
   const meant = value === undefined ? undefined : misspelt(name, values, fields);
   if (meant !== undefined) throw new SynodError("badDefinition", problem, { hint: `Did you mean ${meant}?` });
   const place = isOfModel ? placeFor(name, value, known) : undefined;
-  return `${problem}, which is ignored${place === undefined ? insteadOf(name, known) : `; write it as in: ${place}`}`;
+  const advice = place === undefined ? insteadOf(name, known) : `; write it as in: ${place}`;
+  return warning("unknown-field", [what, name], `${problem}, which is ignored${advice}`);
 }
 
 /** Returns the absent field that has a similar name and the same kind, if there is one. */
@@ -73,10 +76,10 @@ const MOST_EMITTED = 100;
 
 /** Emits each warning once through `process.emitWarning`. Meant for functions that cannot return their warnings. */
 export function emitWarnings(warnings: readonly string[]): void {
-  for (const warning of warnings) {
-    if (emitted.has(warning) || emitted.size >= MOST_EMITTED) continue;
-    emitted.add(warning);
-    process.emitWarning(printableWarning(warning), "SynodWarning");
+  for (const text of warnings) {
+    if (emitted.has(text) || emitted.size >= MOST_EMITTED) continue;
+    emitted.add(text);
+    process.emitWarning(printableWarning(text), "SynodWarning");
   }
 }
 
@@ -86,15 +89,7 @@ export const forgetWarnings = (): void => emitted.clear();
 /** Returns the warnings that this thread has emitted. */
 export const emittedWarnings = (): readonly string[] => [...emitted];
 
-/** Throws SYN007 if there are warnings. Call it for a check that would otherwise pass in strict mode. */
-export function requireNoWarnings(warnings: readonly string[]): void {
-  const [first, ...others] = warnings;
-  if (first === undefined) return;
-  const more = others.length === 0 ? "" : ` The other warnings: ${others.join("; ")}`;
-  throw new SynodError("strict", first, { hint: `Strict mode allows no warning.${more}` });
-}
-
 /** Warnings include names from user data, so control characters are removed before they reach a terminal. */
-function printableWarning(warning: string): string {
-  return warning.replaceAll(/\p{Cc}/gu, " ");
+function printableWarning(text: string): string {
+  return text.replaceAll(/\p{Cc}/gu, " ");
 }

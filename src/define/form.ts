@@ -1,6 +1,7 @@
 /** Checks the arguments of the functions that define something, since Synod loads models without type-checking them. */
 import { basename } from "node:path";
 import { authorIn } from "../base/site.ts";
+import { warning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
 import { isKind, type Kind, whatIs } from "../values/value.ts";
 
@@ -21,8 +22,16 @@ export function requireForm(form: string, given: readonly unknown[], kinds: read
  * effect. A number is harmless, since `map` and `forEach` pass an index.
  */
 export function extraArgument(form: string, [first]: readonly unknown[]): string[] {
-  const [name] = form.split("(");
-  return Object(first) === first ? [`${name} has an argument too many, which is ignored; write it as in: ${form}`] : [];
+  const [name = form] = form.split("(");
+  return Object(first) === first
+    ? [
+        warning(
+          "ignored-argument",
+          [name],
+          `${name} has an argument too many, which is ignored; write it as in: ${form}`,
+        ),
+      ]
+    : [];
 }
 
 /** Returns the error for a call of a function. It names the line, since the call may be one of many in a file. */

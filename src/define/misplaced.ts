@@ -14,6 +14,7 @@ const PLACES: Readonly<Record<string, readonly [Kind, string]>> = {
   reach: ["a string", "stages: [{ reach: … }, {}]"],
   view: ["a function", "build: () => ({ system, properties, view })"],
   startsFrom: ["a string", "build: () => ({ system, properties, startsFrom: … })"],
+  acceptWarnings: ["an object", "build: () => ({ system, properties, acceptWarnings: { … } })"],
   constraints: ["a list", "transitionSystem({ initial, actions, constraints: [ … ] })"],
   faults: ["an object", "actorSystem({ nodes, network, faults: { … } })"],
   observers: ["an object", "actorSystem({ nodes, network, observers: { … } })"],

@@ -1,5 +1,6 @@
 /** Model parameters. Their types, defaults and limits are used to validate and document `--set name=value`. */
 
+import { warning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
 import { requireKind } from "../values/value.ts";
 import { insteadOf, nearest } from "./names.ts";
@@ -73,7 +74,13 @@ export function unknownParametersIn<Given extends object>(build: (values: Given)
     // Not every function accepts a proxy. The reads so far still count.
   }
   const known = Object.keys(values);
-  return [...unknown].map((name) => `build reads the parameter ${name}, which does not exist${insteadOf(name, known)}`);
+  return [...unknown].map((name) =>
+    warning(
+      "unknown-parameter",
+      [name],
+      `build reads the parameter ${name}, which does not exist${insteadOf(name, known)}`,
+    ),
+  );
 }
 
 function unknownParameter(model: string, name: string, known: readonly string[]): SynodError {

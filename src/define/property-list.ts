@@ -1,5 +1,6 @@
 /** Brings a model's list of properties into the form in which it is checked. */
 import { paced } from "../base/long-work.ts";
+import { warning } from "../base/warning.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import type { Value } from "../values/value.ts";
 import type { Finding } from "./evidence.ts";
@@ -59,9 +60,15 @@ function withOwnNames<State, Model extends Listing<State>>(model: Model & Listin
     joined([...alike]).map((each, at) => (at === 0 ? each : { ...each, name: `${each.name} (${at + 1})` })),
   );
   const shared = all.filter(([first, second]) => second !== undefined && first?.kind !== "sometimes");
-  const warnings = shared.map(
-    (alike) => `properties with the same name are reported as ${alike.map(({ name }) => name).join(", ")}`,
-  );
+  const warnings = shared
+    .map((alike) => alike.map(({ name }) => name))
+    .map((names) =>
+      warning(
+        "duplicate-property",
+        names.slice(0, 1),
+        `properties with the same name are reported as ${names.join(", ")}`,
+      ),
+    );
   return { ...model, properties: all.flat(), warnings: [...(model.warnings ?? []), ...warnings] };
 }
 

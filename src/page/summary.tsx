@@ -197,6 +197,10 @@ function Configuration({ surveyed, model, meanings }: ConfigurationOf) {
     surveyed;
   const [isOpen, open] = useState(false);
   const holds = `holds${surveyed.extent ?? ""}`;
+  const remarks = [
+    ...surveyed.warnings.map((warning) => `warning: ${warning}`),
+    ...surveyed.accepted.map((line) => `accepted warning: ${line}`),
+  ];
   const figures = [
     ...(states === undefined ? [] : [`${number(states)} ${isReduced ? "states (reduced)" : "states"}`]),
     ...(zones === undefined ? [] : [`${number(zones)} ${zones === 1 ? "zone" : "zones"}`]),
@@ -224,6 +228,11 @@ function Configuration({ surveyed, model, meanings }: ConfigurationOf) {
         </p>
       )}
       {violations.length === 0 && status !== "held" && <p>{words}</p>}
+      {remarks.map((remark) => (
+        <p key={remark} class="about">
+          <Text text={remark} limit={400} />
+        </p>
+      ))}
       {isOpen && (
         <>
           <ul class="points">

@@ -3,6 +3,7 @@
  * first.
  */
 import type { CheckResult } from "../analysis/result.ts";
+import { acceptedIn, warningsIn } from "../define/accepted-warnings.ts";
 import { accountOf, fromText } from "./account.ts";
 import { surveyPage } from "./page/page.ts";
 import { type CoveredPhases, modelIn, type Surveyed, type SurveyedModel } from "./page/survey.ts";
@@ -32,7 +33,7 @@ function surveyed(outcome: Outcome): Surveyed {
     const { error, exception } = outcome;
     const { code, message, property = "error", steps = 0 } = error;
     const violations = exception === undefined ? [] : [{ property, message, steps, page: pageFrom(exception.picture) }];
-    const unknown = { changed: [], warnings: [], points: [] };
+    const unknown = { changed: [], warnings: [], accepted: [], points: [] };
     return { ...subject, status: "failed", words: `error ${code}`, violations, ...unknown };
   }
   const { result, pictures } = outcome;
@@ -48,7 +49,8 @@ function surveyed(outcome: Outcome): Surveyed {
     depth,
     seconds,
     changed: Object.entries(result.changed ?? {}).map(([parameter, value]) => `${parameter}=${value}`),
-    warnings: result.warnings,
+    warnings: warningsIn(result),
+    accepted: acceptedIn(result),
     isReduced: result.reduction !== undefined,
     violations: failures.map(({ counterexample: { property, evidence, steps } }) => {
       return { property, message: evidence.message, steps: steps.length, page: pageFrom(pictures?.get(property)) };

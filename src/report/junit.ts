@@ -3,6 +3,7 @@
  * search or simulation as a whole. CI servers identify test cases by name, so names are stable across runs.
  */
 import { ifKnown } from "../base/numbers.ts";
+import { acceptedIn, warningsIn } from "../define/accepted-warnings.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { accountOf, assumptionsText, fromText, reducedText } from "./account.ts";
 import { coveredText } from "./external.ts";
@@ -98,7 +99,7 @@ function suiteXml({ name, result, cases }: Suite): string[] {
 }
 
 function propertiesXml(result: Result): string[] {
-  const { verdict, depth, parameters, warnings } = result;
+  const { verdict, depth, parameters } = result;
   const figures = isOfRuns(result)
     ? { seed: result.seed, runs: result.runs, steps: result.steps, strategy: result.strategy, depth }
     : {
@@ -113,7 +114,13 @@ function propertiesXml(result: Result): string[] {
       };
   // Programs read this value, so it has no quotes.
   const settings = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
-  const all = { verdict, ...figures, parameters: settings.join(" "), warnings: warnings.join("; ") || undefined };
+  const all = {
+    verdict,
+    ...figures,
+    parameters: settings.join(" "),
+    warnings: warningsIn(result).join("; ") || undefined,
+    acceptedWarnings: acceptedIn(result).join("; ") || undefined,
+  };
   const lines = Object.entries(all).flatMap(([name, value]) =>
     value === undefined ? [] : element("property", { name, value: printable(String(value), MESSAGE) }),
   );

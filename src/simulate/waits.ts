@@ -1,5 +1,6 @@
 /** Tallies how long runs wait for the goal of a liveness property. */
 import { plural } from "../base/numbers.ts";
+import { warning } from "../base/warning.ts";
 import { type GoalTimes, together, typicalOf } from "./result.ts";
 
 export interface Waited extends GoalTimes {
@@ -35,5 +36,11 @@ export function stuckWarnings(property: string, parts: readonly Waited[]): strin
   const longest = typicalOf(all)?.longest;
   if (all.open === 0 || least < Math.max(LONG, FAR_LONGER * (longest ?? 0))) return [];
   const others = longest === undefined ? "no wait ever ended" : `the longest wait that ended took ${longest}`;
-  return [`every run ends after waiting at least ${plural(least, "step")} for the goal of ${property}, and ${others}`];
+  return [
+    warning(
+      "long-wait",
+      [property],
+      `every run ends after waiting at least ${plural(least, "step")} for the goal of ${property}, and ${others}`,
+    ),
+  ];
 }

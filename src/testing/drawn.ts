@@ -2,6 +2,7 @@
 import { reproduced } from "../analysis/counterexample.ts";
 import type { Counterexample } from "../analysis/result.ts";
 import { count, plural } from "../base/numbers.ts";
+import { warning } from "../base/warning.ts";
 import type { Address, Event, Message } from "../define/event.ts";
 import { emitWarnings } from "../define/fields.ts";
 import type { Checkable } from "../define/model.ts";
@@ -129,7 +130,7 @@ export class Drawn<State> {
   readHolds(): boolean {
     const { model } = this.source;
     // Warn only here, because a model needs no properties if the predicate examines the events or states.
-    if (violable(model).length === 0) emitWarnings([`${model.name}: ${ALWAYS_HOLDS}`]);
+    if (violable(model).length === 0) emitWarnings([warning("vacuous", [], `${model.name}: ${ALWAYS_HOLDS}`)]);
     return this.readFailure() === undefined;
   }
 

@@ -1,4 +1,5 @@
 /** Worker options. They are kept out of thread.ts so that the published types do not depend on Node's typings. */
+import { warning } from "../base/warning.ts";
 export interface WorkerOptions {
   readonly members: number;
   /** The module that each thread runs. */
@@ -20,5 +21,11 @@ export const workersIn = ({ workers, crew }: WithWorkers): WorkerOptions | undef
 /** Warns about `workers: 4`, which `--workers 4` suggests. A number cannot tell a thread how to load the model. */
 export function warningsAboutWorkers(what: string, { workers }: WithWorkers): string[] {
   if (workers === undefined || typeof workers === "object") return [];
-  return [`${what}: workers is ignored, because it is not an object; only the command line takes a number of threads`];
+  return [
+    warning(
+      "ignored-option",
+      ["workers"],
+      `${what}: workers is ignored, because it is not an object; only the command line takes a number of threads`,
+    ),
+  ];
 }

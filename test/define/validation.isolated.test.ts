@@ -196,8 +196,9 @@ describe("possibly harmless mistakes", () => {
     model({ configurations: [] });
     await expect(checkable([fine], counter({ invariants: [] }))).toHold();
     expect(emitted.mock.calls.map(([text]) => text)).toEqual([
-      "model counter has no configurations, so `synod check` skips it",
-      "counter: transition system has the unknown field invariants, which is ignored",
+      "model counter has no configurations, so `synod check` skips it [no-configurations: counter]",
+      "counter: transition system has the unknown field invariants, which is ignored " +
+        "[unknown-field: transition system: invariants]",
     ]);
   });
 });

@@ -4,6 +4,7 @@
  */
 import { basename } from "node:path";
 import { authorIn } from "../../base/site.ts";
+import { warning } from "../../base/warning.ts";
 import type { Address } from "../../define/event.ts";
 import type { Value } from "../../values/value.ts";
 import type { Budget } from "../faults.ts";
@@ -22,7 +23,7 @@ export function warnOfStoppedTimers({ node, shared }: NodeSteps, local: Value, {
     const timer = site === undefined ? "a timer" : `the timer at ${basename(site.file)}:${site.line}`;
     const fate = allows(identity.address) ? fateUnder(limit) : "never fires, because the timeout budget omits its node";
     const sentence = `${role}: ${step.flow}: ${timer} ${fate}`;
-    shared.findings.warnings.set(sentence, sentence);
+    shared.findings.warnings.add(warning("stopped-timer", [role, step.flow, timer], sentence));
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import { withText } from "../../base/shell.ts";
+import { warning } from "../../base/warning.ts";
 import type { Event } from "../../define/event.ts";
 import { externalEventsIn } from "../../define/external.ts";
 import type { Checkable } from "../../define/model.ts";
@@ -96,5 +97,5 @@ export function requireDecided<State>(named: readonly Property<State>[], { near 
 export function warningsAbout(scope: Scope | undefined, model: string): string[] {
   const other = scope?.near?.model;
   if (other === undefined || baseOf(other) === baseOf(model)) return [];
-  return [`the trace was found in ${other}, which is another model`];
+  return [warning("trace-of-other-model", [baseOf(other)], `the trace was found in ${other}, which is another model`)];
 }

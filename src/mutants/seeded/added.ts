@@ -6,6 +6,7 @@
 import { isPartial } from "../../analysis/conclusion.ts";
 import type { CheckResult, PropertyResult } from "../../analysis/result.ts";
 import { quoted } from "../../base/shell.ts";
+import { warningsIn } from "../../define/accepted-warnings.ts";
 import { addedTo, type Checkable } from "../../define/model.ts";
 import { reproduces } from "../../trace/reproduces.ts";
 
@@ -42,7 +43,7 @@ export function trialOf(model: Checkable, words: string, result: CheckResult): T
     }),
   );
   const findings = [...result.properties.filter(isAdded).map((each) => findingOf(model, each)), ...witnesses];
-  return { words, isPartial: isPartial(result), findings, warnings: result.warnings };
+  return { words, isPartial: isPartial(result), findings, warnings: warningsIn(result) };
 }
 
 function findingOf(model: Checkable, result: PropertyResult): TrialFinding {

@@ -70,6 +70,8 @@ export interface Surveyed {
   readonly command: string;
   readonly troubles: readonly string[];
   readonly warnings: readonly string[];
+  /** The label and the reason of each accepted warning. */
+  readonly accepted: readonly string[];
   readonly states?: number;
   readonly zones?: number | undefined;
   readonly isReduced?: boolean;

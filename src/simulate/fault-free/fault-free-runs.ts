@@ -4,6 +4,7 @@
  */
 import { types } from "node:util";
 import type { ActorState, AnyNode, Observers, Roles } from "../../actors/actors.ts";
+import { warning } from "../../base/warning.ts";
 import { currentTally, noteCutOff } from "../../define/continuations.ts";
 import type { Address, Event } from "../../define/event.ts";
 import { emitWarnings, validateFields } from "../../define/fields.ts";
@@ -67,9 +68,9 @@ export function faultFreeRuns<R extends Roles, O extends Observers, Outcome>(
   const outcomeFrom = (from: State, without: readonly Address[] = []) =>
     continueFrom(from, without, (continuation) => {
       const run = new OrderedRun(continuation, options);
-      const { outcome, bound, warning } = continuation.outcomeFrom(run.moment, () => run.finish());
+      const { outcome, bound, warning: doubt } = continuation.outcomeFrom(run.moment, () => run.finish());
       noteCutOff(bound && cutOffBy(bound));
-      if (warning !== undefined) currentTally().warnings.add(warning);
+      if (doubt !== undefined) currentTally().warnings.add(doubt);
       return outcome;
     });
 
@@ -183,6 +184,10 @@ class OrderedRun<State, Outcome> {
       return undefined;
     }
     if (!timed.clocks!.postponed.some((move) => fired.includes(move))) return undefined;
-    return "faultFreeRuns ignores `after` and `resetTimer`, and needs a timer that is always reset in time; use `recovers`";
+    return warning(
+      "ignored-timer-reset",
+      [],
+      "faultFreeRuns ignores `after` and `resetTimer`, and needs a timer that is always reset in time; use `recovers`",
+    );
   }
 }

@@ -4,6 +4,8 @@
  * copy, with the traits lost in storage restored, and with the shifted clocks and reordered entries of the purity
  * audit. If the result differs, further runs isolate the cause. Only a sample of the calls is repeated (sampling.ts).
  */
+
+import { handlerWarning } from "../../base/warning.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import type { Value } from "../value.ts";
 import { elsewhere, requireDeterministic } from "./audit.ts";
@@ -64,9 +66,9 @@ const THOROUGH_CALLS = 8;
 /** Each node has its own audit, and a transition system has a single one. */
 export class PlainAudit {
   private readonly traits = new Traits((by, property) =>
-    this.warn("unstored", `${by} leaves ${unstoredProperty(property)}`),
+    this.warn(handlerWarning("unstored-property", by, `${by} leaves ${unstoredProperty(property)}`)),
   );
-  private readonly warn: (subject: string, sentence: string) => void;
+  private readonly warn: (warning: string) => void;
   /** Most calls are idle. They are counted apart, or a function's first audits could be over before it ever acts. */
   private readonly samplers = { idle: new Sampler<object | string>(), active: new Sampler<object | string>() };
   private readonly earlier: AuditedCall<unknown>[] = [];
@@ -81,7 +83,7 @@ export class PlainAudit {
   private last: { readonly state: object; readonly copies: Map<Order, PlainCopy> } | undefined;
 
   /** `warn` only needs to report the first warning for each subject. */
-  constructor(warn: (subject: string, sentence: string) => void) {
+  constructor(warn: (warning: string) => void) {
     this.warn = warn;
   }
 
@@ -113,7 +115,13 @@ export class PlainAudit {
       const assignedBy = trait.kind === "constant" ? this.traits.assigned.get(trait.constant) : undefined;
       if (assignedBy === undefined) continue;
       const sentence = `${assignedBy} puts a constant object in ${nameOf(trait.place)}, and ${changedBy} changes it`;
-      this.warn("changed constant", `${sentence}, which on plain data changes the constant; assign a new object`);
+      this.warn(
+        handlerWarning(
+          "shared-object",
+          changedBy,
+          `${sentence}, which on plain data changes the constant; assign a new object`,
+        ),
+      );
     }
   }
 
@@ -138,7 +146,7 @@ export class PlainAudit {
     const difference = differenceIn(REVERSED);
     // The copy also lacks the identity of objects, which makes a difference in any order.
     if (difference === undefined || differenceIn(UNCHANGED) !== undefined) return;
-    this.blameOrder(call, difference, "order of a constant");
+    this.blameOrder(call, difference);
   }
 
   /** One rotation already changes every position. All of them are too slow for every call on a large collection. */
@@ -210,7 +218,7 @@ export class PlainAudit {
   private blameRepresentation<T>({ what, mutate }: AuditedCall<T>, { difference, thrown }: Comparison): void {
     if (mutate === undefined) {
       const sentence = `${what} compares objects by identity, but equal objects of a state may be the same object`;
-      return this.warn("identity", `${sentence}; use sameValue, or compare an id`);
+      return this.warn(handlerWarning("object-identity", what, `${sentence}; use sameValue, or compare an id`));
     }
     // `current` and `original` need a draft, and a nested `produce` freezes plain data.
     if (isMutation(thrown) || difference?.includes("[Immer]")) return;
@@ -220,12 +228,18 @@ export class PlainAudit {
   }
 
   /** Reports a difference that appears under reordering, but may be harmless. */
-  private blameOrder<T>({ what, message }: AuditedCall<T>, difference: string, subject = "order"): void {
+  private blameOrder<T>({ what, message }: AuditedCall<T>, difference: string): void {
     const cause =
       message === undefined
         ? "the order of entries in its state"
         : "the order of entries, or the identity of objects, in its message or its state";
-    this.warn(subject, `${what} depends on ${cause} (${difference}); sort the entries, or use sameValue`);
+    this.warn(
+      handlerWarning(
+        "entry-order",
+        what,
+        `${what} depends on ${cause} (${difference}); sort the entries, or use sameValue`,
+      ),
+    );
   }
 
   private blameTrait<T>(call: AuditedCall<T>, trait: Trait, { difference, thrown }: Comparison): void {
@@ -245,19 +259,27 @@ export class PlainAudit {
       case "shared": {
         const [first, second] = [nameOf(trait.other), place].sort();
         const sentence = `${trait.by} leaves one object in both ${first} and ${second}, and ${what} depends on that`;
-        return this.warn("shared", `${sentence}, but a state stores two copies; keep an id or a copy in one of them`);
+        return this.warn(
+          handlerWarning(
+            "shared-object",
+            what,
+            `${sentence}, but a state stores two copies; keep an id or a copy in one of them`,
+          ),
+        );
       }
       case "constant": {
         if (isMutation(thrown)) return void this.copiedOnWrite.set(trait, what);
         const sentence = `${trait.by} puts a constant object in ${place}, and ${what} compares it by identity`;
-        return this.warn("constant", `${sentence}, but a state stores a copy; use sameValue, or a string`);
+        return this.warn(
+          handlerWarning("object-identity", what, `${sentence}, but a state stores a copy; use sameValue, or a string`),
+        );
       }
     }
   }
 
   private warnOfUnstored(what: string, state: Value, before: Value): void {
     const unstored = unstoredIn(state, before);
-    if (unstored !== undefined) this.warn("unstored", `${what} leaves ${unstored}`);
+    if (unstored !== undefined) this.warn(handlerWarning("unstored-property", what, `${what} leaves ${unstored}`));
   }
 }
 

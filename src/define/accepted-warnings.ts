@@ -1,0 +1,99 @@
+/** Lets a model accept a warning with a reason. This affects only strict mode and the reports, never a verdict. */
+import { ACCEPTABLE, labelOf, type NamedWarning, parseWarning, UNACCEPTABLE } from "../base/warning.ts";
+import { SynodError } from "../errors.ts";
+import { whatIs } from "../values/value.ts";
+import { nearest } from "./names.ts";
+
+/** Maps the label of a warning, or its first parts, to the reason why the warning is harmless. */
+export type Acceptances = Readonly<Record<string, string | undefined>>;
+
+/** A warning that the model has accepted. */
+export interface AcceptedWarning extends NamedWarning {
+  readonly reason: string;
+}
+
+/** The warnings of a result. */
+export interface Warned {
+  /** Likely mistakes in the definition, such as messages with no handler, one sentence each. */
+  readonly warnings: readonly string[];
+  /** The same warnings with their names, if there are any. */
+  readonly namedWarnings?: readonly NamedWarning[] | undefined;
+  /** The warnings that the model has accepted, if there are any. They are not among `warnings`. */
+  readonly acceptedWarnings?: readonly AcceptedWarning[] | undefined;
+}
+
+const isAcceptable = (name: string): boolean => ACCEPTABLE.some((each) => each === name);
+
+/** Throws SYN006 unless every entry names a warning that can be accepted, and gives a reason. */
+export function requireAcceptances(model: string, given: unknown): void {
+  if (given === undefined || given === null || given === false) return;
+  const refusal = (problem: string, hint: string) =>
+    new SynodError("badDefinition", `${model}: acceptWarnings ${problem}`, { hint });
+  if (typeof given !== "object" || Symbol.iterator in given)
+    throw refusal(`is ${whatIs(given)}`, 'Write it as in: acceptWarnings: { "early-reply": "every run ends" }');
+  for (const [label, reason] of Object.entries(given)) {
+    const [name = ""] = label.split(": ");
+    if (UNACCEPTABLE.some((each) => each === name))
+      throw refusal(`names ${name}, which cannot be accepted`, "Correct what the warning describes.");
+    if (!isAcceptable(name)) {
+      const meant = nearest(name, ACCEPTABLE);
+      const hint = meant === undefined ? "Copy the text in brackets after the warning." : `Did you mean ${meant}?`;
+      throw refusal(`names ${name}, which is not the name of a warning`, hint);
+    }
+    if (typeof reason !== "string" || reason.trim() === "")
+      throw refusal(`gives no reason for ${label}`, "Write a string that explains why the warning is harmless.");
+  }
+}
+
+/** Separates the warnings that a model accepts from the others. */
+export function triaged(all: readonly string[], acceptances: Acceptances | undefined): Warned {
+  const open: NamedWarning[] = [];
+  const accepted: AcceptedWarning[] = [];
+  for (const named of all.map(parseWarning)) {
+    const reason = reasonFor(named, acceptances || {});
+    if (reason === undefined) open.push(named);
+    else accepted.push({ ...named, reason });
+  }
+  return {
+    warnings: open.map(({ message }) => message),
+    ...(open.length > 0 && { namedWarnings: open }),
+    ...(accepted.length > 0 && { acceptedWarnings: accepted }),
+  };
+}
+
+/** Returns the reason of the narrowest entry that covers a warning. */
+function reasonFor(named: NamedWarning, acceptances: Acceptances): string | undefined {
+  const parts = labelOf(named).split(": ");
+  const reasons = parts.map((_, at) => acceptances[parts.slice(0, at + 1).join(": ")]);
+  return reasons.findLast((reason) => reason !== undefined);
+}
+
+/** Returns the warnings that are not accepted, with their labels. The shards of earlier versions have no labels. */
+export function warningsIn({ warnings, namedWarnings = [] }: Warned): string[] {
+  return warnings.map((sentence) => {
+    const named = namedWarnings.find(({ message }) => message === sentence);
+    return named === undefined ? sentence : `${sentence} [${labelOf(named)}]`;
+  });
+}
+
+/** Returns a line for each accepted warning. */
+export function acceptedIn({ acceptedWarnings = [] }: Warned): string[] {
+  return [...new Set(acceptedWarnings.map((each) => `[${labelOf(each)}] ${each.reason}`))];
+}
+
+/** Explains how to accept the first warning that can be accepted, if there is one. */
+export function howToAccept({ namedWarnings = [] }: Warned): string | undefined {
+  const first = namedWarnings.find(({ name }) => isAcceptable(name));
+  if (first === undefined) return undefined;
+  const entry = `acceptWarnings: { ${JSON.stringify(labelOf(first))}: "<why>" }`;
+  return `Fix the cause. Only if it is harmless, return from build: ${entry}`;
+}
+
+/** Throws SYN007 if there are warnings. Call it for a check that would otherwise pass in strict mode. */
+export function requireNoWarnings(warned: Warned): void {
+  const [first, ...others] = warningsIn(warned);
+  if (first === undefined) return;
+  const advice = howToAccept(warned) ?? [];
+  const more = others.length === 0 ? [] : `The other warnings: ${others.join("; ")}`;
+  throw new SynodError("strict", first, { hint: ["Strict mode allows no warning.", advice, more].flat().join(" ") });
+}
