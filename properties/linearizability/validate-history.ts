@@ -50,7 +50,8 @@ function validateTimed<Call, Result>(history: readonly TimedOperation<Call, Resu
 
 const BARE_RETURN =
   "operations of the history with returnedAt but no result may or may not have taken effect; record their result " +
-  "(JSON drops undefined), or refused: true if they certainly had no effect, or omit returnedAt if that is unknown";
+  "(JSON drops undefined), or refused: true if they certainly had no effect, or omit returnedAt if that is unknown " +
+  "[missing-result]";
 
 /** Throws SYN006 if a call lacks a required field, which would otherwise be read as `undefined`. */
 export function validateCall<State, Call, Result>(call: Call, object: SequentialObject<State, Call, Result>): void {
@@ -77,7 +78,8 @@ function lostResults<Each extends object>(all: readonly Each[], isAnswered: (eac
     });
   const advice = fields === TIMED ? "; record refused: true if they certainly had none" : "";
   return suspects.map(
-    (name) => `operations of the history with ${name} have no result, so they may have had an effect${advice}`,
+    (name) =>
+      `operations of the history with ${name} have no result, so they may have had an effect${advice} [missing-result]`,
   );
 }
 

@@ -53,7 +53,15 @@ export const ACCEPTABLE = [
 ] as const;
 
 /** These stand for a verdict other than a pass, or are not about a built model. */
-export const UNACCEPTABLE = ["ignored-option", "no-configurations", "vacuous", "violation-without-trace"] as const;
+export const UNACCEPTABLE = [
+  "ignored-option",
+  "missing-result",
+  "no-configurations",
+  "uncompared-field",
+  "unreplayable-departure",
+  "vacuous",
+  "violation-without-trace",
+] as const;
 
 type WarningName = (typeof ACCEPTABLE)[number] | (typeof UNACCEPTABLE)[number];
 

@@ -162,4 +162,12 @@ export const engineFaults: readonly CaughtByTest[] = [
     wrong: "dropping([peer])",
     ...byFixedCase("messages-after-a-reset"),
   },
+  {
+    what: "an accepted warning hides one of the same kind about another handler",
+    file: "src/base/warning.ts",
+    right: "? text : labelOf(named)",
+    wrong: "? text : named.name",
+    test: "test/define/accepted-warnings.test.ts",
+    name: "leaves the warnings about other subjects",
+  },
 ];

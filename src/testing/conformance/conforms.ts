@@ -4,6 +4,7 @@
  */
 import { performance } from "node:perf_hooks";
 import { plural } from "../../base/numbers.ts";
+import { warning } from "../../base/warning.ts";
 import { emitWarnings } from "../../define/fields.ts";
 import type { Checkable, Model } from "../../define/model.ts";
 import type { System } from "../../define/system.ts";
@@ -128,12 +129,13 @@ class ConformanceTest {
 
   private async testKeptTraces(): Promise<void> {
     const { name, model } = this.role;
-    for (const { path, trace } of departuresIn(process.cwd(), KEPT, (thrown) => emitWarnings([reasonOf(thrown)]))) {
+    const warn = (sentence: string) => emitWarnings([warning("unreplayable-departure", [], sentence)]);
+    for (const { path, trace } of departuresIn(process.cwd(), KEPT, (thrown) => warn(reasonOf(thrown)))) {
       if (!isAbout(trace, model) || roleIn(trace) !== name) continue;
       try {
         replay(model.system.fresh(), trace.initial, trace.steps);
       } catch (thrown) {
-        emitWarnings([`${path} can no longer be replayed: ${reasonOf(thrown)}`]);
+        warn(`${path} can no longer be replayed: ${reasonOf(thrown)}`);
         continue;
       }
       await this.test(trace, `saved in ${path}`);
@@ -177,7 +179,11 @@ class ConformanceTest {
 
   private requireCoverage(): void {
     const { exercised } = this;
-    emitWarnings(exercised.emptyFields().map((field) => `the field ${field} of the view was always undefined`));
+    emitWarnings(
+      exercised
+        .emptyFields()
+        .map((field) => warning("uncompared-field", [field], `the field ${field} of the view was always undefined`)),
+    );
     if (exercised.hasComparedNothing)
       throw new SynodError("vacuous", "the test is vacuous, because the role sent nothing and no state was compared", {
         hint: "Give the node a method `state`, and the implementation a `view`.",

@@ -73,7 +73,9 @@ test("reports a budget without effect once, during the search", () => {
   const chosen = { name: "counts", build, file: undefined };
   const printer = printerFor(terminal, options, [chosen], "check");
   for (const elapsed of [0.5, 1, 2]) printer.cover(chosen, coverage, elapsed);
-  expect(written).toEqual(["counts  warning: the timeout budget has no effect: none of its nodes has `timers`\n"]);
+  expect(written).toEqual([
+    "counts  warning: the timeout budget has no effect: none of its nodes has `timers` [ineffective-option: timeout budget]\n",
+  ]);
 });
 
 test("CI=false does not count as CI", () => {

@@ -337,6 +337,16 @@ describe.skipIf(executablePath === undefined)("the HTML page of a check", () => 
     expect(await page.locator("article h3").count()).toBe(1);
   });
 
+  test.each([
+    ["true", "accepted warning: [unhandled-message: server: notice] notices are optional"],
+    ["false", "has no handler for it [unhandled-message: server: notice]"],
+  ])("shows the warning of a passing configuration with accepts=%s", async (accepts, text) => {
+    const file = join(import.meta.dirname, "../../fixtures/accepted-warning.ts");
+    await run(folder, ["check", file, "--set", `accepts=${accepts}`, "--reporter", "html", "--out", accepts]);
+    const { page } = await screen.visit(pathToFileURL(join(folder, accepts, "check.html")).href);
+    expect(await page.locator(".survey").innerText()).toContain(text);
+  });
+
   test("shows the coverage of the configurations that passed", async () => {
     const { page } = await open();
     await page.getByText("Coverage of passing configurations: 3 kinds of step in 3 phases").click();
