@@ -4,7 +4,7 @@ import { Text } from "./value.tsx";
 
 export function Cause({ step, event, isNext = false, happened, expected, isSufficient = false, revision }: Step) {
   return (
-    <section class="cause" aria-label="Cause">
+    <section class="cause" aria-label={isSufficient ? "Cause" : "Difference"}>
       {isNext && (
         <p>
           What could follow: <Text text={event} limit={300} />

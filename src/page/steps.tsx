@@ -225,8 +225,8 @@ function tagsOf({ steps, loop, explanation }: Picture, row: number, marks?: Land
       ? [
           {
             sign: "▶",
-            names: ["cause"],
-            about: `differs ${cause.revision ? `in ${cause.revision}` : "without the bug"}`,
+            names: [cause.isSufficient ? "cause" : "differs"],
+            about: `behaves differently ${cause.revision ? `in ${cause.revision}` : "without the bug"}`,
           },
         ]
       : []),

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { primaryBackup } from "../../../models/primary-backup/index.ts";
 import { raft } from "../../../models/raft/index.ts";
+import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import { pageOf } from "../../../src/report/page/page.ts";
 import { adders } from "../../fixtures/adders.ts";
 import { hostile } from "../../fixtures/hostile.ts";
@@ -169,6 +170,11 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     await isAt(1);
     await (await opened(failure, { at: "#5" })).isAt(5);
     await (await opened(failure, { at: "#step=-1" })).isAt(6);
+  });
+
+  test("does not call a step the cause unless correcting it alone prevents the failure", async () => {
+    const { page } = await opened(await brokenBy(replicatedLog.configured("half-is-enough"), "agreement"));
+    expect(await page.locator(".tag.begins").innerText()).toBe("▶ differs");
   });
 
   test("opens at the cause and shows actual and expected behaviour side by side", async () => {
