@@ -78,6 +78,16 @@ function pathText(path: Path): string {
 
 /** Caches canonical strings by frozen object. */
 const texts = new WeakMap<object, string>();
+/** Counts the changeable objects that `canonicalText` has met. The string of anything that holds one is not cached. */
+let changeablesMet = 0;
+
+/** A view of the state is frozen, but its getters follow the current state. */
+function isChangeable(object: object): boolean {
+  if (!Object.isFrozen(object)) return true;
+  for (const key of Array.isArray(object) ? object.keys() : Object.keys(object))
+    if (Object.getOwnPropertyDescriptor(object, key)?.get !== undefined) return true;
+  return false;
+}
 
 /**
  * Returns the canonical string for a value. It ignores undefined fields and the order of entries in objects, Maps and
@@ -89,8 +99,10 @@ export function canonicalText(value: Value, path: Path = pathFrom("value")): str
   const shape = shapeOf(value, path);
   if (shape === "primitive") return primitiveText(value);
   const object = value as object;
+  const before = changeablesMet;
+  if (isChangeable(object)) changeablesMet++;
   const text = compositeText(object, shape, path);
-  if (Object.isFrozen(object)) texts.set(object, text);
+  if (changeablesMet === before) texts.set(object, text);
   return text;
 }
 
