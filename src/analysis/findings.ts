@@ -187,7 +187,10 @@ function propertyResults<State>(search: Search<State>, progress: ProgressCheck<S
   ];
 }
 
-export function kindOf<State>(property: Property<State>): Pick<PropertyResult, "isRefinement" | "isRecovery"> {
+export function kindOf<State>(
+  property: Property<State>,
+): Pick<PropertyResult, "isRefinement" | "isRecovery" | "persistence"> {
+  if ("isPersistent" in property && property.isPersistent) return { persistence: { upTo: property.upTo } };
   if (isRecovery(property)) return { isRecovery: true };
   return isRefinement(property) ? { isRefinement: true } : {};
 }
