@@ -109,7 +109,13 @@ export function replicatedStateMachine<State, Command = string>(
   };
   const { termination = false } = options;
   const observers = {
-    stateMachine: { initial: rules.initial, observe, hidden: true, tabulate },
+    stateMachine: {
+      initial: rules.initial,
+      observe,
+      hidden: true,
+      tabulate,
+      ...(settings.quorum > 0 && { observeCrash: rules.afterCrash.bind(rules) }),
+    },
     ...(termination && { stateMachineRequests: requestObserver }),
   };
   return {
@@ -130,6 +136,9 @@ const ON_IGNORED_STORAGE =
 const ON_EARLY_REPLIES =
   "a reply is accepted before its request is decided, and no replica holds it, " +
   "so an endless run could lose it unseen [early-reply]";
+const ON_UNKNOWN_LOG =
+  "`quorum` cannot tell whether a decided entry has survived a crash; in `restart`, record `truncated` " +
+  "from the first slot, and then `stored` for each entry of the log [unrecorded-log]";
 
 /** The witnesses tell better than a warning would whether one of these fields should have members. */
 const mayBeEmptyIn = ({ initial }: Rules) => Object.keys(initial).map((field) => `observed.stateMachine.${field}`);
@@ -149,6 +158,7 @@ function invariantFor(
     const breach = rules.breachOf(history, guarantee);
     if (guarantee === "exactly-once" && breach === undefined && rules.claims.hasBaselessReply(history))
       noticed.add(ON_EARLY_REPLIES);
+    if (rules.restsOnUnknownLog(history, guarantee)) noticed.add(ON_UNKNOWN_LOG);
     return evidenceOf(breach);
   };
   const invariant = always(guarantee, check, { about, mayBeEmpty: mayBeEmptyIn(rules) });

@@ -2,7 +2,7 @@
  * The rules of the five guarantees, as a fold over the recorded facts. Rules that relate different kinds of facts are
  * evaluated at the end of a step, so their order within it does not matter.
  */
-import { SynodError, sameValue } from "synod";
+import { type Crash, SynodError, sameValue } from "synod";
 import { Claims, claimed } from "./claims.ts";
 import {
   type Answered,
@@ -18,7 +18,7 @@ import { breaking, disputeOf, inventedIn, type MachineHistory, NO_FACTS } from "
 import { firstChecked, type Guarantee, type Settings } from "./options.ts";
 import { closed, NO_READS, opened, readIn } from "./reads.ts";
 import { slotsBetween } from "./sequential.ts";
-import { lostIn, NO_STORAGE, storageAfter, unstoredIn } from "./storage.ts";
+import { isInDoubt, lostIn, NO_STORAGE, storageAfter, storageAfterCrash, unstoredIn } from "./storage.ts";
 
 const ON_MISSING_SNAPSHOTS =
   'record `restored` for one that it has installed, or `replaced` if it has lost its disk, or pass snapshots: "any" if it relies on others';
@@ -43,6 +43,18 @@ export class Rules {
     const noted = this.claims.settled(this.noted(history, fact, node));
     if (noted.storage === undefined) return noted;
     return { ...noted, storage: storageAfter(noted.storage, fact, node, noted.decided, this.settings) };
+  }
+
+  afterCrash(history: MachineHistory, crash: Crash, node: string): MachineHistory {
+    const { storage, decided } = history;
+    if (storage === undefined) return history;
+    return { ...history, storage: storageAfterCrash(storage, crash, node, decided, this.settings) };
+  }
+
+  /** Returns whether a guarantee depends on a log that was not recorded again after a crash. */
+  restsOnUnknownLog(history: MachineHistory, guarantee: Guarantee): boolean {
+    if (guarantee !== "agreement" && guarantee !== "gc-safety") return false;
+    return history.storage !== undefined && isInDoubt(history.storage, history.decided, this.settings.quorum);
   }
 
   /** Returns the violation of a guarantee at the end of a step. */

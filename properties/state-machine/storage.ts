@@ -2,15 +2,20 @@
  * Which nodes keep each decided entry. A node may drop one if a quorum still has it: in Raft, a deposed leader can make
  * a follower that was not part of the majority overwrite a committed entry.
  */
-import { sameValue } from "synod";
-import { type AnyFact, type Breach, contentText, idsIn } from "./facts.ts";
+import { type Crash, sameValue } from "synod";
+import { type AnyFact, type Breach, contentText, factIn, idsIn } from "./facts.ts";
 import type { Settings } from "./options.ts";
 import type { Log } from "./sequential.ts";
+import { fateOf } from "./survival.ts";
 
 type Decisions = Log["decided"];
 
 interface Disk {
   readonly entries: Decisions;
+  /** The entries that a crash may have erased. */
+  readonly doubted: Decisions;
+  /** A crash may have left unrecorded entries in the slots before this one. */
+  readonly unrecorded: number;
   /** The first slot after its snapshot. */
   readonly covered: number;
   /** It has discarded the slots before this one. They count as kept, because gc-safety requires a snapshot of them. */
@@ -27,23 +32,29 @@ export interface Storage {
 
 export const NO_STORAGE: Storage = { disks: new Map(), droppedBy: new Map() };
 
-const EMPTY: Disk = { entries: new Map(), covered: 0, discarded: 0 };
+const EMPTY: Disk = { entries: new Map(), doubted: new Map(), unrecorded: 0, covered: 0, discarded: 0 };
+const ALL_SLOTS = Number.MAX_SAFE_INTEGER;
 
-function written(disk: Disk, fact: AnyFact, { without }: Settings): Disk {
-  const within = (first: number, end: number) =>
-    new Map([...disk.entries].filter(([slot]) => first <= slot && slot < end));
+function written(disk: Disk, fact: AnyFact, { without, firstSlot }: Settings): Disk {
+  const only = (stays: (slot: number) => boolean): Disk => ({
+    ...disk,
+    entries: new Map([...disk.entries].filter(([slot]) => stays(slot))),
+    doubted: new Map([...disk.doubted].filter(([slot]) => stays(slot))),
+  });
   switch (fact.type) {
     case "stored":
-      return { ...disk, entries: new Map(disk.entries).set(fact.slot, idsIn(fact.id)) };
-    case "truncated":
-      return { ...disk, entries: within(0, fact.from) };
+      return { ...only((slot) => slot !== fact.slot), entries: new Map(disk.entries).set(fact.slot, idsIn(fact.id)) };
+    case "truncated": {
+      const unrecorded = fact.from === firstSlot ? 0 : Math.min(disk.unrecorded, fact.from);
+      return { ...only((slot) => slot < fact.from), unrecorded };
+    }
     case "snapshotted":
       return { ...disk, covered: Math.max(disk.covered, fact.next) };
     case "restored":
       return { ...disk, covered: fact.next };
     case "discarded": {
       const discarded = without.includes("gc-safety") ? 0 : Math.max(disk.discarded, fact.before);
-      return { ...disk, entries: within(fact.before, Infinity), discarded };
+      return { ...only((slot) => slot >= fact.before), discarded };
     }
     case "replaced": {
       const { former, ...own } = disk;
@@ -54,8 +65,28 @@ function written(disk: Disk, fact: AnyFact, { without }: Settings): Disk {
   }
 }
 
-function keepersOf(disks: Storage["disks"], decided: Decisions, slot: number): string[] {
-  const keeps = ({ entries, covered, discarded, former }: Disk): boolean =>
+/** `pending` are the facts that the interrupted step had yet to record. */
+function crashed(disk: Disk, crash: Crash, pending: readonly AnyFact[]): Disk {
+  const entries = new Map<number, readonly string[]>();
+  const doubted = new Map(disk.doubted);
+  for (const [slot, ids] of disk.entries) {
+    const fate = fateOf(ids, crash.before, crash);
+    if (fate !== "lost") (fate === "kept" ? entries : doubted).set(slot, ids);
+  }
+  if (crash.isBlank) return { ...disk, entries, doubted, unrecorded: 0 };
+  if (!crash.hasUnsyncedWrites) return { ...disk, entries, doubted };
+  for (const fact of pending)
+    if (fact.type === "stored" && fateOf(idsIn(fact.id), [crash.interrupted?.state], crash) === "kept")
+      entries.set(fact.slot, idsIn(fact.id));
+  return { ...disk, entries, doubted, unrecorded: ALL_SLOTS };
+}
+
+/** A violation counts every node that possibly keeps an entry, and a pass only those that certainly do. */
+type Certainty = "possibly" | "certainly";
+
+function keepersOf(disks: Storage["disks"], decided: Decisions, slot: number, how: Certainty = "possibly"): string[] {
+  const keeps = ({ entries, doubted, unrecorded, covered, discarded, former }: Disk): boolean =>
+    (how === "possibly" && (slot < unrecorded || sameValue(doubted.get(slot), decided.get(slot)))) ||
     slot < Math.max(covered, discarded) ||
     sameValue(entries.get(slot), decided.get(slot)) ||
     (former !== undefined && keeps(former));
@@ -69,10 +100,32 @@ export function storageAfter(
   decided: Decisions,
   settings: Settings,
 ): Storage {
+  return withDisk(storage, node, (disk) => written(disk, fact, settings), decided, settings);
+}
+
+export function storageAfterCrash(
+  storage: Storage,
+  crash: Crash,
+  node: string,
+  decided: Decisions,
+  settings: Settings,
+): Storage {
+  const pending = crash.interrupted?.events.flatMap((event) => factIn(event, node, settings) ?? []) ?? [];
+  return withDisk(storage, node, (disk) => crashed(disk, crash, pending), decided, settings);
+}
+
+function withDisk(
+  storage: Storage,
+  node: string,
+  change: (disk: Disk) => Disk,
+  decided: Decisions,
+  settings: Settings,
+): Storage {
   const before = storage.disks.get(node) ?? EMPTY;
-  const after = written(before, fact, settings);
+  const after = change(before);
   if (sameValue(after, before)) return storage;
   const disks = new Map(storage.disks).set(node, after);
+  if (sameValue(after, EMPTY)) disks.delete(node);
   const droppedBy = new Map<number, string>();
   for (const slot of decided.keys()) {
     const keepers = keepersOf(disks, decided, slot);
@@ -110,4 +163,10 @@ export function unstoredIn(storage: Storage, decided: Decisions, quorum: number)
   if (unstored === undefined) return undefined;
   const { slot, entry, left } = unstored;
   return { message: `${entry} is decided in slot ${slot}, but ${left}`, slot };
+}
+
+/** Returns whether the quorum of a decided entry depends on what a crash has left of some log. */
+export function isInDoubt({ disks }: Storage, decided: Decisions, quorum: number): boolean {
+  const hasQuorum = (slot: number, how: Certainty) => keepersOf(disks, decided, slot, how).length >= quorum;
+  return [...decided.keys()].some((slot) => !hasQuorum(slot, "certainly") && hasQuorum(slot, "possibly"));
 }

@@ -14,6 +14,20 @@ import { SynodError } from "../errors.ts";
 import type { Value } from "../values/value.ts";
 import type { Faults } from "./faults.ts";
 
+/** What a crash has done to the state of a node. */
+export interface Crash {
+  /** Its state before the step, followed by its state in `sync()` if it crashed there. */
+  readonly before: readonly unknown[];
+  /** Its state after its `restart` handler. */
+  readonly after: unknown;
+  /** Whether nothing has survived, so that the handler began with the initial state. */
+  readonly isBlank: boolean;
+  /** Whether it had unsynced writes, or was waiting in `sync()`, and has not simply lost the whole step. */
+  readonly hasUnsyncedWrites: boolean;
+  /** For a crash in `sync()`, the state that the step would have left, and the events that it had yet to record. */
+  readonly interrupted?: { readonly state: unknown; readonly events: readonly unknown[] } | undefined;
+}
+
 /** A history variable for use in properties, computed as a pure fold over the events that nodes record. */
 export interface Observer<Seen, Recorded = never> {
   readonly initial: Seen;
@@ -23,6 +37,8 @@ export interface Observer<Seen, Recorded = never> {
   readonly hidden?: boolean;
   /** Returns the new observation. To ignore the event, return the old observation or undefined. */
   observe(seen: Seen, event: Recorded, node: Address): Seen;
+  /** Like `observe`, for a crash that changes something. It precedes the events that the `restart` handler records. */
+  observeCrash?(seen: Seen, crash: Crash, node: Address): Seen;
   /**
    * Returns a table for the HTML page of a run, given the observation after a step and the events received up to then.
    * A search never calls it, so the table may show more than the observation stores.

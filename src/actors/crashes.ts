@@ -8,6 +8,7 @@ import type { Event } from "../define/event.ts";
 import type { Inbox } from "../define/network.ts";
 import type { Asked, Effect } from "../define/system.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
+import type { Crash } from "./actors.ts";
 import { ALL_SYNCED, leaving, remainsOf, type Unsynced, written } from "./disk.ts";
 import { type Sync, withChoices } from "./environment.ts";
 import type { NodeSteps, Response } from "./node-steps.ts";
@@ -65,6 +66,12 @@ interface CrashPoint {
   readonly unsynced: Unsynced;
   /** What the interrupted step has done to inboxes and observers. */
   readonly done: Updates;
+  /** For a crash in `sync()`, the point at which the reducer began, and what it has and has not yet done. */
+  readonly step?: {
+    readonly begin: Pick<CrashPoint, "local" | "unsynced">;
+    readonly hasRecorded: boolean;
+    readonly rest: Crash["interrupted"];
+  };
 }
 
 /** What the crashes of a node with unsynced writes depend on. */
@@ -123,7 +130,7 @@ export class UnsyncedCrashes {
   }
 
   /** Returns the points at which a step waits in `sync()`, given the state in which its reducer began. */
-  private pointsWithin({ event: whole, requests }: Result, begin: Omit<CrashPoint, "event">): CrashPoint[] {
+  private pointsWithin({ event: whole, requests, completed }: Result, begin: Omit<CrashPoint, "event">): CrashPoint[] {
     const { steps } = this;
     const { chose: _, ...plain } = whole;
     const { syncs = [], choices = [] } = requests ?? {};
@@ -135,12 +142,25 @@ export class UnsyncedCrashes {
       const event = { ...(steps.faults.restart as Restart), within, sync: at + 1 };
       const writes = written(steps.node.definition, syncs[at - 1]?.local ?? begin.local, sync.local, at > 0);
       const unsynced = (writes?.apply(begin.unsynced) ?? begin.unsynced) as Unsynced;
-      return { event, local: sync.local, unsynced, done: [...begin.done, ...this.updatesBefore(sync)] };
+      const rest = completed && { state: completed.local, events: completed.recorded.slice(sync.recorded.length) };
+      const step = { begin, hasRecorded: sync.recorded.length > 0, rest };
+      return { event, local: sync.local, unsynced, step, done: [...begin.done, ...this.updatesBefore(sync)] };
     });
   }
 
   private updatesBefore({ sent, recorded }: Sync): Updates {
-    return [...this.steps.sendsOf(sent), ...(recorded.length === 0 ? [] : this.steps.observations(recorded))];
+    return [...this.steps.sendsOf(sent), ...(recorded.length === 0 ? [] : this.steps.observations.ofEvents(recorded))];
+  }
+
+  /** Describes a crash for observers. `remains` is the state without the writes that were lost. */
+  private describe({ local, unsynced, step }: CrashPoint, remains: Value, response: Response): Crash {
+    const { steps } = this;
+    const crash = steps.crashOf(remains, response);
+    if (step === undefined) return { ...crash, before: [local], hasUnsyncedWrites: unsynced.length > 0 };
+    const { begin, hasRecorded, rest } = step;
+    const hasWritten = written(steps.node.definition, begin.local, remains, false) !== undefined;
+    const hasUnsyncedWrites = begin.unsynced.length > 0 || hasRecorded || hasWritten;
+    return { ...crash, before: [begin.local, local], hasUnsyncedWrites, interrupted: rest };
   }
 
   /** `before` is the local state at the start of the whole step. */
@@ -150,10 +170,12 @@ export class UnsyncedCrashes {
     const what = `the crash of ${identity.address}`;
     const all = remainsOf(what, definition, point.local, point.unsynced);
     return all.flatMap(({ local, unsynced, lost }) => {
-      const done = [...point.done, ...updatesOfFault(steps, "restart", unsynced)];
+      const struck = [...point.done, ...updatesOfFault(steps, "restart", unsynced)];
       const crash = Object.freeze({ ...point.event, ...(lost.length > 0 && { lost }) });
-      const responses = memoised(this.restarts, canonicalText(local), () => steps.restarted(local));
-      return responses.flatMap(({ reaction, updates }) => {
+      const responses = memoised(this.restarts, canonicalText(local), () => steps.recoveriesFrom(local));
+      return responses.flatMap((response) => {
+        const { reaction, updates } = response;
+        const done = [...struck, ...steps.observations.ofCrash(() => this.describe(point, local, response))];
         const timers = steps.timers.changes(before, reaction.local, "all");
         const event = withChoices(crash, reaction.requests?.choices);
         const result = steps.resultOf(

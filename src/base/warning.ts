@@ -47,6 +47,7 @@ export const ACCEPTABLE = [
   "unknown-field",
   "unknown-message",
   "unknown-parameter",
+  "unrecorded-log",
   "unrelated-violation",
   "unreturned-violation",
   "unstored-property",

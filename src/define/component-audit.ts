@@ -3,6 +3,7 @@
 import { DistinctWarnings } from "../base/warning.ts";
 import type { AuditMode } from "../values/purity/audit.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
+import { SkippedAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 
 /** An action, an update or a constraint. */
@@ -23,12 +24,13 @@ export interface ComponentReader<T> {
 export class ComponentAudit {
   /** Warning messages keyed by subject. */
   readonly warnings = new DistinctWarnings();
+  readonly skipped = new SkippedAudits();
   private readonly audit: PlainAudit | undefined;
   /** The most recent state. The actions in a group read the same values, so they can share its copies. */
   private last: Readonly<Record<string, Value>> = {};
 
   constructor(mode: AuditMode, initial: readonly object[]) {
-    this.audit = mode === "checked" ? new PlainAudit(this.warnings.add) : undefined;
+    this.audit = mode === "checked" ? new PlainAudit(this.warnings.add, this.skipped) : undefined;
     for (const state of initial) this.audit?.noteInitial("the initial state", state, state);
   }
 

@@ -6,7 +6,7 @@
 
 import { type Effect, type System, sameEffects } from "../define/system.ts";
 import { elsewhere, notDeterministic, setNextRandom } from "../values/purity/audit.ts";
-import { isSampled, type Rate } from "../values/purity/sampling.ts";
+import { isSampled, type Rate, SkippedAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 
 /** The rate for the expansions of all groups together. It is low because each sampled one is kept until the end. */
@@ -19,6 +19,9 @@ const RATE: Rate = { first: 128, oneIn: 256 };
 const MOST_PASSES = 6;
 const QUESTIONS = 192;
 
+/** A complete search with at most this many states audits the calls that sampling has skipped. */
+const SMALL_SEARCH = 10_000;
+
 export interface Answer {
   /** The name of the function in error messages. */
   readonly what: string;
@@ -30,6 +33,8 @@ export class FinalAudit {
   private readonly system: System<unknown>;
   private readonly answers: Answer[] = [];
   private steps = 0;
+  /** The skipped audits of properties. The system keeps those of its own functions. */
+  readonly skipped = new SkippedAudits();
 
   constructor(system: System<unknown>) {
     this.system = system;
@@ -48,6 +53,13 @@ export class FinalAudit {
   noteSteps(group: number, values: readonly Value[], effects: readonly Effect[]): void {
     const isSame = ({ groups }: System<unknown>) => sameEffects(groups[group]?.expand(values) ?? [], effects);
     this.note({ what: this.system.groups[group]?.name ?? "", isSame });
+  }
+
+  /** Runs the skipped audits of a complete search, if it is small. */
+  catchUp(states: number, isOver: () => boolean): void {
+    if (states > SMALL_SEARCH) return;
+    this.system.skippedAudits?.catchUp(isOver);
+    this.skipped.catchUp(isOver);
   }
 
   /** Recomputes the answers, stopping early if `isOver` returns true. Throws SYN013 if any answer has changed. */

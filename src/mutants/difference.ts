@@ -127,8 +127,10 @@ function updateChanges(original: Effect, changed: Effect, { components }: System
     if (inboxOf !== undefined || internal !== undefined || sameValue(one, other)) return [];
     const isOfNode = original.event.kind !== "action";
     // The key of an observer's update is the node, followed by its events.
-    const textOf = (keys: readonly Value[]) =>
-      (isOfNode ? keys.flatMap((key) => (key as [string, Value[]])[1]) : keys).map(shown).join(", ") || "nothing";
+    const eventsIn = (keys: readonly Value[]) => keys.flatMap((key) => (key as [string, Value[]])[1]);
+    const textOf = (keys: readonly Value[]) => (isOfNode ? eventsIn(keys) : keys).map(shown).join(", ") || "nothing";
+    // The key of a crash has no events, and differs whenever the node's state does.
+    if (isOfNode && sameValue(eventsIn(one), eventsIn(other))) return [];
     return [`${isOfNode ? "records" : `updates ${name} with`} ${textOf(other)} instead of ${textOf(one)}`];
   });
 }

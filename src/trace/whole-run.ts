@@ -14,6 +14,7 @@ import { SynodError } from "../errors.ts";
 import { canonicalText, sameValue } from "../values/value.ts";
 import { describeEvent } from "./describe.ts";
 import { Ends } from "./ends.ts";
+import { fairnessAdvice } from "./fairness-advice.ts";
 import { type Course, enabledIn, stateOf, type Values } from "./interpret.ts";
 
 /** The default state limit, which takes a few seconds to reach. */
@@ -142,8 +143,9 @@ export function livenessViolation<State>(
   const missing = missingIn(property, stateOf(system, unmet));
   const never = undone.map(([, event]) => describeEvent(shownEvent(event, system.show)));
   const more = never.length > UNDONE ? `; and ${never.length - UNDONE} more` : "";
-  const mayBeFair = undone.some(([, { kind }]) => kind === "act" || kind === "timeout" || kind === "action");
-  const advice = mayBeFair ? ". Mark steps that must eventually happen with fair: true" : "";
+  const listed = undone.slice(0, UNDONE).map(([, event]) => event);
+  const suggestion = fairnessAdvice(system, listed);
+  const advice = suggestion === undefined ? "" : `. ${suggestion}`;
   const neverDone = `. Always enabled, but never taken: ${never.slice(0, UNDONE).join("; ")}${more}${advice}`;
   const reason = missing === undefined ? "" : `: ${missing.message}`;
   const ending = endingText(steps.length - loop, never.length, repeatingIn(system, end), property.isPersistent);

@@ -62,8 +62,9 @@ function withHandler(noteIn: Noting) {
   return actorSystem({ nodes: { node: [node] }, network: bag({ noop: "consume" }) });
 }
 
+/** Stops just before the end, because a small search that is complete audits every call. */
 function search<State>(system: System<State>, ...properties: Property<State>[]) {
-  return check({ name: "counter", parameters: {}, system, properties }, { engine: "explicit" });
+  return check({ name: "counter", parameters: {}, system, properties }, { engine: "explicit", maxDepth: END - 2 });
 }
 
 const impure = { code: "SYN013" };
@@ -155,5 +156,29 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine, a derived 
     const ofOneCheck = calls;
     await searchWith(noteIn);
     expect(calls).toBe(2 * ofOneCheck);
+  });
+});
+
+describe.each(["explicit", "diagrams"] as const)("a small search with the %s engine", (engine) => {
+  const noteIn = impureAt((count) => count === LATE);
+  const searchAll = <State>(system: System<State>, ...properties: Property<State>[]) =>
+    check({ name: "counter", parameters: {}, system, properties }, { engine });
+
+  test("audits every call of an action or a handler", async () => {
+    await expect(searchAll(withAction(noteIn))).rejects.toMatchObject(impure);
+    await expect(searchAll(withHandler(noteIn))).rejects.toMatchObject(impure);
+  });
+
+  test("audits every evaluation of a property", async () => {
+    const notB = always<Counter>("not-b", (state) => (noteIn(state) === "b" ? violation("b") : undefined));
+    // They take their share of the first audits.
+    const others = Array.from({ length: 9 }, (_, at) => always<Counter>(`other-${at}`, () => undefined));
+    await expect(
+      searchAll(
+        withAction(() => null),
+        notB,
+        ...others,
+      ),
+    ).rejects.toMatchObject(impure);
   });
 });

@@ -110,7 +110,7 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
     ],
   ],
   "storage.ts": [
-    ["a truncation loses nothing", "entries: within(0, fact.from)", "entries: disk.entries"],
+    ["a truncation loses nothing", "slot < fact.from", "true"],
     ["any entry counts as a copy", "sameValue(entries.get(slot), decided.get(slot))", "entries.has(slot)"],
     ["a snapshot does not count as a copy", "Math.max(covered, discarded)", "discarded"],
     [

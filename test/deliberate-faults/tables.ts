@@ -1,4 +1,5 @@
 /** The tables of deliberate faults, by what must catch their entries. */
+import { claimFaults } from "./claims.ts";
 import { confinementFaults } from "./confined.ts";
 import { diagramLivenessFaults } from "./diagram-liveness.ts";
 import { engineFaults } from "./engines.ts";
@@ -21,6 +22,7 @@ export const checkerFaults = [
   ...recoveryFaults,
   ...diagramLivenessFaults,
   ...stateMachineFaults,
+  ...claimFaults,
   ...shrinkingFaults,
   ...randomRunFaults,
 ];

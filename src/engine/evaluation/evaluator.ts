@@ -366,7 +366,10 @@ export class Evaluator<State> {
     const { audit, trees, reads } = this;
     const { tracked, span } = this.parts[part]!;
     // If an audit has read more than the property did, the key of this result needs those reads too.
-    if (!audit.samples(tracked, hasDecided) && !trees.goesOnAfter(part, reads)) return HOLDS;
+    if (!audit.samples(tracked, hasDecided) && !trees.goesOnAfter(part, reads)) {
+      if (this.space.audit.skipped.isCollecting && this.hasReadAnObject()) audit.skip(tracked, span, this.ends());
+      return HOLDS;
+    }
     const agrees = !this.hasReadAnObject() || audit.agreesInAllOrders(tracked, span, hasDecided);
     this.requireVisible();
     audit.note(tracked, span, hasDecided, this.ends(), agrees);

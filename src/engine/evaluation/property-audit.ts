@@ -49,7 +49,15 @@ export class PropertyAudit<State> {
     this.space = space;
     this.tracking = tracking;
     this.rate = { ...SEARCH_RATE, first: FIRST / properties };
-    this.plain = viewsOf(space.system, this.before, this.after);
+    this.plain = viewsOf(space.system, this.shownLazily(this.before), this.shownLazily(this.after));
+  }
+
+  /** Returns an array that passes a component through `shown` only when it is read. */
+  private shownLazily(values: readonly Value[]): Value[] {
+    const shown: Value[] = [];
+    for (const component of this.space.system.components.keys())
+      Object.defineProperty(shown, component, { enumerable: true, get: () => this.shown(values[component]) });
+    return shown;
   }
 
   /** Returns a value as the property that is running must see it. */
@@ -65,11 +73,11 @@ export class PropertyAudit<State> {
   }
 
   /** Returns whether the evaluation that has just ended has the same result in every order of the values read. */
-  agreesInAllOrders({ property }: Audited<State>, span: Span, hasDecided: boolean): boolean {
+  agreesInAllOrders({ property }: Audited<State>, span: Span, hasDecided: boolean, views = this.tracking): boolean {
     const agreesIn = (order: Order) => {
       this.order = order;
       try {
-        return decides(property, span, this.tracking) === hasDecided;
+        return decides(property, span, views) === hasDecided;
       } catch {
         return false;
       } finally {
@@ -82,18 +90,32 @@ export class PropertyAudit<State> {
     );
   }
 
+  /** Leaves the audit of an evaluation that has decided nothing to the end of a small search. */
+  skip(tracked: Audited<State>, span: Span, ends: readonly Int32Array[]): void {
+    const { space } = this;
+    space.audit.skipped.add(() => {
+      this.show(ends.map((ids) => space.valuesOf(ids)));
+      if (!this.agreesInAllOrders(tracked, span, false, this.plain)) this.note(tracked, span, false, ends, false);
+    });
+  }
+
+  /** Points the plain views at a state, or at both ends of a step. */
+  private show([first = [], last = first]: readonly (readonly Value[])[]): void {
+    for (let component = 0; component < first.length; component++) {
+      this.before[component] = first[component];
+      this.after[component] = last[component];
+    }
+  }
+
   /** Has the final audit repeat an evaluation. `ends` has the ids of the state, or of both ends of the step. */
   note(tracked: Audited<State>, span: Span, hasDecided: boolean, ends: readonly Int32Array[], agrees: boolean): void {
-    const { space, before, after } = this;
+    const { space } = this;
     const { property } = tracked;
-    const [first = [], last = first] = ends.map((ids) => space.valuesOf(ids));
+    const values = ends.map((ids) => space.valuesOf(ids));
     const isSame = () => {
       // Which states a witness is evaluated in, before one satisfies it, depends on the engine.
       if (!agrees) return property.kind === "sometimes" && tracked.decidedAt >= 0;
-      for (let component = 0; component < first.length; component++) {
-        before[component] = first[component];
-        after[component] = last[component];
-      }
+      this.show(values);
       return decides(property, span, this.plain) === hasDecided;
     };
     space.audit.note({ what: `property ${property.name}`, isSame });

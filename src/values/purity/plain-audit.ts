@@ -21,7 +21,7 @@ import {
   UNCHANGED,
 } from "./orders.ts";
 import { PlainCopy } from "./plain-copy.ts";
-import { Sampler } from "./sampling.ts";
+import { Sampler, type SkippedAudits } from "./sampling.ts";
 import { mayHaveLost, nameOf, type Trait, Traits } from "./traits.ts";
 import { unstoredIn, unstoredProperty } from "./unstored.ts";
 
@@ -71,6 +71,7 @@ export class PlainAudit {
   private readonly warn: (warning: string) => void;
   /** Most calls are idle. They are counted apart, or a function's first audits could be over before it ever acts. */
   private readonly samplers = { idle: new Sampler<object | string>(), active: new Sampler<object | string>() };
+  private readonly skipped: SkippedAudits | undefined;
   private readonly earlier: AuditedCall<unknown>[] = [];
   /** The number of calls that have iterated over a large collection, by function and size. */
   private readonly largeCalls = new Map<string, number>();
@@ -83,8 +84,9 @@ export class PlainAudit {
   private last: { readonly state: object; readonly copies: Map<Order, PlainCopy> } | undefined;
 
   /** `warn` only needs to report the first warning for each subject. */
-  constructor(warn: (warning: string) => void) {
+  constructor(warn: (warning: string) => void, skipped?: SkippedAudits) {
     this.warn = warn;
+    this.skipped = skipped;
   }
 
   /** Records the traits of an initial state. `rerun` is the result of calling its initialiser a second time. */
@@ -99,7 +101,11 @@ export class PlainAudit {
    */
   audit<T>(call: AuditedCall<T>): void {
     for (const left of call.leaves?.(call.result) ?? []) this.warnOfUnstored(call.what, left, call.state);
-    if (!this.samplers[call.isIdle ? "idle" : "active"].samples(call.definition ?? call.what)) return;
+    if (this.samplers[call.isIdle ? "idle" : "active"].samples(call.definition ?? call.what)) this.repeat(call);
+    else this.skipped?.add(() => this.repeat(call));
+  }
+
+  private repeat<T>(call: AuditedCall<T>): void {
     if (this.earlier.length < REMEMBERED) this.earlier.push(call as AuditedCall<unknown>);
     this.compareInAllOrders(call);
     while (this.unexamined.length > 0) {

@@ -1,6 +1,7 @@
 /**
  * Decides which calls are audited. An audit costs about ten calls, and most impure functions give themselves away
  * early. So a function's first calls are all audited, then a falling share of them, and every call in a replay.
+ * A search that turns out to be small audits the other calls at its end.
  *
  * The choice depends only on the number of the call, so a check is reproducible. The numbers are hashed, because a
  * fixed stride could fall into step with the model and, for example, always pick the same node.
@@ -53,5 +54,27 @@ export class Sampler<Key> {
     const call = (this.calls.get(key) ?? 0) + 1;
     this.calls.set(key, call);
     return isSampled(call, this.rate);
+  }
+}
+
+/** A search with more skipped audits than this is not small, however few states it has. */
+const MOST_SKIPPED = 50_000;
+
+/** Keeps the audits that sampling has skipped, because only the end of a search shows whether it can afford them. */
+export class SkippedAudits {
+  private audits: (() => void)[] | undefined = [];
+
+  /** False once there have been too many. */
+  get isCollecting(): boolean {
+    return this.audits !== undefined;
+  }
+
+  add(audit: () => void): void {
+    if (this.audits !== undefined && this.audits.push(audit) > MOST_SKIPPED) this.audits = undefined;
+  }
+
+  /** Runs the audits, until `isOver` returns true. */
+  catchUp(isOver: () => boolean): void {
+    while (this.audits?.length && !isOver()) this.audits.pop()?.();
   }
 }

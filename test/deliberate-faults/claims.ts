@@ -1,0 +1,61 @@
+/** Fixed bugs in which a verdict, a hint or the page claimed more than was checked (see regressions.ts). */
+import type { CaughtByTest } from "./fault.ts";
+
+export const claimFaults: readonly CaughtByTest[] = [
+  {
+    what: "quorum counted an entry that a crash had erased",
+    file: "properties/state-machine/storage.ts",
+    right: "fateOf(ids, crash.before, crash)",
+    wrong: '"kept" as string',
+    test: "test/properties/quorum-across-crashes.test.ts",
+    name: "records its log again",
+  },
+  {
+    what: "quorum missed an entry that a crash in sync() had kept",
+    file: "properties/state-machine/storage.ts",
+    right: "!crash.hasUnsyncedWrites",
+    wrong: "true",
+    test: "test/properties/quorum-across-crashes.test.ts",
+    name: "records its log again",
+  },
+  {
+    what: "a hint advised reversing an explicit fair: false",
+    file: "src/trace/fairness-advice.ts",
+    right: "system.isUnfairByDefault?.(event)",
+    wrong: "true",
+    test: "test/define/liveness-hints.test.ts",
+    name: "against an explicit",
+  },
+  {
+    what: "a hint advised upTo for eventuallyAlways",
+    file: "src/report/account.ts",
+    right: "persistence === undefined",
+    wrong: "true",
+    test: "test/define/liveness-hints.test.ts",
+    name: "advises removing the bound",
+  },
+  {
+    what: "a small search audited only a sample of its calls",
+    file: "src/engine/final-audit.ts",
+    right: "states > SMALL_SEARCH",
+    wrong: "true",
+    test: "test/define/sampled-audits.test.ts",
+    name: "a small search",
+  },
+  {
+    what: "canonicalText cached the string of a view",
+    file: "src/values/value.ts",
+    right: "changeablesMet === before",
+    wrong: "Object.isFrozen(object)",
+    test: "test/define/text-of-views.test.ts",
+    name: "the string of",
+  },
+  {
+    what: "the page called any differing step the cause",
+    file: "src/page/steps.tsx",
+    right: "cause.isSufficient ?",
+    wrong: "true ?",
+    test: "test/e2e/page/run.test.ts",
+    name: "does not call a step the cause",
+  },
+];
