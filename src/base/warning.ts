@@ -55,7 +55,9 @@ export const ACCEPTABLE = [
 
 /** These stand for a verdict other than a pass, or are not about a built model. */
 export const UNACCEPTABLE = [
+  "failing-exit",
   "ignored-option",
+  "late-send",
   "missing-result",
   "no-configurations",
   "uncompared-field",

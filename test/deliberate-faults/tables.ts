@@ -1,6 +1,7 @@
 /** The tables of deliberate faults, by what must catch their entries. */
 import { claimFaults } from "./claims.ts";
 import { confinementFaults } from "./confined.ts";
+import { conformanceFaults } from "./conformance.ts";
 import { diagramLivenessFaults } from "./diagram-liveness.ts";
 import { engineFaults } from "./engines.ts";
 import { livenessFaults } from "./liveness.ts";
@@ -25,6 +26,7 @@ export const checkerFaults = [
   ...claimFaults,
   ...shrinkingFaults,
   ...randomRunFaults,
+  ...conformanceFaults,
 ];
 
 /** A default configuration must catch each of these. */

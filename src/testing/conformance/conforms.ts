@@ -2,8 +2,9 @@
  * `conforms`: tests an implementation of one role against its model. The runs and the shrinker are those of
  * `schedules`, and the predicate is that the implementation answers every step as the model does.
  */
-import { performance } from "node:perf_hooks";
+
 import { plural } from "../../base/numbers.ts";
+import { printable } from "../../base/printable.ts";
 import { warning } from "../../base/warning.ts";
 import { emitWarnings } from "../../define/fields.ts";
 import type { Checkable, Model } from "../../define/model.ts";
@@ -19,7 +20,7 @@ import { departuresIn, isAbout, KEPT } from "../../trace/saved.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { ChildProcessHost } from "./child-process.ts";
 import { Exercised } from "./exercised.ts";
-import type { Host } from "./host.ts";
+import { type Host, now } from "./host.ts";
 import type { Conformance, ConformanceOptions, Implementation } from "./implementation.ts";
 import { InProcessHost } from "./in-process.ts";
 import { modelFrom, requireImplementation, requireOptions } from "./options.ts";
@@ -49,12 +50,13 @@ export async function conforms(
   implementation: Implementation,
   options: ConformanceOptions = {},
 ): Promise<Conformance> {
-  return await conformsWithin(Number.POSITIVE_INFINITY, model, implementation, options);
+  const unlimited = { forRuns: Number.POSITIVE_INFINITY, forWaiting: Number.POSITIVE_INFINITY };
+  return await conformsWithin(unlimited, model, implementation, options);
 }
 
-/** Like `conforms`, but everything must end within so many seconds, as in a test with a timeout. */
+/** Like `conforms`, for a test with a timeout. After so many seconds, no run begins, and no slow step is awaited. */
 export async function conformsWithin(
-  seconds: number,
+  seconds: { readonly forRuns: number; readonly forWaiting: number },
   model: unknown,
   implementation: Implementation,
   options: ConformanceOptions,
@@ -62,26 +64,24 @@ export async function conformsWithin(
   const whole = modelFrom(model);
   requireImplementation(implementation);
   requireOptions(options);
-  const { stepTimeout = DEFAULT_STEP_TIMEOUT } = options;
+  const timeouts = { step: options.stepTimeout ?? DEFAULT_STEP_TIMEOUT, lastMoment: now() + seconds.forWaiting };
   const role = new Role(whole, implementation.role);
   const host =
     "command" in implementation
-      ? new ChildProcessHost(implementation, stepTimeout)
-      : new InProcessHost(implementation, stepTimeout);
+      ? new ChildProcessHost(implementation, timeouts)
+      : new InProcessHost(implementation, timeouts);
   try {
     return await new ConformanceTest(
       role,
       new Player(role, implementation, host),
       host,
       options,
-      now() + seconds,
+      now() + seconds.forRuns,
     ).run();
   } finally {
     await host.close();
   }
 }
-
-const now = () => performance.now() / 1000;
 
 class ConformanceTest {
   private readonly role: Role;
@@ -115,7 +115,7 @@ class ConformanceTest {
       throw new SynodError("lateFailure", `${lateWork}, so that was never compared with the model`, {
         hint: "A step must return a Promise for all the work that it starts, and a timer must be fired by `timeout`.",
       });
-    return exercised.result();
+    return exercised.result(await this.host.finish());
   }
 
   private async testGivenTrace(path: string): Promise<void> {
@@ -203,10 +203,17 @@ class ConformanceTest {
     if (mismatch === undefined) return;
     const found = { run: upTo(mismatch, run), mismatch, lengthAtFirst: mismatch.step, notes: [origin] };
     // Every candidate that hangs too would take the whole timeout.
-    throw errorOf(
-      this.role,
-      mismatch.hasTimedOut ? { ...found, stderr: this.host.stderr } : await this.confirmed(await this.shrunk(found)),
-    );
+    const final = mismatch.hasTimedOut
+      ? { ...found, stderr: this.host.stderr }
+      : await this.confirmed(await this.shrunk(found));
+    throw errorOf(this.role, { ...final, notes: [...final.notes, ...this.notesOnDisk(final.mismatch)] });
+  }
+
+  /** A wrong disk often shows only some steps after the restart, as a wrong message. */
+  private notesOnDisk({ node, restart }: Mismatch): string[] {
+    if (restart === undefined) return [];
+    if (restart.saved === undefined) return [`${node} was restarted with nothing saved`];
+    return [`${node} was restarted with \`saved\` ${printable(this.host.savedText(restart.saved), 240)}`];
   }
 
   private mismatchIn(run: Schedule, exercised = new Exercised(this.role)): Promise<Mismatch | undefined> {
@@ -236,7 +243,9 @@ class ConformanceTest {
     const again = await this.mismatchIn(found.run);
     await host.close();
     if (again?.step === found.mismatch.step) return { ...found, mismatch: again, stderr: host.stderr };
-    const doubt = "this did not happen again: the implementation keeps data between runs, or is not deterministic";
+    const doubt = again?.hasTimedOut
+      ? "the attempt to repeat this ran out of time"
+      : "this did not happen again: the implementation keeps data between runs, or is not deterministic";
     return { ...found, isInDoubt: true, notes: [...found.notes, doubt] };
   }
 }

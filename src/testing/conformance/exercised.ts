@@ -103,7 +103,7 @@ export class Exercised {
     return required.filter((action) => !taken.includes(action));
   }
 
-  result(): Conformance {
+  result(remarks: readonly string[]): Conformance {
     const { runs, steps, comparedStates } = this;
     return {
       runs,
@@ -113,7 +113,7 @@ export class Exercised {
       actions: Object.fromEntries(this.actions),
       faults: Object.fromEntries(this.faults),
       comparedStates,
-      summary: this.summary(),
+      summary: [this.summary(), ...remarks.map((remark) => `    note: ${remark}`)].join("\n"),
     };
   }
 

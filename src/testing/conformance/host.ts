@@ -1,4 +1,5 @@
 /** The steps that an implementation is given and its answers, whether it runs in this process or in another one. */
+import { performance } from "node:perf_hooks";
 import { clearTimeout, setTimeout } from "node:timers";
 import type { Address, Message } from "../../define/event.ts";
 import type { Value } from "../../values/value.ts";
@@ -33,6 +34,10 @@ export interface Host {
   endRun(): Promise<void>;
   /** Releases everything. The next step starts the implementation again. */
   close(): Promise<void>;
+  /** Ends a test without a departure. Returns the lines of the summary about what was seen, but not compared. */
+  finish(): Promise<string[]>;
+  /** Formats the `save` of an output for a report. Throws SYN006 if the node cannot have got it back intact. */
+  savedText(saved: Value): string;
   /** What a program wrote to stderr before it was last closed. */
   readonly stderr?: string;
   /** What a node has done after its run or its crash, when no step could be blamed any more. */
@@ -44,6 +49,25 @@ export class Misbehaviour extends Error {}
 
 /** A step that has not ended in time. It is reported like a departure, but as undecided. */
 export class TimedOut extends Misbehaviour {}
+
+export const now = (): number => performance.now() / 1000;
+
+export interface Timeouts {
+  /** The seconds that a step may take. */
+  readonly step: number;
+  /** The time, as of `now`, at which a wait must end if its error is to precede the test runner's timeout. */
+  readonly lastMoment: number;
+}
+
+/** In seconds. A healthy step that begins at the last moment must not count as hanging. */
+const SHORTEST_WAIT = 0.25;
+
+/** Shortens a wait to the time that the test has left. `text` completes a clause such as "it did not finish". */
+export function waitOf(wanted: number, { lastMoment }: Timeouts): { readonly seconds: number; readonly text: string } {
+  const left = Math.max(SHORTEST_WAIT, lastMoment - now());
+  if (wanted <= left) return { seconds: wanted, text: `within ${wanted} s` };
+  return { seconds: left, text: `within the ${left.toFixed(1)} s that the timeout of the test left` };
+}
 
 /** Waits for a Promise, but rejects with the error from `timedOut` after so many seconds. */
 export async function within<Result>(seconds: number, promise: PromiseLike<Result>, timedOut: () => TimedOut) {

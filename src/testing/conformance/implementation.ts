@@ -16,7 +16,7 @@ export interface Platform<M extends Message = Message, Saved = any> {
   peers(role: string): readonly Address[];
   /** Call it only during a step of this node. An asynchronous step lasts until its Promise settles. */
   send(to: string, message: M): void;
-  /** Replaces the value that survives a crash. */
+  /** Replaces the value that survives a crash. The copy keeps bytes, dates and classes, but no private fields. */
   save(value: Saved): void;
   /** Returns the option that the model has taken in the corresponding call of its `choose`. */
   choose<Option = unknown>(): Option;
@@ -91,7 +91,7 @@ export interface Conformance {
   readonly faults: Readonly<Record<string, number>>;
   /** Whether states were compared as well as messages. */
   readonly comparedStates: boolean;
-  /** All of this as text. */
+  /** All of this as text, with a note on anything that was seen but not compared, such as a failing exit code. */
   readonly summary: string;
 }
 

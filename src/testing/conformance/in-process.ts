@@ -1,12 +1,26 @@
 /** Hosts an implementation in the test's own process, with one object for each node. */
 import { setImmediate } from "node:timers";
+import { inspect, isDeepStrictEqual } from "node:util";
+import { warning } from "../../base/warning.ts";
 import type { Address } from "../../define/event.ts";
+import { emitWarnings } from "../../define/fields.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { mapParts, requireKind, type Value, whatIs } from "../../values/value.ts";
-import { type Host, type Input, Misbehaviour, type Outgoing, type Output, TimedOut, within } from "./host.ts";
+import { copyOfSaved, uncopiedIn } from "./disk.ts";
+import {
+  type Host,
+  type Input,
+  Misbehaviour,
+  type Outgoing,
+  type Output,
+  TimedOut,
+  type Timeouts,
+  waitOf,
+  within,
+} from "./host.ts";
 import type { ImplementedNode, InProcess, Platform } from "./implementation.ts";
 
-/** Returns plain data that shares nothing with the original, as a network or a disk would. */
+/** Returns plain data that shares nothing with the original, as a network would. */
 const copyOf = <T>(value: T): T =>
   typeof value === "object" && value !== null ? (mapParts(value, copyOf) as T) : value;
 
@@ -14,7 +28,9 @@ const copyOf = <T>(value: T): T =>
 interface Life {
   readonly address: Address;
   node?: ImplementedNode;
-  isOver: boolean;
+  phase: "running" | "stopping" | "stopped";
+  /** What its disk holds. */
+  saved: Value;
 }
 
 /** The step that is being taken. */
@@ -23,29 +39,40 @@ interface Current {
   readonly output: { sent: Outgoing[]; state?: Value; save?: Value };
 }
 
+type Verb = "sends" | "saves" | "chooses";
+
 const METHODS = { deliver: "receive", timeout: "timeout", act: "act" } as const;
 
 export class InProcessHost implements Host {
   lateWork: string | undefined;
   private hasStarted = false;
   private readonly implementation: InProcess;
-  private readonly stepTimeout: number;
+  private readonly timeouts: Timeouts;
+  private readonly remarks = new Set<string>();
   private readonly lives = new Map<Address, Life>();
   /** The options that the model has taken in the current step, and that the node has yet to ask for. */
   private choices: Value[] = [];
+  /** The name of the current step, and the type of the first message that it has sent to another node. */
+  private stepName = "";
+  private firstSent: string | undefined;
   private current: Current | undefined;
   /** The first thing that a node has done outside its own steps. */
   private stray: string | undefined;
 
-  constructor(implementation: InProcess, stepTimeout: number) {
+  constructor(implementation: InProcess, timeouts: Timeouts) {
     this.implementation = implementation;
-    this.stepTimeout = stepTimeout;
+    this.timeouts = timeouts;
   }
 
   async take(input: Input): Promise<Output> {
-    const life = input.kind === "start" ? await this.newLife(input.node) : (this.lives.get(input.node) as Life);
+    const life =
+      input.kind === "start" ? await this.newLife(input.node, input.saved) : (this.lives.get(input.node) as Life);
     const output: Current["output"] = { sent: [] };
-    if (!("isSameStep" in input)) this.choices = [...(input.chose ?? [])];
+    if (!("isSameStep" in input)) {
+      this.choices = [...(input.chose ?? [])];
+      this.stepName = nameOf(input);
+      this.firstSent = undefined;
+    }
     this.current = { life, output };
     try {
       if (input.kind === "start") life.node = nodeFrom(await this.call(() => this.create(life, input)));
@@ -80,9 +107,22 @@ export class InProcessHost implements Host {
     this.stray = undefined;
   }
 
-  private async newLife(address: Address): Promise<Life> {
+  async finish(): Promise<string[]> {
+    return [...this.remarks];
+  }
+
+  savedText(saved: Value): string {
+    const uncopied = uncopiedIn(saved);
+    if (uncopied === undefined)
+      return inspect(saved, { depth: 4, compact: true, breakLength: Number.POSITIVE_INFINITY });
+    throw new SynodError("badDefinition", `\`save\` takes only plain data, bytes and dates, but it got ${uncopied}`, {
+      hint: "The node failed after a restart with an incomplete copy. Serialise the value, as for a real disk.",
+    });
+  }
+
+  private async newLife(address: Address, saved: Value): Promise<Life> {
     await this.stop(this.lives.get(address));
-    const life = { address, isOver: false };
+    const life: Life = { address, phase: "running", saved };
     this.lives.set(address, life);
     return life;
   }
@@ -95,8 +135,9 @@ export class InProcessHost implements Host {
 
   private async stop(life: Life | undefined): Promise<void> {
     if (life === undefined) return;
-    life.isOver = true;
+    life.phase = "stopping";
     if (life.node?.stop !== undefined) await this.call(() => life.node?.stop?.());
+    life.phase = "stopped";
   }
 
   private create(life: Life, { node: self, index, reason, saved, nodes }: Extract<Input, { kind: "start" }>) {
@@ -104,18 +145,27 @@ export class InProcessHost implements Host {
       self,
       index,
       reason,
-      saved: copyOf(saved),
+      saved: copyOfSaved(saved),
       peers(role) {
         if (!Object.hasOwn(nodes, role)) throw new Error(`the model has no role ${role}`);
         return (nodes[role] ?? []).filter((address) => address !== self);
       },
       send: (to, message) => {
         if (typeof to !== "string") throw new Error(`send takes an address and then a message, not ${whatIs(to)}`);
-        this.stepIn(life, "sends")?.output.sent.push({ to, message: copyOf(message) });
+        const step = this.stepIn(life, "sends");
+        if (step === undefined) return;
+        step.output.sent.push({ to, message: copyOf(message) });
+        if (to !== self) this.firstSent ??= message?.type;
       },
       save: (value) => {
         const step = this.stepIn(life, "saves");
-        if (step !== undefined) step.output.save = copyOf(value);
+        if (step === undefined) return;
+        const copy = copyOfSaved(value);
+        // This is no failure, since correct glue may save at the end of each step.
+        if (this.firstSent !== undefined && !isDeepStrictEqual(copy, life.saved))
+          this.remarks.add(`${this.stepName} sends ${this.firstSent} before it saves; no crash in between was tested`);
+        life.saved = copy;
+        step.output.save = copy;
       },
       choose: <Option>() => {
         const choices = this.stepIn(life, "chooses") === undefined ? [] : this.choices;
@@ -127,12 +177,24 @@ export class InProcessHost implements Host {
   }
 
   /** Returns the current step, if it is one of this life. */
-  private stepIn(life: Life, verb: string): Current | undefined {
+  private stepIn(life: Life, verb: Verb): Current | undefined {
     if (this.current?.life === life) return this.current;
-    if (!life.isOver) this.stray ??= `${life.address} ${verb} outside its own steps`;
-    // A node that can be stopped may have work in flight at any time.
-    else if (life.node?.stop === undefined) this.lateWork ??= `${life.address} ${verb} after its run has ended`;
+    if (life.phase === "running") this.stray ??= `${life.address} ${verb} outside its own steps`;
+    else this.noteLateWork(life, verb);
     return undefined;
+  }
+
+  private noteLateWork({ address, node, phase }: Life, verb: Verb): void {
+    const hasStop = node?.stop !== undefined;
+    const when = !hasStop ? "after its run has ended" : phase === "stopping" ? "during `stop`" : "after `stop`";
+    const work = `${address} ${verb} ${when}`;
+    // A node that can be stopped may have work in flight at any time, so that is no failure.
+    if (!hasStop) this.lateWork ??= work;
+    const remark = `${work}, so that was never compared with the model`;
+    this.remarks.add(remark);
+    // The warning cannot wait for the result, which may have been returned already.
+    if (verb === "sends" && phase === "stopped")
+      emitWarnings([warning("late-send", [this.implementation.role], remark)]);
   }
 
   private requireNoStray(): void {
@@ -146,7 +208,8 @@ export class InProcessHost implements Host {
       const result = run();
       if (!isPromise(result)) return result;
       const settled = Promise.resolve(result).catch(rethrow);
-      return within(this.stepTimeout, settled, () => new TimedOut(`it did not finish within ${this.stepTimeout} s`));
+      const { seconds, text } = waitOf(this.timeouts.step, this.timeouts);
+      return within(seconds, settled, () => new TimedOut(`it did not finish ${text}`));
     } catch (thrown) {
       return rethrow(thrown);
     }
@@ -155,6 +218,12 @@ export class InProcessHost implements Host {
 
 const isPromise = <Result>(value: Result | PromiseLike<Result>): value is PromiseLike<Result> =>
   typeof (value as Partial<PromiseLike<Result>> | undefined)?.then === "function";
+
+function nameOf(input: Input): string {
+  if (input.kind === "start") return input.reason;
+  if (input.kind === "deliver") return input.message.type;
+  return input.kind === "timeout" ? input.timer : input.action;
+}
 
 function rethrow(thrown: unknown): never {
   throw new Misbehaviour(`it throws: ${reasonOf(thrown)}`, { cause: thrown });

@@ -1,12 +1,28 @@
 /** The Vitest matcher `toConformTo`. */
 import { resolve } from "node:path";
 import { SynodError } from "../../errors.ts";
-import { annotate, attach, type MatcherResult, type MatcherState, secondsFor } from "../running-test.ts";
+import {
+  annotate,
+  attach,
+  type MatcherResult,
+  type MatcherState,
+  type RunningTest,
+  secondsFor,
+} from "../running-test.ts";
 import { conformsWithin } from "./conforms.ts";
 import type { ConformanceOptions, Departure, Implementation } from "./implementation.ts";
 
 /** The real clock, which Vitest's own timestamps use. It is captured here so that fake timers do not affect it. */
 const { now } = Date;
+
+/** The seconds that are reserved to kill a program that hangs, and to report it. */
+const FOR_REPORT = 0.75;
+
+function secondsForWaiting({ timeout = 0, result }: RunningTest): number {
+  const left = (timeout - (now() - (result?.startTime ?? now()))) / 1000;
+  // If nothing is left, the test has no timeout, or `startTime` is that of an earlier attempt.
+  return timeout > 0 && left > 0 ? left - FOR_REPORT : Number.POSITIVE_INFINITY;
+}
 
 /** Only a departure satisfies the negation. Any other error fails both forms. */
 export async function toConformTo(
@@ -17,7 +33,8 @@ export async function toConformTo(
 ): Promise<MatcherResult> {
   const { task: test = {}, isNot } = this;
   try {
-    const { summary } = await conformsWithin(secondsFor(test, now()), model, implementation as Implementation, options);
+    const seconds = { forRuns: secondsFor(test, now()), forWaiting: secondsForWaiting(test) };
+    const { summary } = await conformsWithin(seconds, model, implementation as Implementation, options);
     await annotate(test, summary);
     return { pass: true, message: () => summary };
   } catch (thrown) {

@@ -23,6 +23,8 @@ export interface Mismatch {
   readonly hasTimedOut: boolean;
   /** The exception that the implementation has thrown, if any. */
   readonly cause?: unknown;
+  /** What the node got from its disk, if it has crashed and restarted. */
+  readonly restart: { readonly saved: Value } | undefined;
 }
 
 /** A step of one node. `after` is the node's state in the model. */
@@ -40,6 +42,7 @@ export class Player {
   private readonly host: Host;
   /** What each node has saved in the current run. */
   private readonly disks = new Map<Address, Value>();
+  private readonly restarts = new Map<Address, Mismatch["restart"]>();
   private readonly views = new WeakMap<Cell, Value>();
 
   constructor(role: Role, implementation: Implementation, host: Host) {
@@ -56,15 +59,23 @@ export class Player {
       for (const turn of this.turnsIn(run, states)) {
         last = turn;
         const problems = this.problemsIn(turn, await this.outputIn(turn, exercised), exercised);
-        if (problems.length > 0) return mismatchIn(turn, [...problems, ...(await this.problemsAtEnd())]);
+        if (problems.length > 0) return this.mismatchIn(turn, [...problems, ...(await this.problemsAtEnd())]);
       }
       await this.host.endRun();
       return undefined;
     } catch (thrown) {
       if (!(thrown instanceof Misbehaviour) || last === undefined) throw thrown;
       await this.host.close();
-      return { ...mismatchIn(last, [thrown.message]), hasTimedOut: thrown instanceof TimedOut, cause: thrown.cause };
+      return {
+        ...this.mismatchIn(last, [thrown.message]),
+        hasTimedOut: thrown instanceof TimedOut,
+        cause: thrown.cause,
+      };
     }
+  }
+
+  private mismatchIn({ node: { address }, step }: Turn, problems: readonly string[]): Mismatch {
+    return { node: address, step, problems, hasTimedOut: false, restart: this.restarts.get(address) };
   }
 
   /** Ends a run that has failed. A message that is missing from its last step may turn out to be late. */
@@ -117,7 +128,9 @@ export class Player {
   }
 
   private startOf({ address: node, index }: RoleNode, reason: Platform["reason"], chose: Input["chose"]): Input {
-    return { kind: "start", node, index, nodes: this.role.addresses, reason, saved: this.disks.get(node), chose };
+    const saved = this.disks.get(node);
+    this.restarts.set(node, reason === "restart" ? { saved } : undefined);
+    return { kind: "start", node, index, nodes: this.role.addresses, reason, saved, chose };
   }
 
   /** If the model handles a node's messages to itself within the step, so does the implementation. */
@@ -176,12 +189,5 @@ export class Player {
     });
   }
 }
-
-const mismatchIn = ({ node, step }: Turn, problems: readonly string[]): Mismatch => ({
-  node: node.address,
-  step,
-  problems,
-  hasTimedOut: false,
-});
 
 const cellOf = ({ local }: RoleNode, state: Cells | undefined) => state?.[local] as Cell;

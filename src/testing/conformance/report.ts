@@ -20,6 +20,7 @@ import { TRACE_FOLDER } from "../follow-up.ts";
 import type { Departure } from "./implementation.ts";
 import type { Mismatch } from "./player.ts";
 import type { Role } from "./role.ts";
+import { withStderr } from "./stderr.ts";
 
 /** A run that ends with its mismatch. */
 export interface Found {
@@ -30,12 +31,13 @@ export interface Found {
   /** How it was found, and what else its reader should know. */
   readonly notes: readonly string[];
   readonly stderr?: string | undefined;
-  /** Set if the run passed when it was repeated. */
+  /** Set if repeating the run has not confirmed the mismatch. */
   readonly isInDoubt?: boolean;
 }
 
 const MOST_PROBLEMS = 3;
-const LINES_OF_STDERR = 8;
+const HINT_FOR_HANG =
+  "If the step is only slow, raise `stepTimeout` or the timeout of the test. A program must flush each answer.";
 
 /** Returns SYN040, or SYN039 if the step has not ended in time, or SYN023 if the mismatch does not recur. */
 export function errorOf(role: Role, found: Found): SynodError & { readonly departure: Departure } {
@@ -64,19 +66,10 @@ export function errorOf(role: Role, found: Found): SynodError & { readonly depar
       stderr: files.stderr,
     },
   };
-  const lastLines = stderr
-    .trimEnd()
-    .split("\n")
-    .slice(-LINES_OF_STDERR)
-    .map((line) => `      ${printable(line)}`);
-  const text = present(
-    printable(evidence.message, 2000),
-    traceText(view, PAGE),
-    stderr.trim() !== "" && ["    stderr ends with:", ...lastLines].join("\n"),
-  );
-  const hint = mismatch.hasTimedOut ? "If the step is only slow, raise `stepTimeout`." : undefined;
+  const text = withStderr(`${printable(evidence.message, 2000)}\n\n${traceText(view, PAGE)}`, stderr);
+  const hint = mismatch.hasTimedOut ? HINT_FOR_HANG : undefined;
   const kind = mismatch.hasTimedOut ? "timeout" : found.isInDoubt ? "notReproduced" : "departure";
-  const error = new SynodError(kind, text.join("\n\n"), {
+  const error = new SynodError(kind, text, {
     hint,
     cause: mismatch.cause,
   });

@@ -1,0 +1,77 @@
+/** Faults in the hosts of `conforms`. */
+import type { CaughtByTest } from "./fault.ts";
+
+export const conformanceFaults: readonly CaughtByTest[] = [
+  {
+    what: "a saved Buffer comes back as a plain object",
+    file: "src/testing/conformance/disk.ts",
+    right: "Buffer.from(value)",
+    wrong: "{ ...value }",
+    test: "test/testing/conformance/hosts.test.ts",
+    name: "returns bytes",
+  },
+  {
+    what: "an incomplete copy of the disk is blamed on the node",
+    file: "src/testing/conformance/in-process.ts",
+    right: "uncopiedIn(saved)",
+    wrong: "undefined",
+    test: "test/testing/conformance/hosts.test.ts",
+    name: "private fields",
+  },
+  {
+    what: "a program's saved numbers are rounded",
+    file: "src/testing/conformance/lines.ts",
+    right: 'sourcesOfFields(line).get("save")',
+    wrong: "JSON.stringify(answer.save)",
+    test: "test/testing/conformance/hosts.test.ts",
+    name: "exactly as written",
+  },
+  {
+    what: "a nil slice of messages is a departure",
+    file: "src/testing/conformance/lines.ts",
+    right: "answer.sent === null",
+    wrong: "false",
+    test: "test/testing/conformance/hosts.test.ts",
+    name: "nil slice",
+  },
+  {
+    what: "a send after stop gives no warning",
+    file: "src/testing/conformance/in-process.ts",
+    right: 'phase === "stopped"',
+    wrong: "false",
+    test: "test/testing/conformance/hosts.test.ts",
+    name: "a send after",
+  },
+  {
+    what: "a send before the save goes unmentioned",
+    file: "src/testing/conformance/in-process.ts",
+    right: "to !== self) this",
+    wrong: "false) this",
+    test: "test/testing/conformance/hosts.test.ts",
+    name: "a send before",
+  },
+  {
+    what: "a stack trace displaces the reason for a crash",
+    file: "src/testing/conformance/stderr.ts",
+    right: "isOfStack && last",
+    wrong: "false && last",
+    test: "test/testing/conformance/hosts.test.ts",
+    name: "reason for a crash",
+  },
+  {
+    what: "a failing exit code goes unmentioned",
+    file: "src/testing/conformance/child-process.ts",
+    right: "exit !== 0",
+    wrong: "false",
+    test: "test/e2e/testing/programs.test.ts",
+    name: "a pass warns",
+  },
+  {
+    what: "a banner counts as a departure",
+    file: "src/testing/conformance/child-process.ts",
+    right: "this.hasAnswered ||",
+    wrong: "this.child?.hasPrinted ||",
+    test: "test/e2e/testing/programs.test.ts",
+    name: "banner",
+  },
+];

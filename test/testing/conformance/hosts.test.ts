@@ -1,0 +1,148 @@
+// How `conforms` treats the habits of existing code: what it saves, when it sends, and what it prints.
+import { conforms, type Implementation, type Platform } from "synod";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { forgetWarnings } from "../../../src/define/fields.ts";
+import { conformsWithin } from "../../../src/testing/conformance/conforms.ts";
+import { lineOf, outputIn } from "../../../src/testing/conformance/lines.ts";
+import { lastMessageIn, withStderr } from "../../../src/testing/conformance/stderr.ts";
+import { temporaryFolder } from "../../folder.ts";
+import { ballot, Candidate, errorOf, FEW, implementedBy, type Message } from "./ballot.ts";
+
+const folder = temporaryFolder("hosts");
+beforeEach(() => {
+  vi.spyOn(process, "cwd").mockReturnValue(folder);
+  vi.spyOn(process, "emitWarning").mockReturnValue();
+  forgetWarnings();
+});
+afterEach(() => void vi.restoreAllMocks());
+
+describe("the disk", () => {
+  const storing = <Saved>(write: (term: number) => Saved, read: (saved: Saved) => number): Implementation => ({
+    role: "candidate",
+    create: ({ save, saved, ...platform }) =>
+      new Candidate({ ...platform, saved: saved && read(saved), save: (term) => save(write(term)) }),
+  });
+
+  test("returns bytes, dates and instances as such", async () => {
+    class Terms extends Map<string, number> {
+      version = 1;
+    }
+    class Disk {
+      cycle: { owner: Disk } = { owner: this };
+      voters = new Set(["a"]);
+      parts = [Buffer.from("a"), BigUint64Array.of(2n ** 63n), new ArrayBuffer(2), new Date(5), new Terms([["a", 1]])];
+    }
+    const disk = new Disk();
+    const returned: Disk[] = [];
+    const read = (saved: { term: number; disk: Disk }) => {
+      returned.push(saved.disk);
+      return saved.term;
+    };
+    await conforms(
+      ballot(),
+      storing((term) => ({ term, disk }), read),
+      FEW,
+    );
+    expect(returned[0]).toStrictEqual(disk);
+    expect(returned[0]?.parts.filter((part) => disk.parts.includes(part))).toEqual([]);
+  });
+
+  test("refuses private fields only if the node fails without them", async () => {
+    class Disk {
+      readonly term: number;
+      readonly #term: number;
+      constructor(term: number) {
+        this.term = term;
+        this.#term = term;
+      }
+      read() {
+        return this.#term;
+      }
+    }
+    const write = (term: number) => new Disk(term);
+    const { code, message } = await errorOf(storing(write, (disk) => disk.read()));
+    expect([code, message]).toEqual(["SYN006", expect.stringContaining("an instance of Disk")]);
+    const readsPublicField = storing(write, (disk) => disk.term);
+    expect((await conforms(ballot(), readsPublicField, FEW)).runs).toBe(40);
+  });
+
+  test("is shown if a node departs after a restart", async () =>
+    expect((await errorOf(storing(() => null, Number))).message).toContain("was restarted with `saved` null"));
+
+  test.each(["9223372036854788153", '{"2": 1.0, "1": [-0, 1e999]}', '{"#bigint":"x"}', '"\\\\\\",}"', "null"])(
+    "gives a program %s exactly as written",
+    (json) => {
+      const { save: saved } = outputIn(`{"sent":[], "save" : ${json} ,"state":{"save":1}}\r`);
+      const line = lineOf({ kind: "start", node: "a 0", index: 0, nodes: {}, reason: "restart", saved });
+      expect(line).toContain(`"saved":${json}}`);
+    },
+  );
+});
+
+describe("a pass", () => {
+  const summaryOf = async (Class: typeof Candidate) => (await conforms(ballot(), implementedBy(Class), FEW)).summary;
+
+  class SavesAgain extends Candidate {
+    override ask() {
+      super.ask();
+      super.persist();
+    }
+  }
+
+  test("mentions a send before the save, unless that changes nothing", async () => {
+    class SavesLate extends SavesAgain {
+      override persist() {}
+    }
+    expect(await summaryOf(SavesLate)).toContain("campaign sends ask before it saves");
+    expect(await summaryOf(SavesAgain)).not.toContain("note:");
+    expect(process.emitWarning).not.toHaveBeenCalled();
+  });
+
+  test("warns of a send after `stop`", async () => {
+    let stopped: Platform<Message> | undefined;
+    class Late extends Candidate {
+      stop() {
+        stopped?.send("voter 0", { type: "ask", term: 9 });
+        stopped = this.platform;
+      }
+    }
+    expect(await summaryOf(Late)).toContain("candidate 0 sends after `stop`");
+    expect(process.emitWarning).toHaveBeenCalledOnce();
+  });
+
+  test("only mentions a send during `stop`", async () => {
+    class Parting extends Candidate {
+      stop = () => this.ask();
+    }
+    expect(await summaryOf(Parting)).toContain("candidate 0 sends during `stop`");
+    expect(process.emitWarning).not.toHaveBeenCalled();
+  });
+});
+
+test("a step that hangs is reported before the test times out", async () => {
+  class Hanging extends Candidate {
+    override receive = () => new Promise(() => {});
+  }
+  const result = conformsWithin({ forRuns: 60, forWaiting: 0 }, ballot(), implementedBy(Hanging), FEW);
+  await expect(result).rejects.toThrow(/hangs in step .* the timeout of the test/);
+});
+
+test.each([
+  ["a byte order mark", '\ufeff{"sent":[]}'],
+  ["a nil slice", '{"sent":null}'],
+])("an answer may have %s", (_, line) => expect(() => outputIn(line)).not.toThrow());
+
+test.each([
+  ["Node", `Error: no table\n${"    at f (a.js:1:1)\n".repeat(99)}  code: 1\n}\n\nNode.js v20.0.0\n`],
+  ["Go", `panic: no table\n${"\ngoroutine 1 [running]:\nmain.f()\n\t/a.go:1 +0x1\n".repeat(99)}exit status 2\n`],
+  ["Java", `Exception in thread "main" java.lang.Error: no table\n${"\tat A.f(A.java:1)\n".repeat(99)}`],
+  ["Python", `Traceback (most recent call last):\n${'  File "a.py", line 1\n'.repeat(99)}KeyError: no table\n`],
+  ["Rust", "thread 'main' panicked at a.rs:1:1:\nno table\nnote: run with `RUST_BACKTRACE=1` to display a backtrace\n"],
+])("the reason for a crash in %s is found between the logs and the stack", (_, crash) => {
+  const stderr = "a log line\n".repeat(99) + crash;
+  const report = withStderr("", stderr);
+  expect(lastMessageIn(stderr)?.message).toContain("no table");
+  expect(report).toContain("no table");
+  expect(report).not.toContain("\\t");
+  expect(report.split("\n").length).toBeLessThan(50);
+});
