@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Placement } from "./placement.ts";
+import { remarkOnPnpm } from "./pnpm.ts";
 import type { Project } from "./project.ts";
 import { TSCONFIG } from "./type-check.ts";
 import { WORKFLOW } from "./workflow.ts";
@@ -16,6 +17,7 @@ export function remarksOn(project: Project, place: Placement): string[] {
     unquoted && `Put ${unquoted} in the test script in quotes, or the shell may expand it to only some of the tests.`,
     types.problem,
     !types.checks(place.model) && `tsc does not check ${place.directory}/: add it to "include" in ${TSCONFIG}.`,
+    remarkOnPnpm(folder, manager),
     isBun && `The workflow installs with ${manager.name}: change that step if you use Bun.`,
     top !== folder && `GitHub reads workflows only from ${join(top, dirname(WORKFLOW))}: move synod.yml there.`,
   ].filter((remark) => typeof remark === "string");

@@ -64,6 +64,31 @@ describe("the package manager", () => {
     expect(stdout + read(WORKFLOW)).not.toMatch(/\bnp[mx]\b/);
   });
 
+  test.each([
+    { "package.json": { packageManager: "pnpm@11.0.0" } },
+    { "pnpm-lock.yaml": "", "node_modules/.modules.yaml": '{ "packageManager": "pnpm@12.31.0" }' },
+  ])("a recent pnpm is told to skip the install script of esbuild: %j", async (files) => {
+    const { read, stdout } = await initIn(files);
+    expect(parse(read("pnpm-workspace.yaml"))).toEqual({ allowBuilds: { esbuild: false } });
+    expect(stdout).not.toContain("pnpm install fails");
+  });
+
+  test("pnpm 9 gets no settings, which it would reject", async () => {
+    const { read } = await initIn({ "package.json": { packageManager: "pnpm@9.15.9" } });
+    expect(() => read("pnpm-workspace.yaml")).toThrow("ENOENT");
+  });
+
+  test.each([
+    ["packages: []\n# esbuild: false\n", true],
+    ["allowBuilds:\n  esbuild: set this to true or false\n", true],
+    ["allowBuilds:\n  esbuild: true\n", false],
+  ])("pnpm's settings are kept, and init says what they lack: %j", async (settings, isLacking) => {
+    const files = { "package.json": { packageManager: "pnpm@12.31.0" }, "pnpm-workspace.yaml": settings };
+    const { read, stdout } = await initIn(files);
+    expect(read("pnpm-workspace.yaml")).toBe(settings);
+    expect(stdout.includes('Add "esbuild: false" under "allowBuilds"')).toBe(isLacking);
+  });
+
   test("CI enables modern Yarn, and does not expect node_modules", async () => {
     const { commands, read } = await initIn({ "package.json": { packageManager: "yarn@4.9.0" } });
     expect(commands()[0]).toBe("corepack enable");
