@@ -13,7 +13,7 @@ import { type Replayed, replayText } from "../report/parts/failure.ts";
 import { present } from "../report/parts/layout.ts";
 import { nearLine } from "../report/trace/trace-of.ts";
 import { type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
-import { isDeparture } from "../trace/saved.ts";
+import { isDeparture, KEPT } from "../trace/saved.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
 import { additionsIn, withAdditions } from "./additions.ts";
 import { EXIT } from "./exit.ts";
@@ -92,6 +92,11 @@ export type NamedTrace = Awaited<ReturnType<typeof traceNamed>>;
  */
 export async function traceNamed(command: string, folder: string, options: Options) {
   const isJson = (word = "") => word.endsWith(".json");
+  const traces = options.words.filter(isJson);
+  if (traces.length > 1)
+    throw new SynodError("unknownOption", `${command} takes one trace, but was given ${traces.length}`, {
+      hint: `Run it once for each. \`synod check\` replays all the traces in ${KEPT}/.`,
+    });
   const [first, second] = options.words;
   const words = isJson(second) && !isJson(first) ? options.words.toReversed() : options.words;
   const [path, file, ...rest] = words;
