@@ -2,6 +2,7 @@
 
 import { settledBy, withSaved } from "../analysis/conclusion.ts";
 import type { Counterexample } from "../analysis/result.ts";
+import { uncoveredBy, withStaleTraces } from "../analysis/stale-traces.ts";
 import { lookingAt } from "../base/running.ts";
 import { checkWithin } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
@@ -99,7 +100,7 @@ export async function searchOne(chosen: Chosen, input: SearchInput, { onViolatio
   lookingAt(chosen.name, options.limits.time);
   const model = chosen.build();
   const own = savedOf(saved, folder, chosen);
-  const retried = retriedOn(model, own);
+  const retried = retriedOn(model, own, chosen.whole?.());
   const isShown = isPreviewed(model, options, names.length);
   const scope = requestedScope(options, folder, model, chosen);
   const statistics = scope === undefined && needsStatistics(options);
@@ -108,5 +109,6 @@ export async function searchOne(chosen: Chosen, input: SearchInput, { onViolatio
   const gone = settledBy(found, retried).filter(({ outcome }) => outcome !== "fails");
   const answer = { result: withSaved(found, retried), gone };
   if (options.near !== undefined) return withoutSavedFailure(answer, options.near, folder);
-  return await withSurroundings(answer, chosen, own, wanted);
+  const guarded = await withSurroundings(answer, chosen, own, wanted);
+  return { ...guarded, result: withStaleTraces(guarded.result, model, uncoveredBy(found, guarded.gone), own) };
 }

@@ -1,9 +1,8 @@
 /** The confined searches of `synod check`: the one that its options ask for, and those around saved failures. */
 import { resolve } from "node:path";
 import { performance } from "node:perf_hooks";
-import { isPartial } from "../analysis/conclusion.ts";
 import { knowsViolationWithoutTrace } from "../analysis/findings.ts";
-import type { CheckResult } from "../analysis/result.ts";
+import { uncoveredBy } from "../analysis/stale-traces.ts";
 import { lookingAt } from "../base/running.ts";
 import { Allowance } from "../check/allowance.ts";
 import { checkWithin } from "../check/check.ts";
@@ -13,7 +12,7 @@ import type { Checkable } from "../define/model.ts";
 import { isEvaluable } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
 import type { Checked } from "../report/run.ts";
-import type { Retried, SavedFailure } from "../trace/saved.ts";
+import type { SavedFailure } from "../trace/saved.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
 
@@ -42,7 +41,7 @@ export async function withSurroundings(
   saved: readonly SavedFailure[],
   options: CheckOptions,
 ): Promise<Answer> {
-  const uncovered = answer.gone.filter((retried) => !isCovered(retried, answer.result));
+  const uncovered = uncoveredBy(answer.result, answer.gone);
   if (uncovered.length === 0 || answer.result.verdict === "violated") return answer;
   const model = build();
   const guarded = saved.filter((each) => uncovered.some(({ path }) => path === each.path) && canGuard(model, each));
@@ -67,14 +66,6 @@ export async function withSurroundings(
 /** The result of `--near` is the verdict on its trace, so a note that the trace is gone would only cast doubt on it. */
 export function withoutSavedFailure({ result, gone }: Answer, trace: string, folder: string): Answer {
   return { result, gone: gone.filter(({ path }) => resolve(folder, path) !== resolve(folder, trace)) };
-}
-
-function isCovered({ property }: Retried, result: CheckResult): boolean {
-  if (isPartial(result) || result.replayOf !== undefined) return false;
-  const { inconclusive, properties } = result;
-  return (
-    inconclusive?.kind !== "limit" || properties.some(({ name, status }) => name === property && status === "held")
-  );
 }
 
 /** A confined search decides only safety. A run that was saved without a failure has no fix to confirm. */

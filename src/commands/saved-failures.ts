@@ -4,14 +4,17 @@
  */
 import { performance } from "node:perf_hooks";
 import { resultOfSaved } from "../analysis/conclusion.ts";
+import { withStaleTraces } from "../analysis/stale-traces.ts";
 import type { CheckOptions } from "../check/options.ts";
 import type { Checkable, Model } from "../define/model.ts";
 import { reasonOf, SynodError } from "../errors.ts";
-import type { Answer } from "../report/run.ts";
+import type { Answer, Checked } from "../report/run.ts";
+import { namesOnlyIn, renamedParameters } from "../trace/renamed.ts";
 import { baseOf, isAbout, KEPT, type Retried, retriedOn, type SavedFailure, savedIn } from "../trace/saved.ts";
+import { partsOf, type Word } from "./model-argument.ts";
 import { withSurroundings } from "./near.ts";
 import type { Options } from "./options.ts";
-import type { Chosen, Entry } from "./selection.ts";
+import { type Chosen, type Entry, placeOf } from "./selection.ts";
 import { savedOf } from "./traces.ts";
 
 /** Returns the saved failures that the options ask for. Calls `onError` for each file that is not a valid trace. */
@@ -22,7 +25,7 @@ export function savedFor(folder: string, { properties }: Options, onError: (thro
 }
 
 /** Returns whether one of the configurations replays a saved failure. */
-export function isReplayedBy(chosen: readonly Chosen[], saved: SavedFailure, folder: string): boolean {
+function isReplayedBy(chosen: readonly Chosen[], saved: SavedFailure, folder: string): boolean {
   return chosen.some(({ name, file, outline, replays }) => {
     if (replays !== undefined) return replays.path === saved.path;
     // A configuration without an outline cannot be built, which is an error in any case.
@@ -31,7 +34,25 @@ export function isReplayedBy(chosen: readonly Chosen[], saved: SavedFailure, fol
   });
 }
 
-/** Returns an entry for each saved failure of the models that none of the configurations replays. */
+/** Returns the saved failures that the command line includes, but that none of its configurations replays. */
+export function unreplayedAmong(
+  saved: readonly SavedFailure[],
+  chosen: readonly Chosen[],
+  folder: string,
+  { words, set, near }: Options,
+): SavedFailure[] {
+  const parts = words.map((word) => partsOf(folder, word));
+  const isOne = ({ file, name }: Word) => name !== undefined && (file !== undefined || name.includes("/"));
+  if (parts.some(isOne) || Object.keys(set).length > 0 || near !== undefined) return [];
+  const models = new Set(chosen.map(({ name }) => baseOf(name)));
+  const isAsked = ({ trace }: SavedFailure) =>
+    words.length === 0 ||
+    models.has(baseOf(trace.model)) ||
+    parts.some(({ file }) => file !== undefined && placeOf(folder, file) === trace.file);
+  return saved.filter((each) => isAsked(each) && !isReplayedBy(chosen, each, folder));
+}
+
+/** Returns an entry for each saved failure that none of the configurations replays. */
 export function replaysFor(
   models: readonly Entry[],
   chosen: readonly Chosen[],
@@ -39,32 +60,62 @@ export function replaysFor(
   options: Options,
 ): Chosen[] {
   // The session reports the files that cannot be read.
-  return savedFor(folder, options, () => {}).flatMap((saved) => {
+  const all = savedFor(folder, options, () => {});
+  const unreplayed = unreplayedAmong(all, chosen, folder, options);
+  return all.flatMap((saved): Chosen | [] => {
     const { path, trace } = saved;
+    const name = `${baseOf(trace.model)}/${path.replaceAll("\\", "/")}`;
     const isOwner = ({ model, file }: Entry) =>
       model.modelName === baseOf(trace.model) && savedOf([saved], folder, { file }).length > 0;
     const owner = models.find(isOwner);
-    if (owner === undefined) return [];
+    if (owner === undefined) return unreplayed.includes(saved) ? withoutModel(name, saved) : [];
     const { model, file } = owner;
+    const defaults = defaultsOf(model);
+    const renamed = renamedParameters(trace.parameters, defaults);
     // A parameter that is newer than the trace has its default, so a seeded bug does not stand in for the real one.
-    const completed = { ...saved, trace: { ...trace, parameters: { ...defaultsOf(model), ...trace.parameters } } };
-    if (isReplayedBy(chosen, completed, folder)) return [];
-    const name = `${model.modelName}/${path.replaceAll("\\", "/")}`;
+    const completed = withParameters(saved, defaults);
+    const guessed = withParameters(saved, { ...defaults, ...renamed });
+    // A wrong guess could turn on a bug, so it is used only if a configuration has these values.
+    const isConfirmed = configurationsOf(model, guessed).length > 0;
+    const isInDoubt = !isConfirmed && Object.entries(renamed).some(([each, value]) => defaults[each] !== value);
+    const replays = isInDoubt ? saved : guessed;
+    if (!isInDoubt && isReplayedBy(chosen, guessed, folder)) return [];
     const about = [model.about, "a saved failure"] as const;
     const added = options.with.length > 0 && { with: options.with };
-    return [{ name, file, ...added, about, replays: saved, build: () => ({ ...builtFor(model, completed), name }) }];
+    const build = () => ({ ...builtFor(model, isInDoubt ? completed : guessed), name });
+    return { name, file, ...added, about, replays, build };
+  });
+}
+
+/** A failure whose model no longer exists must not be mistaken for fixed. */
+function withoutModel(name: string, replays: SavedFailure): Chosen {
+  const build = () => {
+    throw new SynodError("unknownModel", "no configuration matches its model and parameters");
+  };
+  return { name, file: undefined, about: ["", "a saved failure"], replays, build };
+}
+
+/** Adds the parameters that a trace does not have. */
+function withParameters({ path, trace }: SavedFailure, others: Checkable["parameters"]): SavedFailure {
+  return { path, trace: { ...trace, parameters: { ...others, ...trace.parameters } } };
+}
+
+/** Returns the configurations that have the parameters of a trace. */
+function configurationsOf(model: Model, { trace }: SavedFailure) {
+  return model.configurations.filter(({ set }) => {
+    const parameters = { ...defaultsOf(model), ...set } as Checkable["parameters"];
+    return isAbout(trace, { name: model.modelName, parameters });
   });
 }
 
 /** A seeded bug is meant to fail, so a trace with its parameters is expected to. */
-function builtFor(model: Model, { trace }: SavedFailure): Checkable {
-  const known = Object.entries(trace.parameters).filter(([name]) => Object.hasOwn(model.parameters, name));
+function builtFor(model: Model, saved: SavedFailure): Checkable {
+  const { parameters, property } = saved.trace;
+  const known = Object.entries(parameters).filter(([name]) => Object.hasOwn(model.parameters, name));
   const built = model(Object.fromEntries(known));
-  const isSeeded = model.configurations.some(({ set, expect }) => {
-    const values = { ...defaultsOf(model), ...set } as Checkable["parameters"];
-    return expect !== undefined && isAbout(trace, { name: model.modelName, parameters: values });
-  });
-  return isSeeded ? { ...built, expect: { violates: trace.property } } : built;
+  const [expect] = configurationsOf(model, saved).flatMap((each) => each.expect ?? []);
+  if (expect === undefined) return built;
+  return { ...built, expect: built.properties.some(({ name }) => name === property) ? { violates: property } : expect };
 }
 
 const defaultsOf = ({ parameters }: Model) =>
@@ -79,14 +130,26 @@ export async function replayed(chosen: Chosen, saved: SavedFailure, options: Che
     result: resultOfSaved({ ...model, name }, retried, (performance.now() - startedAt) / 1000),
     gone: retried.outcome === "fails" ? [] : [retried],
   });
+  const warned = ({ result, gone }: Pick<Checked, "result" | "gone">, model?: Checkable) => ({
+    result: withStaleTraces(result, model, gone, [saved]),
+    gone,
+  });
   const known = { path, property: trace.property };
+  const lost = (reason: string, missing: string): Retried => ({ ...known, outcome: "lost", reason, missing });
   try {
     const model = build();
-    const answer = conclude(model, retriedOn(model, [saved])[0] ?? { ...known, outcome: "fixed" });
-    return await withSurroundings(answer, chosen, [saved], options);
+    const [retried] = retriedOn(model, [saved]);
+    // `retriedOn` leaves out a failure only if its parameters are in doubt.
+    if (retried === undefined && !trace.wasFine) {
+      const names = namesOnlyIn(trace.parameters, model.parameters).join(" and ");
+      return warned(conclude(model, lost("the parameters of the model have changed", `the parameter ${names}`)), model);
+    }
+    const answer = conclude(model, retried ?? { ...known, outcome: "fixed" });
+    return warned(await withSurroundings(answer, chosen, [saved], options), model);
   } catch (thrown) {
-    // The model no longer accepts the value of a parameter.
-    if (!(thrown instanceof SynodError) || thrown.kind !== "badParameter") throw thrown;
-    return conclude({ parameters: trace.parameters }, { ...known, outcome: "lost", reason: reasonOf(thrown) });
+    if (!(thrown instanceof SynodError) || !["badParameter", "unknownModel"].includes(thrown.kind)) throw thrown;
+    const model = `the model ${baseOf(trace.model)}${trace.file === undefined ? "" : ` in ${trace.file}`}`;
+    const missing = thrown.kind === "unknownModel" ? model : "a model that accepts its parameters";
+    return warned(conclude({ parameters: trace.parameters }, lost(reasonOf(thrown), missing)));
   }
 }

@@ -20,6 +20,7 @@ import {
   PAST,
   type Report,
   type Result,
+  replayIn,
 } from "./run.ts";
 import { troublesOf, troublesOfRun } from "./trouble.ts";
 
@@ -68,8 +69,9 @@ function suiteOf(outcome: AnyOutcome): Suite {
   if (!isFound(outcome))
     return { name: outcome.name, cases: troubles.map(({ messages, render }) => errorCase(messages[0], render?.())) };
   const { result, traces, replays, explanations } = outcome;
-  const { failures, points } = accountOf(result);
+  const { failures, points, words } = accountOf(result);
   const from = fromText(result);
+  const undecided = replayIn(result) === undefined ? "the search stopped early" : `the saved failure ${words}`;
   const caseOf = (name?: string, mark = ""): Case => {
     const about = troubles.filter(({ property }) => property === name);
     const failure = failures.find(({ counterexample }) => counterexample.property === name);
@@ -77,7 +79,7 @@ function suiteOf(outcome: AnyOutcome): Suite {
     const extent = hasHeld && from !== "" && about.length === 0 ? `held${from}` : undefined;
     const text = failure ? failureText({ result, traces, replays, explanations }, failure, PAGE) : extent;
     const message = about.flatMap((each) => each.messages).join("; ");
-    const open = { "?": "undecided: the search stopped early", "◇": "not reached so far" }[mark];
+    const open = { "?": `undecided: ${undecided}`, "◇": "not reached so far" }[mark];
     const outcome = about.length > 0 ? "failure" : open === undefined ? "passed" : "skipped";
     return { name, text, outcome, type: about[0]?.kind, message: message || open };
   };

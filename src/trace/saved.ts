@@ -7,9 +7,11 @@ import { join } from "node:path";
 import { withText } from "../base/shell.ts";
 import type { Evidence } from "../define/evidence.ts";
 import type { Checkable } from "../define/model.ts";
+import { isEvaluable, isLiveness } from "../define/property.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
 import { type FailingRun, reevaluate, subjectOf } from "./exception.ts";
+import { missingFromSystem, renamedParameters } from "./renamed.ts";
 import type { Replay } from "./replay.ts";
 import { readTrace, type Trace } from "./trace-file.ts";
 
@@ -26,7 +28,13 @@ export type Retried = { readonly path: string; readonly property: string } & (
   | ({ readonly outcome: "fails"; readonly evidence: Evidence; readonly initial: number } & Omit<Replay, "states">)
   | { readonly outcome: "fixed"; readonly near?: Surroundings }
   /** The trace can no longer be replayed to the end, so its outcome is unknown. */
-  | { readonly outcome: "lost"; readonly reason: string; readonly near?: Surroundings }
+  | {
+      readonly outcome: "lost";
+      readonly reason: string;
+      /** Something that the trace needs and that is no longer defined, such as `the property agreement`. */
+      readonly missing?: string;
+      readonly near?: Surroundings;
+    }
 );
 
 /** The outcome of searching the runs near a saved failure that no complete search covers. */
@@ -82,14 +90,58 @@ function tracesIn(root: string, folder: string, onError: (failure: unknown) => v
 
 /**
  * Replays the saved failures that match this model and its parameters. A trace that was saved without a failure is
- * included only if it fails now. Throws a ModelError if a trace ends in an exception, as a search would.
+ * included only if it fails now, and so is one that may have had another value for a renamed parameter. `whole` also
+ * has the properties that the check leaves out. Throws a ModelError if a trace ends in an exception, as a search would.
  */
-export function retriedOn<State>(model: Checkable<State>, saved: readonly SavedFailure[]): Retried[] {
+export function retriedOn<State>(model: Checkable<State>, saved: readonly SavedFailure[], whole = model): Retried[] {
   const own = saved.filter(({ trace }) => isAbout(trace, model));
-  return own.flatMap((each) => {
+  return own.flatMap((each): Retried | [] => {
+    const { trace } = each;
     const retried = retry(model, each);
-    return retried.outcome === "fixed" && each.trace.wasFine ? [] : [retried];
+    if (retried.outcome === "fails") return retried;
+    const known = [...model.properties, ...whole.properties].map(({ name }) => name);
+    const lacksProperty = trace.verdict !== "step threw" && !known.includes(trace.property);
+    const failure = otherFailure(model, each, lacksProperty);
+    if (failure !== undefined) return failure;
+    if (!isAbout({ ...trace, parameters: renamedParameters(trace.parameters, model.parameters) }, model)) return [];
+    if (retried.outcome === "fixed") return trace.wasFine ? [] : retried;
+    const missing = missingFor(model, trace, lacksProperty);
+    return missing === undefined ? retried : { ...retried, missing };
   });
+}
+
+/**
+ * Checks a saved run against the other properties. Those about whole runs may need a search, and a seeded bug may
+ * violate any, so in these cases it does so only if the run's own property may have been renamed.
+ */
+function otherFailure<State>(model: Checkable<State>, { path, trace }: SavedFailure, lacksProperty: boolean) {
+  const verdict = lacksProperty ? trace.verdict : "violated";
+  for (const property of model.properties) {
+    const { name, kind } = property;
+    if (name === trace.property && verdict === trace.verdict) continue;
+    if (kind === "sometimes" && verdict === "violated") continue;
+    if (!lacksProperty && (model.expect !== undefined || !isEvaluable(property))) continue;
+    const loop = isLiveness(property) ? trace.loop : undefined;
+    const retried = retry(model, { path, trace: { ...trace, property: name, verdict, loop } });
+    if (retried.outcome === "fails") return retried;
+  }
+  return undefined;
+}
+
+/** A trace is not stale if it never failed, or if it is meant for a check with other properties. */
+function missingFor<State>({ system, properties }: Checkable<State>, trace: Trace, lacksProperty: boolean) {
+  if (trace.wasFine) return undefined;
+  if (lacksProperty) return trace.with === undefined ? `the property ${trace.property}` : undefined;
+  const isChecked = trace.verdict === "step threw" || properties.some(({ name }) => name === trace.property);
+  return isChecked ? missingFromSystem(system, trace) : undefined;
+}
+
+/** Returns whether neither the replay of a trace nor the search near it could find its bug. */
+export function guardsNothing(retried: Retried): boolean {
+  if (retried.outcome !== "lost") return false;
+  const { missing, near } = retried;
+  const isExhausted = near !== undefined && near.level !== null;
+  return near?.isVacuous === true || (missing !== undefined && !isExhausted);
 }
 
 /** Whether a trace belongs to this model: the names match, and so do all the parameters they have in common. */

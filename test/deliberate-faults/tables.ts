@@ -11,6 +11,7 @@ import { recoveryFaults } from "./recovers.ts";
 import { regressions } from "./regressions.ts";
 import { logFaults } from "./replicated-log.ts";
 import { logExtensionFaults } from "./replicated-log-extensions.ts";
+import { savedFailureFaults } from "./saved-failures.ts";
 import { shrinkingFaults } from "./shrinking.ts";
 import { stateMachineFaults } from "./state-machine.ts";
 
@@ -24,6 +25,7 @@ export const checkerFaults = [
   ...diagramLivenessFaults,
   ...stateMachineFaults,
   ...claimFaults,
+  ...savedFailureFaults,
   ...shrinkingFaults,
   ...randomRunFaults,
   ...conformanceFaults,

@@ -94,7 +94,7 @@ test("a failure is fixed if it passes, and lost if it cannot run or its property
   const saved = [
     trace({ steps: [ask(0)] }),
     trace({ steps: [grant(0)] }),
-    trace({ property: "fairness" }),
+    trace({ property: "fairness", steps: [ask(0)] }),
     trace({ steps: [ask(0)], initial: 7 }),
   ];
   expect(retriedOn(buggy, saved)).toEqual([
@@ -105,7 +105,13 @@ test("a failure is fixed if it passes, and lost if it cannot run or its property
       outcome: "lost",
       reason: "step 1 is no longer possible: server 0 → client 0 grant",
     },
-    { path: "x", property: "fairness", outcome: "lost", reason: `${buggy.name} has no property fairness` },
+    {
+      path: "x",
+      property: "fairness",
+      outcome: "lost",
+      reason: `${buggy.name} has no property fairness`,
+      missing: "the property fairness",
+    },
     { path: "x", property: "mutual-exclusion", outcome: "lost", reason: "the model has no initial state number 7" },
   ]);
 });

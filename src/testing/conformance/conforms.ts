@@ -8,7 +8,7 @@ import { printable } from "../../base/printable.ts";
 import { warning } from "../../base/warning.ts";
 import { emitWarnings } from "../../define/fields.ts";
 import type { Checkable, Model } from "../../define/model.ts";
-import type { System } from "../../define/system.ts";
+import { nodesByComponent, type System } from "../../define/system.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { type Candidate, candidatesOf } from "../../shrink/candidates.ts";
 import { IndependentRuns } from "../../simulate/independent-runs.ts";
@@ -131,7 +131,9 @@ class ConformanceTest {
     const { name, model } = this.role;
     const warn = (sentence: string) => emitWarnings([warning("unreplayable-departure", [], sentence)]);
     for (const { path, trace } of departuresIn(process.cwd(), KEPT, (thrown) => warn(reasonOf(thrown)))) {
-      if (!isAbout(trace, model) || roleIn(trace) !== name) continue;
+      // The trace of a renamed role belongs to no test, so it must not be left to another one.
+      const isOfOtherRole = roleIn(trace) !== name && nodesByComponent(model.system).includes(`${roleIn(trace)} 0`);
+      if (!isAbout(trace, model) || isOfOtherRole) continue;
       try {
         replay(model.system.fresh(), trace.initial, trace.steps);
       } catch (thrown) {

@@ -1,5 +1,5 @@
 // `conforms` with implementations in the test's own process.
-import { cpSync, existsSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import fc from "fast-check";
@@ -179,6 +179,12 @@ describe("a departure", () => {
     expect((await errorOf(countsStaleVotes, ballot(), { depth: 1 })).message).toContain("saved in traces/stale.json");
     expect((await run(folder, ["replay", "traces/stale.json"])).stderr).toContain("Pass it to `conforms`");
     expect((await run(folder, ["check", "two-phase-commit/", "--strict"])).stdout).not.toContain("stale.json");
+    const emitted = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const text = readFileSync(join(folder, "traces/stale.json"), "utf8");
+    writeFileSync(join(folder, "traces/stale.json"), text.replaceAll(JSON.parse(text).evidence.details.role, "former"));
+    await conforms(ballot(), correct, FEW);
+    expect(emitted.mock.calls.join()).toContain("stale.json can no longer be replayed");
+    emitted.mockRestore();
     rmSync(join(folder, "traces"), { recursive: true });
   });
 

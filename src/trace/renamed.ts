@@ -1,0 +1,77 @@
+/**
+ * Finds the names in a trace that its model no longer has. A fix and a rename both stop a trace from failing, but only
+ * after a fix would it fail again if the bug returned.
+ */
+import type { AnyNode } from "../actors/actors.ts";
+import { causeOf, type Event } from "../define/event.ts";
+import { externalEventsIn } from "../define/external.ts";
+import { nodesByComponent, type System } from "../define/system.ts";
+import { eventText } from "./describe.ts";
+import { enabledIn, startOf, stepsWith } from "./interpret.ts";
+import type { Events } from "./retrace.ts";
+import { throwing, thrownIn } from "./throwing.ts";
+import type { Trace } from "./trace-file.ts";
+
+type Parameters = Trace["parameters"];
+
+/**
+ * Guesses the values that a trace has for renamed parameters, and returns them under their present names. Each
+ * parameter that is gone is paired with a new one, preferably of the same type.
+ */
+export function renamedParameters(saved: Parameters, present: Parameters): Parameters {
+  let unpaired = namesOnlyIn(present, saved);
+  const pairs = Object.entries(saved).flatMap(([old, value]) => {
+    if (Object.hasOwn(present, old)) return [];
+    const name = unpaired.find((each) => typeof present[each] === typeof value) ?? unpaired[0];
+    unpaired = unpaired.filter((each) => each !== name);
+    return name === undefined ? [] : [[name, value] as const];
+  });
+  return Object.fromEntries(pairs);
+}
+
+export const namesOnlyIn = (these: object, those: object): string[] =>
+  Object.keys(these).filter((name) => !Object.hasOwn(those, name));
+
+/** Describes the first thing that the steps of a run need and that the system does not define. */
+export function missingFromSystem(system: System<unknown>, run: Events): string | undefined {
+  for (const { event } of run.steps) {
+    const external = externalEventsIn(event).find((each) => system.hasExternalEvent?.(each) === false);
+    const missing = external ? `the event "${eventText(external)}"` : missingForMessage(system, causeOf(event));
+    if (missing !== undefined) return missing;
+  }
+  // A step that is not part of the run may throw, which is for a search to report.
+  return renamedField(throwing(system.fresh()), run);
+}
+
+function missingForMessage(system: System<unknown>, event: Event): string | undefined {
+  if (!("message" in event)) return undefined;
+  const nodes = nodesByComponent(system);
+  const absent = [event.from, event.node].find((node) => !nodes.includes(node));
+  if (absent !== undefined) return `the node ${absent}`;
+  const receiver = system.components.find(({ name }) => name === event.node)?.definition as AnyNode | undefined;
+  // Sequential code has no table of handlers.
+  if (receiver === undefined || receiver.sequential !== undefined) return undefined;
+  const { type } = event.message;
+  return receiver.on?.[type] === undefined ? `a handler for ${type} in ${event.node}` : undefined;
+}
+
+/** Messages are not declared, so their fields show only where the run breaks off. */
+function renamedField(system: System<unknown>, { initial, steps }: Events): string | undefined {
+  if (initial >= system.initial.length) return undefined;
+  let state = startOf(system, initial);
+  for (const { event, choice } of steps) {
+    const next = stepsWith(system, state, event)[choice];
+    if (next === undefined) return enabledIn(system, state).flatMap((each) => replacedFields(event, each.event))[0];
+    if (thrownIn(next.after) !== undefined) break;
+    state = next.after;
+  }
+  return undefined;
+}
+
+/** A message that has only gained or only lost fields is the usual result of a fix. */
+function replacedFields(saved: Event, enabled: Event): string[] {
+  if (!("message" in saved && "message" in enabled) || saved.node !== enabled.node) return [];
+  const [old, present] = [saved.message, enabled.message];
+  if (old.type !== present.type || namesOnlyIn(present, old).length === 0) return [];
+  return namesOnlyIn(old, present).map((field) => `the field ${field} of ${old.type}`);
+}

@@ -1,0 +1,31 @@
+/** Faults that let a saved failure pass after a rename. */
+import type { CaughtByTest } from "./fault.ts";
+
+const test = "test/e2e/commands/renames.test.ts";
+
+export const savedFailureFaults: readonly CaughtByTest[] = [
+  {
+    what: "a saved failure passed after its property was renamed",
+    file: "src/trace/saved.ts",
+    right: "if (failure !== undefined) return failure;",
+    wrong: "",
+    test,
+    name: "a saved failure still fails",
+  },
+  {
+    what: "a saved failure counted as fixed after a parameter was renamed",
+    file: "src/trace/renamed.ts",
+    right: "return Object.fromEntries(pairs);",
+    wrong: "return {};",
+    test,
+    name: "a saved failure still fails",
+  },
+  {
+    what: "a saved failure got no warning after its events were renamed",
+    file: "src/trace/saved.ts",
+    right: "isChecked ? missingFromSystem(system, trace) : undefined",
+    wrong: "undefined",
+    test,
+    name: "fails a strict check",
+  },
+];

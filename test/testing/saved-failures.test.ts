@@ -1,0 +1,48 @@
+// The matchers replay the failures in traces/, even after a rename.
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { always, defineModel, transitionSystem, violation } from "synod";
+import "synod/vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { temporaryFolder } from "../folder.ts";
+
+const folder = temporaryFolder("saved-failures");
+afterAll(() => void vi.restoreAllMocks());
+beforeAll(() => {
+  vi.spyOn(process, "cwd").mockReturnValue(folder);
+  const step = { event: { kind: "action", action: "add", args: {} }, choice: 0 };
+  const origin = { formatVersion: 2, tool: "synod 0.5.0", model: "counter", parameters: {} };
+  const failure = { property: "small", verdict: "violated", evidence: { message: "", details: {} } };
+  const trace = { ...origin, ...failure, initial: 0, steps: [step, step, step] };
+  mkdirSync(join(folder, "traces"));
+  writeFileSync(join(folder, "traces/small.json"), JSON.stringify(trace));
+});
+
+const counter = ({ property = "small", action = "add", limit = 3 }) =>
+  defineModel({
+    name: "counter",
+    about: "counts",
+    parameters: {},
+    build: () => ({
+      system: transitionSystem({
+        initial: { count: 0 },
+        actions: [{ name: action, reads: ["count"], next: ({ count }) => ({ count: (count + 1) % (limit + 1) }) }],
+      }),
+      properties: [always(property, ({ count }: { count: number }) => (count < 3 ? undefined : violation("large")))],
+    }),
+  })();
+
+const PARTIAL = { external: 1, strict: true };
+
+test("a saved run violates a renamed property", async () => {
+  await expect(expect(counter({ property: "low" })).toHold([], PARTIAL)).rejects.toThrow("saved in traces/small.json");
+});
+
+test("a renamed action fails a strict assertion about some of the runs", async () => {
+  await expect(expect(counter({ action: "grow" })).toHold([], PARTIAL)).rejects.toThrow("guards nothing");
+});
+
+test("a fix passes if the trace or an exhaustive search guards it", async () => {
+  await expect(counter({ limit: 2 })).toHold([], PARTIAL);
+  await expect(counter({ limit: 2, action: "grow" })).toHold([], { strict: true });
+});
