@@ -48,7 +48,7 @@ export const claimFaults: readonly CaughtByTest[] = [
     right: "changeablesMet === before",
     wrong: "Object.isFrozen(object)",
     test: "test/define/text-of-views.test.ts",
-    name: "the string of",
+    name: "follows its getters",
   },
   {
     what: "the page called any differing step the cause",
