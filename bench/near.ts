@@ -5,9 +5,10 @@
  *     node --conditions=synod-source --import tsx bench/near.ts WHAT [--row PATTERN]
  *
  * - `repaired`: whether level 0 is exhausted with the fix.
+ * - `confirmed`: the same with rising levels and random runs, which must not refute the fix.
  * - `unrepaired`: level 0 with the bug, which must fail. The trace itself does so.
  * - `unreplayed`: the same with a trace that cannot be replayed, so that only the search can find the bug.
- * - `incomplete`: the level at which each incomplete fix is caught, beside the result of `synod replay`.
+ * - `incomplete`: where each incomplete fix is caught, beside the result of `synod replay`.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -26,7 +27,7 @@ const VIOLATED = 1;
 
 const LEVEL_0_SECONDS = 60;
 const LEVEL_0 = ["--external", "0", "--time", `${LEVEL_0_SECONDS}s`];
-const RISING_LEVELS = ["--time", "30s"];
+const INCOMPLETE_SECONDS = 30;
 
 interface Setting {
   readonly row: RegExp;
@@ -40,7 +41,12 @@ interface Reported {
   readonly inconclusive?: { readonly kind: string };
   readonly distinct?: number;
   /** `level` is the highest level that was exhausted, and `searched` is that of the last search. */
-  readonly external?: { readonly level: number | null; readonly searched: number };
+  readonly external?: {
+    readonly level: number | null;
+    readonly searched: number;
+    readonly isBeyond?: true;
+    readonly isReplay?: true;
+  };
 }
 
 async function checkNear(
@@ -95,6 +101,17 @@ async function measureRepaired(setting: Setting): Promise<void> {
   console.log(`\nLevel 0 is exhausted within ${LEVEL_0_SECONDS} s for ${finished.length} of ${results.length}.`);
 }
 
+async function measureConfirmed({ row, folder }: Setting): Promise<void> {
+  const options = ["--set", "bug=false", "--time", `${LEVEL_0_SECONDS}s`];
+  const results: Checked[] = [];
+  for (const model of tracedModels.filter((name) => row.test(name)))
+    results.push(await checkNear(`models/published/${model}.ts`, model, options, folder));
+  console.log(tableOfLevel0(results));
+  console.log(
+    `\n${results.filter(({ exitCode }) => exitCode === EXHAUSTED).length} of ${results.length} are confirmed.`,
+  );
+}
+
 async function measureUnrepaired(setting: Setting): Promise<void> {
   const results = await checkLevel0(true, setting);
   console.log(tableOfLevel0(results));
@@ -122,30 +139,32 @@ async function measureIncomplete({ row, folder }: Setting): Promise<void> {
   let caught = 0;
   for (const fix of incompleteFixes.filter(({ model }) => row.test(model))) {
     const file = writeEditedModel(fix, folder);
-    const { exitCode, external, cpu } = await checkNear(file, fix.model, RISING_LEVELS, folder);
-    if (exitCode === VIOLATED) caught += 1;
+    const { exitCode, external, cpu } = await checkNear(file, fix.model, [], folder);
+    if (exitCode === VIOLATED && cpu <= INCOMPLETE_SECONDS) caught += 1;
+    const search = external?.isBeyond ? "whole model" : `level ${external?.searched}`;
     rows.push([
       `\`${fix.model}\`: ${fix.about}`,
       replayResult(file, fix.model),
-      exitCode === VIOLATED ? `${external?.searched}` : "missed",
+      exitCode === VIOLATED ? (external?.isReplay ? "the trace, with waiting" : search) : "missed",
       `${external?.level ?? "none"}`,
       `${digits(cpu)} s`,
     ]);
   }
-  console.log(table(columnsOf("incomplete fix", "replay", "caught at level", "level exhausted", "CPU time"), rows));
-  console.log(`\n${caught} of ${rows.length} are caught.`);
+  console.log(table(columnsOf("incomplete fix", "replay", "caught in", "level exhausted", "CPU time"), rows));
+  console.log(`\n${caught} of ${rows.length} are caught within ${INCOMPLETE_SECONDS} s.`);
 }
 
 const { values, positionals } = parseArgs({ options: { row: { type: "string" } }, allowPositionals: true });
 const parts = {
   repaired: measureRepaired,
+  confirmed: measureConfirmed,
   unrepaired: measureUnrepaired,
   unreplayed: measureUnreplayed,
   incomplete: measureIncomplete,
 };
 const measure = new Map(Object.entries(parts)).get(positionals[0] ?? "");
 if (measure === undefined)
-  throw new BenchFailure("say what to measure: repaired, unrepaired, unreplayed or incomplete");
+  throw new BenchFailure("say what to measure: repaired, confirmed, unrepaired, unreplayed or incomplete");
 
 // The edited models import `synod`, which resolves only inside the repository.
 const folder = mkdtempSync(join(REPORTS, "synod-near-"));

@@ -112,7 +112,7 @@ const NEAR: readonly Section[] = [
     title: "Incomplete fixes",
     about:
       "Ten model-labelled fixes, written without knowledge of the results. Each defeats the replay, and a scenario shows that\n" +
-      "it is still faulty. The levels rise for at most 30 seconds.",
+      "it is still faulty. The levels and the random runs get their default amounts of work.",
     command: `${FROM_SOURCE} bench/near.ts incomplete`,
   },
 ];

@@ -1,5 +1,8 @@
 /** Tells which timeouts, actions and faults an actor system has, so that a trace of an earlier model can be checked. */
 import type { Event } from "../define/event.ts";
+import { externalEventsIn } from "../define/external.ts";
+import type { Network } from "../define/network.ts";
+import type { RecordedStep } from "../define/system.ts";
 import { type Node, ownStepOf } from "./actors.ts";
 import { type Budget, mayStrike } from "./faults.ts";
 import { allowsPartition } from "./partitions.ts";
@@ -13,4 +16,40 @@ export function hasExternalEvent(nodes: readonly Node[], budgets: readonly Budge
   if (event.kind !== "timeout" && event.kind !== "act") return budget !== undefined && mayStrike(budget, node);
   // The steps of sequential code have no definitions.
   return ownStepOf(node.definition, event) !== undefined || node.definition.sequential !== undefined;
+}
+
+/** Returns the events of a run that the budgets do not allow, or not that often. */
+export function faultsBeyondBudgets(
+  budgets: readonly Budget[],
+  network: Network,
+  steps: readonly RecordedStep[],
+): Event[] {
+  const budgetFor = (kind: string) => budgets.find(({ fault }) => fault === kind);
+  const spent = new Map<Budget, number>();
+  const spend = (budget: Budget) => {
+    const times = (spent.get(budget) ?? 0) + 1;
+    spent.set(budget, times);
+    return times <= budget.limit;
+  };
+  const affordsExternal = (event: Event) => {
+    const budget = budgetFor(event.kind);
+    return budget === undefined || (spend(budget) && (event.kind !== "timeout" || budget.allows(event.node)));
+  };
+  const affords = (step: RecordedStep) => {
+    const { event } = step;
+    if (endsConnection(step) && !budgetFor("restart")?.disconnects) return false;
+    if (event.kind === "heal") return budgetFor("partition")?.heals !== false;
+    if (event.kind !== "lose" && event.kind !== "duplicate") return externalEventsIn(event).every(affordsExternal);
+    const isCall = event.kind === "lose" && event.connection !== undefined;
+    // Neither a late call nor a message on a set network needs a budget.
+    if (isCall ? !event.isDisconnected : network.kind === "set") return true;
+    const budget = budgetFor(event.kind === "lose" ? "loss" : "duplication");
+    if (budget === undefined || (isCall && !budget.calls)) return false;
+    return budget.allows(event.node) && budget.messages?.includes(event.message.type) !== false && spend(budget);
+  };
+  return steps.filter((step) => !affords(step)).map(({ event }) => event);
+}
+
+function endsConnection({ event, hasDropped }: RecordedStep): boolean {
+  return event.kind === "reset" || (event.kind === "restart" && hasDropped);
 }

@@ -51,6 +51,9 @@ export class RandomRuns<State> implements Method {
   /** The first failure of each property in the granted work, and the exception that has ended the runs, if any. */
   failures: readonly MetFailure[] = [];
   exception: Outcome["exception"];
+  /** The witnesses that those runs have reached, and the actions that were enabled in them. */
+  readonly reached = new Set<string>();
+  readonly exercised = new Set<string>();
   /** The totals of the runs that begin within the granted work. */
   private accepted = { runs: 0, steps: 0, work: 0 };
   private readonly driver: Driver<State>;
@@ -123,6 +126,8 @@ export class RandomRuns<State> implements Method {
 
   private accept(run: Run): void {
     this.accepted = { ...extentOf([run], this.accepted), work: this.accepted.work + run.work };
+    for (const witness of run.reached) this.reached.add(witness);
+    for (const action of run.exercised) this.exercised.add(action);
     this.depth = Math.max(this.depth, run.depth);
     this.failures = firstOfEach([...this.failures, ...run.failures]);
     if (run.end === "thrown" && !this.isViolated) this.exception = run;

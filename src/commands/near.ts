@@ -1,7 +1,9 @@
 /** The confined searches of `synod check`: the one that its options ask for, and those around saved failures. */
 import { resolve } from "node:path";
 import { performance } from "node:perf_hooks";
+import { hasLostTrace, isSafety } from "../analysis/conclusion.ts";
 import { knowsViolationWithoutTrace } from "../analysis/findings.ts";
+import type { CheckResult } from "../analysis/result.ts";
 import { uncoveredBy } from "../analysis/stale-traces.ts";
 import { lookingAt } from "../base/running.ts";
 import { Allowance } from "../check/allowance.ts";
@@ -9,10 +11,10 @@ import { checkWithin } from "../check/check.ts";
 import { requireDecided, type Scope, scopeFrom, scopeOf } from "../check/confined/scope.ts";
 import type { CheckOptions } from "../check/options.ts";
 import type { Checkable } from "../define/model.ts";
-import { isEvaluable } from "../define/property.ts";
+import { needsNoContinuation } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
 import type { Checked } from "../report/run.ts";
-import type { SavedFailure } from "../trace/saved.ts";
+import type { SavedFailure, Surroundings } from "../trace/saved.ts";
 import type { Options } from "./options.ts";
 import type { Chosen } from "./selection.ts";
 
@@ -56,11 +58,18 @@ export async function withSurroundings(
     const result = await checkWithin(model, { ...options, time }, scope);
     const hasFailed = result.verdict === "violated" || knowsViolationWithoutTrace(result);
     if (hasFailed) return { result, gone: gone.filter((each) => each.path !== path) };
-    const level = result.verdict === "held" ? (result.external?.level ?? null) : null;
-    const near = { level, isVacuous: result.inconclusive?.kind === "vacuous" };
+    const near = surroundingsIn(result);
     gone = gone.map((each) => (each.path === path ? { ...each, near } : each));
   }
   return { result: answer.result, gone };
+}
+
+/** These searches do not look for witnesses beyond their levels, so one that is unreached casts no doubt. */
+function surroundingsIn({ external, properties, inconclusive }: CheckResult): Surroundings {
+  const isVacuous = external !== undefined && hasLostTrace(external);
+  const isDead = external?.isWhole && inconclusive?.kind === "vacuous";
+  const hasHeld = !isVacuous && !isDead && properties.filter(isSafety).every(({ status }) => status === "held");
+  return { level: hasHeld ? (external?.level ?? null) : null, isVacuous };
 }
 
 /** The result of `--near` is the verdict on its trace, so a note that the trace is gone would only cast doubt on it. */
@@ -71,5 +80,8 @@ export function withoutSavedFailure({ result, gone }: Answer, trace: string, fol
 /** A confined search decides only safety. A run that was saved without a failure has no fix to confirm. */
 function canGuard({ properties }: Checkable, { trace }: SavedFailure): boolean {
   if (trace.wasFine) return false;
-  return trace.verdict === "step threw" || properties.some((each) => each.name === trace.property && isEvaluable(each));
+  return (
+    trace.verdict === "step threw" ||
+    properties.some((each) => each.name === trace.property && needsNoContinuation(each))
+  );
 }

@@ -85,6 +85,7 @@ function figuresOf(covered: Covered, elapsed: number): string {
   }
   const { distinct, zones, frontier, depth, guided } = covered;
   const states = `${count(distinct)} states${zones === undefined ? "" : `  ${rough(zones)} zones`}`;
+  if (guided?.isAlone) return `${rough(guided.runs)} random runs  ${rough(guided.steps)} steps  ${usage}`;
   if (guided?.hasFound) return `violated; ${states} searched for a shorter trace  ${usage}`;
   if (Number.isNaN(covered.generated)) return `${states}  decision diagrams  ${usage}`;
   // The zones take the place of the rate, so that the line still fits.

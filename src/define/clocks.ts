@@ -24,6 +24,32 @@ export function partsOf(clock: Clock) {
   return { kind: kind as "timer" | "pause" | "message", node: node as Address, name };
 }
 
+/** The possible remaining times of the running clocks. */
+export interface Zone {
+  readonly clocks: readonly Clock[];
+  /**
+   * A difference bound matrix in canonical form, row by row. Its entry (i, j) is the largest possible value of
+   * `remaining(i) - remaining(j)`. Index 0 stands for the constant 0, and the clocks follow.
+   */
+  readonly bounds: readonly number[];
+  /**
+   * The timers that could fire and have been restarted an odd number of times. Their events differ, so that fairness
+   * sees a new timer after each restart. Otherwise it would force a watchdog to fire although it is always fed in time.
+   */
+  readonly turned: readonly Clock[];
+}
+
+/** Returns whether a clock is running and can be the next to run out. */
+export function canRunOut({ clocks, bounds }: Pick<Zone, "clocks" | "bounds">, clock: Clock): boolean {
+  const at = clocks.indexOf(clock);
+  return at >= 0 && bounds[at + 1] === 0;
+}
+
+/** Returns whether a running clock must run out by some time. */
+export function hasDeadline({ clocks, bounds }: Zone, clock: Clock): boolean {
+  return (bounds[(clocks.indexOf(clock) + 1) * (clocks.length + 1)] as number) < UNBOUNDED;
+}
+
 export type ClockOperation =
   | readonly [kind: "start", clock: Clock, least: number, most: number]
   /** Starts the clock of a message, which has no deadline while its receiver is paused. */

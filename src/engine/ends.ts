@@ -29,7 +29,7 @@ export class TrackedEnding<State> {
     this.evaluator = new Evaluator(space, [sometimes(property.name, property.goal)]);
   }
 
-  /** Checks a state whose steps may all be idle, and returns whether it is the first violation. */
+  /** Checks a state whose steps may all be idle or refused, and returns whether it is the first violation. */
   evaluateIfEnd(state: number, rows: Int32Array, base: number): boolean {
     const { space, evaluator } = this;
     // Following the idle steps costs far more than the goal does.

@@ -3,9 +3,8 @@
  * a zone exists as a value only for the moment in which a step reads it.
  */
 
-import type { Zone } from "../actors/time/zone.ts";
 import { memoised } from "../base/memo.ts";
-import type { Clock } from "../define/clocks.ts";
+import type { Clock, Zone } from "../define/clocks.ts";
 import type { Value } from "../values/value.ts";
 import { type Domain, Tuples } from "./interner.ts";
 

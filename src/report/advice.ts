@@ -1,4 +1,5 @@
 /** Chooses what to advise after a search. Without `--verbose`, only one that a limit has stopped gets any advice. */
+import { isSafety } from "../analysis/conclusion.ts";
 import type { CheckResult, Remedy } from "../analysis/result.ts";
 import { growthTexts } from "./account.ts";
 import { indented, type Layout, printable } from "./parts/layout.ts";
@@ -50,7 +51,7 @@ function optionsFor({ remedies = [], engine, properties }: CheckResult): NextSte
     // Only the explicit search can be reduced, which helps little once diagrams have overtaken it.
     reduce: engine.levels === undefined,
     // Such a search passes without deciding the other kinds of property, and so would hide their violations.
-    external: properties.every(({ kind }) => kind === "always" || kind === "step"),
+    external: properties.every(isSafety),
   };
   return remedies.filter((each) => isGoodAdvice[each]).map((each) => ({ text: REMEDIES[each] }));
 }

@@ -1,7 +1,6 @@
 /** Finds out whether a run still violates a property if one of its steps behaves as in the correct model. */
 
-import type { Zone } from "../actors/time/zone.ts";
-import { timerClock } from "../define/clocks.ts";
+import { timerClock, type Zone } from "../define/clocks.ts";
 import { causeOf, type Event, sameEvent, withoutAlternative } from "../define/event.ts";
 import type { Checkable } from "../define/model.ts";
 import { type System, zoneComponentOf } from "../define/system.ts";

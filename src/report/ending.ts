@@ -1,6 +1,8 @@
 /** The final summary of a command that ran several configurations, and the per-model lines of the overview. */
+
 import { stripVTControlCharacters } from "node:util";
 import { count, plural, seconds, sum, withSeparators } from "../base/numbers.ts";
+import { beyondAllText } from "./external.ts";
 import { RESTRICTED, SIMULATE_ONLY } from "./page/survey.ts";
 import { columnsOf, flowed, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import {
@@ -52,9 +54,10 @@ function tallyOf(outcomes: readonly AnyOutcome[]) {
 export function endingText(ending: Ending, { style, width }: Layout): string {
   const { command = "check", outcomes, left, simulateOnly = [] } = ending;
   const { held, partial, caught, replayed, troubled } = tallyOf(outcomes);
+  const searches = resultsIn(outcomes).flatMap((result) => (isOfRuns(result) ? [] : [result]));
   const counts = present(
     held > 0 && `${count(held)} ${command === "check" ? "held" : "without a failure"}`,
-    partial > 0 && `${count(partial)} held ${RESTRICTED}`,
+    partial > 0 && `${count(partial)} held ${RESTRICTED}${beyondAllText(searches)}`,
     caught > 0 && `${plural(caught, "bug")} caught`,
     replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
     left > 0 && `${count(left)} not ${PAST[command]}`,

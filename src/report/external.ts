@@ -1,7 +1,8 @@
 /** Says what a search with limited external events has covered. */
 import { isSafety } from "../analysis/conclusion.ts";
 import type { CheckResult, ExternalResult } from "../analysis/result.ts";
-import { count, plural } from "../base/numbers.ts";
+import { count, plural, sum } from "../base/numbers.ts";
+import { CONFINEMENT } from "../define/system.ts";
 import { present, printable } from "./parts/layout.ts";
 
 const MEANING = "timeouts, actions, and faults of nodes or links";
@@ -16,27 +17,52 @@ export function scopeText(external: ExternalResult, level = external.level ?? ex
     : `with at most ${plural(level, "external event")}`;
 }
 
+/** Returns the words that follow those in a pass. */
+export function beyondText(result: CheckResult): string {
+  const { isWhole, runs } = result.external ?? {};
+  if (isWhole) return ", and in the whole model";
+  const sampled = runs === undefined ? "" : `, and in ${plural(runs.runs, "random run")}`;
+  return skipsLiveness(result) ? `${sampled}; ${NO_LIVENESS}` : sampled;
+}
+
+const NO_LIVENESS = "liveness not checked";
+
+export const skipsLiveness = ({ external, properties }: CheckResult) =>
+  external !== undefined && !external.isWhole && !properties.every(isSafety);
+
+/** Returns the same for the line that counts the passes, which is all that `--quiet` shows of them. */
+export function beyondAllText(results: readonly CheckResult[]): string {
+  const held = results.filter(({ verdict }) => verdict === "held");
+  const runs = sum(held.map(({ external }) => external?.runs?.runs ?? 0));
+  const sampled = runs === 0 ? "" : ` and in ${plural(runs, "random run")}`;
+  return held.some(skipsLiveness) ? `${sampled} (${NO_LIVENESS})` : sampled;
+}
+
 /** Returns the sentence on the runs that were exhausted. It is empty if none were. */
-export function coveredText({ near, events, level, hasAllRuns }: ExternalResult): string {
+export function coveredText({ near, events, level, hasAllRuns, isWhole }: ExternalResult): string {
   if (level === null) return "";
-  if (!near) return `searched every run with at most ${plural(level, "external event")} (${MEANING}), and no other`;
+  const more = hasAllRuns ? ", which includes every run" : isWhole ? ", and then the whole model" : "";
+  if (!near)
+    return `searched every run with at most ${plural(level, "external event")} (${MEANING})${more || ", and no other"}`;
   const added = level === 0 ? "none added" : `up to ${count(level)} added anywhere`;
   const kept = `the trace's ${plural(events.length, "external event")} (${MEANING})`;
-  return `searched every schedule of the messages for ${kept}, in their order, with any left out and ${added}${hasAllRuns ? ", which includes every run" : ""}`;
+  return `searched every schedule of the messages for ${kept}, in their order, with any left out and ${added}${more}`;
 }
 
 /** Returns what a result without a violation leaves open. */
 export function openTexts({ external, properties, inconclusive }: CheckResult): string[] {
   if (external === undefined) return [];
   const { property, neverEnabled, missing } = external;
-  const undecided = properties.filter((each) => !isSafety(each)).map(({ name }) => name);
+  const undecided = properties.filter((each) => !isSafety(each) && !external.isWhole).map(({ name }) => name);
   const idle = neverEnabled.filter((event) => !missing.includes(event));
   return present(
     unfinishedText(external),
     property !== undefined &&
       !properties.some(({ name }) => name === property) &&
       `${printable(property)}, which the trace violated, was not checked`,
-    idle.length > 0 && `in the trace, but never enabled: ${listText(idle)}`,
+    idle.length > 0 &&
+      (external.hasAllRuns || !external.isWhole) &&
+      `in the trace, but never enabled: ${listText(idle)}`,
     undecided.length > 0 &&
       inconclusive?.kind !== "unjudged" &&
       `liveness and progress are undecided: ${printable(undecided.join(", "), 600)}`,
@@ -47,7 +73,7 @@ const LIMITS = { states: "--max-states", depth: "--max-depth", memory: "--max-me
 
 function unfinishedText(external: ExternalResult): string {
   const { near, level, searched, stoppedBy } = external;
-  if (level === searched) return "";
+  if (level === searched || external.isWhole) return "";
   if (level === null) return near ? `the runs ${scopeText(external)} were not exhausted, so no fix is confirmed` : "";
   const hasOption = stoppedBy !== undefined && stoppedBy !== "interrupted";
   return `level ${count(searched)} was not exhausted${hasOption ? `; to go on, give it more (${LIMITS[stoppedBy]})` : ""}`;
@@ -64,8 +90,14 @@ export function lostTraceText({ missing, events }: ExternalResult): string {
   return `${problem}; keep the parameters of the trace, or if the fix itself is the cause, ${advice}`;
 }
 
+export function stoppedTimeText(neverDue: readonly string[]): string {
+  const problem = `the limit on external events stops time before these timers are due: ${listText(neverDue)}`;
+  return `${problem}; raise --external, or accept this with time: { upTo: ["${CONFINEMENT}"] }`;
+}
+
 /** Says where a violation was found. */
 export function foundText(external: ExternalResult): string {
   if (external.isReplay) return `${traceText(external)} still fails, so nothing was searched`;
+  if (external.isBeyond) return "found in the whole model";
   return `found ${scopeText(external, external.searched)}`;
 }

@@ -5,7 +5,7 @@
 import { ifKnown } from "../base/numbers.ts";
 import { acceptedIn, warningsIn } from "../define/accepted-warnings.ts";
 import { digestOf } from "../trace/encoding.ts";
-import { accountOf, assumptionsText, fromText, reducedText } from "./account.ts";
+import { accountOf, assumptionsText, passText, reducedText } from "./account.ts";
 import { coveredText } from "./external.ts";
 import { SIMULATE_ONLY } from "./page/survey.ts";
 import { failureText } from "./parts/failure.ts";
@@ -70,7 +70,7 @@ function suiteOf(outcome: AnyOutcome): Suite {
     return { name: outcome.name, cases: troubles.map(({ messages, render }) => errorCase(messages[0], render?.())) };
   const { result, traces, replays, explanations } = outcome;
   const { failures, points, words } = accountOf(result);
-  const from = fromText(result);
+  const from = passText(result);
   const undecided = replayIn(result) === undefined ? "the search stopped early" : `the saved failure ${words}`;
   const caseOf = (name?: string, mark = ""): Case => {
     const about = troubles.filter(({ property }) => property === name);

@@ -39,7 +39,7 @@ export class Ends {
   private readonly ends = new Set<string>();
 
   constructor(system: System<unknown>) {
-    this.system = system;
+    this.system = system.unconfined ?? system;
     this.hasIdleSteps = hasIdleSteps(system);
   }
 

@@ -165,6 +165,11 @@ export function droppingTexts(
   ];
 }
 
+/** Returns whether a replayed or saved step dropped messages in flight. A file has this only in its descriptions. */
+export function hasDropped({ drops, changed }: { event: unknown; drops?: unknown; changed?: unknown }): boolean {
+  return [drops, changed].flat().some((text) => typeof text === "string" && /^drops .+ from /.test(text));
+}
+
 /** Returns one phrase for all messages that have the same words, and ends it with their receivers. */
 function grouped(messages: readonly Addressed[], wordsOf: (message: Addressed) => string): string[] {
   const receivers = new Map<string, Set<Address>>();

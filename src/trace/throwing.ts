@@ -116,9 +116,17 @@ function catching(group: Group): Group {
       });
     }
   };
+  const cutOffs = (values: Values, asked?: Asked) => {
+    try {
+      return group.cutOffs?.(values, asked) ?? [];
+    } catch {
+      // `expand` has the step that throws.
+      return [];
+    }
+  };
   // `alsoEnabled` would run the reducers without catching their exceptions.
   const { alsoEnabled: _, ...rest } = group;
-  return { ...rest, expand };
+  return { ...rest, expand, cutOffs };
 }
 
 /** Returns the events that a group offers to `asked`, without executing them. */
@@ -149,7 +157,7 @@ function leadingTo(failure: unknown, { reads: [component = 0] }: Group, event: E
 }
 
 function withCatchingUpdates(effect: Effect): Effect {
-  const updates = effect.updates.map(([component, { key, apply }]) => {
+  const updates = effect.updates.map(([component, { key, apply, commutes }]) => {
     const applied = (old: Value) => {
       try {
         return apply(old);
@@ -157,7 +165,7 @@ function withCatchingUpdates(effect: Effect): Effect {
         return markOf(failure);
       }
     };
-    return [component, { key, apply: applied }] as const;
+    return [component, { key, apply: applied, ...(commutes && { commutes }) }] as const;
   });
   return { ...effect, updates };
 }

@@ -8,6 +8,7 @@ import { actorSystem, always, type CheckOptions, type CheckResult, check, type E
 import type { Counterexample } from "../../src/analysis/result.ts";
 import { Confinement } from "../../src/check/confined/confinement.ts";
 import { externalEventsIn } from "../../src/define/external.ts";
+import { CONFINEMENT, type System } from "../../src/define/system.ts";
 import { eventText } from "../../src/trace/describe.ts";
 import { replay } from "../../src/trace/replay.ts";
 import { fingerprint } from "../engine/fingerprint.ts";
@@ -143,6 +144,15 @@ function savedRunOf<State, View>(machine: Machine<State, View>, { seed, events: 
 
 const never = <View>() => always<View>(NEVER, () => undefined);
 
+/** Otherwise, a check in which time stops early would go on to the whole model. */
+function acceptingStoppedTime<View>(system: System<View>): System<View> {
+  const assumptions = system.assumptions && {
+    ...system.assumptions,
+    upTo: [...(system.assumptions.upTo ?? []), CONFINEMENT],
+  };
+  return { ...system, assumptions, fresh: (mode, noop) => acceptingStoppedTime(system.fresh(mode, noop)) };
+}
+
 const textsOf = (events: readonly Event[]) => [...new Set(events.map(eventText))];
 
 function assertSameStates(found: Iterable<string>, expected: Iterable<string>, what: string): void {
@@ -241,7 +251,9 @@ class Comparison<State extends object, View extends object> {
   }
 
   private checked(properties: readonly Property<View>[], method: CheckOptions = {}): Promise<CheckResult> {
-    const model = { name: "random", parameters: {}, system: this.subject.system(), properties };
+    const system = acceptingStoppedTime(this.subject.system());
+    // Without `idle`, the check would look for the actions beyond the level.
+    const model = { name: "random", parameters: {}, system, properties, idle: system.actions };
     return check(model, { ...this.options, ...method });
   }
 }

@@ -4,7 +4,7 @@
  * other steps of that moment. Each node that may pause has a component for this.
  */
 
-import { type ClockOperation, partsOf, pauseClock, timerClock } from "../../define/clocks.ts";
+import { type ClockOperation, canRunOut, partsOf, pauseClock, timerClock, type Zone } from "../../define/clocks.ts";
 import { limitOf } from "../../define/durations.ts";
 import type { Event } from "../../define/event.ts";
 import type { Effect, Group } from "../../define/system.ts";
@@ -12,7 +12,7 @@ import type { Node } from "../actors.ts";
 import type { Budget } from "../faults.ts";
 import { faultGroup, withLayer, withoutExternalEvents } from "../layer.ts";
 import type { Timed } from "./timed.ts";
-import { canRunOut, clockUpdate, type Zone } from "./zone.ts";
+import { clockUpdate } from "./zone.ts";
 
 export interface Pause {
   readonly isPaused: boolean;

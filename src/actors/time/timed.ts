@@ -4,7 +4,14 @@
  */
 
 import { memoised } from "../../base/memo.ts";
-import { type Clock, type ClockOperation, messageClock, timerClock } from "../../define/clocks.ts";
+import {
+  type Clock,
+  type ClockOperation,
+  canRunOut,
+  messageClock,
+  timerClock,
+  type Zone,
+} from "../../define/clocks.ts";
 import { UNBOUNDED } from "../../define/durations.ts";
 import { type Address, causeOf, type Event } from "../../define/event.ts";
 import { type Network, orderOf } from "../../define/network.ts";
@@ -12,7 +19,7 @@ import type { Effect, TimerChanges } from "../../define/system.ts";
 import type { Node } from "../actors.ts";
 import { type ActorGroup, type ReadLayer, withLayer } from "../layer.ts";
 import { type Traffic, trafficOf } from "../traffic.ts";
-import { canRunOut, clockUpdate, type Zone } from "./zone.ts";
+import { clockUpdate } from "./zone.ts";
 
 export interface Timed {
   readonly nodes: readonly Node[];

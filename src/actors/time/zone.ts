@@ -4,31 +4,11 @@
  * Remaining times never exceed the longest duration, so there are finitely many zones, and none has to be widened.
  */
 
-import { type Clock, type ClockOperation, type Deadlines, perform } from "../../define/clocks.ts";
+import { type Clock, type ClockOperation, type Deadlines, perform, type Zone } from "../../define/clocks.ts";
 import type { Update } from "../../define/system.ts";
 import type { Value } from "../../values/value.ts";
 
-export interface Zone {
-  readonly clocks: readonly Clock[];
-  /**
-   * A difference bound matrix in canonical form, row by row. Its entry (i, j) is the largest possible value of
-   * `remaining(i) - remaining(j)`. Index 0 stands for the constant 0, and the clocks follow.
-   */
-  readonly bounds: readonly number[];
-  /**
-   * The timers that could fire and have been restarted an odd number of times. Their events differ, so that fairness
-   * sees a new timer after each restart. Otherwise it would force a watchdog to fire although it is always fed in time.
-   */
-  readonly turned: readonly Clock[];
-}
-
 export const NO_CLOCKS: Zone = { clocks: [], bounds: [0], turned: [] };
-
-/** Returns whether a clock is running and can be the next to run out. */
-export function canRunOut({ clocks, bounds }: Pick<Zone, "clocks" | "bounds">, clock: Clock): boolean {
-  const at = clocks.indexOf(clock);
-  return at >= 0 && bounds[at + 1] === 0;
-}
 
 const KEY = "clocks";
 

@@ -3,24 +3,49 @@
  * so the result is an ordinary system, which every engine can search. It only lacks steps, and so each of its runs is a
  * run of the whole system.
  */
+
 import { memoised } from "../../base/memo.ts";
+import type { Zone } from "../../define/clocks.ts";
 import type { Event } from "../../define/event.ts";
 import { externalEventsIn } from "../../define/external.ts";
-import { type Asked, type Effect, eventFilter, type Group, type System, splittingOf } from "../../define/system.ts";
+import {
+  type Asked,
+  CONFINEMENT,
+  type CutOff,
+  type Effect,
+  eventFilter,
+  type Group,
+  type System,
+  splittingOf,
+  zoneComponentOf,
+} from "../../define/system.ts";
+import { hasIdleSteps } from "../../trace/ends.ts";
+import { throwing } from "../../trace/throwing.ts";
 import type { AuditMode } from "../../values/purity/audit.ts";
 import { canonicalText, type Value } from "../../values/value.ts";
 import { Automaton, type Remaining } from "./automaton.ts";
+import { StoppedTime } from "./stopped-time.ts";
+
+/** The engines skip a budget of 0. With time, this equivalent takes its place, so that the last zones are seen too. */
+const SPENT: Remaining = Object.freeze([0]);
+const stored = (state: Remaining, zone: number) => (state === 0 && zone >= 0 ? SPENT : state);
+
+const stateIn = (values: readonly Value[]) => values.at(-1) as Remaining;
+const ownValues = (values: readonly Value[]) => values.slice(0, -1);
 
 export class Confinement {
   /** Whether a search has been refused an external event. That event may not have been enabled. */
   mayOmitRuns: boolean;
+  readonly time = new StoppedTime();
+  private readonly checksEnds: boolean;
   private readonly automaton: Automaton;
   /** The texts of the external events that have been enabled. */
   private readonly enabled = new Set<string>();
   private readonly texts = new WeakMap<Event, readonly string[]>();
 
   /** `saved` has only external events. Up to `additions` others may happen. */
-  constructor(saved: readonly Event[], additions: number) {
+  constructor(saved: readonly Event[], additions: number, { checksEnds = false } = {}) {
+    this.checksEnds = checksEnds;
     const texts = saved.map((event) => canonicalText(event));
     this.automaton = new Automaton(texts, additions);
     this.mayOmitRuns = this.automaton.initial === 0;
@@ -36,22 +61,28 @@ export class Confinement {
     const component = system.components.length;
     // The reductions call an unaudited copy with values that no run may have.
     const enabled = mode === "trusting" ? undefined : this.enabled;
-    const groups = system.groups.map((group) =>
-      group.hasNoExternalEvents ? group : this.confinedGroup(group, component, enabled),
-    );
+    const zone = zoneComponentOf(system);
+    // The steps of this copy may lie beyond the level, so neither their bounds nor their exceptions count.
+    const unconfined = this.checksEnds ? throwing(system.fresh(mode)) : undefined;
+    const groups = system.groups.map((group, at) => {
+      if (group.hasNoExternalEvents) return group;
+      const confined = this.confinedGroup(group, component, zone, enabled);
+      return unconfined ? this.withRefusals(confined, unconfined.groups[at] as Group, unconfined) : confined;
+    });
     const splitting = splittingOf(system);
     const canSplit = splitting?.inboxes.every(({ deliveries }) => groups[deliveries] === system.groups[deliveries]);
     return {
       ...rest,
-      components: [...system.components, { name: "external events", isBudget: true, show: () => undefined }],
-      initial: system.initial.map((values) => [...values, this.automaton.initial]),
+      components: [...system.components, { name: CONFINEMENT, isBudget: true, show: () => undefined }],
+      initial: system.initial.map((values) => [...values, stored(this.automaton.initial, zone)]),
       groups,
+      ...(unconfined && { unconfined }),
       ...(splitting && canSplit && { splitting: { ...splitting, groups: groups.map(({ expand }) => expand) } }),
       fresh: (mode, noop) => this.confine(system.fresh(mode, noop), mode),
     };
   }
 
-  private confinedGroup(group: Group, component: number, enabled: Set<string> | undefined): Group {
+  private confinedGroup(group: Group, component: number, zone: number, enabled: Set<string> | undefined): Group {
     const { name, reads, alsoEnabled } = group;
     const charged = new WeakMap<Effect, Map<Remaining, Effect>>();
     const charge = (effect: Effect, state: Remaining): Effect | [] => {
@@ -63,17 +94,21 @@ export class Confinement {
       // An engine may skip the groups without asking, once the budget is spent.
       this.mayOmitRuns ||= next === 0;
       const byState = memoised(charged, effect, () => new Map());
-      return memoised(byState, next, () => ({ ...effect, writes: [...effect.writes, [component, next]] }));
+      return memoised(byState, next, () => ({
+        ...effect,
+        writes: [...effect.writes, [component, stored(next, zone)]],
+      }));
     };
-    const stateIn = (values: readonly Value[]) => values.at(-1) as Remaining;
-    const ownValues = (values: readonly Value[]) => values.slice(0, -1);
+    const zoneAt = reads.indexOf(zone);
     return {
       name,
       reads: [...reads, component],
-      expand: (values, asked) =>
-        group
+      expand: (values, asked) => {
+        if (zoneAt >= 0) this.time.note(values[zoneAt] as Zone, (event) => this.refuses(stateIn(values), event));
+        return group
           .expand(ownValues(values), this.allowedIn(stateIn(values), asked))
-          .flatMap((effect) => charge(effect, stateIn(values))),
+          .flatMap((effect) => charge(effect, stateIn(values)));
+      },
       cutOffs: (values, asked) => group.cutOffs?.(ownValues(values), this.allowedIn(stateIn(values), asked)) ?? [],
       ...(alsoEnabled && {
         alsoEnabled: (values, asked) => alsoEnabled(ownValues(values), this.allowedIn(stateIn(values), asked)),
@@ -81,9 +116,26 @@ export class Confinement {
     };
   }
 
+  /** Reports the refused steps as cut off, so that a state is terminal only if it is so in the whole system. */
+  private withRefusals(confined: Group, whole: Group, unconfined: System<unknown>): Group {
+    // Whether a step is idle depends on the entire state, so `Ends` follows the steps of such a system itself.
+    const stepsIn = hasIdleSteps(unconfined) ? () => [] : whole.expand;
+    const cutOffs = (values: readonly Value[], asked?: Asked): CutOff[] => [
+      ...stepsIn(ownValues(values), asked)
+        .filter(({ event }) => this.refuses(stateIn(values), event))
+        .map(({ event }) => ({ event, bound: CONFINEMENT })),
+      ...(whole.cutOffs?.(ownValues(values), asked) ?? []),
+    ];
+    return { ...confined, cutOffs };
+  }
+
+  private refuses(state: Remaining, event: Event): boolean {
+    return this.after(state, event) === undefined;
+  }
+
   /** Narrows a filter, so that the handler of an event that is not allowed neither runs nor reaches a bound. */
   private allowedIn(state: Remaining, asked: Asked | undefined): Asked {
-    const isAllowed = (event: Event) => this.after(state, event) !== undefined && asked?.(event) !== false;
+    const isAllowed = (event: Event) => !this.refuses(state, event) && asked?.(event) !== false;
     return eventFilter({ wants: isAllowed, interrupts: asked?.within });
   }
 

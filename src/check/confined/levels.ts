@@ -1,6 +1,6 @@
 /**
  * Searches the runs within a scope. Level N has the runs with at most N external events besides those of the trace, so
- * each level contains the ones below it. A higher level can add a violation, but cannot take back a pass.
+ * each level contains the ones below it. A higher level that is not exhausted does not take back a pass.
  */
 
 import { hasLostTrace } from "../../analysis/conclusion.ts";
@@ -8,20 +8,19 @@ import { reproduced } from "../../analysis/counterexample.ts";
 import { type Findings, knowsViolationWithoutTrace, violatedIn } from "../../analysis/findings.ts";
 import type { Counterexample, ExternalResult, PropertyResult } from "../../analysis/result.ts";
 import { revised } from "../../analysis/revised.ts";
-import type { Event } from "../../define/event.ts";
+import { type Event, sameEvent } from "../../define/event.ts";
 import { type Checkable, propertyNamed } from "../../define/model.ts";
-import { nodesByComponent } from "../../define/system.ts";
+import { isEnding } from "../../define/property.ts";
+import { CONFINEMENT } from "../../define/system.ts";
 import type { Part } from "../../engine/reduce/reduction.ts";
-import { eventText } from "../../trace/describe.ts";
+import type { WorkerOptions } from "../../threads/worker-options.ts";
 import { ThrownAfter } from "../../trace/exception.ts";
-import { retry } from "../../trace/saved.ts";
 import { Allowance } from "../allowance.ts";
-import { type CheckContext, type Goal, meets } from "../context.ts";
-import { ExplicitRun } from "../explicit.ts";
+import type { CheckContext, Goal } from "../context.ts";
 import type { LastStage } from "../stages.ts";
 import { Violations } from "../violations.ts";
 import { Confinement } from "./confinement.ts";
-import type { Scope } from "./scope.ts";
+import { describeScope, type Scope, textsOf } from "./scope.ts";
 
 /** Each level has a fixed cost that no allowance counts. */
 const HIGHEST_LEVEL = 100;
@@ -31,8 +30,15 @@ export interface ConfinedCheck<State> {
   readonly scope: Scope;
   readonly goal: Goal;
   readonly context: CheckContext;
+  /** Whether the options let random runs look for violations, and the workers for them. */
+  readonly mayUseRuns: boolean;
+  readonly workers: WorkerOptions | undefined;
   search(part: Part<State>, stage: LastStage, context: CheckContext): Promise<Findings>;
+  /** Searches the model with all external events, and without stages. */
+  searchWhole(properties: Part<State>["properties"], allowance: Allowance): Promise<Findings>;
 }
+
+export type ConfinedFindings = Findings & { readonly external: ExternalResult };
 
 interface Level {
   readonly number: number;
@@ -40,49 +46,79 @@ interface Level {
   readonly confinement: Confinement;
 }
 
-export async function searchLevels<State>(check: ConfinedCheck<State>): Promise<Findings> {
-  const { scope } = check;
-  const replayed = findingsOfReplay(check);
-  if (replayed !== undefined) return replayed;
-  const first = await searchLevel(check, scope.level ?? 0, scope.allowances.first);
-  if (first.findings.stoppedBy !== undefined || hasFailure(first.findings)) return await conclude(check, first);
-  let exhausted = first;
-  while (mayClimb(check, exhausted)) {
-    const next = await searchLevel(check, exhausted.number + 1, scope.allowances.higher);
-    if (!addsCoverage(next.findings, exhausted.findings)) return await conclude(check, next, exhausted);
-    exhausted = next;
+export class Levels<State> {
+  private readonly check: ConfinedCheck<State>;
+  /** The highest level that has been exhausted. */
+  private exhausted: Level | undefined;
+
+  constructor(check: ConfinedCheck<State>) {
+    this.check = check;
   }
-  return await conclude(check, exhausted, exhausted);
+
+  /** Searches one level after another. A later call begins with the first that has not been exhausted. */
+  async climb({ first, higher }: Scope["allowances"]): Promise<ConfinedFindings> {
+    const { check } = this;
+    if (this.exhausted === undefined) {
+      const lowest = await searchLevel(check, check.scope.level ?? 0, first);
+      if (lowest.findings.stoppedBy !== undefined || hasFailure(lowest.findings)) return await conclude(check, lowest);
+      this.exhausted = lowest;
+    }
+    while (mayClimb(check, this.exhausted) && !higher.isSpent) {
+      const next: Level = await searchLevel(check, this.exhausted.number + 1, higher);
+      if (!addsCoverage(next.findings, this.exhausted.findings)) return await conclude(check, next, this.exhausted);
+      this.exhausted = next;
+    }
+    return await conclude(check, this.exhausted, this.exhausted);
+  }
 }
 
 function mayClimb<State>({ model, scope }: ConfinedCheck<State>, { number, confinement }: Level): boolean {
-  if (scope.level !== undefined || missingFrom(model, scope).length > 0) return false;
-  return confinement.mayOmitRuns && number < HIGHEST_LEVEL && !scope.allowances.higher.isSpent;
+  if (scope.level !== undefined || describeScope(scope, model).missing.length > 0) return false;
+  return confinement.mayOmitRuns && number < HIGHEST_LEVEL;
 }
 
 /** Returns the findings of the last level if it has a failure, and otherwise those of the highest exhausted one. */
-async function conclude<State>(check: ConfinedCheck<State>, last: Level, exhausted?: Level): Promise<Findings> {
+async function conclude<State>(check: ConfinedCheck<State>, last: Level, exhausted?: Level): Promise<ConfinedFindings> {
+  const { model, scope } = check;
   const shown = hasFailure(last.findings) ? last : (exhausted ?? last);
   const { confinement } = shown;
-  const neverEnabled = shown === exhausted ? check.scope.events.filter((event) => !confinement.wasEnabled(event)) : [];
+  const neverEnabled = shown === exhausted ? scope.events.filter((event) => !confinement.wasEnabled(event)) : [];
+  const neverDue = shown === exhausted ? awaitedIn(confinement, check) : [];
   const { stoppedBy } = last.findings;
   const external: ExternalResult = {
-    ...describe(check),
+    ...describeScope(scope, model),
     level: exhausted?.number ?? null,
     searched: last.number,
     ...(stoppedBy !== undefined && { stoppedBy }),
     ...(exhausted?.confinement.mayOmitRuns === false && { hasAllRuns: true }),
     neverEnabled: textsOf(neverEnabled),
+    ...(neverDue.length > 0 && { neverDue: textsOf(neverDue) }),
   };
   const findings = await inWholeModel(check, shown.findings);
-  // The lack of a violation says nothing if the trace is lost, or about a bug that is known to be there.
-  const isOpen = ({ name, status }: PropertyResult) =>
-    status === "held" && (hasLostTrace(external) || name === check.model.expect?.violates);
-  const properties = findings.properties.map((each) => (isOpen(each) ? revised(each, { status: "unknown" }) : each));
-  return { ...findings, properties, covered: [], external };
+  // The lack of a violation says nothing if the trace is lost, if time stops early, or about a bug that is seeded.
+  const isOpen = (name: string) => hasLostTrace(external) || neverDue.length > 0 || name === model.expect?.violates;
+  const stop = { name: CONFINEMENT, limit: shown.number, reached: true, stopsTime: true } as const;
+  const bounds = confinement.time.hasStopped ? [...findings.bounds, stop] : findings.bounds;
+  return { ...withoutPasses(findings, isOpen), bounds, covered: [], external };
 }
 
-const hasFailure = (findings: Findings) => violatedIn(findings).length > 0 || knowsViolationWithoutTrace(findings);
+/** Returns the timeouts before which time stopped. Near a trace, only its own matter. */
+function awaitedIn<State>({ time }: Confinement, { scope, model }: ConfinedCheck<State>): Event[] {
+  if (model.system.assumptions?.upTo?.includes(CONFINEMENT)) return [];
+  const isInTrace = (timeout: Event) => scope.events.some((event) => sameEvent(event, timeout));
+  return scope.near === undefined ? time.neverDue : time.neverDue.filter(isInTrace);
+}
+
+/** Leaves the properties that have held undecided, or some of them. */
+export function withoutPasses(findings: Findings, isOpen = (_name: string) => true): Findings {
+  const properties = findings.properties.map((each) =>
+    each.status === "held" && isOpen(each.name) ? revised(each, { status: "unknown" }) : each,
+  );
+  return { ...findings, properties };
+}
+
+export const hasFailure = (findings: Findings) =>
+  violatedIn(findings).length > 0 || knowsViolationWithoutTrace(findings);
 
 /** Returns whether a level was exhausted, and has decided all that the level below it did. */
 function addsCoverage(findings: Findings, below: Findings): boolean {
@@ -93,7 +129,7 @@ function addsCoverage(findings: Findings, below: Findings): boolean {
 
 async function searchLevel<State>(check: ConfinedCheck<State>, number: number, allowance: Allowance): Promise<Level> {
   const { model, scope, context } = check;
-  const confinement = new Confinement(scope.events, number);
+  const confinement = new Confinement(scope.events, number, { checksEnds: model.properties.some(isEnding) });
   const part = { system: confinement.confine(model.system.fresh()), properties: model.properties };
   const inWholeRun = (found: Counterexample) =>
     reproduced(model.system.fresh(), propertyNamed(model, found.property), found);
@@ -119,51 +155,3 @@ async function inWholeModel<State>({ model, context }: ConfinedCheck<State>, fin
   );
   return await new Violations(model, context, undefined).addedTo({ ...findings, properties });
 }
-
-/** If the trace itself still fails, returns that violation without searching. */
-function findingsOfReplay<State>(check: ConfinedCheck<State>): Findings | undefined {
-  const { model, scope, goal, context } = check;
-  const { near } = scope;
-  if (near === undefined || !meets(goal, [near.property])) return undefined;
-  const retried = retry(model, { path: near.path ?? "", trace: near });
-  if (retried.outcome !== "fails") return undefined;
-  const { outcome: _, path: __, ...run } = retried;
-  const counterexample = { ...run, ...(near.path !== undefined && { saved: near.path }) };
-  const unstarted = new ExplicitRun(model, goal, context);
-  unstarted.stop("interrupted");
-  const findings = unstarted.findings();
-  const properties = findings.properties.map((each) =>
-    each.name === near.property ? revised(each, { status: "violated", counterexample, isShortest: false }) : each,
-  );
-  const outcome = { level: null, searched: 0, neverEnabled: [], isReplay: true } as const;
-  return { ...findings, properties, covered: [], external: { ...describe(check), ...outcome } };
-}
-
-function describe<State>({
-  model,
-  scope,
-}: ConfinedCheck<State>): Omit<ExternalResult, "level" | "searched" | "neverEnabled"> {
-  const { near, events } = scope;
-  return {
-    near: near !== undefined,
-    ...(near?.path !== undefined && { trace: near.path }),
-    ...(near !== undefined && near.verdict !== "step threw" && { property: near.property }),
-    events: events.map(eventText),
-    missing: textsOf(missingFrom(model, scope)),
-  };
-}
-
-/**
- * Returns the external events of the trace that the model lacks, or else the first step that involves a node that it
- * lacks. A node that only exchanges messages has no external events, but the bug may still need it.
- */
-function missingFrom<State>({ system }: Checkable<State>, { events, near }: Scope): Event[] {
-  const missing = events.filter((event) => system.hasExternalEvent?.(event) === false);
-  if (missing.length > 0) return missing;
-  const nodes = new Set(nodesByComponent(system));
-  const lacksNode = (event: Event) => "from" in event && !(nodes.has(event.from) && nodes.has(event.node));
-  const step = near?.steps.find(({ event }) => lacksNode(event));
-  return step === undefined ? [] : [step.event];
-}
-
-const textsOf = (events: readonly Event[]): string[] => [...new Set(events.map(eventText))];

@@ -1,17 +1,21 @@
 /** Resolves the options `near` and `external`, which confine a check to some of the external events. */
 
 import { resolve } from "node:path";
+import type { ExternalResult } from "../../analysis/result.ts";
 import { withText } from "../../base/shell.ts";
 import { warning } from "../../base/warning.ts";
 import type { Event } from "../../define/event.ts";
 import { externalEventsIn } from "../../define/external.ts";
 import type { Checkable } from "../../define/model.ts";
-import { isEvaluable, type Property } from "../../define/property.ts";
+import { needsNoContinuation, type Property } from "../../define/property.ts";
+import { nodesByComponent } from "../../define/system.ts";
 import { SECOND } from "../../engine/costs.ts";
 import { SynodError } from "../../errors.ts";
+import { eventText } from "../../trace/describe.ts";
 import type { Events } from "../../trace/retrace.ts";
 import { baseOf } from "../../trace/saved.ts";
 import { faultOfEvent } from "../../trace/saved-events.ts";
+import { hasDropped } from "../../trace/sent.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { isObject, whatIs } from "../../values/value.ts";
 import { Allowance } from "../allowance.ts";
@@ -30,12 +34,15 @@ export interface Scope {
   readonly events: readonly Event[];
   /** The number of events that may be added. If it is undefined, the check searches one level after another. */
   readonly level: number | undefined;
-  /** The work for the first level, and for all higher ones together. */
-  readonly allowances: { readonly first: Allowance; readonly higher: Allowance };
+  /** The work for the first level, for all higher ones together, and for random runs of the whole model, if any. */
+  readonly allowances: { readonly first: Allowance; readonly higher: Allowance; readonly runs?: number };
+  /** Set if the user has not chosen the time limit, so that a check which it cuts short must not pass. */
+  readonly mustFinish?: boolean;
 }
 
-/** The work for the higher levels, unless the user has set a time limit. */
+/** The work for the higher levels and for the random runs, unless the user has set a time limit. */
 const FOR_HIGHER_LEVELS = 10 * SECOND;
+const FOR_RUNS = 10 * SECOND;
 
 /**
  * Returns the scope that the options ask for, if any. `whole` has all of its properties, and `folder` is where a path
@@ -55,7 +62,8 @@ export function scopeFrom<State>(
   if (run !== undefined && run.verdict !== "step threw") requirePropertyOf(run, whole);
   const first = Allowance.unlimited();
   const higher = Number.isFinite(time) ? first : new Allowance(FOR_HIGHER_LEVELS);
-  return scopeOf(run, external, { first, higher });
+  const runs = Number.isFinite(time) ? Number.POSITIVE_INFINITY : FOR_RUNS;
+  return scopeOf(run, external, { first, higher, runs });
 }
 
 export function scopeOf(near: NearRun | undefined, level: number | undefined, allowances: Scope["allowances"]): Scope {
@@ -87,7 +95,7 @@ function isRun(run: unknown): run is Omit<NearRun, "verdict"> {
 
 /** Throws SYN006 if a property was asked for by name that the search of a scope does not decide. */
 export function requireDecided<State>(named: readonly Property<State>[], { near }: Pick<Confining, "near">): void {
-  const open = named.find((each) => !isEvaluable(each) || (each.kind === "sometimes" && near !== undefined));
+  const open = named.find((each) => !needsNoContinuation(each) || (each.kind === "sometimes" && near !== undefined));
   if (open === undefined) return;
   throw new SynodError("badDefinition", `${open.name} cannot be decided if the external events are limited`, {
     hint: "It depends on runs that are left out, so check it with all events.",
@@ -99,3 +107,35 @@ export function warningsAbout(scope: Scope | undefined, model: string): string[]
   if (other === undefined || baseOf(other) === baseOf(model)) return [];
   return [warning("trace-of-other-model", [baseOf(other)], `the trace was found in ${other}, which is another model`)];
 }
+
+export function describeScope<State>(
+  scope: Scope,
+  model: Checkable<State>,
+): Omit<ExternalResult, "level" | "searched" | "neverEnabled"> {
+  const { near, events } = scope;
+  return {
+    near: near !== undefined,
+    ...(near?.path !== undefined && { trace: near.path }),
+    ...(near !== undefined && near.verdict !== "step threw" && { property: near.property }),
+    events: events.map(eventText),
+    missing: textsOf(missingFrom(model, scope)),
+  };
+}
+
+/**
+ * Returns the external events of the trace that the model lacks, or else the first step that involves a node that it
+ * lacks, or else the faults for which it has no budget. A node that only exchanges messages has no external events, but
+ * the bug may still need it.
+ */
+function missingFrom<State>({ system }: Checkable<State>, { events, near }: Scope): readonly Event[] {
+  const missing = events.filter((event) => system.hasExternalEvent?.(event) === false);
+  if (missing.length > 0 || near === undefined) return missing;
+  const nodes = new Set(nodesByComponent(system));
+  const lacksNode = (event: Event) => "from" in event && !(nodes.has(event.from) && nodes.has(event.node));
+  const step = near.steps.find(({ event }) => lacksNode(event));
+  if (step !== undefined) return [step.event];
+  const recorded = near.steps.map((each) => ({ event: each.event, hasDropped: hasDropped(each) }));
+  return system.faultsBeyondBudgets?.(recorded) ?? [];
+}
+
+export const textsOf = (events: readonly Event[]): string[] => [...new Set(events.map(eventText))];

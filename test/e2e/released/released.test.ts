@@ -10,6 +10,14 @@ import { writeCommandFiles } from "./files.ts";
 import { modelsAsTheyAre, type ReleasedModel } from "./models.ts";
 import { lostByModels, missing, RELEASES, recordedAt } from "./recorded.ts";
 
+/** The differences that correct a result. A level that includes every run now decides every property. */
+const CORRECTED: Readonly<Record<string, readonly string[]>> = {
+  e3dbeff8: [
+    "check register.ts --near reports/traces/register.keeps-the-latest.json --set overwrites=false --reporter json " +
+      'models 0 properties 1 status: "held", not "unknown"',
+  ],
+};
+
 let today: Readonly<Record<string, ReleasedModel>> | undefined;
 
 describe.each(RELEASES)("%s", (commit) => {
@@ -36,7 +44,7 @@ describe.each(RELEASES)("%s", (commit) => {
       if (ran.code !== code) lost.push(`${command}: exit code ${ran.code}, not ${code}\n${ran.stderr}`);
       if (json !== undefined) lost.push(...missing(json, JSON.parse(ran.stdout), command));
     }
-    expect(lost).toEqual([]);
+    expect(lost).toEqual(CORRECTED[commit] ?? []);
     const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
     expect(files).toEqual(expect.arrayContaining(recorded.flatMap((line) => [...(line.files ?? [])])));
   });

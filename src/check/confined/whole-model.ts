@@ -1,0 +1,76 @@
+/**
+ * What a confined check learns from the whole model. An incomplete fix often needs more external events than any level
+ * that can be exhausted, and a level cannot tell a witness that lies beyond it from one that the fix has made
+ * unreachable.
+ */
+import { type Findings, violatedIn } from "../../analysis/findings.ts";
+import { isIdle } from "../../analysis/idle.ts";
+import { SECOND } from "../../engine/costs.ts";
+import { Allowance } from "../allowance.ts";
+import { ExplicitRun } from "../explicit.ts";
+import { RandomRuns } from "../random-runs.ts";
+import type { ConfinedCheck } from "./levels.ts";
+
+/** The work for an attempt that settles a small model. */
+export const BRIEF = SECOND / 2;
+/** The work of the random runs between two looks at what they have reached. */
+const TURN = SECOND / 20;
+
+/** Returns the findings of an ordinary search, if it soon has an answer. */
+export async function searchBriefly<State>(check: ConfinedCheck<State>): Promise<Findings | undefined> {
+  const findings = await check.searchWhole(check.model.properties, new Allowance(BRIEF));
+  return findings.stoppedBy === undefined || violatedIn(findings).length > 0 ? findings : undefined;
+}
+
+/** Looks for a violation in the runs of `synod simulate`. The levels keep half of a time limit. */
+export async function sample<State>(check: ConfinedCheck<State>, work: number): Promise<RandomRuns<State>> {
+  const { model, goal, context, workers } = check;
+  const runs = new RandomRuns(model, { until: goal.until }, context, workers);
+  const reserved = Number.isFinite(work) ? 0 : context.limits().time / 2;
+  await play(check, runs, () => runs.work >= work || context.limits().time < reserved);
+  return runs;
+}
+
+/** Adds the witnesses and actions that lie beyond a level, without checking any other property there. */
+export async function withSignsOfLife<State>(check: ConfinedCheck<State>, level: Findings): Promise<Findings> {
+  const { model, context } = check;
+  const { system, idle = [] } = model;
+  const hasAll = ({ witnesses, exercised }: Findings) =>
+    witnesses.every(({ reached }) => reached) &&
+    system.actions.every((action) => exercised.has(action) || isIdle(action, idle));
+  if (hasAll(level)) return level;
+  const properties = model.properties.filter(({ kind }) => kind === "sometimes");
+  const { witnesses, exercised, stoppedBy } = await check.searchWhole(properties, new Allowance(BRIEF));
+  const reached = new Set(witnesses.filter((each) => each.reached).map(({ name }) => name));
+  const searched = withReached(level, { reached, exercised });
+  if (stoppedBy === undefined) return searched;
+  const runs = new RandomRuns({ system, properties }, {}, context);
+  const work = check.scope.allowances.runs ?? 0;
+  await play(check, runs, () => runs.work >= work || hasAll(withReached(searched, runs)));
+  return withReached(searched, runs);
+}
+
+export function withReached(
+  findings: Findings,
+  more: Pick<RandomRuns<unknown>, "reached"> & Pick<Findings, "exercised">,
+): Findings {
+  const witnesses = findings.witnesses.map((each) => (more.reached.has(each.name) ? { ...each, reached: true } : each));
+  return { ...findings, witnesses, exercised: new Set([...findings.exercised, ...more.exercised]) };
+}
+
+async function play<State>(check: ConfinedCheck<State>, runs: RandomRuns<State>, isEnough: () => boolean) {
+  const { model, goal, context } = check;
+  // Progress is reported as that of a search, which has no states here.
+  const { search } = new ExplicitRun(model, goal, context);
+  try {
+    let isTurnOver = true;
+    // Stopping only between turns makes the runs independent of the time slices.
+    while (!runs.isDone && context.deadline() === undefined && !(isTurnOver && isEnough())) {
+      isTurnOver = runs.advance(runs.work + TURN);
+      await context.pause(search, { guided: { ...runs.extent, hasFound: false, isAlone: true } });
+    }
+  } finally {
+    await runs.stop();
+  }
+  if (runs.exception !== undefined) throw runs.exception.thrown;
+}
