@@ -14,13 +14,24 @@ import { baseOf, isAbout, KEPT, type Retried, retriedOn, type SavedFailure, save
 import { partsOf, type Word } from "./model-argument.ts";
 import { withSurroundings } from "./near.ts";
 import type { Options } from "./options.ts";
-import { type Chosen, type Entry, placeOf } from "./selection.ts";
+import { type Chosen, type Entry, narrowed, placeOf } from "./selection.ts";
 import { savedOf } from "./traces.ts";
 
-/** Returns the saved failures that the options ask for. Calls `onError` for each file that is not a valid trace. */
-export function savedFor(folder: string, { properties }: Options, onError: (thrown: unknown) => void): SavedFailure[] {
-  return savedIn(folder, KEPT, onError).filter(
-    ({ trace }) => properties.length === 0 || trace.verdict !== "violated" || properties.includes(trace.property),
+/** Returns whether `--property` includes a saved failure by name. */
+function isSelected({ trace }: SavedFailure, { properties }: Options): boolean {
+  return properties.length === 0 || trace.verdict !== "violated" || properties.includes(trace.property);
+}
+
+/** Replays the saved failures of a configuration. One that is not selected counts if it violates a property that is. */
+export function retriedFor(
+  chosen: Chosen,
+  model: Checkable,
+  own: readonly SavedFailure[],
+  options: Options,
+): Retried[] {
+  const selected = own.filter((each) => isSelected(each, options)).map(({ path }) => path);
+  return retriedOn(model, own, chosen.whole?.()).filter(
+    ({ outcome, path }) => outcome === "fails" || selected.includes(path),
   );
 }
 
@@ -39,8 +50,9 @@ export function unreplayedAmong(
   saved: readonly SavedFailure[],
   chosen: readonly Chosen[],
   folder: string,
-  { words, set, near }: Options,
+  options: Options,
 ): SavedFailure[] {
+  const { words, set, near } = options;
   const parts = words.map((word) => partsOf(folder, word));
   const isOne = ({ file, name }: Word) => name !== undefined && (file !== undefined || name.includes("/"));
   if (parts.some(isOne) || Object.keys(set).length > 0 || near !== undefined) return [];
@@ -49,7 +61,7 @@ export function unreplayedAmong(
     words.length === 0 ||
     models.has(baseOf(trace.model)) ||
     parts.some(({ file }) => file !== undefined && placeOf(folder, file) === trace.file);
-  return saved.filter((each) => isAsked(each) && !isReplayedBy(chosen, each, folder));
+  return saved.filter((each) => isAsked(each) && isSelected(each, options) && !isReplayedBy(chosen, each, folder));
 }
 
 /** Returns an entry for each saved failure that none of the configurations replays. */
@@ -60,7 +72,7 @@ export function replaysFor(
   options: Options,
 ): Chosen[] {
   // The session reports the files that cannot be read.
-  const all = savedFor(folder, options, () => {});
+  const all = savedIn(folder, KEPT, () => {});
   const unreplayed = unreplayedAmong(all, chosen, folder, options);
   return all.flatMap((saved): Chosen | [] => {
     const { path, trace } = saved;
@@ -83,8 +95,23 @@ export function replaysFor(
     const about = [model.about, "a saved failure"] as const;
     const added = options.with.length > 0 && { with: options.with };
     const build = () => ({ ...builtFor(model, isInDoubt ? completed : guessed), name });
-    return { name, file, ...added, about, replays, build };
+    const entry = { name, file, ...added, about, replays, build };
+    if (isSelected(saved, options)) return entry;
+    const narrow = { ...entry, build: () => narrowed(build(), options.properties) };
+    return failsUnderNewName(build, replays, options) ? narrow : [];
   });
+}
+
+/** Returns whether the property of a saved failure is gone, and its run violates one that `--property` names. */
+function failsUnderNewName(build: Chosen["build"], saved: SavedFailure, { properties }: Options): boolean {
+  try {
+    const whole = build();
+    if (whole.properties.some(({ name }) => name === saved.trace.property)) return false;
+    return retriedOn(narrowed(whole, properties), [saved]).some(({ outcome }) => outcome === "fails");
+  } catch {
+    // Nothing shows that this trace was asked for. A check without `--property` reports the error.
+    return false;
+  }
 }
 
 /** A failure whose model no longer exists must not be mistaken for fixed. */

@@ -304,7 +304,7 @@ function settingHint([first]: readonly Chosen[], property: string): string | und
 }
 
 /** Keeps the named properties, and drops the expected violation if its property is not among them. */
-function narrowed({ expect, ...model }: Checkable, names: readonly string[]): Checkable {
+export function narrowed({ expect, ...model }: Checkable, names: readonly string[]): Checkable {
   const properties = model.properties.filter(({ name, kind }) => names.includes(name) || kind === "sometimes");
   return { ...model, properties, ...(expect && names.includes(expect.violates) && { expect }) };
 }

@@ -9,6 +9,7 @@ import { nodesByComponent, type System } from "../define/system.ts";
 import { eventText } from "./describe.ts";
 import { enabledIn, startOf, stepsWith } from "./interpret.ts";
 import type { Events } from "./retrace.ts";
+import { hasDropped } from "./sent.ts";
 import { throwing, thrownIn } from "./throwing.ts";
 import type { Trace } from "./trace-file.ts";
 
@@ -39,8 +40,15 @@ export function missingFromSystem(system: System<unknown>, run: Events): string 
     const missing = external ? `the event "${eventText(external)}"` : missingForMessage(system, causeOf(event));
     if (missing !== undefined) return missing;
   }
+  const [fault] = faultsWithoutBudget(system, run);
+  if (fault !== undefined) return `a budget for "${eventText(fault)}"`;
   // A step that is not part of the run may throw, which is for a search to report.
   return renamedField(throwing(system.fresh()), run);
+}
+
+/** Returns the faults and timeouts of a run that the system's budgets do not allow, or not that often. */
+export function faultsWithoutBudget(system: System<unknown>, { steps }: Events): readonly Event[] {
+  return system.faultsBeyondBudgets?.(steps.map((step) => ({ event: step.event, hasDropped: hasDropped(step) }))) ?? [];
 }
 
 function missingForMessage(system: System<unknown>, event: Event): string | undefined {

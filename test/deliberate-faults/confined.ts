@@ -65,7 +65,7 @@ export const confinementFaults: readonly CaughtByTest[] = [
   {
     what: "a fix was confirmed without the fault budget of the trace",
     file: "src/check/confined/scope.ts",
-    right: "system.faultsBeyondBudgets?.(recorded) ?? []",
+    right: "faultsWithoutBudget(system, near)",
     wrong: "[]",
     test: "test/check/confirmed-fixes.test.ts",
     name: "a lost fault budget",

@@ -28,4 +28,20 @@ export const savedFailureFaults: readonly CaughtByTest[] = [
     test,
     name: "fails a strict check",
   },
+  {
+    what: "a saved failure got no warning after its fault budget was removed",
+    file: "src/trace/renamed.ts",
+    right: "if (fault !== undefined) return",
+    wrong: "if (false) return",
+    test,
+    name: "a lost fault budget",
+  },
+  {
+    what: "--property left out a failure that was saved under the old name",
+    file: "src/commands/saved-failures.ts",
+    right: 'outcome === "fails" || selected',
+    wrong: "selected",
+    test,
+    name: "includes a trace that has the old name",
+  },
 ];

@@ -12,10 +12,10 @@ import { nodesByComponent } from "../../define/system.ts";
 import { SECOND } from "../../engine/costs.ts";
 import { SynodError } from "../../errors.ts";
 import { eventText } from "../../trace/describe.ts";
+import { faultsWithoutBudget } from "../../trace/renamed.ts";
 import type { Events } from "../../trace/retrace.ts";
 import { baseOf } from "../../trace/saved.ts";
 import { faultOfEvent } from "../../trace/saved-events.ts";
-import { hasDropped } from "../../trace/sent.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { isObject, whatIs } from "../../values/value.ts";
 import { Allowance } from "../allowance.ts";
@@ -133,9 +133,7 @@ function missingFrom<State>({ system }: Checkable<State>, { events, near }: Scop
   const nodes = new Set(nodesByComponent(system));
   const lacksNode = (event: Event) => "from" in event && !(nodes.has(event.from) && nodes.has(event.node));
   const step = near.steps.find(({ event }) => lacksNode(event));
-  if (step !== undefined) return [step.event];
-  const recorded = near.steps.map((each) => ({ event: each.event, hasDropped: hasDropped(each) }));
-  return system.faultsBeyondBudgets?.(recorded) ?? [];
+  return step === undefined ? faultsWithoutBudget(system, near) : [step.event];
 }
 
 export const textsOf = (events: readonly Event[]): string[] => [...new Set(events.map(eventText))];

@@ -69,6 +69,7 @@ const saved = {
   "--set": await failing({}, 2),
   action: await failing({ timers: "actions" }),
   liveness: await failing({ "[safe]": "[live]" }),
+  duplication: await failing({ "retries > 0": "false", "network:": "faults: { duplication: retries }, network:" }),
   "throwing step": await failing({ "void self.paid++": "void (self.paid++ && null.field)" }),
   "throwing property": await failing({ 'violation("twice")': "null.field" }),
 };
@@ -129,6 +130,26 @@ test.each([
 
 test("a fix passes a strict simulation", async () => {
   expect(await run(saved.invariant(FIX), [...SIMULATE, "--strict"])).toMatchObject({ code: 0, stderr: "" });
+});
+
+test("a lost fault budget is not taken for a fix", async () => {
+  const folder = saved.duplication({ "duplication: retries": "duplication: 0" });
+  const { code, stderr } = await run(folder, [...SIMULATE, "--strict"]);
+  expect([code, oneLine(stderr)]).toEqual([2, expect.stringContaining("guards nothing: it needs a budget for")]);
+  expect(await run(saved.duplication(FIX), [...SIMULATE, "--strict"])).toMatchObject({ code: 0, stderr: "" });
+});
+
+describe.each([[CHECK], [["check", "model.mjs/large", "--max-depth", "1"]]])("--property in %j", (command) => {
+  const another = { "[safe]": '[safe, always("other", ({ nodes }) => void nodes.server[0].paid)]' };
+
+  test("includes a trace that has the old name", async () => {
+    expect((await run(saved.invariant({ once: "single" }), [...command, "--property", "single"])).code).toBe(1);
+  });
+
+  test.each(["once", "single"])("leaves out the trace of the property %s", async (once) => {
+    const { code, stdout } = await run(saved.invariant({ ...another, once }), [...command, "--property", "other"]);
+    expect([code, stdout]).toEqual([command === CHECK ? 0 : 3, expect.not.stringContaining("traces")]);
+  });
 });
 
 test("a model can accept the warning", async () => {
