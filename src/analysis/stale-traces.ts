@@ -1,19 +1,41 @@
-/** Warns about saved failures that would pass even if their bugs were still there. */
+/** Tells fixed saved failures from those that would pass even if their bugs were still there. */
 import { warning } from "../base/warning.ts";
 import { triaged, type Warned, warningsIn } from "../define/accepted-warnings.ts";
 import type { Checkable } from "../define/model.ts";
-import { namesOnlyIn } from "../trace/renamed.ts";
+import { faultsWithoutBudget, namesOnlyIn } from "../trace/renamed.ts";
 import { guardsNothing, type Retried, type SavedFailure } from "../trace/saved.ts";
 import { isPartial } from "./conclusion.ts";
 import type { CheckResult } from "./result.ts";
 
 type Result = Pick<CheckResult, "name" | "changed"> & Warned & { readonly verdict: string };
 
+/** Marks saved runs that no longer replay as fixed, if the property held in an exhaustive search with their faults. */
+export function settledBy(
+  result: CheckResult,
+  { system }: Pick<Checkable, "system">,
+  retried: readonly Retried[],
+  saved: readonly SavedFailure[],
+): readonly Retried[] {
+  if (isPartial(result)) return retried;
+  const held = heldIn(result);
+  const hasFaultsOf = (path: string) =>
+    saved.every((each) => each.path !== path || faultsWithoutBudget(system, each.trace).length === 0);
+  return retried.map((each) => {
+    const { path, property, outcome } = each;
+    return outcome === "lost" && held.includes(property) && hasFaultsOf(path)
+      ? { path, property, outcome: "fixed" }
+      : each;
+  });
+}
+
+const heldIn = ({ properties }: CheckResult) =>
+  properties.filter(({ status }) => status === "held").map(({ name }) => name);
+
 /** Returns the saved failures that a search does not make up for, because it was not exhaustive. */
 export function uncoveredBy(result: CheckResult, retried: readonly Retried[]): readonly Retried[] {
   if (isPartial(result) || result.replayOf !== undefined) return retried;
   if (result.inconclusive?.kind !== "limit") return [];
-  const held = result.properties.filter(({ status }) => status === "held").map(({ name }) => name);
+  const held = heldIn(result);
   return retried.filter(({ property }) => !held.includes(property));
 }
 

@@ -48,13 +48,12 @@ export const ACCEPTABLE = [
   "unknown-field",
   "unknown-message",
   "unknown-parameter",
-  "unrecorded-log",
   "unrelated-violation",
   "unreturned-violation",
   "unstored-property",
 ] as const;
 
-/** These stand for a verdict other than a pass, or are not about a built model. */
+/** These stand for a verdict other than a pass, are not about a built model, or can always be settled. */
 export const UNACCEPTABLE = [
   "failing-exit",
   "ignored-option",
@@ -63,6 +62,7 @@ export const UNACCEPTABLE = [
   "no-configurations",
   "trace-without-model",
   "uncompared-field",
+  "unrecorded-log",
   "unreplayable-departure",
   "vacuous",
   "violation-without-trace",

@@ -1,8 +1,8 @@
 /** `synod check`: model-checks the selected configurations, or one shard of them. */
 
-import { settledBy, withSaved } from "../analysis/conclusion.ts";
+import { withSaved } from "../analysis/conclusion.ts";
 import type { Counterexample } from "../analysis/result.ts";
-import { uncoveredBy, withStaleTraces } from "../analysis/stale-traces.ts";
+import { settledBy, uncoveredBy, withStaleTraces } from "../analysis/stale-traces.ts";
 import { lookingAt } from "../base/running.ts";
 import { checkWithin } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
@@ -106,7 +106,7 @@ export async function searchOne(chosen: Chosen, input: SearchInput, { onViolatio
   const statistics = scope === undefined && needsStatistics(options);
   const wanted = { ...options.limits, ...more, ...(isShown && { onViolation }) };
   const found = await checkWithin(model, { statistics, ...wanted }, scope);
-  const gone = settledBy(found, retried).filter(({ outcome }) => outcome !== "fails");
+  const gone = settledBy(found, model, retried, own).filter(({ outcome }) => outcome !== "fails");
   const answer = { result: withSaved(found, retried), gone };
   if (options.near !== undefined) return withoutSavedFailure(answer, options.near, folder);
   const guarded = await withSurroundings(answer, chosen, own, wanted);

@@ -23,6 +23,7 @@ const FAULTS: Partial<Record<Event["kind"], string>> = {
 const add = (counts: Map<string, number>, name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
 
 export class Exercised {
+  hasSaves = false;
   private runs = 0;
   private steps = 0;
   private comparedStates = false;
@@ -105,6 +106,7 @@ export class Exercised {
 
   result(remarks: readonly string[]): Conformance {
     const { runs, steps, comparedStates } = this;
+    const notes = [...remarks, ...this.remarksOnDisk()];
     return {
       runs,
       steps,
@@ -113,8 +115,14 @@ export class Exercised {
       actions: Object.fromEntries(this.actions),
       faults: Object.fromEntries(this.faults),
       comparedStates,
-      summary: [this.summary(), ...remarks.map((remark) => `    note: ${remark}`)].join("\n"),
+      summary: [this.summary(), ...notes.map((note) => `    note: ${note}`)].join("\n"),
     };
+  }
+
+  private remarksOnDisk(): string[] {
+    const hasDurableFields = [...this.role.nodes.values()].some(({ definition }) => definition.durable?.length);
+    if (this.hasSaves || !hasDurableFields || !this.faults.has("restart")) return [];
+    return ["nodes with durable fields restarted, but none ever saved, so their storage was not tested"];
   }
 
   /** Returns the faults that implementations often handle wrongly, and that no run had. */

@@ -137,7 +137,7 @@ export class Player {
   private async outputIn({ node, input, expectation }: Turn, exercised: Exercised): Promise<Output> {
     const { address, definition } = node;
     exercised.noteStep(input, expectation);
-    let output = await this.take(input);
+    let output = await this.take(input, exercised);
     if (definition.toSelf === undefined) return output;
     const isForItself = ({ to, message }: Outgoing) => to === address && handlesAtOnce(definition, message ?? {});
     const all = [...output.sent];
@@ -148,15 +148,18 @@ export class Player {
       if (++count > MOST_AT_ONCE) throw new Misbehaviour("it never stops sending messages to itself");
       const own: Input = { kind: "deliver", node: address, from: address, message: each.message, isSameStep: true };
       exercised.noteStep(own, { isIgnored: false });
-      output = await this.take(own);
+      output = await this.take(own, exercised);
       all.push(...output.sent);
     }
     return { ...output, sent: all.filter((each) => !isForItself(each)) };
   }
 
-  private async take(input: Input): Promise<Output> {
+  private async take(input: Input, exercised: Exercised): Promise<Output> {
     const output = await this.host.take(input);
-    if ("save" in output) this.disks.set(input.node, output.save);
+    if ("save" in output) {
+      this.disks.set(input.node, output.save);
+      exercised.hasSaves = true;
+    }
     return output;
   }
 

@@ -139,6 +139,13 @@ test("a lost fault budget is not taken for a fix", async () => {
   expect(await run(saved.duplication(FIX), [...SIMULATE, "--strict"])).toMatchObject({ code: 0, stderr: "" });
 });
 
+test("an exhaustive search without the fault does not call its trace fixed", async () => {
+  const outputAfter = async (edits: Edits) =>
+    (await run(saved.duplication(edits), ["check", "model.mjs/large"])).stdout;
+  expect(await outputAfter({ "duplication: retries": "duplication: 0" })).toContain("can no longer be replayed");
+  expect(await outputAfter(FIX)).toContain("fixed");
+});
+
 describe.each([[CHECK], [["check", "model.mjs/large", "--max-depth", "1"]]])("--property in %j", (command) => {
   const another = { "[safe]": '[safe, always("other", ({ nodes }) => void nodes.server[0].paid)]' };
 

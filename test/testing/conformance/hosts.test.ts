@@ -89,6 +89,16 @@ describe("a pass", () => {
     }
   }
 
+  test("mentions that state has survived restarts without a save", async () => {
+    const terms = new Map<number, number>();
+    const create: Implementation["create"] = (platform) => {
+      const { index, reason } = platform;
+      if (reason === "start") terms.delete(index);
+      return new Candidate({ ...platform, saved: terms.get(index), save: (term) => terms.set(index, term) });
+    };
+    expect((await conforms(ballot(), { role: "candidate", create }, FEW)).summary).toContain("none ever saved");
+  });
+
   test("mentions a send before the save, unless that changes nothing", async () => {
     class SavesLate extends SavesAgain {
       override persist() {}
