@@ -2,7 +2,6 @@
 import { isSafety } from "../analysis/conclusion.ts";
 import type { CheckResult, ExternalResult } from "../analysis/result.ts";
 import { count, plural, sum } from "../base/numbers.ts";
-import { CONFINEMENT } from "../define/system.ts";
 import { present, printable } from "./parts/layout.ts";
 
 const MEANING = "timeouts, actions, and faults of nodes or links";
@@ -90,9 +89,11 @@ export function lostTraceText({ missing, events }: ExternalResult): string {
   return `${problem}; keep the parameters of the trace, or if the fix itself is the cause, ${advice}`;
 }
 
-export function stoppedTimeText(neverDue: readonly string[]): string {
+export function stoppedTimeText({ neverDue = [], searched, stoppedBy }: ExternalResult): string {
   const problem = `the limit on external events stops time before these timers are due: ${listText(neverDue)}`;
-  return `${problem}; raise --external, or accept this with time: { upTo: ["${CONFINEMENT}"] }`;
+  // A level was exhausted, so a limit can only have stopped a higher one, which the user has not chosen.
+  if (stoppedBy !== undefined) return `${problem}; allow for higher levels, or check the whole model`;
+  return `${problem}; leave out --external, or set it above ${searched}`;
 }
 
 /** Says where a violation was found. */

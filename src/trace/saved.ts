@@ -114,7 +114,11 @@ export function retriedOn<State>(model: Checkable<State>, saved: readonly SavedF
  * Checks a saved run against the other properties. Those about whole runs may need a search, and a seeded bug may
  * violate any, so in these cases it does so only if the run's own property may have been renamed.
  */
-function otherFailure<State>(model: Checkable<State>, { path, trace }: SavedFailure, lacksProperty: boolean) {
+export function otherFailure<State>(
+  model: Checkable<State>,
+  { path, trace }: { path: string; trace: FailingRun },
+  lacksProperty: boolean,
+) {
   const verdict = lacksProperty ? trace.verdict : "violated";
   for (const property of model.properties) {
     const { name, kind } = property;

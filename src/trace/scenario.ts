@@ -206,12 +206,15 @@ export function stepTexts(text: string): string[] {
   return steps;
 }
 
+/** Matches the words for a fault of a message, which must not be skipped as if they were the changes of a delivery. */
+const FAULT = /^ (?:is lost|is duplicated|never arrives)\b/;
+
 /**
  * Returns the outcomes of the event that the text spells out in full or, failing that, of every event that starts with
  * the text.
  */
 function matchesOf(text: string, outcomes: readonly DescribedStep[]): readonly DescribedStep[] {
-  const full = outcomes.filter(({ words }) => begins(text, words));
+  const full = outcomes.filter(({ words }) => begins(text, words) && !FAULT.test(text.slice(words.length)));
   const longest = Math.max(...full.map(({ words }) => words.length));
   if (full.length > 0) return full.filter(({ words }) => words.length === longest);
   return outcomes.filter(({ words }) => isStart(text, words));

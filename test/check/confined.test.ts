@@ -167,7 +167,7 @@ test.each([
   [{ near: 7 }, "path of a trace or a counterexample"],
   [{ near: { property: "one-leader", initial: 0, steps: [{}] } }, "path of a trace or a counterexample"],
   [{ near: "nowhere.json" }, "nowhere.json"],
-  [{ near: { ...near, property: "gone" } }, "has no property gone"],
+  [{ near: { ...near, steps: [], property: "gone" } }, "has no property gone"],
 ])("refuses the options %#", (options, problem) =>
   expect(check(votes(), options as CheckOptions)).rejects.toThrow(problem),
 );

@@ -112,6 +112,11 @@ test.each<[Faults, Faults, string]>([
   expect(await missingWith(after)).toHaveLength(1);
 });
 
+test.each(["is lost", "is duplicated"])("a scenario does not deliver a message that %s", (fate) => {
+  const model = pings({ faults: { loss: 1, duplication: 1 } });
+  expect(() => scenario(model, `node 0 emit\nnode 0 -> node 1 ping ${fate}`)).toThrow("is not possible");
+});
+
 /** An alarm that must not ring, and perhaps a heartbeat, which may count its beats. */
 function alarm(after: number, beat?: "counts" | "is idle", upTo: string[] = []) {
   const node = defineNode<Counts, never>({
@@ -142,9 +147,40 @@ describe("a new heartbeat", () => {
       const options = { external: 2, engine, maxDepth: 10 };
       const result = await check(alarm(20, "counts"), options);
       expect(result).toMatchObject({ inconclusive: { kind: "cut off" }, properties: [{ status: "unknown" }] });
-      expect((await check(alarm(20, "counts", ["external events"]), options)).verdict).toBe("held");
+      expect((await check(alarm(20, "counts", ["external events"]), options)).verdict).toBe("inconclusive");
     },
   );
+});
+
+describe("a fix that moves the bug to a later tick", () => {
+  const tick = runOf(ticks(1, 1), "node 1 tick");
+
+  /** Each node counts its own ticks. */
+  function ticks(tooMany: number, after: number) {
+    const node = defineNode<Counts, never>({
+      name: "node",
+      initial: () => ({ sent: 0, got: 0 }),
+      timers: { tick: { after, enabled: () => true, run: (self) => void self.got++ } },
+      on: {},
+    });
+    const system = actorSystem({ nodes: { node: [node, node] }, network: bag({ noop: "consume" }), time: {} });
+    return { ...pings({}), system, properties: pings({ tooMany }).properties.slice(0, 1) };
+  }
+
+  test("is refuted beyond the level that stopped time", async () => {
+    const result = await checkCheaply(ticks(2, 0.5), 0, tick);
+    expect(result).toMatchObject({ verdict: "violated", external: { isBeyond: true } });
+  });
+
+  test("is looked for in random runs if the model is infinite", async () => {
+    expect(accountOf(await checkCheaply(ticks(Infinity, 1), 0, tick)).words).toMatch(/^held .* random runs?$/);
+  });
+});
+
+test("a trace is checked against a renamed property", async () => {
+  const run = { ...runOf(pings({}), "node 0 emit\nnode 0 -> node 1 ping"), property: "former" };
+  const result = check(pings({ tooMany: 1 }), { near: run, external: 0 });
+  await expect(result).resolves.toMatchObject({ verdict: "violated", external: { property: "safe" } });
 });
 
 describe.each(["explicit", "diagrams"] as const)("terminal states (%s)", (engine) => {
@@ -176,6 +212,13 @@ test("a matcher does not pass if the test's timeout cuts off a higher level", as
     clock.mockRestore(),
   );
   expect(result).toMatchObject({ inconclusive: { limit: "time" }, properties: [{ status: "unknown" }] });
+});
+
+test("a matcher gives an infinite model less work than a check does", async () => {
+  const model = pings({});
+  const { verdict, external } = await searchForTest(model, model.properties, { near });
+  expect(verdict).toBe("held");
+  expect(external?.runs?.steps).toBeLessThan(100_000);
 });
 
 test("the verdict says that liveness was not checked", async () => {

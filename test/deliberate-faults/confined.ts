@@ -87,6 +87,22 @@ export const confinementFaults: readonly CaughtByTest[] = [
     name: "that stops time before",
   },
   {
+    what: "a fix was confirmed that moved the bug to a later tick",
+    file: "src/check/confined/confined-check.ts",
+    right: "if (hasStoppedTime(findings))",
+    wrong: "if (false)",
+    test: "test/check/confirmed-fixes.test.ts",
+    name: "is refuted beyond the level",
+  },
+  {
+    what: "a scenario took the loss of a message for its delivery",
+    file: "src/trace/scenario.ts",
+    right: "!FAULT.test(text.slice(words.length))",
+    wrong: "true",
+    test: "test/check/confirmed-fixes.test.ts",
+    name: "a scenario does not deliver",
+  },
+  {
     what: "a confined search ignored terminal states",
     file: "src/check/confined/levels.ts",
     right: "model.properties.some(isEnding)",

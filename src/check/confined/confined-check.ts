@@ -1,6 +1,7 @@
 /**
- * The course of a check with `near` or `external`: it replays the trace, and searches the levels. If these may rise, it
- * also tries the whole model. Whenever all runs have been searched, the verdict is that of an ordinary check.
+ * The course of a check with `near` or `external`: it replays the trace, and searches the levels. If these may rise or
+ * have stopped time, it also tries the whole model. Whenever all runs have been searched, the verdict is that of an
+ * ordinary check.
  */
 import { hasLostTrace } from "../../analysis/conclusion.ts";
 import type { Findings } from "../../analysis/findings.ts";
@@ -12,7 +13,14 @@ import { Allowance } from "../allowance.ts";
 import { meets } from "../context.ts";
 import { ExplicitRun } from "../explicit.ts";
 import { Violations } from "../violations.ts";
-import { type ConfinedCheck, type ConfinedFindings, hasFailure, Levels, withoutPasses } from "./levels.ts";
+import {
+  type ConfinedCheck,
+  type ConfinedFindings,
+  hasFailure,
+  hasStoppedTime,
+  Levels,
+  withoutPasses,
+} from "./levels.ts";
 import { describeScope, type NearRun } from "./scope.ts";
 import { withWaiting } from "./waiting.ts";
 import { BRIEF, sample, searchBriefly, withReached, withSignsOfLife } from "./whole-model.ts";
@@ -31,18 +39,34 @@ async function search<State>(check: ConfinedCheck<State>): Promise<ConfinedFindi
   if (runs !== undefined && level === undefined && check.mayUseRuns) return await searchWithRuns(check, runs);
   const findings = await settled(check, await new Levels(check).climb(allowances));
   if (isFinal(findings) || findings.stoppedBy !== undefined) return findings;
-  if (findings.external.neverDue !== undefined) return await settledIfSmall(check, findings);
-  if (near === undefined || runs === undefined) return findings;
-  return { ...(await withSignsOfLife(check, findings)), external: findings.external };
+  const confirmsFix = near !== undefined && runs !== undefined;
+  if (!confirmsFix) return findings.external.neverDue === undefined ? findings : await settledIfSmall(check, findings);
+  // Even if every timer has been due, the bug may only have moved to a later tick.
+  if (hasStoppedTime(findings)) return await withWholeModel(check, findings, runs, async () => findings);
+  return await withWitnesses(check, findings);
 }
 
 async function searchWithRuns<State>(check: ConfinedCheck<State>, work: number): Promise<ConfinedFindings> {
-  const { model, scope, context } = check;
   const levels = new Levels(check);
   const brief = new Allowance(BRIEF);
   const lowest = await settled(check, await levels.climb({ first: brief, higher: brief }));
-  const early = isFinal(lowest) ? lowest : await settledIfSmall(check, lowest);
+  if (isFinal(lowest)) return lowest;
+  return await withWholeModel(check, lowest, work, async () =>
+    settled(check, await levels.climb(check.scope.allowances)),
+  );
+}
+
+/** Searches a small model in full. A large one gets random runs, and then the remaining levels. */
+async function withWholeModel<State>(
+  check: ConfinedCheck<State>,
+  lowest: ConfinedFindings,
+  work: number,
+  finishLevels: () => Promise<ConfinedFindings>,
+): Promise<ConfinedFindings> {
+  const { model, scope, context } = check;
+  const early = await settledIfSmall(check, lowest);
   if (isFinal(early) || context.deadline() !== undefined) return early;
+  if (!check.mayUseRuns) return await withWitnesses(check, early);
   const runs = await sample(check, work);
   const { failures, guided } = runs.outcome(Number.isFinite(work) ? "abandoned" : "limit");
   const violated = failures.map(({ property }) => property);
@@ -50,8 +74,22 @@ async function searchWithRuns<State>(check: ConfinedCheck<State>, work: number):
     const found = await new Violations(model, context, undefined).addedTo(withoutPasses(early), failures);
     return { ...found, ...(guided && { guided }), external: { ...early.external, isBeyond: true } };
   }
-  const findings = await settled(check, await levels.climb(scope.allowances));
-  return { ...withReached(findings, runs), external: { ...findings.external, ...(guided && { runs: guided }) } };
+  const findings = await finishLevels();
+  const sampled = {
+    ...withReached(findings, runs),
+    external: { ...findings.external, ...(guided && { runs: guided }) },
+  };
+  return (scope.allowances.signsOfLife ?? 0) > work ? await withWitnesses(check, sampled) : sampled;
+}
+
+/** Looks for the missing witnesses and actions, if the verdict depends on them. */
+async function withWitnesses<State>(
+  check: ConfinedCheck<State>,
+  findings: ConfinedFindings,
+): Promise<ConfinedFindings> {
+  const { external, stoppedBy } = findings;
+  if (isFinal(findings) || stoppedBy !== undefined || external.neverDue !== undefined) return findings;
+  return { ...(await withSignsOfLife(check, findings)), external };
 }
 
 const isFinal = (findings: ConfinedFindings) =>
@@ -70,7 +108,8 @@ async function settled<State>(check: ConfinedCheck<State>, findings: ConfinedFin
 /** No level includes every run of a model with a periodic timer, however few states it has. */
 async function settledIfSmall<State>(check: ConfinedCheck<State>, findings: ConfinedFindings) {
   const { external } = findings;
-  const whole = external.level === null ? undefined : await searchBriefly(check);
+  const work = hasStoppedTime(findings) ? Math.max(BRIEF, check.scope.allowances.whole ?? 0) : BRIEF;
+  const whole = external.level === null ? undefined : await searchBriefly(check, work);
   return whole === undefined ? findings : ofWholeModel(whole, external);
 }
 

@@ -103,11 +103,12 @@ async function conclude<State>(check: ConfinedCheck<State>, last: Level, exhaust
 }
 
 /** Returns the timeouts before which time stopped. Near a trace, only its own matter. */
-function awaitedIn<State>({ time }: Confinement, { scope, model }: ConfinedCheck<State>): Event[] {
-  if (model.system.assumptions?.upTo?.includes(CONFINEMENT)) return [];
+function awaitedIn<State>({ time }: Confinement, { scope }: ConfinedCheck<State>): Event[] {
   const isInTrace = (timeout: Event) => scope.events.some((event) => sameEvent(event, timeout));
   return scope.near === undefined ? time.neverDue : time.neverDue.filter(isInTrace);
 }
+
+export const hasStoppedTime = ({ bounds }: Findings) => bounds.some(({ name }) => name === CONFINEMENT);
 
 /** Leaves the properties that have held undecided, or some of them. */
 export function withoutPasses(findings: Findings, isOpen = (_name: string) => true): Findings {

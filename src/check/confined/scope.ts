@@ -14,7 +14,7 @@ import { SynodError } from "../../errors.ts";
 import { eventText } from "../../trace/describe.ts";
 import { faultsWithoutBudget } from "../../trace/renamed.ts";
 import type { Events } from "../../trace/retrace.ts";
-import { baseOf } from "../../trace/saved.ts";
+import { baseOf, otherFailure } from "../../trace/saved.ts";
 import { faultOfEvent } from "../../trace/saved-events.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { isObject, whatIs } from "../../values/value.ts";
@@ -34,47 +34,75 @@ export interface Scope {
   readonly events: readonly Event[];
   /** The number of events that may be added. If it is undefined, the check searches one level after another. */
   readonly level: number | undefined;
-  /** The work for the first level, for all higher ones together, and for random runs of the whole model, if any. */
-  readonly allowances: { readonly first: Allowance; readonly higher: Allowance; readonly runs?: number };
+  readonly allowances: Allowances;
   /** Set if the user has not chosen the time limit, so that a check which it cuts short must not pass. */
   readonly mustFinish?: boolean;
 }
 
-/** The work for the higher levels and for the random runs, unless the user has set a time limit. */
-const FOR_HIGHER_LEVELS = 10 * SECOND;
-const FOR_RUNS = 10 * SECOND;
+interface Allowances {
+  /** The work for the first level, and for all higher ones together. */
+  readonly first: Allowance;
+  readonly higher: Allowance;
+  /** The work for random runs of the whole model, if any. */
+  readonly runs?: number;
+  /** The work for the runs that look for missing witnesses and actions, if it is more than that. */
+  readonly signsOfLife?: number;
+  /** The work for a search of the whole model after a level has stopped time, if it is more than a brief one. */
+  readonly whole?: number;
+}
+
+/** The work beyond the first level, unless the user has set a time limit. */
+type Effort = Readonly<Record<"higher" | "runs" | "whole", number>>;
+
+const THOROUGH: Effort = { higher: 10 * SECOND, runs: 10 * SECOND, whole: 4 * SECOND };
+/** Fits the five seconds that test runners allow by default. */
+export const QUICK: Effort = { higher: 0, runs: SECOND / 2, whole: SECOND / 2 };
 
 /**
  * Returns the scope that the options ask for, if any. `whole` has all of its properties, and `folder` is where a path
- * begins. Throws SYN006, the errors of `readTrace`, and SYN002 if the model lacks the property of the trace, since no
- * search could then confirm a fix.
+ * begins. Throws SYN006, and the errors of `readTrace` and `withPresentProperty`.
  */
 export function scopeFrom<State>(
   options: Confining & Pick<CheckOptions, "time">,
   whole: Checkable<State>,
   folder = ".",
+  effort = THOROUGH,
 ): Scope | undefined {
-  const { near, external, time } = options;
+  const { near, external, time = Number.POSITIVE_INFINITY } = options;
   if (near === undefined && external === undefined) return undefined;
   if (external !== undefined && !(Number.isInteger(external) && external >= 0 && external <= MOST_EXTERNAL))
     throw new SynodError("badDefinition", `\`external\` must be a whole number from 0 to ${MOST_EXTERNAL}`);
-  const run = near === undefined ? undefined : runFrom(near, folder);
-  if (run !== undefined && run.verdict !== "step threw") requirePropertyOf(run, whole);
+  const run = near === undefined ? undefined : withPresentProperty(runFrom(near, folder), whole);
+  return scopeOf(run, external, allowancesFor(effort, time, external));
+}
+
+function allowancesFor(effort: Effort, time: number, level: number | undefined): Allowances {
   const first = Allowance.unlimited();
-  const higher = Number.isFinite(time) ? first : new Allowance(FOR_HIGHER_LEVELS);
-  const runs = Number.isFinite(time) ? Number.POSITIVE_INFINITY : FOR_RUNS;
-  return scopeOf(run, external, { first, higher, runs });
+  if (!Number.isFinite(time))
+    return { ...effort, first, higher: new Allowance(effort.higher), signsOfLife: THOROUGH.runs };
+  // At a fixed level, the time is only a limit, and need not be used up.
+  const runs = level === undefined ? Number.POSITIVE_INFINITY : THOROUGH.runs;
+  const whole = Math.min(THOROUGH.whole, (time * SECOND) / 4);
+  return { first, higher: first, runs, whole, signsOfLife: Number.POSITIVE_INFINITY };
 }
 
 export function scopeOf(near: NearRun | undefined, level: number | undefined, allowances: Scope["allowances"]): Scope {
   return { near, level, allowances, events: near?.steps.flatMap(({ event }) => externalEventsIn(event)) ?? [] };
 }
 
-function requirePropertyOf<State>({ property, model, with: added }: NearRun, whole: Checkable<State>): void {
-  if (whole.properties.some(({ name }) => name === property)) return;
-  const origin = model === undefined ? undefined : `The trace was found in ${model}.`;
+/**
+ * Follows the renaming of a run's property. Throws SYN002 if the run violates no present one either: its own may have
+ * been removed, and no search could then confirm a fix.
+ */
+function withPresentProperty<State>(run: NearRun, whole: Checkable<State>): NearRun {
+  const { property, model, with: added, path = "" } = run;
+  if (run.verdict === "step threw" || whole.properties.some(({ name }) => name === property)) return run;
+  const failure = added === undefined ? otherFailure(whole, { path, trace: run }, true) : undefined;
+  if (failure !== undefined) return { ...run, property: failure.property };
+  const origin = model === undefined ? "" : `The trace was found in ${model}. `;
+  const remedy = `${origin}If the property was renamed, set "property" in the trace to its new name.`;
   throw new SynodError("unknownProperty", `${whole.name} has no property ${property}, which the trace violates`, {
-    hint: added === undefined ? origin : `The trace was saved with more properties. Add${withText(added)}`,
+    hint: added === undefined ? remedy : `The trace was saved with more properties. Add${withText(added)}`,
   });
 }
 

@@ -17,8 +17,8 @@ export const BRIEF = SECOND / 2;
 const TURN = SECOND / 20;
 
 /** Returns the findings of an ordinary search, if it soon has an answer. */
-export async function searchBriefly<State>(check: ConfinedCheck<State>): Promise<Findings | undefined> {
-  const findings = await check.searchWhole(check.model.properties, new Allowance(BRIEF));
+export async function searchBriefly<State>(check: ConfinedCheck<State>, work: number): Promise<Findings | undefined> {
+  const findings = await check.searchWhole(check.model.properties, new Allowance(work));
   return findings.stoppedBy === undefined || violatedIn(findings).length > 0 ? findings : undefined;
 }
 
@@ -45,7 +45,8 @@ export async function withSignsOfLife<State>(check: ConfinedCheck<State>, level:
   const searched = withReached(level, { reached, exercised });
   if (stoppedBy === undefined) return searched;
   const runs = new RandomRuns({ system, properties }, {}, context);
-  const work = check.scope.allowances.runs ?? 0;
+  const { allowances } = check.scope;
+  const work = allowances.signsOfLife ?? allowances.runs ?? 0;
   await play(check, runs, () => runs.work >= work || hasAll(withReached(searched, runs)));
   return withReached(searched, runs);
 }
