@@ -6,7 +6,7 @@ import "synod/vitest";
 import { beforeAll, expect, test } from "vitest";
 import { leaderElection } from "../../../models/leader-election/index.ts";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
-import { settledBy } from "../../../src/analysis/conclusion.ts";
+import { settledBy } from "../../../src/analysis/stale-traces.ts";
 import { fork } from "../../fixtures/fork.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { type Ran, run } from "../../run-cli.ts";
@@ -58,7 +58,8 @@ test.each([
   ["prepared", "lost"],
 ])("after a pass of %s, a saved trace that no longer replays is %s", async (configuration, outcome) => {
   const lost = { path: "traces/old.json", property: "safe", outcome: "lost", reason: "a step is gone" } as const;
-  expect(settledBy(await check(fork.configured(configuration)), [lost])).toMatchObject([{ outcome }]);
+  const model = fork.configured(configuration);
+  expect(settledBy(await check(model), model, [lost], [])).toMatchObject([{ outcome }]);
 });
 
 test("null means that there is no prepared state", async () => {

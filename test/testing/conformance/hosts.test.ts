@@ -91,7 +91,7 @@ describe("a pass", () => {
 
   test("mentions that state has survived restarts without a save", async () => {
     const terms = new Map<number, number>();
-    const create: Implementation["create"] = (platform) => {
+    const create = (platform: ConstructorParameters<typeof Candidate>[0]) => {
       const { index, reason } = platform;
       if (reason === "start") terms.delete(index);
       return new Candidate({ ...platform, saved: terms.get(index), save: (term) => terms.set(index, term) });
