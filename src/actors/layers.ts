@@ -45,16 +45,18 @@ export class Layers {
   constructor(parts: Parts, first: number) {
     const { nodes, network, time } = parts;
     this.parts = parts;
-    const add = (name: string, internal: NonNullable<Component["internal"]>, value: Value) => {
+    const add = (name: string, internal: NonNullable<Component["internal"]>, value: Value, node?: Node) => {
       const isPermanent = internal === "cut links" && this.budgetFor("partition")?.heals === false;
-      this.components.push({ name, internal, show: () => undefined, ...(isPermanent && { isPermanent }) });
+      const owned = node && { owner: node.identity.address };
+      this.components.push({ name, internal, show: () => undefined, ...owned, ...(isPermanent && { isPermanent }) });
       return first + this.values.push(value) - 1;
     };
     const targetsOf = (budget: Budget | undefined) => nodes.filter((node) => budget && mayStrike(budget, node));
     for (const node of targetsOf(this.budgetFor("restart")))
-      if (node.definition.unsynced) this.disks.set(node, add(`disk of ${node.identity.address}`, "disk", ALL_SYNCED));
+      if (node.definition.unsynced)
+        this.disks.set(node, add(`disk of ${node.identity.address}`, "disk", ALL_SYNCED, node));
     for (const node of targetsOf(this.budgetFor("pause")))
-      this.pauses.set(node, add(`pause of ${node.identity.address}`, "pause", NOT_PAUSED));
+      this.pauses.set(node, add(`pause of ${node.identity.address}`, "pause", NOT_PAUSED, node));
     if (this.budgetFor("partition")) this.cutLinks = add("cut links", "cut links", NO_CUT);
     if (this.budgetFor("restart")?.disconnects) this.connections = add("ended connections", "connections", noOrphans());
     if (time)
@@ -79,10 +81,10 @@ export class Layers {
     );
   }
 
-  /** Whether no step tells the messages of an inbox apart by their age, drops several, or reads more than its node. */
+  /** Whether no step tells the messages of an inbox apart by their age, or counts them. */
   get treatMessagesIndependently(): boolean {
     const hasDelay = this.timed !== undefined && this.timed.delay !== UNBOUNDED;
-    return !hasDelay && this.components.every(({ internal }) => internal === "zone");
+    return !hasDelay && !this.disconnects;
   }
 
   /** Whether the effect of a step follows from what its reducer does. Clocks and connections need to know more. */
@@ -91,8 +93,8 @@ export class Layers {
   }
 
   /** The crashes of a node with a disk read the timeout budget too, but most of them do not need it. */
-  get stepsOnSpentBudget(): boolean {
-    return this.disks.size > 0 && this.budgetFor("timeout") !== undefined;
+  get optionalBudget(): number | undefined {
+    return this.disks.size > 0 ? this.budgetFor("timeout")?.component : undefined;
   }
 
   private budgetFor(kind: AnyFaultKind): Budget | undefined {

@@ -44,6 +44,8 @@ const CASES: Readonly<Record<Kind, number>> = {
   "diagrams of extended nodes": 5,
   "diagrams of unions": 3,
   "diagrams and terminal states": 3,
+  "diagrams with disks and partitions": 3,
+  "liveness on diagrams with faults": 3,
   "liveness on diagrams": 6,
   "liveness of cycles": 20,
   "derived values and exceptions": 2,

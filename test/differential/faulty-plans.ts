@@ -276,3 +276,10 @@ export const interruptedPlans: fc.Arbitrary<FaultyPlan> = plansOf(
   ...plan,
   nodes: plan.nodes.map((node) => ({ ...node, handlers: { ...node.handlers, start: [] } })),
 }));
+
+/** Removes the options that keep diagrams from splitting the inboxes. */
+export function splittable(plan: FaultyPlan): FaultyPlan {
+  const faults = { ...plan.faults };
+  if (typeof faults.restart === "object") faults.restart = { ...faults.restart, disconnects: false };
+  return { ...plan, faults, time: plan.time && { ...plan.time, delay: undefined } };
+}

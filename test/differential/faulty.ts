@@ -85,6 +85,13 @@ export async function untimedAlike(plan: FaultyPlan): Promise<void> {
   if (comparison.isOneIn(4, "runs")) await comparison.randomRuns();
 }
 
+export async function faultyDiagramsAlike(plan: FaultyPlan): Promise<void> {
+  const comparison = new Comparison(plan);
+  // This skips the cases with too many zones.
+  if (plan.time) await comparison.search("with liveness");
+  await comparison.diagrams();
+}
+
 export async function reducedChoicesAlike(plan: FaultyPlan): Promise<void> {
   const comparison = new Comparison(plan);
   await comparison.search("with liveness");

@@ -7,7 +7,7 @@
  */
 import { grown } from "../memory.ts";
 import { NONE } from "./changes.ts";
-import { type Deliveries, NO_CHAIN, type Reading, type Relation, type Step } from "./relation.ts";
+import { NO_CHAIN, type Picking, type Reading, type Relation, type Step } from "./relation.ts";
 import { EDGES, EMPTY, END, MISS, type Store } from "./store.ts";
 import type { Sweep } from "./sweep.ts";
 import type { Work } from "./work.ts";
@@ -109,49 +109,59 @@ export class Image {
 
   /** Emits the steps whose first read is at this level. */
   private emitStarts(position: number, label: number, child: number, top: number): void {
-    const { readings, fromBelow, fromHere } = this.relation.starts[position]!;
+    const { readings, pickings } = this.relation.starts[position]!;
     // The steps with a higher top were met when this level was visited, so their sources are known.
     const isKnown = top < position;
     for (let at = 0; at < readings.length; at++) {
       const reading = readings[at]!;
       if (!isKnown || reading.tops[top] === 1) this.emitReading(position, label, child, reading, top);
     }
-    if (fromHere !== undefined) {
+    for (let each = 0; each < pickings.length; each++) {
       const { levels } = this.relation.changes;
       const messages = levels.deliverableAt(levels.ordered[position]!, label);
       for (let at = 0; at < messages.length; at++) {
-        const reading = fromHere.readingOf(messages[at]!);
+        const reading = pickings[each]!.readingOf(messages[at]!);
         if (!isKnown || reading.tops[top] === 1) this.emitReading(position, label, child, reading, top);
       }
     }
-    if (fromBelow === undefined) return;
-    const messages = this.messagesIn(child, position + 1, fromBelow);
+  }
+
+  /** Emits the steps of a source for the messages that it picks at this level. */
+  private emitPicked(position: number, label: number, child: number, picking: Picking, top: number): void {
+    const { levels } = this.relation.changes;
+    const level = levels.ordered[position]!;
+    if (level.component === picking.inbox)
+      for (const message of levels.deliverableAt(level, label))
+        this.emitReading(position, label, child, picking.readingOf(message), top);
+    if (position < picking.last || position > picking.lowest) return;
+    const messages = this.messagesIn(child, position + 1, picking);
     if (messages === EMPTY) return;
     const { words } = this.store;
     for (let at = messages + EDGES, end = this.store.endOf(messages); at < end; at += 2)
-      this.emitSteps(position, label, child, fromBelow.stepsOf(label, words[at]!), top);
+      this.emitReading(position, label, child, picking.readingOf(words[at]!), top);
   }
 
   /** Returns a node whose labels are the messages that some state of a set can deliver from an inbox. */
-  private messagesIn(node: number, position: number, deliveries: Deliveries): number {
+  private messagesIn(node: number, position: number, picking: Picking): number {
     const { store } = this;
-    const known = store.recall(this.kinds.messages, node, deliveries.inbox);
+    const known = store.recall(this.kinds.messages, node, picking.inbox);
     if (known !== MISS) return known;
     const { levels } = this.relation.changes;
     const level = levels.ordered[position]!;
     const { words, top: base } = store;
     const end = store.endOf(node);
-    if (level.component === deliveries.inbox)
+    if (level.component === picking.inbox)
       for (let at = node + EDGES; at < end; at += 2)
         for (const message of levels.deliverableAt(level, words[at]!)) store.push(message, END);
     let all = store.makeSorted(base);
-    if (position < deliveries.lowest)
+    if (position < picking.lowest)
       for (let at = node + EDGES; at < end; at += 2)
-        all = store.union(all, this.messagesIn(words[at + 1]!, position + 1, deliveries));
-    return store.remember(this.kinds.messages, node, deliveries.inbox, all);
+        all = store.union(all, this.messagesIn(words[at + 1]!, position + 1, picking));
+    return store.remember(this.kinds.messages, node, picking.inbox, all);
   }
 
   private emitReading(position: number, label: number, child: number, reading: Reading, top: number): void {
+    if (reading.picking !== undefined) this.emitPicked(position, label, child, reading.picking, top);
     const next = position < reading.position ? reading : reading.after(label);
     if (Array.isArray(next)) this.emitSteps(position, label, child, next, top);
     else this.emitList(position, label, this.continued(child, position + 1, next as Reading, top));

@@ -125,7 +125,8 @@ function requireDrivable(model: Checkable, nodes: readonly RoleNode[]): void {
       "its system is not one that actorSystem returns, but a wrapper of it",
       "Choose another configuration.",
     );
-  const hasDisk = ({ address }: RoleNode) => components.some(({ name }) => name === `disk of ${address}`);
+  const hasDisk = ({ address }: RoleNode) =>
+    components.some(({ internal, owner }) => internal === "disk" && owner === address);
   const torn = nodes.find(hasDisk);
   if (torn !== undefined)
     throw refusal(
