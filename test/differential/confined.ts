@@ -8,7 +8,7 @@ import { actorSystem, always, type CheckOptions, type CheckResult, check, type E
 import type { Counterexample } from "../../src/analysis/result.ts";
 import { Confinement } from "../../src/check/confined/confinement.ts";
 import { externalEventsIn } from "../../src/define/external.ts";
-import { CONFINEMENT, type System } from "../../src/define/system.ts";
+import { CONFINEMENT } from "../../src/define/system.ts";
 import { eventText } from "../../src/trace/describe.ts";
 import { replay } from "../../src/trace/replay.ts";
 import { fingerprint } from "../engine/fingerprint.ts";
@@ -144,14 +144,9 @@ function savedRunOf<State, View>(machine: Machine<State, View>, { seed, events: 
 
 const never = <View>() => always<View>(NEVER, () => undefined);
 
-/** Otherwise, a check in which time stops early would go on to the whole model. */
-function acceptingStoppedTime<View>(system: System<View>): System<View> {
-  const assumptions = system.assumptions && {
-    ...system.assumptions,
-    upTo: [...(system.assumptions.upTo ?? []), CONFINEMENT],
-  };
-  return { ...system, assumptions, fresh: (mode, noop) => acceptingStoppedTime(system.fresh(mode, noop)) };
-}
+/** A check goes on to the whole model if its level stops time. */
+const hasLeftLevel = ({ external, bounds }: CheckResult) =>
+  (external?.isWhole && !external.hasAllRuns) || bounds.some(({ name }) => name === CONFINEMENT);
 
 const textsOf = (events: readonly Event[]) => [...new Set(events.map(eventText))];
 
@@ -192,9 +187,11 @@ class Comparison<State extends object, View extends object> {
   }
 
   async compareChecks(): Promise<void> {
-    // A reduced search leaves out states.
-    const result = this.options.reduce ? await this.checked([never()]) : await this.compareVisibleStates();
+    const result = await this.checked([never()]);
     this.compareReport(result);
+    if (hasLeftLevel(result)) return await this.compareVisibleStates((properties) => this.checkedLevel(properties));
+    // A reduced search leaves out states.
+    if (!this.options.reduce) await this.compareVisibleStates((properties) => this.checked(properties));
     if (this.options.engine === "diagrams") {
       const explicit = await this.checked([never()], { engine: "explicit" });
       assert.equal(result.distinct, explicit.distinct, "distinct states in diagrams");
@@ -202,15 +199,16 @@ class Comparison<State extends object, View extends object> {
     await this.compareVerdicts();
   }
 
-  private async compareVisibleStates(): Promise<CheckResult> {
+  private async compareVisibleStates(
+    search: (properties: readonly Property<View>[]) => Promise<unknown>,
+  ): Promise<void> {
     const { machine, sights } = this.subject;
     const looks = sights.looks.slice(0, sights.looks.length - sights.orders);
     const visibleIn = (view: View) => looks.map((look) => textOf(look(view))).join();
     const found = new Set<string>();
-    const result = await this.checked([always(NEVER, (view) => void found.add(visibleIn(view)))]);
+    await search([always(NEVER, (view) => void found.add(visibleIn(view)))]);
     const expected = this.expected.states.map((state) => visibleIn(machine.view(state, () => {})));
     assertSameStates(found, expected, "visible states");
-    return result;
   }
 
   private compareReport({ external }: CheckResult): void {
@@ -250,8 +248,13 @@ class Comparison<State extends object, View extends object> {
     assert.equal(verdict, "violated", `${property.name} at level 0 of its counterexample`);
   }
 
+  private checkedLevel(properties: readonly Property<View>[]): Promise<CheckResult> {
+    const system = new Confinement(this.scope.saved, this.scope.level).confine(this.subject.system());
+    return check({ name: "random", parameters: {}, system, properties }, { engine: this.options.engine ?? "explicit" });
+  }
+
   private checked(properties: readonly Property<View>[], method: CheckOptions = {}): Promise<CheckResult> {
-    const system = acceptingStoppedTime(this.subject.system());
+    const system = this.subject.system();
     // Without `idle`, the check would look for the actions beyond the level.
     const model = { name: "random", parameters: {}, system, properties, idle: system.actions };
     return check(model, { ...this.options, ...method });
