@@ -18,6 +18,7 @@ const TUNED_ON = [
   "multi-paxos/dedupe",
   "multi-paxos/destroyed-twice",
   "multi-paxos/leads-twice-announced",
+  "bench/answers/fast-paxos.mjs",
 ];
 
 /** These had no part in choosing the scheduler's constants. */

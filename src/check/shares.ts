@@ -1,6 +1,12 @@
 /**
- * Decides how the methods of a check share the work. The one that is most likely to answer gets most of it, and the
- * others get enough to prove that forecast wrong. Everything here depends on counts, and never on time.
+ * Decides how the methods of a check share the work. Everything here depends on counts, and never on time.
+ *
+ * - The explicit search runs alone until another method takes the lead, or until it has taken long.
+ * - The diagrams lead while they have cost less than the explicit search would need to catch up with them at its recent
+ *   speed. In a large space, they get a trial on top of that.
+ * - The random runs lead while no search is likely to finish. Otherwise their share grows with the age of the check.
+ *
+ * A method that does not lead keeps a share, which bounds the cost of a wrong forecast (decision 9).
  */
 import { sum } from "../base/numbers.ts";
 import { SECOND } from "../engine/costs.ts";
@@ -20,12 +26,14 @@ interface Progress {
 
 export interface Outlook {
   readonly explicit: Progress & {
-    /** The part of the work that went into the user's functions. */
-    readonly workOfModel: number;
+    /** The part of the work that went into the user's functions at their full price. */
+    readonly workAtFullPrice: number;
     /** The numbers of states in the levels so far. */
     readonly widths: readonly number[];
     /** The new states per expanded state in the current level. */
     readonly branching: number;
+    /** Whether an analysis of liveness follows the search. */
+    readonly hasAnalysis: boolean;
   };
   /** Undefined if diagrams cannot be used, or have ended. */
   readonly diagrams: Progress | undefined;
@@ -33,49 +41,57 @@ export interface Outlook {
   readonly random: { readonly work: number; readonly depth: number } | undefined;
 }
 
-/** A search that ends within this much work is small, and runs alone. */
+/** The explicit search runs alone for at least the first amount of work, and at most the second. */
 const SMALL = 0.5 * SECOND;
+const LONG = 3 * SECOND;
+/** The first levels of every space grow fast, so a forecast that rests on fewer states does not shorten that. */
+const ENOUGH_STATES = 10_000;
 /**
- * Diagrams need a few seconds to get going, so they pay off from a few million states on. The fewer states a forecast
- * rests on, the higher it must be: their product must reach this. It must reach far more if the explicit search is
- * needed anyway, because then the diagrams help only with states that do not fit in memory.
+ * Diagrams pay off from a few million states on. The fewer states a forecast rests on, the higher it must be: their
+ * product must reach this. It must reach far more if the explicit search is needed anyway, because then the diagrams
+ * help only with states that do not fit in memory.
  */
 const LARGE_SPACE = 3e12;
 const HUGE_SPACE = 1e15;
-/** Diagrams also get a small share from the first number of states on if the levels still widen, or from the second. */
-const MANY_STATES = 2e6;
-const VERY_MANY_STATES = 2 ** 25;
-/** Changing the engine is worthwhile only while the states that remain are this many times those that were found. */
-const EARLY_ENOUGH = 4;
+/** The analysis of liveness can take several times as long as the explicit search, so diagrams then pay off sooner. */
+const LARGE_TO_ANALYSE = 2e11;
 /** The work for which diagrams lead in a large space, whatever they find. Their first seconds go into an order. */
 const TRIAL = 4 * SECOND;
-/**
- * Diagrams may finish even a space that explodes. They are far ahead once they would have found this many states with
- * the work of the random runs. The faster they are, the sooner they therefore take the lead from those runs.
- */
-const FAR_AHEAD = 5e7;
-
-/** The first levels of every space grow fast, so no forecast is trusted that rests on fewer states. */
-const ENOUGH_STATES = 10_000;
-/** A space explodes if its levels then still grow by this factor. Few such searches finish. */
-const EXPLOSIVE_GROWTH = 2.6;
-/** The explicit search is not expected to finish if it has done the first amount of work and needs the second. */
-const ENOUGH_WORK = 2 * SECOND;
+/** The explicit search is not expected to finish if it needs this much more work. */
 const OUT_OF_REACH = 500 * SECOND;
-
-/** Random runs find many bugs within this much work, so they get it as soon as the search proves to be long. */
+/** If that forecast is an early one, or if the diagrams lead, the levels must also grow by this factor. */
+const EXPLOSIVE_GROWTH = 2.6;
+/** Diagrams are far ahead once they would have found this many states with the work of the random runs. */
+const FAR_AHEAD = 5e7;
+/** Random runs find many bugs within this much work, so they get it before the methods begin to share. */
 const FIRST_RUNS = 0.2 * SECOND;
-/** A search is long after this much work, or after more if it seems to have found most of its states. */
-const LONG = 3 * SECOND;
-const LONG_IF_ENDING = 8 * SECOND;
-/** The longer a search has taken, the longer it is likely to take. The share of the random runs grows on this scale. */
-const PATIENCE = 60 * SECOND;
-const PATIENCE_IF_FAR_AHEAD = 480 * SECOND;
+/** The longer a check has taken, the longer it is likely to take. The random runs reach their share at this age. */
+const PATIENCE = 30 * SECOND;
 
-type Role = "none" | "beside" | "leading";
+/** The shares under each leader. */
+const EXPLICIT_LEADS: Shares = { explicit: 1, diagrams: 1 / 8, random: 1 / 3 };
+const DIAGRAMS_LEAD: Shares = { explicit: 1 / 32, diagrams: 1, random: 1 / 3 };
+const DIAGRAMS_FAR_AHEAD: Shares = { explicit: 1 / 64, diagrams: 1, random: 1 / 12 };
+const RANDOM_LEADS: Shares = { explicit: 1 / 4, diagrams: 1 / 8, random: 1 };
+export const NONE: Shares = { explicit: 0, diagrams: 0, random: 0 };
+
+export const NOT_STARTED: Progress = { work: 0, states: 0 };
+
+/** Measures the recent cost of a state. It falls steeply as a search learns the results of the user's functions. */
+class Pace {
+  /** The progress at the last two points at which the work had doubled. */
+  private older = NOT_STARTED;
+  private newer = NOT_STARTED;
+
+  workPerState(now: Progress): number {
+    if (now.work >= 2 * this.newer.work) [this.older, this.newer] = [this.newer, now];
+    return (now.work - this.older.work) / Math.max(1, now.states - this.older.states);
+  }
+}
 
 export class Sharing {
   private readonly needsExplicit: boolean;
+  private readonly pace = new Pace();
   /** Whether the space has ever looked large. Forecasts waver, and changing back would waste the diagrams' start. */
   private isLarge = false;
   /** Whether the diagrams have ever been far ahead. After a restart, they find nothing new for a while. */
@@ -87,41 +103,43 @@ export class Sharing {
   }
 
   sharesFor(outlook: Outlook): Shares {
-    const { explicit, diagrams, random } = outlook;
-    if (explicit.work < SMALL) return { explicit: 1, diagrams: 0, random: 0 };
-    this.isLarge ||= looksLarge(explicit, this.needsExplicit ? HUGE_SPACE : LARGE_SPACE);
-    const role = this.roleOfDiagrams(outlook);
-    const beside = role === "none" ? 0 : 1 / 8;
+    const { explicit, random } = outlook;
+    const workPerState = this.pace.workPerState(explicit);
+    if (explicit.work < (explicit.states < ENOUGH_STATES ? LONG : SMALL)) return { ...NONE, explicit: 1 };
+    this.isLarge ||= looksLarge(explicit, this.needsExplicit);
     this.wasFarAhead ||= looksFarAhead(outlook);
-    const isFarAhead = this.wasFarAhead && role === "leading";
-    if (random !== undefined && isHopeless(explicit, random, role) && !isFarAhead)
-      return { explicit: 1 / 4, diagrams: random.work < FIRST_RUNS ? 0 : beside, random: 1 };
+    const diagrams = this.needsExplicit && !this.isLarge ? undefined : outlook.diagrams;
+    const shares = this.sharesOfLeader({ explicit, diagrams, random }, workPerState);
+    if (shares === EXPLICIT_LEADS && explicit.work < LONG) return { ...NONE, explicit: 1 };
+    if (random !== undefined && random.work < FIRST_RUNS) return { ...NONE, random: 1 };
     const age = explicit.work + (diagrams?.work ?? 0);
-    const isEnding = forecast(explicit.widths) < explicit.states;
-    if (!this.isLarge && age < (isEnding ? LONG_IF_ENDING : LONG)) return { explicit: 1, diagrams: beside, random: 0 };
-    if (random !== undefined && random.work < FIRST_RUNS) return { explicit: 0, diagrams: 0, random: 1 };
-    const patience = isFarAhead ? PATIENCE_IF_FAR_AHEAD : PATIENCE;
-    const share = random === undefined ? 0 : Math.min(1 / 20 + (age / patience) ** 2, 1 / 3);
-    if (role === "leading") return { explicit: 1 / 64, diagrams: 1, random: share };
-    return { explicit: 1, diagrams: beside, random: share };
+    // Without diagrams, the random runs are the only other way to an answer, so their share does not wait either.
+    const maturity = shares === RANDOM_LEADS || outlook.diagrams === undefined ? 1 : Math.min(1, age / PATIENCE);
+    return {
+      explicit: shares.explicit,
+      diagrams: diagrams === undefined ? 0 : shares.diagrams,
+      random: random === undefined ? 0 : maturity * shares.random,
+    };
   }
 
-  private roleOfDiagrams({ explicit, diagrams, random }: Outlook): Role {
-    if (diagrams === undefined) return "none";
-    const { needsExplicit } = this;
-    const isLarge = this.isLarge && levelsLeft(explicit, random) > 1;
-    const { states, widths } = explicit;
-    // This is the work that the explicit search would need for the states that the diagrams have found.
-    const worth = (diagrams.states * explicit.work) / states;
-    if (diagrams.work < (isLarge ? TRIAL : 0) + worth) return "leading";
-    const isWidening = !needsExplicit && states >= MANY_STATES && growthOf(widths) >= 1;
-    return isLarge || isWidening || states >= VERY_MANY_STATES ? "beside" : "none";
+  private sharesOfLeader({ explicit, diagrams, random }: Outlook, workPerState: number): Shares {
+    const { work, states, widths, branching } = explicit;
+    const workLeft = workPerState * forecast(widths, levelsLeft(explicit, random));
+    const trial = this.isLarge ? Math.min(TRIAL, workLeft) : 0;
+    const workToCatchUp = workPerState * Math.max(0, (diagrams?.states ?? 0) - states);
+    const diagramsLead = diagrams !== undefined && diagrams.work < trial + workToCatchUp;
+    if (diagramsLead && this.wasFarAhead) return DIAGRAMS_FAR_AHEAD;
+    const growth = Math.min(growthOf(widths), branching);
+    const hasBenefitOfDoubt = diagramsLead || work < LONG;
+    const isHopeless = workLeft >= OUT_OF_REACH && growth >= (hasBenefitOfDoubt ? EXPLOSIVE_GROWTH : 1);
+    if (isHopeless && random !== undefined) return RANDOM_LEADS;
+    return diagramsLead ? DIAGRAMS_LEAD : EXPLICIT_LEADS;
   }
 }
 
-function looksLarge({ states, widths }: Outlook["explicit"], threshold: number): boolean {
-  const left = forecast(widths);
-  return states >= ENOUGH_STATES && left >= EARLY_ENOUGH * states && left * states >= threshold;
+function looksLarge({ states, widths, hasAnalysis }: Outlook["explicit"], needsExplicit: boolean): boolean {
+  const large = hasAnalysis ? LARGE_TO_ANALYSE : LARGE_SPACE;
+  return (states + forecast(widths)) * states >= (needsExplicit ? HUGE_SPACE : large);
 }
 
 function looksFarAhead({ diagrams, random }: Outlook): boolean {
@@ -131,15 +149,6 @@ function looksFarAhead({ diagrams, random }: Outlook): boolean {
 /** However fast the levels grow, there are hardly more of them than the longest random run has steps. */
 function levelsLeft({ widths }: Outlook["explicit"], random: Outlook["random"]): number {
   return random === undefined || random.work === 0 ? Number.POSITIVE_INFINITY : random.depth + 1 - widths.length;
-}
-
-/** Returns whether neither exhaustive search is likely to finish. */
-function isHopeless(explicit: Outlook["explicit"], random: Outlook["random"], role: Role): boolean {
-  const { states, widths, work, branching } = explicit;
-  const workLeft = (forecast(widths, levelsLeft(explicit, random)) * work) / states;
-  const explodes = states >= ENOUGH_STATES && Math.min(growthOf(widths), branching) >= EXPLOSIVE_GROWTH;
-  if (explodes) return workLeft >= PATIENCE;
-  return role !== "leading" && work >= ENOUGH_WORK && branching >= 1 && workLeft >= OUT_OF_REACH;
 }
 
 /** Returns the number of states that a search is expected to store before it begins the level at a depth. */
@@ -159,8 +168,8 @@ const DISCOUNT = 3 / 4;
 
 /** Returns whether an explicit search is expected to reach a depth within its allowance. */
 export function canReach(explicit: Outlook["explicit"], depth: number): boolean {
-  const { work, workOfModel, states, widths } = explicit;
+  const { work, workAtFullPrice, states, widths } = explicit;
   const speed = Math.max(0, Math.min(1, (growthOf(widths) - SLOW_GROWTH) / (EXPLOSIVE_GROWTH - SLOW_GROWTH)));
   const allowance = FOR_SHORTEST_IF_SLOW + speed * (FOR_SHORTEST_IF_FAST - FOR_SHORTEST_IF_SLOW);
-  return (statesBefore(explicit, depth) / states) * (work - DISCOUNT * workOfModel) < allowance;
+  return (statesBefore(explicit, depth) / states) * (work - DISCOUNT * workAtFullPrice) < allowance;
 }

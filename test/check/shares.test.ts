@@ -1,17 +1,22 @@
 // The method that is most likely to answer gets most of the work.
 import { expect, test } from "vitest";
 import { sum } from "../../src/base/numbers.ts";
-import { canReach, METHODS, type Outlook, Sharing } from "../../src/check/shares.ts";
-import { SECOND } from "../../src/engine/costs.ts";
+import { canReach, METHODS, NOT_STARTED, type Outlook, Sharing } from "../../src/check/shares.ts";
+import { SECOND, workOfModel } from "../../src/engine/costs.ts";
 
 /** An explicit search whose levels have grown by a falling factor, down to `growth`, until it had about `states`. */
 function searchOf(states: number, growth: number, seconds: number): Outlook["explicit"] {
   const widths = [states * (1 - 1 / growth)];
   for (let factor = growth; widths.length < 8; factor /= 0.95) widths.unshift((widths[0] as number) / factor);
-  return { work: seconds * SECOND, workOfModel: 0, states: sum(widths), widths, branching: growth };
+  return {
+    work: seconds * SECOND,
+    workAtFullPrice: 0,
+    states: sum(widths),
+    widths,
+    branching: growth,
+    hasAnalysis: false,
+  };
 }
-
-const NOT_STARTED = { work: 0, states: 0 };
 
 function leaderOf(outlook: Pick<Outlook, "explicit"> & Partial<Outlook>, sharing = new Sharing(false)) {
   const shares = sharing.sharesFor({ diagrams: NOT_STARTED, random: { work: 3 * SECOND, depth: 300 }, ...outlook });
@@ -33,6 +38,53 @@ test("diagrams lead in a large space, after the first random runs", () => {
 test("after their trial, diagrams lead only while they find states faster", () => {
   expect(leaderOf({ explicit: large, diagrams: { work: 6 * SECOND, states: 5e6 } })).toBe("diagrams");
   expect(leaderOf({ explicit: large, diagrams: { work: 6 * SECOND, states: 1e5 } })).toBe("explicit");
+});
+
+test("an explicit search that has become fast takes the lead, however slowly it began", () => {
+  const sharing = new Sharing(false);
+  const diagrams = { work: 12 * SECOND, states: 2e6 };
+  const leaderAt = (states: number, seconds: number) =>
+    leaderOf({ explicit: searchOf(states, 1.5, seconds), diagrams }, sharing);
+  expect([leaderAt(10_000, 4), leaderAt(1e6, 8)]).toEqual(["diagrams", "explicit"]);
+});
+
+test("no method starves in a long check, whatever the forecast", () => {
+  const random = { work: 10 * SECOND, depth: 300 };
+  for (const growth of [1.01, 1.5, 2.1, 4])
+    for (const states of [0, 1e4, 1e7, 1e12]) {
+      const diagrams = { work: 20 * SECOND, states };
+      const explicit = searchOf(1e5, growth, 20);
+      const shares = new Sharing(false).sharesFor({ explicit, diagrams, random });
+      const slowdownOf = (share: number) => sum(Object.values(shares)) / share;
+      expect(slowdownOf(shares.explicit)).toBeLessThan(states <= explicit.states ? 6 : 71);
+      expect(slowdownOf(shares.diagrams)).toBeLessThan(12);
+      expect(slowdownOf(shares.random)).toBeLessThan(14);
+    }
+});
+
+test("the share of the random runs grows with age, unless diagrams cannot be used", () => {
+  const random = { work: SECOND, depth: 300 };
+  const shareAt = (seconds: number, diagrams: Outlook["diagrams"]) =>
+    new Sharing(false).sharesFor({ explicit: searchOf(100_000, 1.2, seconds), diagrams, random }).random;
+  expect(shareAt(4, NOT_STARTED)).toBeLessThan(shareAt(40, NOT_STARTED));
+  expect(shareAt(4, undefined)).toBe(shareAt(40, NOT_STARTED));
+});
+
+test("diagrams start in a smaller space if the explicit search would have to analyse liveness", () => {
+  const explicit = searchOf(100_000, 1.8, 1);
+  expect(leaderOf({ explicit })).toBe("explicit");
+  expect(leaderOf({ explicit: { ...explicit, hasAnalysis: true } })).toBe("diagrams");
+});
+
+test("calls that return no step become cheap, and others do not", () => {
+  const priceOf = (blocks: number, effects: number) => workOfModel({ blocks, effects }, 0) / blocks;
+  expect(priceOf(1e6, 0)).toBeLessThan(priceOf(1000, 0) / 5);
+  expect(priceOf(1e6, 1e6)).toBe(priceOf(1000, 1000));
+});
+
+test("evaluations of properties become cheap", () => {
+  const priceOf = (evaluations: number) => workOfModel({ blocks: 0, effects: 0 }, evaluations) / evaluations;
+  expect(priceOf(1e6)).toBeLessThan(priceOf(1000) / 4);
 });
 
 test("diagrams do not hold up an explicit search that is needed anyway", () => {
