@@ -3,7 +3,8 @@
  * events cannot turn one route into another, but another route may shrink further.
  */
 import { CheckedWalk, type Subject } from "../simulate/checked-walk.ts";
-import { Campaign, hasCost } from "../simulate/guided/campaign.ts";
+import { Campaign } from "../simulate/guided/campaign.ts";
+import { hasCost } from "../simulate/guided/run.ts";
 import { Random } from "../simulate/random.ts";
 import { type Schedule, scheduleOf } from "../simulate/walk/walk.ts";
 

@@ -7,7 +7,7 @@ test("a key that turns up late is chosen more often than those that have been tr
   const random = new Random(1);
   const offer = (key: number) => {
     const saved = { key, length: 1, cost: 0 };
-    corpus.offer({ ...saved, runs: key, save: () => saved }, 2 * key);
+    corpus.offer({ ...saved, number: key, save: () => saved }, 2 * key);
   };
   const picks = (count: number) => Array.from({ length: count }, () => corpus.pick(random).key);
   for (const key of [1, 2, 3]) offer(key);

@@ -15,7 +15,7 @@ export interface Kept {
 /** The current state of a run. It is saved only if it is kept. */
 export interface Offered<Saved> extends Kept {
   /** The number of the run. */
-  readonly runs: number;
+  readonly number: number;
   save(): Saved;
 }
 
@@ -68,13 +68,13 @@ export class Corpus<Saved extends Kept> {
     const key = hash >> 1;
     const known = this.byKey.get(key);
     if (known !== undefined) {
-      if (known.lastRun !== state.runs && isPowerOfTwo(++known.hits)) this.weigh(known);
-      known.lastRun = state.runs;
+      if (known.lastRun !== state.number && isPowerOfTwo(++known.hits)) this.weigh(known);
+      known.lastRun = state.number;
       if (state.cost <= known.saved.cost) this.renew(known, state);
       return false;
     }
     if (this.size >= CAPACITY) this.dropHalf();
-    const { length, runs: lastRun } = state;
+    const { length, number: lastRun } = state;
     const saved = state.save();
     const entry = { key, index: this.size, saved, length, offers: 1, picks: 0, hits: 1, lastRun, picksOfSaved: 0 };
     this.byKey.set(key, entry);

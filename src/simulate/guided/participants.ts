@@ -9,6 +9,7 @@ import { ARRAY, type Atom } from "../walk/atom.ts";
 import { bitOfNode } from "../walk/atoms.ts";
 import { addressesIn } from "../walk/moves.ts";
 import type { Cells } from "../walk/step.ts";
+import type { Walk } from "../walk/walk.ts";
 
 export interface Participant {
   /** Participants of the same role have comparable states. */
@@ -29,9 +30,7 @@ export function participantsOf(system: System<unknown>, initial: Cells): readonl
   if (addresses.length === 0) return participantsAmong(initial as readonly Atom[]);
   const locals = localComponents(system);
   const diskOf = (address: string) => {
-    const hasDisk = system.components.some(
-      ({ name, internal }) => internal === "disk" && name === `disk of ${address}`,
-    );
+    const hasDisk = system.components.some(({ owner, internal }) => internal === "disk" && owner === address);
     return hasDisk ? ((system.components[locals.get(address)!]!.definition as AnyNode).durable ?? []) : [];
   };
   return addresses.map((address, node) => ({
@@ -54,6 +53,12 @@ export function historyOf({ components }: System<unknown>): number[] {
     return hasNodes && definition === undefined && inboxOf === undefined && !isBudget;
   };
   return [...components.keys()].filter(isHistory);
+}
+
+export function nodesByRole(participants: readonly Participant[]): number[][] {
+  const nodes = [...participants.keys()].filter((node) => participants[node]!.bit !== 0);
+  const roles = new Set(nodes.map((node) => participants[node]!.role));
+  return [...roles].map((role) => nodes.filter((node) => participants[node]!.role === role));
 }
 
 /** More entries than this are unlikely to be processes. */
@@ -82,9 +87,8 @@ export function shareOf({ entry }: Participant, cells: Cells, component: number)
   return entry >= 0 && entry < whole.parts.length ? whole.parts[entry]! : whole;
 }
 
-export function hashOf(participant: Participant, cells: Cells): number {
-  let hash = 0;
-  for (const component of participant.components)
-    hash = (Math.imul(hash, 0x01000193) + shareOf(participant, cells, component).hash) | 0;
-  return hash;
+/** Returns the component with the state of the node that took a walk's last step, if that step has changed it. */
+export function changedLocal({ cells, cellsBefore, last }: Walk<unknown>, participants: readonly Participant[]) {
+  const local = last!.event.kind === "action" ? undefined : participants[last!.actor]?.components[0];
+  return local === undefined || cells[local] === cellsBefore[local] ? undefined : local;
 }

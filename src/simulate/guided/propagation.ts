@@ -6,15 +6,15 @@ import type { Random } from "../random.ts";
 import type { Mailbox } from "../walk/mailbox.ts";
 import type { Move } from "../walk/moves.ts";
 import type { Walk } from "../walk/walk.ts";
+import { nodesByRole, type Participant } from "./participants.ts";
 
 /** The run that is extended. */
 export interface Driven {
   readonly walk: Walk<unknown>;
   readonly time: ModelTime;
+  readonly participants: readonly Participant[];
   /** Whether the run may take another step. */
   readonly isOpen: boolean;
-  /** The last node at which a crash has torn a step, or -1. */
-  readonly victim: number;
   /** Set while the run lets time pass. Meanwhile, heartbeats and deliveries do not count towards its length. */
   isWaiting: boolean;
   /** Takes a random outcome of a pending move, and returns false if it has none. */
@@ -41,6 +41,8 @@ export class Propagation {
   readonly run: Driven;
   /** The groups other than those that lose and duplicate messages. */
   readonly groups: readonly number[];
+  /** The nodes of each role. A transition system has none. */
+  readonly roles: readonly (readonly number[])[];
   random!: Random;
   /** The consequences of the current hop. */
   next: Pending[] = [];
@@ -57,6 +59,7 @@ export class Propagation {
       inboxes.length === 0 ||
       (inboxes.every(({ deliveries }) => deliveries !== group) && system.pendingIn !== undefined);
     this.run = run;
+    this.roles = nodesByRole(run.participants);
     this.inboxes = inboxes;
     this.isOrdered = inboxes[0]?.network === "fifo";
     this.groups = [...system.groups.keys()].filter((group) => !faults.includes(group));

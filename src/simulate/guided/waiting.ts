@@ -31,14 +31,14 @@ export function wantsToWait({ run: { walk, time }, random }: Propagation): boole
   return walk.system.assumptions?.delay !== undefined && random.chance(WITH_DELAY);
 }
 
-/** Waits for a time on the scale of the model's timers. Returns the last timer that has fired, if any. */
-export function wait(propagation: Propagation): Move | undefined {
+/** Waits for a time on the scale of the model's timers. Returns whether any has fired. */
+export function wait(propagation: Propagation): boolean {
   const { run, random } = propagation;
   const { walk, time } = run;
   const hasDelay = walk.system.assumptions?.delay !== undefined;
   const isBusy = random.chance(BUSY);
   const seen = new Set<number>();
-  let last: Move | undefined;
+  let hasFired = false;
   run.isWaiting = true;
   for (let left = time.drawn(random), ticks = 0; left > 0 && ticks < TICKS && run.isOpen; ticks++) {
     // With a bounded delay, any message in flight holds up the timers.
@@ -47,9 +47,8 @@ export function wait(propagation: Propagation): Move | undefined {
     // In a state that recurs, heartbeats keep every timeout at bay.
     if (seen.has(walk.fingerprint) || time.isCrowded) break;
     seen.add(walk.fingerprint);
-    const fired = propagation.takeAny(isTimer);
-    if (fired === undefined) continue;
-    last = fired;
+    if (propagation.takeAny(isTimer) === undefined) continue;
+    hasFired = true;
     left -= time.ofLastStep;
     if (!isBusy || time.wasHeartbeat) continue;
     propagation.settle();
@@ -57,5 +56,5 @@ export function wait(propagation: Propagation): Move | undefined {
   }
   propagation.settle();
   run.isWaiting = false;
-  return last;
+  return hasFired;
 }

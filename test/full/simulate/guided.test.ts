@@ -1,7 +1,12 @@
 // Guided runs find published bugs, whose traces then shrink.
 import { type Checkable, type Failure, simulate } from "synod";
 import { describe, expect, test } from "vitest";
-import { kafkaEpochTruncation, raftSingleServerChange } from "../../../models/published/index.ts";
+import {
+  kafkaEpochTruncation,
+  mongodbCommitPoint,
+  raftSingleServerChange,
+  vrDisklessRecovery,
+} from "../../../models/published/index.ts";
 import { shrink } from "../../shrink/unhurried.ts";
 
 describe("guided runs find", { timeout: 120_000 }, () => {
@@ -13,5 +18,12 @@ describe("guided runs find", { timeout: 120_000 }, () => {
     const { failures } = await simulate(natural, { seed: 1, runs: 1000 });
     const shrunk = await shrink(natural, failures[0]?.counterexample as Failure, { maxStates: 100 });
     expect(shrunk?.steps.length).toBeLessThanOrEqual(1.25 * shortest);
+  });
+
+  test.each([mongodbCommitPoint, vrDisklessRecovery])("the bug of $modelName with most seeds", async (model) => {
+    const verdicts: string[] = [];
+    for (const seed of [1, 2, 3, 4, 5])
+      verdicts.push((await simulate(model.configured("natural") as Checkable, { seed, runs: 2000 })).verdict);
+    expect(verdicts.filter((verdict) => verdict === "violated").length).toBeGreaterThanOrEqual(4);
   });
 });

@@ -1,0 +1,108 @@
+/**
+ * Notices when a node forgets something. Once a node has handled a message, a second copy normally leaves it as it is,
+ * forever. A *lapse* is a step after which such a copy would change the same field again. The model's own reducers
+ * decide this, so a log that a newer leader cuts is no lapse, whereas one that loses an acknowledged entry is.
+ */
+import { combined, hashOfText } from "../../base/hash.ts";
+import { type Atom, LEAF } from "../walk/atom.ts";
+import { NOTHING } from "../walk/step.ts";
+import { type Schedule, scheduleOf } from "../walk/walk.ts";
+import type { Comparisons } from "./comparisons.ts";
+import type { FieldWrite, Handled } from "./handled.ts";
+import { changedLocal } from "./participants.ts";
+import type { GuidedRun } from "./run.ts";
+
+/** So many of a node's last messages and timers are tried again. */
+const RETRIED = 6;
+/** The most kinds of lapses in a campaign. A few are usual, unless a model makes up the names of its fields. */
+const CAPACITY = 256;
+
+/** A run that ends with a lapse. The key stands for the sorts of that step and of the forgotten one, and the field. */
+export interface Lapse {
+  readonly key: number;
+  readonly schedule: Schedule;
+}
+
+interface Tally {
+  hits: number;
+  /** A kind is due again once its hits have doubled. */
+  dueAt: number;
+  due?: Lapse | undefined;
+}
+
+export class Lapses {
+  private readonly run: GuidedRun;
+  private readonly comparisons: Comparisons;
+  private readonly tallies = new Map<number, Tally>();
+
+  constructor(run: GuidedRun, comparisons: Comparisons) {
+    this.run = run;
+    this.comparisons = comparisons;
+  }
+
+  /** Whether some kind of lapse has never been picked. */
+  get hasNewKind(): boolean {
+    return [...this.tallies.values()].some(({ dueAt }) => dueAt === 1);
+  }
+
+  /** Returns the keys of the lapses in the last step. Only a step in which something shrinks is examined. */
+  keysOfLastStep(): readonly number[] {
+    const { walk, participants, handled } = this.run;
+    const { cells, cellsBefore, last, depth } = walk;
+    const local = handled && changedLocal(walk, participants);
+    if (local === undefined) return NOTHING;
+    if (this.comparisons.change(cells[local] as Atom, cellsBefore[local] as Atom, 0, "only losses") === 0)
+      return NOTHING;
+    const keys: number[] = [];
+    for (let earlier = handled, left = RETRIED; earlier !== undefined && left > 0; earlier = earlier.parent) {
+      if (earlier.node !== last!.actor || earlier.depth === depth) continue;
+      left--;
+      for (const { field } of this.forgotten(earlier, local))
+        keys.push(combined(combined(walk.moveOf(earlier.event).sortHash, last!.sortHash), hashOfText(field)));
+    }
+    return keys;
+  }
+
+  /** Counts the lapses in the last step, and keeps the run if one of them is due. */
+  noteStep(): void {
+    const { tallies } = this;
+    let schedule: Schedule | undefined;
+    for (const key of this.keysOfLastStep()) {
+      if (!tallies.has(key) && tallies.size < CAPACITY) tallies.set(key, { hits: 0, dueAt: 1 });
+      const tally = tallies.get(key);
+      if (tally === undefined || ++tally.hits < tally.dueAt || tally.due !== undefined) continue;
+      schedule ??= scheduleOf(this.run.walk);
+      tally.due = { key, schedule };
+    }
+  }
+
+  /** Removes the rarest lapse that is due, with any others of the same run. */
+  pick(): Lapse | undefined {
+    const waiting = [...this.tallies.values()].filter(({ due }) => due !== undefined);
+    const rarest = waiting.sort((a, b) => a.dueAt - b.dueAt || a.hits - b.hits)[0]?.due;
+    for (const tally of waiting) {
+      if (tally.due?.schedule !== rarest?.schedule) continue;
+      tally.due = undefined;
+      tally.dueAt = 2 * tally.hits;
+    }
+    return rarest;
+  }
+
+  /** Returns the writes of an earlier step that the node would make again because of the last step. */
+  private forgotten({ event, writes }: Handled, local: number): readonly FieldWrite[] {
+    const { cells, cellsBefore, trials } = this.run.walk;
+    const move = this.run.walk.moveOf(event).plain;
+    const now = cells[local] as Atom;
+    const again = trials.cellAfter(move, cells, local) as Atom;
+    if (again === now) return NOTHING;
+    const redone = writes.filter(({ field }) => again.field(field) !== now.field(field));
+    if (redone.length === 0) return NOTHING;
+    if (event.kind === "deliver")
+      return trials.cellAfter(move, cellsBefore, local) === cellsBefore[local] ? redone : NOTHING;
+    // A timer changes its node every time, so it counts only if it repeats its numbers exactly, as with the same term.
+    const isExact = redone.every(({ field, hash }) => again.field(field)?.hash === hash);
+    return isExact ? redone.filter(({ field }) => isNumber(again.field(field)!)) : NOTHING;
+  }
+}
+
+const isNumber = (atom: Atom) => atom.kind === LEAF && typeof atom.value === "number";

@@ -1,0 +1,53 @@
+/**
+ * In a *phase*, a bare majority of each role works without faults: it may catch up on old messages, may fire a timer,
+ * and serves actions. That is the ordinary ending which exposes earlier damage, as in "elect, request, commit".
+ *
+ * Unlike the fault-free runs of `recovers`, a phase assumes nothing about timing and proves nothing by itself. It is a
+ * stretch of a real run, which is subject to the model's budgets.
+ */
+import type { Move } from "../walk/moves.ts";
+import type { Propagation } from "./propagation.ts";
+
+/** One majority may decide, another may contradict it, and a third may come first or in between. */
+const PHASES = 3;
+
+/** The probabilities that a phase delivers old messages, begins with a timer, and goes on with another action. */
+const CHANCE = { catchUp: 0.5, timer: 0.4, action: 0.3 };
+
+export function playPhases(propagation: Propagation): void {
+  for (let left = PHASES; left > 0 && propagation.run.isOpen; left--) playPhase(propagation);
+}
+
+function playPhase(propagation: Propagation): void {
+  const { random } = propagation;
+  const members = bareMajority(propagation);
+  const catchesUp = random.chance(CHANCE.catchUp);
+  const settle = () => {
+    propagation.settle(members);
+    if (!catchesUp || !propagation.run.isOpen) return;
+    propagation.next = propagation.inFlight(({ actor, sender }) => members[actor]! && members[sender]!);
+    propagation.settle(members);
+  };
+  const take = (kind: "act" | "timeout") => {
+    const isWanted = ({ event, actor }: Move) => event.kind === kind && members[actor]!;
+    const isTaken = propagation.run.isOpen && propagation.takeAny(isWanted) !== undefined;
+    if (isTaken) settle();
+    return isTaken;
+  };
+  propagation.next = [];
+  settle();
+  if (random.chance(CHANCE.timer)) take("timeout");
+  do {
+    // An action may need a leader, and a timer may elect one.
+    if (!take("act") && take("timeout")) take("act");
+  } while (random.chance(CHANCE.action));
+}
+
+function bareMajority({ roles, random }: Propagation): boolean[] {
+  const members = roles.flatMap((nodes) => nodes.map(() => true));
+  for (const nodes of roles) {
+    const rest = [...nodes];
+    for (let outside = (nodes.length - 1) >> 1; outside > 0; outside--) members[random.remove(rest)] = false;
+  }
+  return members;
+}

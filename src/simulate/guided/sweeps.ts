@@ -1,0 +1,33 @@
+/**
+ * A *sweep* tries each thing that can happen next at one node. A dangerous state often lasts only until the next
+ * message repairs it, so a random continuation seldom does the one thing that exposes it.
+ */
+import type { Move } from "../walk/moves.ts";
+import type { Propagation } from "./propagation.ts";
+import type { GuidedRun, Saved } from "./run.ts";
+
+/** The most steps that are tried from one state. */
+const MOST_BRANCHES = 8;
+
+/** Takes each step of the node that has just acted, and delivers all its consequences. */
+export function sweep(run: GuidedRun, propagation: Propagation, from: Saved): void {
+  for (const _ of branches(run, propagation, from, ({ actor }) => actor === from.actor)) propagation.settle();
+}
+
+/** Takes the wanted steps from a state in a random order, and yields after each. It stops where the run ends. */
+export function* branches(
+  run: GuidedRun,
+  propagation: Propagation,
+  from: Saved,
+  isWanted: (move: Move) => boolean,
+): Generator<void> {
+  run.resume(from);
+  const candidates = run.isOpen ? propagation.pending(isWanted) : [];
+  for (let left = MOST_BRANCHES; left > 0 && candidates.length > 0 && !run.hasEnded; ) {
+    run.resume(from);
+    propagation.next = [];
+    if (!propagation.take(propagation.random.remove(candidates))) continue;
+    left--;
+    if (run.isOpen) yield;
+  }
+}

@@ -1,0 +1,19 @@
+/** Drives a guided run by hand. */
+import { CheckedWalk, type Subject } from "../../src/simulate/checked-walk.ts";
+import { Propagation } from "../../src/simulate/guided/propagation.ts";
+import { GuidedRun } from "../../src/simulate/guided/run.ts";
+import { Random } from "../../src/simulate/random.ts";
+
+export function guidedRunOf<State>(subject: Subject<State>) {
+  const checked = new CheckedWalk(subject as Subject<unknown>, { onViolation: () => true }, "none");
+  const run = new GuidedRun(checked, { depth: 100 });
+  const propagation = new Propagation(run);
+  propagation.random = new Random(1);
+  run.start(0);
+  /** Takes steps, given by their actions or their types of message. */
+  function take(...sorts: string[]): void {
+    for (const wanted of sorts)
+      if (!propagation.takeAny(({ sort }) => sort === wanted)) throw new Error(`${wanted} is not enabled`);
+  }
+  return { run, propagation, take };
+}
