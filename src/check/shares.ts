@@ -6,7 +6,7 @@
  *   speed. In a large space, they get a trial on top of that.
  * - The random runs lead while no search is likely to finish. Otherwise their share grows with the age of the check.
  *
- * A method that does not lead keeps a share, which bounds the cost of a wrong forecast (decision 9).
+ * A useful method that does not lead keeps a share, which bounds the cost of a wrong forecast (decision 9).
  */
 import { sum } from "../base/numbers.ts";
 import { SECOND } from "../engine/costs.ts";

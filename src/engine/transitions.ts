@@ -133,7 +133,10 @@ export class Transitions {
   }
 }
 
-/** Composes multiple updates to the same component, so that a step changes each component at most once. */
+/**
+ * Composes multiple updates to the same component, so that a step changes each component at most once. The result has
+ * no `drops`, so a step that drops messages from a split inbox must not update it otherwise.
+ */
 export function composed(updates: Effect["updates"]): Effect["updates"] {
   if (updates.length < 2) return updates;
   const components = new Set(updates.map(([component]) => component));

@@ -2,6 +2,7 @@
  * Records the steps that a search computes. A group's steps depend only on the values it reads. So if a mutant gives
  * the same answer to every recorded call, it has exactly the state space of the original, and need not be searched.
  */
+
 import type { Checkable } from "../define/model.ts";
 import {
   type Asked,
@@ -13,6 +14,7 @@ import {
   type Update,
   wiringOf,
 } from "../define/system.ts";
+import { isOnTrial } from "../values/purity/trial.ts";
 import { sameValue, type Value } from "../values/value.ts";
 
 type GroupMethod = "expand" | "cutOffs" | "alsoEnabled";
@@ -111,7 +113,7 @@ export function watched(model: Checkable, { around = (compute) => compute(), aft
         <T>(method: Call["method"], compute: (values: readonly Value[], asked?: Asked) => readonly T[]) =>
         (values: readonly Value[], asked?: Asked) => {
           const answer = around(() => compute.call(group, values, asked));
-          after({ system: number, group: at, method, values, asked, answer });
+          if (!isOnTrial()) after({ system: number, group: at, method, values, asked, answer });
           return answer;
         };
       const watchedExpand = through("expand", expand);

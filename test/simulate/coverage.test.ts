@@ -116,19 +116,19 @@ test("the coverage report fits the line width", async () => {
   const lines = coverageLines(coverage, { ...PAGE, width: 70 });
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(70);
   expect(lines.join("\n")).toMatchInlineSnapshot(`
-    "    coverage: 6,322 new states per 1,000 runs at the end,
-        27 % of the states in a run are new,
-        at least 13.7k states are reachable by such runs
-        states by number of runs: 64: 1.94k  128: 2.50k  192: 2.98k
-        256: 3.50k  320: 5.11k  384: 5.57k  448: 5.96k  500: 6.25k
-        accept    acceptor 3.57k
-        accepted  proposer proposing 2.90k,
+    "    coverage: 6,061 new states per 1,000 runs at the end,
+        29 % of the states in a run are new,
+        at least 11.4k states are reachable by such runs
+        states by number of runs: 64: 1.48k  128: 2.05k  192: 2.65k
+        256: 3.21k  320: 4.28k  384: 4.70k  448: 5.09k  500: 5.37k
+        accept    acceptor 2.91k
+        accepted  proposer proposing 2.65k,
                   never proposer preparing or proposer
-        learn     learner 1.09k
-        prepare   acceptor 3.40k
-        promise   proposer preparing 2.36k,
+        learn     learner 1.07k
+        prepare   acceptor 2.51k
+        promise   proposer preparing 1.66k,
                   never proposer proposing or proposer
-        start     proposer 1.36k,
+        start     proposer 853,
                   never proposer proposing or proposer preparing"
   `);
 });

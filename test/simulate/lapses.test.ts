@@ -1,7 +1,8 @@
 // Guided runs notice when a node forgets something, by trying its old messages again outside the run.
-import { actorSystem, bag, type Checkable, type Context, defineNode, simulate } from "synod";
+import { actorSystem, bag, type Checkable, type Delivery, defineNode, type Environment, simulate } from "synod";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { vrDisklessRecovery } from "../../models/published/vr-diskless-recovery.ts";
+import { watched } from "../../src/mutants/recording.ts";
 import { Comparisons } from "../../src/simulate/guided/comparisons.ts";
 import { Focus } from "../../src/simulate/guided/focus.ts";
 import { Lapses } from "../../src/simulate/guided/lapses.ts";
@@ -12,7 +13,7 @@ import { guidedRunOf } from "./guided-run.ts";
 
 type Store = { value: number; isCleared: boolean; ticks: number };
 type Put = { type: "put" };
-type Handler = (self: Store, message: Put, context: Context<Put>) => void;
+type Handler = (self: Store, message: Put, context: Delivery<Put> & Environment) => void;
 
 /** A store gets one message, and may clear its value afterwards. */
 function storeWith(put: Handler) {
@@ -61,9 +62,18 @@ test("trimming keeps only the steps that a lapse needs, and counts those that it
 
 test.each<[string, Handler]>([
   ["throws", () => JSON.parse("")],
-  ["reaches a bound", (_, __, { reached }) => reached("puts")],
+  ["reaches a bound", (_, __, { reached, choose }) => reached(choose(["puts"]))],
+  ["complains", () => globalThis.console.assert(false)],
+  [
+    "never returns",
+    (self) => {
+      while (self.isCleared) self.value++;
+    },
+  ],
   ["stores an invalid value", (self) => void Object.assign(self, { value: Number.NaN })],
 ])("a trial step that %s leaves no mark on the result", async (_, onDuplicate) => {
+  const complaint = vi.spyOn(console, "assert");
+  onTestFinished(() => complaint.mockRestore());
   let trials = 0;
   const model = storeWith((self, message, context) => {
     if (!self.isCleared) return assign(self);
@@ -73,13 +83,25 @@ test.each<[string, Handler]>([
   const outcomeOf = async (strategy: string) => {
     const { verdict, warnings } = await simulate(model, { seed: 1, strategy, runs: 10 });
     const runner = new Runner(model, { seed: 1, strategy });
-    runner.play(0);
+    for (let run = 0; run < 10; run++) runner.play(run);
     return { verdict, warnings, bounds: runner.checked.walk.system.reported?.() };
   };
   const withoutTrials = await outcomeOf("uniform");
   expect(trials).toBe(0);
   expect(await outcomeOf("guided")).toEqual(withoutTrials);
   expect(trials).toBeGreaterThan(0);
+  expect(complaint).not.toHaveBeenCalled();
+});
+
+test("mutation testing does not see trial steps", async () => {
+  const cleared: boolean[] = [];
+  const model = watched(storeWith(assign) as Checkable, {
+    after({ values, answer }) {
+      if (JSON.stringify(answer).includes('"deliver"')) cleared.push((values[0] as Store).isCleared);
+    },
+  });
+  await simulate(model, { seed: 1, strategy: "guided", runs: 10 });
+  expect(new Set(cleared)).toEqual(new Set([false]));
 });
 
 test("a campaign with lapses takes the same steps, whatever is memoised", () => {

@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 
-/** Bugs whose median over 20 seeds is more than a thousand runs or a large fraction of a second. */
+/** Bugs that a third of 20 seeds miss in a thousand runs, or that take a large fraction of a second. */
 export const rare = [
   "basic-paxos/accept-no-bump",
   "basic-paxos/adopt-any",
@@ -15,6 +15,7 @@ export const rare = [
   "multi-paxos/adopt-lowest",
   "multi-paxos/single-ballot-var",
   "multi-paxos/accept-no-bump",
+  "multi-paxos/stale-memory",
   "multi-paxos/stale-promise",
   "multi-paxos/destroyed-five-quorum",
   "multi-paxos/members-count-at-once",

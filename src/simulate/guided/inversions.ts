@@ -57,6 +57,7 @@ export class Inversions {
   /** Removes the state with the rarest inversion. */
   pick(): Saved | undefined {
     const { waiting } = this;
+    if (waiting.length === 0) return undefined;
     const frequencies = waiting.map(({ frequency }) => frequency);
     return waiting.splice(frequencies.indexOf(Math.min(...frequencies)), 1)[0]?.saved;
   }

@@ -16,6 +16,8 @@ import type { GuidedRun } from "./run.ts";
 const RETRIED = 6;
 /** The most kinds of lapses in a campaign. A few are usual, unless a model makes up the names of its fields. */
 const CAPACITY = 256;
+/** Trials are costly, so steps that lose the same things are all examined only at first, and then one in so many. */
+const SAMPLE = { first: 128, oneIn: 4 };
 
 /** A run that ends with a lapse. The key stands for the sorts of that step and of the forgotten one, and the field. */
 export interface Lapse {
@@ -34,6 +36,8 @@ export class Lapses {
   private readonly run: GuidedRun;
   private readonly comparisons: Comparisons;
   private readonly tallies = new Map<number, Tally>();
+  /** The numbers of steps by a hash of their losses. */
+  private readonly steps = new Uint32Array(1024);
 
   constructor(run: GuidedRun, comparisons: Comparisons) {
     this.run = run;
@@ -48,11 +52,9 @@ export class Lapses {
   /** Returns the keys of the lapses in the last step. Only a step in which something shrinks is examined. */
   keysOfLastStep(): readonly number[] {
     const { walk, participants, handled } = this.run;
-    const { cells, cellsBefore, last, depth } = walk;
-    const local = handled && changedLocal(walk, participants);
-    if (local === undefined) return NOTHING;
-    if (this.comparisons.change(cells[local] as Atom, cellsBefore[local] as Atom, 0, "only losses") === 0)
-      return NOTHING;
+    const { last, depth } = walk;
+    if (this.lossesOfLastStep() === 0) return NOTHING;
+    const local = changedLocal(walk, participants)!;
     const keys: number[] = [];
     for (let earlier = handled, left = RETRIED; earlier !== undefined && left > 0; earlier = earlier.parent) {
       if (earlier.node !== last!.actor || earlier.depth === depth) continue;
@@ -63,9 +65,13 @@ export class Lapses {
     return keys;
   }
 
-  /** Counts the lapses in the last step, and keeps the run if one of them is due. */
+  /** Counts the lapses in a sample of the steps, and keeps the run if one of them is due. */
   noteStep(): void {
-    const { tallies } = this;
+    const { tallies, steps } = this;
+    const losses = this.lossesOfLastStep();
+    if (losses === 0) return;
+    const count = steps[(losses >>> 0) % steps.length]!++;
+    if (count >= SAMPLE.first && count % SAMPLE.oneIn !== 0) return;
     let schedule: Schedule | undefined;
     for (const key of this.keysOfLastStep()) {
       if (!tallies.has(key) && tallies.size < CAPACITY) tallies.set(key, { hits: 0, dueAt: 1 });
@@ -86,6 +92,15 @@ export class Lapses {
       tally.dueAt = 2 * tally.hits;
     }
     return rarest;
+  }
+
+  /** Returns a hash of the sort of the last step and of what has shrunk in it, or 0 if it cannot be a lapse. */
+  private lossesOfLastStep(): number {
+    const { walk, participants, handled } = this.run;
+    const { cells, cellsBefore, last } = walk;
+    const local = handled && changedLocal(walk, participants);
+    if (local === undefined) return 0;
+    return this.comparisons.change(cells[local] as Atom, cellsBefore[local] as Atom, last!.sortHash, "only losses");
   }
 
   /** Returns the writes of an earlier step that the node would make again because of the last step. */

@@ -123,7 +123,7 @@ export class Propagation {
   }
 
   /** Delivers a message, if it is still in flight. On an ordered network, the messages before it go first. */
-  deliver(pending: Pending): void {
+  private deliver(pending: Pending): void {
     const { group, move } = pending;
     const inbox = this.inboxes[move.actor];
     if (!this.isOrdered || inbox?.deliveries !== group) return void this.take(pending);

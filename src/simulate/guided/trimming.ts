@@ -18,6 +18,8 @@ export function trimmed(run: GuidedRun, { initial, steps }: Schedule, isUnusual:
     prefixes.push(run.save());
     imitate(run, [step]);
   }
+  // Steps that were free during a wait now count, so the run may no longer fit its limits.
+  if (!run.isOpen) return undefined;
   let best = run.save();
   for (let at = best.depth - 2; at >= 0 && !run.hasEnded; at--) {
     run.resume(prefixes[at]!);

@@ -2,7 +2,9 @@
  * Asks what a node would do with an event that need not be pending. No run may ever take such a step, so it is computed
  * by a separate copy of the system, and leaves no mark on coverage, reached bounds, warnings or audits.
  */
-import { memoised } from "../../base/memo.ts";
+
+import type { Event } from "../../define/event.ts";
+import { onTrial } from "../../values/purity/trial.ts";
 import { groupsOf } from "./groups.ts";
 import type { Move } from "./moves.ts";
 import { type Cell, type Cells, type Change, NOTHING, outcomesOf, type Step } from "./step.ts";
@@ -11,7 +13,6 @@ import { type GroupSteps, Tables } from "./tables.ts";
 export class Trials {
   readonly tables: Tables;
   private readonly groups: readonly GroupSteps[];
-  private readonly groupsOfTimers = new Map<Move, number>();
 
   /** The trials accept the cells and moves of the given tables. */
   constructor(real: Tables) {
@@ -24,7 +25,7 @@ export class Trials {
     // A step that was not computed in place has changes even for what it leaves as it is.
     const isIdle = (change: Change) => change.applyTo(cells[change.component]!) === cells[change.component];
     try {
-      const step = this.stepOf(move, cells);
+      const step = onTrial(() => this.stepOf(move, cells));
       // The first change only removes the message.
       return step !== null && outcomesOf(step).some(({ changes }) => !changes.slice(1).every(isIdle));
     } catch {
@@ -32,11 +33,11 @@ export class Trials {
     }
   }
 
-  /** Returns the value that a component would have after a message or a timer. A step that throws changes nothing. */
+  /** Returns the value that a component would have after a message or a timer. An exception changes nothing. */
   cellAfter(move: Move, cells: Cells, component: number): Cell {
     const before = cells[component]!;
     try {
-      const changes: readonly Change[] = this.stepOf(move, cells)?.changes ?? NOTHING;
+      const changes: readonly Change[] = onTrial(() => this.stepOf(move, cells))?.changes ?? NOTHING;
       return changes.find((change) => change.component === component)?.applyTo(before) ?? before;
     } catch {
       return before;
@@ -44,16 +45,15 @@ export class Trials {
   }
 
   private stepOf(move: Move, cells: Cells): Step | null {
-    return this.groups[this.groupOf(move)]?.stepOf(cells, [move], 0) ?? null;
-  }
-
-  /** Returns -1 if the system does not say which group has the event. */
-  private groupOf(move: Move): number {
-    const { wiring, moves } = this.tables;
-    if (wiring === undefined) return -1;
-    if (move.event.kind === "deliver") return wiring.inboxes[move.actor]?.deliveries ?? -1;
-    return memoised(this.groupsOfTimers, move, () =>
-      wiring.ofNodes.findIndex((group) => group?.events?.some(({ event }) => moves.of(event) === move)),
-    );
+    const { inboxes = [], ofNodes = [] } = this.tables.wiring ?? {};
+    const { event } = move;
+    if (event.kind !== "timeout")
+      return this.groups[inboxes[move.actor]?.deliveries ?? -1]?.stepOf(cells, [move], 0) ?? null;
+    // The event of a timer depends on the state of its clock, so a timer is tried only while it is pending.
+    const isSameTimer = ({ event: other }: { readonly event: Event }) =>
+      other.kind === "timeout" && other.node === event.node && other.timer === event.timer;
+    const group = this.groups[ofNodes.findIndex((each) => each?.events?.some(isSameTimer))];
+    const pending = group?.movesIn(cells).find(isSameTimer);
+    return (pending && group?.stepOf(cells, [pending], 0)) ?? null;
   }
 }
