@@ -62,7 +62,7 @@ const OUT_OF_REACH = 500 * SECOND;
 /** If that forecast is an early one, or if the diagrams lead, the levels must also grow by this factor. */
 const EXPLOSIVE_GROWTH = 2.6;
 /** Diagrams are far ahead once they would have found this many states with the work of the random runs. */
-const FAR_AHEAD = 5e7;
+const FAR_AHEAD = 1e8;
 /** Random runs find many bugs within this much work, so they get it before the methods begin to share. */
 const FIRST_RUNS = 0.2 * SECOND;
 /** The longer a check has taken, the longer it is likely to take. The random runs reach their share at this age. */

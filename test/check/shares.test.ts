@@ -102,7 +102,7 @@ test("diagrams that were far ahead keep the lead after a restart, until they are
   const sharing = new Sharing(false);
   const leaderAfter = (seconds: number) =>
     leaderOf({ explicit, diagrams: { work: seconds * SECOND, states: 1e7 } }, sharing);
-  expect([0.5, 3, 100].map(leaderAfter)).toEqual(["diagrams", "diagrams", "random"]);
+  expect([0.25, 3, 100].map(leaderAfter)).toEqual(["diagrams", "diagrams", "random"]);
 });
 
 test("slower diagrams take the lead in a space that explodes after more random runs", () => {
@@ -110,7 +110,7 @@ test("slower diagrams take the lead in a space that explodes after more random r
   const diagrams = { work: 3 * SECOND, states: 1e7 };
   const leaderAfter = (seconds: number) =>
     leaderOf({ explicit, diagrams, random: { work: seconds * SECOND, depth: 300 } });
-  expect([10, 20].map(leaderAfter)).toEqual(["random", "diagrams"]);
+  expect([20, 40].map(leaderAfter)).toEqual(["random", "diagrams"]);
 });
 
 test("a wide space does not explode if its runs are short, or if its last level finds little", () => {
