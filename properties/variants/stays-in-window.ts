@@ -3,7 +3,7 @@
  * inherited from an earlier leader may exceed the window; the limit applies only to the slots it adds.
  */
 import { alwaysEach, stepEach, violation } from "synod";
-import type { ProposingLeader, ProposingLeadersView } from "../in-order-execution/no-gaps.ts";
+import type { ProposingLeader, ProposingLeadersView } from "./no-gaps.ts";
 
 /** Invariant: a leader proposes only in slots for which it has promises. */
 export const proposesWherePrepared = alwaysEach<ProposingLeadersView, ProposingLeader>(
