@@ -4,7 +4,7 @@
  * code is running.
  */
 import { setTimeout } from "node:timers";
-import { type EndingSignal, EXIT } from "./exit.ts";
+import { type EndingSignal, EXIT } from "./cli/exit.ts";
 import { startCommand } from "./threads/overseer.ts";
 
 /**

@@ -6,10 +6,10 @@ import { SynodError } from "../errors.ts";
 import { costPage, sheetText } from "../report/costs.ts";
 import { documentText } from "../report/json.ts";
 import { writeWhole } from "../trace/trace-file.ts";
-import { awaitSignal, EXIT, exitBy } from "./exit.ts";
-import type { Options } from "./options.ts";
-import { build, type Entry, entriesFor, modelsIn } from "./selection.ts";
-import { layoutOf, type Terminal } from "./terminal.ts";
+import { awaitSignal, EXIT, exitBy } from "./cli/exit.ts";
+import type { Options } from "./cli/options.ts";
+import { layoutOf, type Terminal } from "./cli/terminal.ts";
+import { build, type Entry, entriesFor, modelsIn } from "./loading/selection.ts";
 
 const PAGE = "costs.md";
 

@@ -1,10 +1,10 @@
 /** `synod list`: prints an overview of all models, or the details of the named ones. */
 import { documentText } from "../report/json.ts";
 import { modelData, modelText, overviewText } from "../report/models.ts";
-import { EXIT } from "./exit.ts";
-import type { Options } from "./options.ts";
-import { entriesFor, modelsIn } from "./selection.ts";
-import { layoutOf, type Terminal } from "./terminal.ts";
+import { EXIT } from "./cli/exit.ts";
+import type { Options } from "./cli/options.ts";
+import { layoutOf, type Terminal } from "./cli/terminal.ts";
+import { entriesFor, modelsIn } from "./loading/selection.ts";
 
 export async function listCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, stdout } = terminal;

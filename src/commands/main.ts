@@ -8,11 +8,11 @@ import { SynodError } from "../errors.ts";
 import { documentText } from "../report/json.ts";
 import { errorData, TOOL, verdictOn } from "../report/run.ts";
 import { ModelError } from "../trace/exception.ts";
+import { EXIT, exitBy } from "./cli/exit.ts";
+import { readOptions, wantsOnlyJson } from "./cli/options.ts";
+import { exceptionTrace, isContinued, printError, type Stream, type Terminal } from "./cli/terminal.ts";
 import { commandNamed, helpFor } from "./commands.ts";
-import { EXIT, exitBy } from "./exit.ts";
-import { readOptions, wantsOnlyJson } from "./options.ts";
-import { runWithReports } from "./reporters.ts";
-import { exceptionTrace, isContinued, printError, type Stream, type Terminal } from "./terminal.ts";
+import { runWithReports } from "./session/reporters.ts";
 
 /** Runs a command line and returns the exit code. */
 export async function main(args: readonly string[], outside: Terminal): Promise<number> {

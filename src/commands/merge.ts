@@ -8,11 +8,11 @@ import { readShard, type ShardOutcome, thrownFrom } from "../report/shard.ts";
 import { merged, withSavedRuns } from "../simulate/conclusion.ts";
 import type { SimulationResult } from "../simulate/result.ts";
 import type { Retried } from "../trace/saved.ts";
-import type { Options } from "./options.ts";
-import type { Chosen } from "./selection.ts";
-import { runSession } from "./session.ts";
-import { missingAmong, requireRelated, requireSameModel, requireWhole, type ShardOf } from "./shards.ts";
-import type { Terminal } from "./terminal.ts";
+import type { Options } from "./cli/options.ts";
+import type { Terminal } from "./cli/terminal.ts";
+import type { Chosen } from "./loading/selection.ts";
+import { runSession } from "./session/session.ts";
+import { missingAmong, requireRelated, requireSameModel, requireWhole, type ShardOf } from "./session/shards.ts";
 
 export async function mergeCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder } = terminal;

@@ -15,13 +15,13 @@ import { nearLine } from "../report/trace/trace-of.ts";
 import { type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
 import { isDeparture, KEPT } from "../trace/saved.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
-import { additionsIn, withAdditions } from "./additions.ts";
-import { EXIT } from "./exit.ts";
-import { loadModels, modelNamed } from "./models.ts";
-import type { Options } from "./options.ts";
+import { EXIT } from "./cli/exit.ts";
+import type { Options } from "./cli/options.ts";
+import { layoutOf, type Terminal } from "./cli/terminal.ts";
+import { additionsIn, withAdditions } from "./loading/additions.ts";
+import { loadModels, modelNamed } from "./loading/models.ts";
+import { requireModelOf, settingsText } from "./loading/selection.ts";
 import { Comparison } from "./revision/comparison.ts";
-import { requireModelOf, settingsText } from "./selection.ts";
-import { layoutOf, type Terminal } from "./terminal.ts";
 
 export async function replayCommand(terminal: Terminal, options: Options): Promise<number> {
   const named = await traceNamed("replay", terminal.folder, options);

@@ -18,11 +18,11 @@ import { type ShrinkOptions, type Shrunk, shrinkWith, TIME } from "../shrink/shr
 import { reevaluate } from "../trace/exception.ts";
 import { textOfEvents } from "../trace/retrace.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
-import { awaitSignal, EXIT, exitBy } from "./exit.ts";
-import type { Options } from "./options.ts";
+import { awaitSignal, EXIT, exitBy } from "./cli/exit.ts";
+import type { Options } from "./cli/options.ts";
+import { layoutOf, type Terminal } from "./cli/terminal.ts";
 import { compared, type NamedTrace, traceNamed } from "./replay.ts";
-import { layoutOf, type Terminal } from "./terminal.ts";
-import { pictureOfTrace, savePage } from "./traces.ts";
+import { pictureOfTrace, savePage } from "./session/traces.ts";
 
 export async function shrinkCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, signal, stdout, stderr } = terminal;

@@ -7,7 +7,7 @@ import { outageTexts } from "../../report/page/picture.ts";
 import { besideName, columnsOf, flowed, type Layout, padded, widest, wrapped } from "../../report/parts/layout.ts";
 import { timeText } from "../../trace/describe.ts";
 import { writeTrace } from "../../trace/trace-file.ts";
-import { layoutOf, type Terminal } from "../terminal.ts";
+import { layoutOf, type Terminal } from "../cli/terminal.ts";
 import type { Explorer, Path } from "./explorer.ts";
 import { problemIn } from "./serve.ts";
 

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { filesAbove } from "../../base/files-above.ts";
 import { type PackageManager, packageManagerOf } from "../../base/package-manager.ts";
 import { textIn } from "../../base/text-in.ts";
-import type { Terminal } from "../terminal.ts";
+import type { Terminal } from "../cli/terminal.ts";
 import { type Manifest, manifestIn, newManifest, scriptIn } from "./manifest.ts";
 import { type TestPatterns, testPatternsOf } from "./test-patterns.ts";
 import { type TestRunner, testRunnerOf } from "./test-runner.ts";

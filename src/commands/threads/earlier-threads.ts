@@ -2,7 +2,7 @@
 import { memoised } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { AnyOutcome } from "../../report/run.ts";
-import { hintOnAddressSpace } from "../address-space.ts";
+import { hintOnAddressSpace } from "../loading/address-space.ts";
 import type { CommandInput, Lost, OutcomeMessage } from "./overseer.ts";
 
 export type PreviousResults = ReturnType<typeof previousResults>;

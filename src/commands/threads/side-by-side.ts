@@ -7,7 +7,7 @@ import { clearTimeout, setTimeout } from "node:timers";
 import type { Counterexample } from "../../analysis/result.ts";
 import { threadFile } from "../../threads/thread.ts";
 import { WorkerPool } from "../../threads/worker-pool.ts";
-import type { OnProgress } from "../status-line.ts";
+import type { OnProgress } from "../cli/status-line.ts";
 
 /**
  * Without `--workers`, threads are started only after this many seconds, since they need almost a second to load the

@@ -8,9 +8,9 @@ import { joinRounds, type RoundsInput } from "../../simulate/driver.ts";
 import { givenData } from "../../threads/thread.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
 import { type SearchInput, searchOne } from "../check.ts";
+import { choose, entriesFor, sameAmong } from "../loading/selection.ts";
 import { mutantsFor, type SeededInput } from "../mutants/seeded.ts";
 import type { SourceInput } from "../mutants/source.ts";
-import { choose, entriesFor, sameAmong } from "../selection.ts";
 import type { RunsInput } from "../simulate.ts";
 import type { News } from "./side-by-side.ts";
 

@@ -1,11 +1,11 @@
 /** The command-line options. Each is declared once, and the declaration drives both parsing and the help text. */
 import { isDeepStrictEqual, parseArgs } from "node:util";
-import { warning } from "../base/warning.ts";
-import { ENGINES, MOST_EXTERNAL } from "../check/options.ts";
-import { suggestion } from "../define/names.ts";
-import type { SetTo } from "../define/parameters.ts";
-import { SynodError } from "../errors.ts";
-import { SEEDS } from "../simulate/random.ts";
+import { warning } from "../../base/warning.ts";
+import { ENGINES, MOST_EXTERNAL } from "../../check/options.ts";
+import { suggestion } from "../../define/names.ts";
+import type { SetTo } from "../../define/parameters.ts";
+import { SynodError } from "../../errors.ts";
+import { SEEDS } from "../../simulate/random.ts";
 import { COUNT, MEMORY, TIME, valueReader } from "./quantity.ts";
 
 export const COMMAND_NAMES = [

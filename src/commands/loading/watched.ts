@@ -3,8 +3,8 @@
  * it. package.json and the tsconfig are watched too, but not the files that a model reads with `node:fs`.
  */
 import { dirname, resolve } from "node:path";
-import { filesAbove } from "../base/files-above.ts";
-import { isAuthored } from "../base/site.ts";
+import { filesAbove } from "../../base/files-above.ts";
+import { isAuthored } from "../../base/site.ts";
 import type { Imports } from "./imports.ts";
 import { filesOfModels } from "./models.ts";
 import type { Chosen } from "./selection.ts";

@@ -5,11 +5,11 @@
  */
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
-import { count } from "../base/numbers.ts";
-import { requireNoWarnings } from "../define/accepted-warnings.ts";
-import { emittedWarnings } from "../define/fields.ts";
-import { errorFrom, SynodError } from "../errors.ts";
-import { printable, wrapped } from "../report/parts/layout.ts";
+import { count } from "../../base/numbers.ts";
+import { requireNoWarnings } from "../../define/accepted-warnings.ts";
+import { emittedWarnings } from "../../define/fields.ts";
+import { errorFrom, SynodError } from "../../errors.ts";
+import { printable, wrapped } from "../../report/parts/layout.ts";
 import {
   type Answer,
   type AnyOutcome,
@@ -21,23 +21,23 @@ import {
   type ShownResult,
   type Simulated,
   TOOL,
-} from "../report/run.ts";
-import { replayLine } from "../report/trace/trace-of.ts";
-import type * as Keep from "../shrink/keep.ts";
-import { ModelError } from "../trace/exception.ts";
-import { KEPT, type SavedFailure, savedIn } from "../trace/saved.ts";
-import { awaitSignal, EXIT, exitBy } from "./exit.ts";
-import { hasModels } from "./manifest.ts";
-import type { Options } from "./options.ts";
+} from "../../report/run.ts";
+import { replayLine } from "../../report/trace/trace-of.ts";
+import type * as Keep from "../../shrink/keep.ts";
+import { ModelError } from "../../trace/exception.ts";
+import { KEPT, type SavedFailure, savedIn } from "../../trace/saved.ts";
+import { awaitSignal, EXIT, exitBy } from "../cli/exit.ts";
+import type { Options } from "../cli/options.ts";
+import type { OnProgress } from "../cli/status-line.ts";
+import { isContinued, layoutOf, type Terminal } from "../cli/terminal.ts";
+import { hasModels } from "../loading/manifest.ts";
+import type { Chosen } from "../loading/selection.ts";
 import { printerFor } from "./output.ts";
 import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
 import { unreplayedAmong } from "./saved-failures.ts";
-import type { Chosen } from "./selection.ts";
 import { shardReporter } from "./shards.ts";
 import { shrunkError, withShrinkingError } from "./shrink-failures.ts";
-import type { OnProgress } from "./status-line.ts";
-import { isContinued, layoutOf, type Terminal } from "./terminal.ts";
 import { TraceSaver } from "./trace-saver.ts";
 
 /** Where results come from: searches, random runs, or shard files. */
@@ -76,7 +76,7 @@ export async function runSession(job: Job): Promise<number> {
   const { command, terminal, options, all, chosen = all } = job;
   const requested = await reportersFor(command, terminal.folder, options);
   const reporters = [...shardReporter(command, terminal, options, all, chosen), ...requested];
-  const session = new Session(job, options.save ? await import("../shrink/keep.ts") : undefined);
+  const session = new Session(job, options.save ? await import("../../shrink/keep.ts") : undefined);
   terminal.onLoaded?.();
   return await session.run(reporters);
 }

@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
-import { whileLoading } from "../base/running.ts";
-import { reasonOf, SynodError } from "../errors.ts";
-import { isObject } from "../values/value.ts";
+import { whileLoading } from "../../base/running.ts";
+import { reasonOf, SynodError } from "../../errors.ts";
+import { isObject } from "../../values/value.ts";
 import { shareThisCopy } from "./running-copy.ts";
 import { misreadByTsx, registerTypeScript } from "./typescript-loader.ts";
 

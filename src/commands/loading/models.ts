@@ -1,13 +1,13 @@
 /** Finds models, in a file that is passed on the command line or in the files that the project declares. */
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
-import { shippedFile } from "../base/site.ts";
-import { isModel, type Model } from "../define/model.ts";
-import { nameGivenTwice, nearest, suggestion } from "../define/names.ts";
-import { SynodError } from "../errors.ts";
-import { baseOf } from "../trace/saved.ts";
+import { shippedFile } from "../../base/site.ts";
+import { isModel, type Model } from "../../define/model.ts";
+import { nameGivenTwice, nearest, suggestion } from "../../define/names.ts";
+import { SynodError } from "../../errors.ts";
+import { baseOf } from "../../trace/saved.ts";
+import type { Word } from "../cli/model-argument.ts";
 import { hasModels, locationOf, type Manifest, manifestFor, usesBundledModels } from "./manifest.ts";
-import type { Word } from "./model-argument.ts";
 import { exportsOf } from "./modules.ts";
 
 /**

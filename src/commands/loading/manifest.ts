@@ -5,13 +5,13 @@
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
-import { filesAbove } from "../base/files-above.ts";
-import { PACKAGE } from "../base/site.ts";
-import { jsonIn } from "../base/text-in.ts";
-import { nearest } from "../define/names.ts";
-import { reasonOf, SynodError } from "../errors.ts";
-import { isObject } from "../values/value.ts";
-import { isFile } from "./model-argument.ts";
+import { filesAbove } from "../../base/files-above.ts";
+import { PACKAGE } from "../../base/site.ts";
+import { jsonIn } from "../../base/text-in.ts";
+import { nearest } from "../../define/names.ts";
+import { reasonOf, SynodError } from "../../errors.ts";
+import { isObject } from "../../values/value.ts";
+import { isFile } from "../cli/model-argument.ts";
 
 export type Manifest = { readonly path: string; readonly models: readonly string[] };
 

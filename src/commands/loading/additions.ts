@@ -1,13 +1,13 @@
 /** `--with FILE`: adds the properties that a file exports to the selected models, and warns if it leaves any out. */
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
-import { warning } from "../base/warning.ts";
-import { creatingAsync, itemsIn, returnedFor, unusedAmong } from "../define/created.ts";
-import type { Named } from "../define/evidence.ts";
-import { isProperty } from "../define/misplaced.ts";
-import { type Addition, isModel, type Model } from "../define/model.ts";
-import { type Parameters, resolveParameters, type Settings } from "../define/parameters.ts";
-import { SynodError } from "../errors.ts";
+import { warning } from "../../base/warning.ts";
+import { creatingAsync, itemsIn, returnedFor, unusedAmong } from "../../define/created.ts";
+import type { Named } from "../../define/evidence.ts";
+import { isProperty } from "../../define/misplaced.ts";
+import { type Addition, isModel, type Model } from "../../define/model.ts";
+import { type Parameters, resolveParameters, type Settings } from "../../define/parameters.ts";
+import { SynodError } from "../../errors.ts";
 import { moduleExports } from "./modules.ts";
 
 export interface Additions {

@@ -1,22 +1,22 @@
 /** The confined searches of `synod check`: the one that its options ask for, and those around saved failures. */
 import { resolve } from "node:path";
 import { performance } from "node:perf_hooks";
-import { hasLostTrace, isSafety } from "../analysis/conclusion.ts";
-import { knowsViolationWithoutTrace } from "../analysis/findings.ts";
-import type { CheckResult } from "../analysis/result.ts";
-import { uncoveredBy } from "../analysis/stale-traces.ts";
-import { lookingAt } from "../base/running.ts";
-import { Allowance } from "../check/allowance.ts";
-import { checkWithin } from "../check/check.ts";
-import { requireDecided, type Scope, scopeFrom, scopeOf } from "../check/confined/scope.ts";
-import type { CheckOptions } from "../check/options.ts";
-import type { Checkable } from "../define/model.ts";
-import { needsNoContinuation } from "../define/property.ts";
-import { SECOND } from "../engine/costs.ts";
-import type { Checked } from "../report/run.ts";
-import type { SavedFailure, Surroundings } from "../trace/saved.ts";
-import type { Options } from "./options.ts";
-import type { Chosen } from "./selection.ts";
+import { hasLostTrace, isSafety } from "../../analysis/conclusion.ts";
+import { knowsViolationWithoutTrace } from "../../analysis/findings.ts";
+import type { CheckResult } from "../../analysis/result.ts";
+import { uncoveredBy } from "../../analysis/stale-traces.ts";
+import { lookingAt } from "../../base/running.ts";
+import { Allowance } from "../../check/allowance.ts";
+import { checkWithin } from "../../check/check.ts";
+import { requireDecided, type Scope, scopeFrom, scopeOf } from "../../check/confined/scope.ts";
+import type { CheckOptions } from "../../check/options.ts";
+import type { Checkable } from "../../define/model.ts";
+import { needsNoContinuation } from "../../define/property.ts";
+import { SECOND } from "../../engine/costs.ts";
+import type { Checked } from "../../report/run.ts";
+import type { SavedFailure, Surroundings } from "../../trace/saved.ts";
+import type { Options } from "../cli/options.ts";
+import type { Chosen } from "../loading/selection.ts";
 
 /** Resolves `--near` and `--external`. Throws SYN002 and SYN006 if the search could not answer what is asked. */
 export function requestedScope(options: Options, folder: string, model: Checkable, chosen: Chosen): Scope | undefined {

@@ -7,9 +7,9 @@ import Module, { createRequire, type ResolveFnOutput, type ResolveHookContext } 
 import { fileURLToPath } from "node:url";
 import { isModuleNamespaceObject } from "node:util/types";
 import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
-import { memoised } from "../base/memo.ts";
-import { threadFile } from "../threads/thread.ts";
-import type { ResolvedImport } from "./threads/import-hooks.ts";
+import { memoised } from "../../base/memo.ts";
+import { threadFile } from "../../threads/thread.ts";
+import type { ResolvedImport } from "../threads/import-hooks.ts";
 
 export interface Imports {
   /** For each loaded file, the files that it imports directly. */

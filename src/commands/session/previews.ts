@@ -2,13 +2,13 @@
  * Names a violation as soon as it is found, if its report has to wait: for a shorter trace, or for the configurations
  * before it. Only the report shows the trace. Previews go to stderr, like all progress.
  */
-import type { Counterexample } from "../analysis/result.ts";
-import { printable } from "../base/printable.ts";
-import type { Checkable } from "../define/model.ts";
-import { indented, wrapped } from "../report/parts/layout.ts";
-import type { Options } from "./options.ts";
-import type { Chosen } from "./selection.ts";
-import type { StatusLine } from "./status-line.ts";
+import type { Counterexample } from "../../analysis/result.ts";
+import { printable } from "../../base/printable.ts";
+import type { Checkable } from "../../define/model.ts";
+import { indented, wrapped } from "../../report/parts/layout.ts";
+import type { Options } from "../cli/options.ts";
+import type { StatusLine } from "../cli/status-line.ts";
+import type { Chosen } from "../loading/selection.ts";
 
 /** Returns whether a model's violation is worth a preview. A seeded bug among other configurations gets one line. */
 export function isPreviewed({ expect }: Checkable, { isText, verbose }: Options, configurations: number): boolean {

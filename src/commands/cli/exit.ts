@@ -1,6 +1,6 @@
 /** Exit codes, and the signals that stop a command early. */
 import { once } from "node:events";
-import { isAskedToEnd } from "../base/running.ts";
+import { isAskedToEnd } from "../../base/running.ts";
 
 export const EXIT = { held: 0, violated: 1, error: 2, inconclusive: 3, interrupted: 130, terminated: 143 } as const;
 

@@ -1,17 +1,17 @@
 /** Divides configurations into shards, and checks that a set of shard files belongs together. */
 import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { plural } from "../base/numbers.ts";
-import { jsonIn } from "../base/text-in.ts";
-import { SynodError } from "../errors.ts";
-import type { CommandRun } from "../report/run.ts";
-import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../report/shard.ts";
-import type { Shard, SimulationResult } from "../simulate/result.ts";
-import { canonicalText, isObject } from "../values/value.ts";
-import type { Options } from "./options.ts";
+import { plural } from "../../base/numbers.ts";
+import { jsonIn } from "../../base/text-in.ts";
+import { SynodError } from "../../errors.ts";
+import type { CommandRun } from "../../report/run.ts";
+import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../../report/shard.ts";
+import type { Shard, SimulationResult } from "../../simulate/result.ts";
+import { canonicalText, isObject } from "../../values/value.ts";
+import type { Options } from "../cli/options.ts";
+import type { Terminal } from "../cli/terminal.ts";
+import type { Chosen } from "../loading/selection.ts";
 import type { NamedReporter } from "./reporters.ts";
-import type { Chosen } from "./selection.ts";
-import type { Terminal } from "./terminal.ts";
 
 /** Returns the reporter that writes a shard's results for `synod merge`, or an empty array without `--shard`. */
 export function shardReporter(

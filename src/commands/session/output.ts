@@ -1,23 +1,23 @@
 /** The live output of `synod check` and `synod simulate`: either full results, or one summary line per model. */
 
 import { performance } from "node:perf_hooks";
-import { count, plural, seconds } from "../base/numbers.ts";
-import { triaged, warningsIn } from "../define/accepted-warnings.ts";
-import { type Ending, endingText, modelLine } from "../report/ending.ts";
-import { skipsLiveness } from "../report/external.ts";
-import { exceptionText, goneText } from "../report/parts/failure.ts";
-import { printable, widest } from "../report/parts/layout.ts";
-import { ShownRuns } from "../report/parts/shown-runs.ts";
-import { type AnyOutcome, goneIn, isFound, isOfRuns, replayIn, resultsIn } from "../report/run.ts";
-import { coverageLines } from "../report/runs-covered.ts";
-import { briefText, resultText, warningLines } from "../report/text.ts";
-import { nearLine } from "../report/trace/trace-of.ts";
-import { isFile } from "./model-argument.ts";
-import type { Options } from "./options.ts";
+import { count, plural, seconds } from "../../base/numbers.ts";
+import { triaged, warningsIn } from "../../define/accepted-warnings.ts";
+import { type Ending, endingText, modelLine } from "../../report/ending.ts";
+import { skipsLiveness } from "../../report/external.ts";
+import { exceptionText, goneText } from "../../report/parts/failure.ts";
+import { printable, widest } from "../../report/parts/layout.ts";
+import { ShownRuns } from "../../report/parts/shown-runs.ts";
+import { type AnyOutcome, goneIn, isFound, isOfRuns, replayIn, resultsIn } from "../../report/run.ts";
+import { coverageLines } from "../../report/runs-covered.ts";
+import { briefText, resultText, warningLines } from "../../report/text.ts";
+import { nearLine } from "../../report/trace/trace-of.ts";
+import { isFile } from "../cli/model-argument.ts";
+import type { Options } from "../cli/options.ts";
+import { type Covered, StatusLine } from "../cli/status-line.ts";
+import { layoutOf, printError, type Terminal } from "../cli/terminal.ts";
+import { type Chosen, groupsOf } from "../loading/selection.ts";
 import { Previews } from "./previews.ts";
-import { type Chosen, groupsOf } from "./selection.ts";
-import { type Covered, StatusLine } from "./status-line.ts";
-import { layoutOf, printError, type Terminal } from "./terminal.ts";
 
 /** The maximum width of the model name column. */
 const MOST_COLUMNS = 30;

@@ -3,18 +3,18 @@
  * configuration that a check skips. Each is replayed with the parameters that it records, and is a result of its own.
  */
 import { performance } from "node:perf_hooks";
-import { resultOfSaved } from "../analysis/conclusion.ts";
-import { withStaleTraces } from "../analysis/stale-traces.ts";
-import type { CheckOptions } from "../check/options.ts";
-import type { Checkable, Model } from "../define/model.ts";
-import { reasonOf, SynodError } from "../errors.ts";
-import type { Answer, Checked } from "../report/run.ts";
-import { namesOnlyIn, renamedParameters } from "../trace/renamed.ts";
-import { baseOf, isAbout, KEPT, type Retried, retriedOn, type SavedFailure, savedIn } from "../trace/saved.ts";
-import { partsOf, type Word } from "./model-argument.ts";
+import { resultOfSaved } from "../../analysis/conclusion.ts";
+import { withStaleTraces } from "../../analysis/stale-traces.ts";
+import type { CheckOptions } from "../../check/options.ts";
+import type { Checkable, Model } from "../../define/model.ts";
+import { reasonOf, SynodError } from "../../errors.ts";
+import type { Answer, Checked } from "../../report/run.ts";
+import { namesOnlyIn, renamedParameters } from "../../trace/renamed.ts";
+import { baseOf, isAbout, KEPT, type Retried, retriedOn, type SavedFailure, savedIn } from "../../trace/saved.ts";
+import { partsOf, type Word } from "../cli/model-argument.ts";
+import type { Options } from "../cli/options.ts";
+import { type Chosen, type Entry, narrowed, placeOf } from "../loading/selection.ts";
 import { withSurroundings } from "./near.ts";
-import type { Options } from "./options.ts";
-import { type Chosen, type Entry, narrowed, placeOf } from "./selection.ts";
 import { savedOf } from "./traces.ts";
 
 /** Returns whether `--property` includes a saved failure by name. */

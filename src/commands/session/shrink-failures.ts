@@ -5,17 +5,17 @@
  */
 import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
-import type { Counterexample } from "../analysis/result.ts";
-import { lookingAt } from "../base/running.ts";
-import { reasonOf } from "../errors.ts";
-import { accountOf } from "../report/account.ts";
-import type { ShownFailure, ShownResult, ShrunkFailure } from "../report/run.ts";
-import { shrinkException } from "../shrink/exception.ts";
-import { counterexampleIn, type ShrinkOptions, shrinkWith, TIME } from "../shrink/shrink.ts";
-import type { SimulationResult } from "../simulate/result.ts";
-import { ModelError } from "../trace/exception.ts";
-import type { Options } from "./options.ts";
-import type { Chosen } from "./selection.ts";
+import type { Counterexample } from "../../analysis/result.ts";
+import { lookingAt } from "../../base/running.ts";
+import { reasonOf } from "../../errors.ts";
+import { accountOf } from "../../report/account.ts";
+import type { ShownFailure, ShownResult, ShrunkFailure } from "../../report/run.ts";
+import { shrinkException } from "../../shrink/exception.ts";
+import { counterexampleIn, type ShrinkOptions, shrinkWith, TIME } from "../../shrink/shrink.ts";
+import type { SimulationResult } from "../../simulate/result.ts";
+import { ModelError } from "../../trace/exception.ts";
+import type { Options } from "../cli/options.ts";
+import type { Chosen } from "../loading/selection.ts";
 
 /** Returns the runs that are to be shrunk. A saved failure is shown as it is. */
 function shownRuns(result: SimulationResult, { verbose, shrinkTime }: Options): readonly Counterexample[] {

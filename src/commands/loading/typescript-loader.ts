@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import Module, { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
-import { filesAbove } from "../base/files-above.ts";
-import { threadFile } from "../threads/thread.ts";
+import { filesAbove } from "../../base/files-above.ts";
+import { threadFile } from "../../threads/thread.ts";
 import { sparingAddressSpace } from "./address-space.ts";
 import { tsconfigOf } from "./tsconfig.ts";
 

@@ -1,15 +1,15 @@
 /** Selects configurations according to the command-line arguments and options. */
 import { relative, resolve } from "node:path";
-import { quoted, withText } from "../base/shell.ts";
-import { addedTo, type Checkable, type Model, withWarnings } from "../define/model.ts";
-import { suggestion } from "../define/names.ts";
-import { SynodError } from "../errors.ts";
-import { baseOf, type SavedFailure } from "../trace/saved.ts";
-import { readTrace, type Trace } from "../trace/trace-file.ts";
+import { quoted, withText } from "../../base/shell.ts";
+import { addedTo, type Checkable, type Model, withWarnings } from "../../define/model.ts";
+import { suggestion } from "../../define/names.ts";
+import { SynodError } from "../../errors.ts";
+import { baseOf, type SavedFailure } from "../../trace/saved.ts";
+import { readTrace, type Trace } from "../../trace/trace-file.ts";
+import { partsOf, type Word } from "../cli/model-argument.ts";
+import type { Options } from "../cli/options.ts";
 import { additionsIn, leftOutOf, nothingAdded, withAdditions } from "./additions.ts";
-import { partsOf, type Word } from "./model-argument.ts";
 import { loadModels, modelNamed } from "./models.ts";
-import type { Options } from "./options.ts";
 import { settingThatAdds } from "./other-settings.ts";
 
 export interface Chosen {

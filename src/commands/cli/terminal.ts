@@ -1,13 +1,13 @@
 /** A command's environment (streams, working folder and abort signal), which tests can replace, and error printing. */
 import type { Readable } from "node:stream";
 import picocolors from "picocolors";
-import { SynodError } from "../errors.ts";
-import { exceptionText } from "../report/parts/failure.ts";
-import { type Layout, printable, type Style, wrapped } from "../report/parts/layout.ts";
-import type { ModelError } from "../trace/exception.ts";
+import { SynodError } from "../../errors.ts";
+import { exceptionText } from "../../report/parts/failure.ts";
+import { type Layout, printable, type Style, wrapped } from "../../report/parts/layout.ts";
+import type { ModelError } from "../../trace/exception.ts";
+import type { Watched } from "../loading/watched.ts";
+import type { PreviousResults } from "../threads/earlier-threads.ts";
 import type { Options } from "./options.ts";
-import type { PreviousResults } from "./threads/earlier-threads.ts";
-import type { Watched } from "./watched.ts";
 
 export type Stream = { write(text: string): unknown; readonly isTTY?: boolean; readonly columns?: number };
 

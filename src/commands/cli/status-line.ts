@@ -3,11 +3,11 @@
  * seconds.
  */
 
-import type { Progressing } from "../analysis/result.ts";
-import { count, megabytes, rough, seconds } from "../base/numbers.ts";
-import { growthTexts } from "../report/account.ts";
-import { fitted } from "../report/parts/layout.ts";
-import type { SimulationProgress } from "../simulate/simulate.ts";
+import type { Progressing } from "../../analysis/result.ts";
+import { count, megabytes, rough, seconds } from "../../base/numbers.ts";
+import { growthTexts } from "../../report/account.ts";
+import { fitted } from "../../report/parts/layout.ts";
+import type { SimulationProgress } from "../../simulate/simulate.ts";
 import type { Terminal } from "./terminal.ts";
 
 const REDRAW_SECONDS = 0.1;

@@ -1,17 +1,17 @@
 /** Helpers for the trace files and HTML pages of failures in the `--out` folder. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { replayBehind } from "../analysis/counterexample.ts";
-import type { Checkable } from "../define/model.ts";
-import { pageOf } from "../report/page/page.ts";
-import type { Picture } from "../report/page/picture.ts";
-import { pictureOf } from "../report/page/picture-of.ts";
-import { subjectOf } from "../trace/exception.ts";
-import { type ReplayedStep, replay } from "../trace/replay.ts";
-import type { SavedFailure } from "../trace/saved.ts";
-import { withoutExceptions } from "../trace/throwing.ts";
-import { type Files, type Trace, writeWhole } from "../trace/trace-file.ts";
-import { type Chosen, placeOf } from "./selection.ts";
+import { replayBehind } from "../../analysis/counterexample.ts";
+import type { Checkable } from "../../define/model.ts";
+import { pageOf } from "../../report/page/page.ts";
+import type { Picture } from "../../report/page/picture.ts";
+import { pictureOf } from "../../report/page/picture-of.ts";
+import { subjectOf } from "../../trace/exception.ts";
+import { type ReplayedStep, replay } from "../../trace/replay.ts";
+import type { SavedFailure } from "../../trace/saved.ts";
+import { withoutExceptions } from "../../trace/throwing.ts";
+import { type Files, type Trace, writeWhole } from "../../trace/trace-file.ts";
+import { type Chosen, placeOf } from "../loading/selection.ts";
 
 /** Returns the files of the model and of its added properties, in the form in which traces record them. */
 export const originOf = (folder: string, chosen: Files): Files => ({

@@ -2,7 +2,7 @@
 import Module, { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { textIn } from "../base/text-in.ts";
+import { textIn } from "../../base/text-in.ts";
 
 const require = createRequire(import.meta.url);
 

@@ -1,8 +1,8 @@
 /** Saves the trace and HTML page of each failure in the `--out` folder and, with `--save`, in `traces/`. */
 import { basename, join, resolve } from "node:path";
-import { accountOf, shortestText } from "../report/account.ts";
-import type { Explanation, Picture } from "../report/page/picture.ts";
-import { present } from "../report/parts/layout.ts";
+import { accountOf, shortestText } from "../../report/account.ts";
+import type { Explanation, Picture } from "../../report/page/picture.ts";
+import { present } from "../../report/parts/layout.ts";
 import {
   type Answer,
   type Broken,
@@ -15,19 +15,19 @@ import {
   type ShownFailure,
   type ShownResult,
   type ShrunkFailure,
-} from "../report/run.ts";
-import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../report/trace/trace-of.ts";
-import type { keepFailure } from "../shrink/keep.ts";
-import { digestOf } from "../trace/encoding.ts";
-import { type ExceptionRun, ModelError } from "../trace/exception.ts";
-import type { ReplayedStep } from "../trace/replay.ts";
-import { textOfEvents } from "../trace/retrace.ts";
-import { KEPT } from "../trace/saved.ts";
-import { type Trace, writeTrace } from "../trace/trace-file.ts";
-import type { Options } from "./options.ts";
-import type { Comparison } from "./revision/comparison.ts";
-import type { Chosen } from "./selection.ts";
-import type { Terminal } from "./terminal.ts";
+} from "../../report/run.ts";
+import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../../report/trace/trace-of.ts";
+import type { keepFailure } from "../../shrink/keep.ts";
+import { digestOf } from "../../trace/encoding.ts";
+import { type ExceptionRun, ModelError } from "../../trace/exception.ts";
+import type { ReplayedStep } from "../../trace/replay.ts";
+import { textOfEvents } from "../../trace/retrace.ts";
+import { KEPT } from "../../trace/saved.ts";
+import { type Trace, writeTrace } from "../../trace/trace-file.ts";
+import type { Options } from "../cli/options.ts";
+import type { Terminal } from "../cli/terminal.ts";
+import type { Chosen } from "../loading/selection.ts";
+import type { Comparison } from "../revision/comparison.ts";
 import { originOf, pictureOfTrace, savePage } from "./traces.ts";
 
 interface SaverContext {
@@ -173,7 +173,7 @@ export class TraceSaver {
   private async addComparison(picture: Picture, { file, outline }: Chosen, trace: Trace): Promise<Picture> {
     const { terminal, options, warn } = this.context;
     // Import lazily, since a check that passes compares nothing.
-    this.comparison ??= new (await import("./revision/comparison.ts")).Comparison(terminal, options, warn);
+    this.comparison ??= new (await import("../revision/comparison.ts")).Comparison(terminal, options, warn);
     const origin = { file, definedAt: outline?.definedAt };
     return { ...picture, explanation: await this.comparison.explain(picture.explanation, origin, trace) };
   }
