@@ -11,7 +11,7 @@
  * - checking/ has the parameters, the configurations, the views and the remaining properties.
  */
 import { defineModel, over } from "synod";
-import { configurations } from "./checking/configurations.ts";
+import { configurations } from "./checking/configurations/index.ts";
 import { emptyIn } from "./checking/empty.ts";
 import { factChecksIn } from "./checking/facts.ts";
 import { idleIn } from "./checking/idle.ts";
