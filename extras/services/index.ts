@@ -22,6 +22,10 @@ export type { LoadOptions } from "./loading/options.ts";
 export { Failure, later } from "./outcome.ts";
 export { defineProcess, type Handling, type Process } from "./process.ts";
 export { defineQueue, type QueueState } from "./queue.ts";
-export type { Awaitable, Flow, Part, Waiting } from "./replay/awaitable.ts";
+export type { Awaitable, Part, Waiting } from "./replay/awaitable.ts";
 export { type Client, type Statements, storeAt, type WhereOf } from "./store/client.ts";
 export { defineStore, type StoreState, type Tables } from "./store/process.ts";
+
+// ---- Deprecated
+
+export * from "./deprecated.ts";

@@ -3,14 +3,8 @@
  * Agreeing on decisions would be useless without it.
  */
 import { alwaysEach, violation } from "synod";
+import type { Logger } from "../shared/logger.ts";
 import { pairsOf } from "../shared/pairs.ts";
-
-/** A learner with its log of executed requests. */
-export interface Logger {
-  readonly name: string;
-  /** The executed requests, in order. */
-  readonly log: readonly { readonly slot: number; readonly request: string }[];
-}
 
 /** Invariant: of any two logs of executed requests, one is a prefix of the other. */
 export const logsArePrefixes = alwaysEach<{ readonly learners: readonly Logger[] }, readonly [Logger, Logger]>(

@@ -6,7 +6,7 @@ import { sometimes } from "synod";
 import type { Decision } from "../agreement/decision.ts";
 import type { ReplyInFlight } from "../exactly-once-replies/replies.ts";
 import type { LogMeaning } from "../in-order-execution/replay.ts";
-import type { Logger } from "../variants/same-order.ts";
+import type { Logger } from "../shared/logger.ts";
 
 /** Witness: some learner executes a request, so the ordering properties are not vacuous. */
 export const aRequestIsExecuted = sometimes<{ readonly learners: readonly Pick<Logger, "log">[] }>(

@@ -1,8 +1,9 @@
-// The reference pages have an entry for every command, exit code, error code and runtime export.
+// The reference pages have an entry for every command, exit code, error code, runtime export and deprecated export.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { EXIT } from "../../../src/commands/cli/exit.ts";
 import { COMMAND_NAMES } from "../../../src/commands/cli/options.ts";
+import { entryPoints, exportsOf } from "../exports/entry-points.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 
@@ -24,19 +25,28 @@ test("errors.md lists every error code with its kind", () => {
   expect(missingFrom("errors.md", rows)).toEqual([]);
 });
 
-const { exports: entryPoints } = JSON.parse(read("package.json")) as {
-  readonly exports: Readonly<Record<string, { readonly "synod-source"?: string }>>;
-};
-const sources = Object.entries(entryPoints).flatMap(([entry, { "synod-source": source }]) =>
-  source === undefined || entry === "./properties" || entry.includes("*")
-    ? []
-    : [{ name: `synod${entry.slice(1)}`, source }],
-);
-
-test.each(sources)("api.md lists every runtime export of $name", async ({ name, source }) => {
-  const names = Object.keys(await import(new URL(`../../../${source}`, import.meta.url).href));
-  const sections = read("docs/reference/api.md").split("\n## ");
-  const section = sections.find((each) => each.startsWith(`\`${name}\``)) ?? "";
+function missingFromApi(heading: string, names: readonly string[]): string[] {
   expect(names).not.toEqual([]);
-  expect(names.filter((each) => !new RegExp(`\`${each}[(<\`]`).test(section))).toEqual([]);
+  const sections = read("docs/reference/api.md").split("\n## ");
+  const section = sections.find((each) => each.startsWith(heading)) ?? "";
+  return names.filter((name) => !new RegExp(`\`${name}[(<\`]`).test(section));
+}
+
+/** The individual properties are documented in properties/. */
+const isProperty = (value: unknown) => typeof value === "object" && value !== null && "kind" in value;
+
+const withSections = entryPoints.filter(({ name }) => !name.startsWith("synod/models/"));
+
+test.each(withSections)("api.md lists every runtime export of $name", async ({ name, source }) => {
+  const values = await import(source.href);
+  const names = exportsOf(source)
+    .filter((each) => !each.isType && !each.isDeprecated && !isProperty(values[each.name]))
+    .map((each) => each.name);
+  expect(missingFromApi(`\`${name}\``, names)).toEqual([]);
+});
+
+test("api.md lists every deprecated export in its table of deprecations", () => {
+  const all = entryPoints.flatMap(({ source }) => exportsOf(source));
+  const names = all.filter(({ isDeprecated }) => isDeprecated).map(({ name }) => name);
+  expect(missingFromApi("Deprecations", names)).toEqual([]);
 });

@@ -1,0 +1,16 @@
+/** Old names and internal helpers that `synod` has released. They stay exported, but new code should not use them. */
+
+export {
+  /** @deprecated Use `FaultFreeOptions`. */
+  type FaultFreeOptions as Calm,
+  /** @deprecated Use `faultFreeRuns`. */
+  faultFreeRuns as calmRuns,
+} from "./simulate/fault-free/fault-free-runs.ts";
+export {
+  /** @deprecated Only Synod's own code needs it. */
+  elsewhere as withShiftedClocks,
+} from "./values/purity/audit.ts";
+export {
+  /** @deprecated It turns the purity audit off, which can hide a wrong verdict. */
+  trusted,
+} from "./values/purity/trusted.ts";
