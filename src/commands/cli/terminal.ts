@@ -5,8 +5,8 @@ import { SynodError } from "../../errors.ts";
 import { exceptionText } from "../../report/parts/failure.ts";
 import { type Layout, printable, type Style, wrapped } from "../../report/parts/layout.ts";
 import type { ModelError } from "../../trace/exception.ts";
-import type { Watched } from "../loading/watched.ts";
 import type { PreviousResults } from "../threads/earlier-threads.ts";
+import type { Watched } from "../threads/overseer.ts";
 import type { Options } from "./options.ts";
 
 export type Stream = { write(text: string): unknown; readonly isTTY?: boolean; readonly columns?: number };

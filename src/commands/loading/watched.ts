@@ -5,13 +5,11 @@
 import { dirname, resolve } from "node:path";
 import { filesAbove } from "../../base/files-above.ts";
 import { isAuthored } from "../../base/site.ts";
+import type { Watched } from "../threads/overseer.ts";
 import type { Imports } from "./imports.ts";
 import { filesOfModels } from "./models.ts";
 import type { Chosen } from "./selection.ts";
 import { tsconfigOf } from "./tsconfig.ts";
-
-/** Maps each file path to the configurations it affects. */
-export type Watched = Readonly<Record<string, readonly string[]>>;
 
 /** Maps the watched files to the configurations they affect. A file that no definition imports affects all of them. */
 export async function watchedBy(folder: string, chosen: readonly Chosen[], imports: Imports): Promise<Watched> {
