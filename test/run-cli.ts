@@ -44,6 +44,7 @@ export async function run(
     },
   });
   const streams = { stdout: into("stdout"), stderr: into("stderr") };
-  const terminal = { ...streams, env, folder, replay: "synod replay", signal, ...input };
+  const invocationOf = (command: string) => `synod ${command}`;
+  const terminal = { ...streams, env, folder, invocationOf, signal, ...input };
   return { code: await main(args, terminal), ...printed };
 }

@@ -61,7 +61,7 @@ async function runText(terminal: Terminal, options: Options, named: NamedTrace, 
     }
     case "html": {
       const verdict = exception !== undefined ? "threw" : evidence === undefined ? "holds" : "violated";
-      const replay = replayLine(terminal.replay, path, named);
+      const replay = replayLine(terminal.invocationOf("replay"), path, named);
       const picture = pictureOf({ model: whole, run, property, verdict, evidence, replay });
       return pageOf(await compared(picture, terminal, options, named, reevaluated));
     }

@@ -41,7 +41,7 @@ export async function replayCommand(terminal: Terminal, options: Options): Promi
 function nearCommandFor(named: NamedTrace, terminal: Terminal, { set }: Options): string | undefined {
   const { path, trace, subject } = named;
   if (trace.wasFine || !isEvaluable(subject.property)) return undefined;
-  return nearLine(terminal.replay, path, named, settingsText(set));
+  return nearLine(terminal.invocationOf("check"), path, named, settingsText(set));
 }
 
 /** A fix usually makes a step of the trace impossible, so that error names the command too. */

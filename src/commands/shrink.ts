@@ -61,7 +61,7 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   await awaitSignal(signal);
   const failed = verdict === "violated" ? EXIT.violated : EXIT.error;
   const exitCode = shrunk.stoppedBy === "interrupted" ? exitBy(signal.reason) : failed;
-  const replay = isNew ? replayLine(terminal.replay, path, named) : undefined;
+  const replay = isNew ? replayLine(terminal.invocationOf("replay"), path, named) : undefined;
   const plain = pictureOfTrace(() => whole, shorter, shrunk.steps);
   const drawn = plain && (await compared(plain, terminal, options, named, { initial: shrunk.initial, run: shrunk }));
   const picture = drawn && isNew ? savePage(folder, path, { ...drawn, replay }) : undefined;

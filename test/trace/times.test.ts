@@ -163,7 +163,14 @@ describe("a result", () => {
 test("the status line shows the zones", () => {
   const lines: string[] = [];
   const stderr = { write: (text: string) => void lines.push(text) };
-  const terminal = { stdout: stderr, stderr, env: {}, folder, replay: "", signal: new AbortController().signal };
+  const terminal = {
+    stdout: stderr,
+    stderr,
+    env: {},
+    folder,
+    invocationOf: () => "",
+    signal: new AbortController().signal,
+  };
   const covered = { distinct: 1200, zones: 45_000, generated: 90_000, depth: 9, frontier: 300, terminal: 0 };
   const status = new StatusLine(terminal, false);
   for (const seconds of [0, 10]) status.cover("lease", covered, seconds);

@@ -18,8 +18,8 @@ export interface Terminal {
   readonly commands?: Stream;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly folder: string;
-  /** The command that replays a trace, such as `npx synod replay`. */
-  readonly replay: string;
+  /** Returns what the user types to run a command, such as `npx synod replay`. */
+  readonly invocationOf: (command: "check" | "replay") => string;
   /** Aborted when the process receives a signal. The abort reason is the signal's name. */
   readonly signal: AbortSignal;
   /** Returns the first uncaught asynchronous error since the previous call (see command-thread.ts). */

@@ -84,7 +84,7 @@ function printWorths(terminal: Terminal, options: Options, run: MutantsRun): voi
   const layout = layoutOf(terminal, options);
   const tried = triedIn(run);
   const extent = `interrupted after ${tried.length} of ${indicesOfShard(run.seeded.length, options.shard).length}`;
-  const check = terminal.replay.replace("replay", "check");
+  const check = terminal.invocationOf("check");
   const parts = present(worthsText(worthsOf(tried), check, layout), terminal.signal.aborted && extent);
   if (options.isText) for (const part of parts.filter((each) => each !== "")) terminal.stdout.write(`${part}\n`);
   for (const line of trialWarnings(tried, layout)) terminal.stderr.write(`${line}\n`);

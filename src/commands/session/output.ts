@@ -116,7 +116,7 @@ export function printerFor(
       printKept([...(outcome.kept?.values() ?? [])]);
       const gone = goneIn(outcome);
       const files = chosen.find(({ name }) => name === outcome.name) ?? {};
-      const nearCommandFor = (path: string) => nearLine(terminal.replay, path, files);
+      const nearCommandFor = (path: string) => nearLine(terminal.invocationOf("check"), path, files);
       if (gone.length > 0) print(goneText(gone, layout, nearCommandFor), isBrief ? "line" : "block");
       const warnings = isGone ? warningLines(outcome.result, layout) : [];
       if (warnings.length > 0) print(warnings.join("\n"), "line");

@@ -171,7 +171,7 @@ class Session {
   private async outcomeOf(chosen: Chosen, source: Source): Promise<AnyOutcome> {
     const { terminal, options } = this.job;
     const { name, about, words } = chosen;
-    const check = terminal.replay.replace("replay", "check");
+    const check = terminal.invocationOf("check");
     const described = { name, about, command: words && `${check} ${words}${options.strict ? " --strict" : ""}` };
     const startedAt = performance.now();
     try {
@@ -288,7 +288,7 @@ function savedFailures({ terminal, options, all }: Job, fail: (thrown: unknown) 
   // A simulation leaves these to `synod check`, which gives each a result of its own.
   for (const { path, trace } of unreplayedAmong(saved, all, folder, options)) {
     const why = `${printable(path)} was not replayed: no configuration matches its model and parameters.`;
-    note([why], `  replay: ${replayLine(terminal.replay, path, trace)}`);
+    note([why], `  replay: ${replayLine(terminal.invocationOf("replay"), path, trace)}`);
   }
   return saved;
 }

@@ -200,7 +200,7 @@ export class TraceSaver {
       const path = join(options.out, "traces", name);
       writeTrace(resolve(folder, path), trace);
       files.trace = path;
-      files.replay = replayLine(terminal.replay, path, chosen);
+      files.replay = replayLine(terminal.invocationOf("replay"), path, chosen);
       if (isKept && keepFailure) files.kept = join(KEPT, keepFailure(resolve(folder, KEPT), build(), trace).name);
       const overview = options.reporters.includes("html") && { check: "../check.html" };
       files.picture = picture && savePage(folder, path, { ...picture, replay: files.replay, ...overview });

@@ -21,10 +21,10 @@ const port = parentPort as MessagePort;
 const input = givenData() as CommandInput;
 const send = (message: CommandMessage) => port.postMessage(message);
 
-/** Returns a replay command that can be pasted into a shell in the same directory. */
-function replayCommand(): string {
-  if (process.env.npm_package_name === "synod") return "npm run replay --";
-  return `${synodCommand(process.cwd(), process.env)} replay`;
+/** Returns a command line that can be pasted into a shell in the same directory. */
+function invocationOf(command: string): string {
+  if (process.env.npm_package_name === "synod") return `npm run ${command} --`;
+  return `${synodCommand(process.cwd(), process.env)} ${command}`;
 }
 
 // Source maps make stack traces point to the user's source. They are off by default because loading them takes longer
@@ -97,7 +97,7 @@ const exitCode = await main(process.argv.slice(2), {
   ...streams,
   env: process.env,
   folder: process.cwd(),
-  replay: replayCommand(),
+  invocationOf,
   signal: stop.signal,
   late: lateFailures(),
   watch: (watched) => send({ kind: "watch", watched }),

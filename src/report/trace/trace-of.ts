@@ -42,10 +42,10 @@ export function exceptionTraceOf(name: string, error: ErrorData, run: ExceptionR
 /** Returns a file name such as `basic-paxos.duel.agreement.json`. */
 export const traceFileName = (...names: readonly string[]): string => `${names.map(fileName).join(".")}.json`;
 
-/** Returns the command that searches the runs near a trace. `replay` is the command that replays traces. */
-export function nearLine(replay: string, trace: string, files: Files, settings = ""): string {
+/** Returns the command that searches the runs near a trace. `check` is how the user runs `synod check`. */
+export function nearLine(check: string, trace: string, files: Files, settings = ""): string {
   const model = files.file === undefined ? "" : ` ${quoted(files.file)}`;
-  return `${replay.replace("replay", "check")}${model} --near ${quoted(trace)}${settings}${withText(files.with)}`;
+  return `${check}${model} --near ${quoted(trace)}${settings}${withText(files.with)}`;
 }
 
 /** Returns the command that replays a trace, shell-quoting the paths where necessary. */

@@ -17,7 +17,8 @@ function terminalWith(env: Env, isTTY: boolean, columns = 80): { terminal: Termi
   const written: string[] = [];
   const stderr = { isTTY, columns, write: (text: string) => void written.push(text) };
   const signal = new AbortController().signal;
-  return { terminal: { stdout: stderr, stderr, env, folder: "/", replay: "synod replay", signal }, written };
+  const invocationOf = (command: string) => `synod ${command}`;
+  return { terminal: { stdout: stderr, stderr, env, folder: "/", invocationOf, signal }, written };
 }
 
 /** Returns the output from the first 30 seconds of a search that reports progress 20 times a second. */
