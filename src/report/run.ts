@@ -4,6 +4,7 @@
  */
 import { relative } from "node:path";
 import manifest from "../../package.json" with { type: "json" };
+import { isPartial } from "../analysis/conclusion.ts";
 import type { CheckResult, Counterexample } from "../analysis/result.ts";
 import type { Site } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
@@ -172,7 +173,7 @@ export const replayIn = (result: Result): string | undefined => (isOfRuns(result
 export function statusOf(result: Result): Status {
   if (!result.asExpected) return result.verdict === "inconclusive" ? "open" : "failed";
   if (result.expected !== undefined) return "caught";
-  return (originOf(result) ?? externalIn(result)) === undefined ? "held" : "partial";
+  return !isOfRuns(result) && isPartial(result) ? "partial" : "held";
 }
 
 /** Returns the saved failures that no longer fail or can no longer be replayed to the end. */
