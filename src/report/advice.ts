@@ -1,6 +1,6 @@
 /** Chooses what to advise after a search. Without `--verbose`, only one that a limit has stopped gets any advice. */
 import { isSafety } from "../analysis/conclusion.ts";
-import type { CheckResult, Remedy } from "../analysis/result.ts";
+import { type CheckResult, isFromDiagrams, type Remedy } from "../analysis/result.ts";
 import { growthTexts } from "./account.ts";
 import { indented, type Layout, printable } from "./parts/layout.ts";
 import { commandLines } from "./parts/trace-text.ts";
@@ -49,7 +49,7 @@ function nextSteps(result: CheckResult, check: string | undefined): NextStep[] {
 function optionsFor({ remedies = [], engine, properties }: CheckResult): NextStep[] {
   const isGoodAdvice: Readonly<Record<Remedy, boolean>> = {
     // Only the explicit search can be reduced, which helps little once diagrams have overtaken it.
-    reduce: engine.levels === undefined,
+    reduce: !isFromDiagrams(engine),
     // Such a search passes without deciding the other kinds of property, and so would hide their violations.
     external: properties.every(isSafety),
   };

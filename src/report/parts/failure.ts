@@ -1,6 +1,6 @@
 /** Renders counterexamples, exceptions and replayed traces as text, with notes on how they were found. */
 
-import type { CheckResult } from "../../analysis/result.ts";
+import { type CheckResult, isFromDiagrams } from "../../analysis/result.ts";
 import { count, plural, seconds } from "../../base/numbers.ts";
 import type { Evidence } from "../../define/evidence.ts";
 import type { SetTo } from "../../define/parameters.ts";
@@ -94,7 +94,7 @@ function notesOn(result: Result, { counterexample, random, shrunk }: Failure): s
 
 /** Says how to get a shortest trace from a search that has reported another one. */
 function waitText({ engine }: CheckResult): string {
-  const engines = engine.levels === undefined ? "--engine explicit or --engine diagrams" : "--engine diagrams";
+  const engines = isFromDiagrams(engine) ? "--engine diagrams" : "--engine explicit or --engine diagrams";
   return `a shorter trace may exist; to wait for one, use ${engines}`;
 }
 
