@@ -1,5 +1,5 @@
 /** Decides which of the options that shrink a search apply to a model. */
-import type { Remedy } from "../analysis/result.ts";
+import type { CheckResult, Remedy } from "../analysis/result.ts";
 import { isEnding, isLiveness } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
@@ -26,10 +26,15 @@ function hasSomethingToReduce(system: System<unknown>, isConfined: boolean): boo
 }
 
 /** Returns the reason, if any, why reduction cannot be used, such as a property that depends on runs it might omit. */
-export function whyInFull<State>({ system, properties }: Part<State>, engine: Engine | undefined): string | undefined {
-  if (engine === "diagrams") return "decision diagrams hold the full state space";
+export function whyInFull<State>(
+  { system, properties }: Part<State>,
+  engine: Engine | undefined,
+): Pick<CheckResult, "notReduced" | "notReducedFor"> | undefined {
+  if (engine === "diagrams") return { notReduced: "decision diagrams hold the full state space" };
   if (system.components.some(({ internal }) => internal !== undefined))
-    return "the reductions do not cover time, unsynced writes, partitions or disconnections";
+    return { notReduced: "the reductions do not cover time, unsynced writes, partitions or disconnections" };
   const found = properties.find((each) => isLiveness(each) || isEnding(each));
-  return found && `${found.name} ${isLiveness(found) ? "is a liveness property" : "checks terminal states"}`;
+  if (found === undefined) return undefined;
+  const reason = isLiveness(found) ? "is a liveness property" : "checks terminal states";
+  return { notReduced: `${found.name} ${reason}`, notReducedFor: found.name };
 }

@@ -41,7 +41,18 @@ export function documentText(contents: object): string {
 type OwnFields = Partial<Pick<CheckResult, "stages" | "external"> & Pick<ShownResult, "failures" | "coverage">>;
 
 /** Result fields that the document omits or represents differently. */
-const LEFT_OUT = ["definedAt", "changed", "covered", "enabled", "neverEnabled", "delays", "rounds", "seconds", "rate"];
+const LEFT_OUT = [
+  "definedAt",
+  "changed",
+  "covered",
+  "enabled",
+  "neverEnabled",
+  "notReducedFor",
+  "delays",
+  "rounds",
+  "seconds",
+  "rate",
+];
 
 function resultData(outcome: AnyOutcome): object {
   if (!isFound(outcome)) return { name: outcome.name, verdict: "error", asExpected: false, error: outcome.error };

@@ -199,8 +199,9 @@ test.each([
   const door = { ways: { "start hello": "ajar", "ajar hello": "open" } };
   const caller = { says: { start: ["door 0 hello", "door 0 stale"] } };
   const model = staged({ cast: { door: [door], caller: [caller] }, properties: [property] });
-  const { verdict, notReduced } = await check(model, { reduce: true });
+  const { verdict, notReduced, notReducedFor } = await check(model, { reduce: true });
   expect({ verdict, notReduced }).toEqual({ verdict: "violated", notReduced: `${property.name} ${why}` });
+  expect(notReducedFor).toBe(property.name);
 });
 
 test("a staged search also restores a message that turns out to have an effect", async () => {
