@@ -51,10 +51,16 @@ export function faultsWithoutBudget(system: System<unknown>, { steps }: Events):
   return system.faultsBeyondBudgets?.(steps.map((step) => ({ event: step.event, hasDropped: hasDropped(step) }))) ?? [];
 }
 
-function missingForMessage(system: System<unknown>, event: Event): string | undefined {
+/** Returns the sender or the receiver of an event's message, if the system has no such node. */
+export function missingNode(system: System<unknown>, event: Event): string | undefined {
   if (!("message" in event)) return undefined;
   const nodes = nodesByComponent(system);
-  const absent = [event.from, event.node].find((node) => !nodes.includes(node));
+  return [event.from, event.node].find((node) => !nodes.includes(node));
+}
+
+function missingForMessage(system: System<unknown>, event: Event): string | undefined {
+  if (!("message" in event)) return undefined;
+  const absent = missingNode(system, event);
   if (absent !== undefined) return `the node ${absent}`;
   const receiver = system.components.find(({ name }) => name === event.node)?.definition as AnyNode | undefined;
   // Sequential code has no table of handlers.

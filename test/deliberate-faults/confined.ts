@@ -33,7 +33,7 @@ export const confinementFaults: readonly CaughtByTest[] = [
   {
     what: "a fix was confirmed in a model without a node of the trace",
     file: "src/check/confined/scope.ts",
-    right: "!(nodes.has(event.from) && nodes.has(event.node))",
+    right: "missingNode(system, event) !== undefined",
     wrong: "false",
     test: "test/check/confined.test.ts",
     name: "a model without a node",

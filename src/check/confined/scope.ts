@@ -8,11 +8,10 @@ import type { Event } from "../../define/event.ts";
 import { externalEventsIn } from "../../define/external.ts";
 import type { Checkable } from "../../define/model.ts";
 import { needsNoContinuation, type Property } from "../../define/property.ts";
-import { nodesByComponent } from "../../define/system.ts";
 import { SECOND } from "../../engine/costs.ts";
 import { SynodError } from "../../errors.ts";
 import { eventText } from "../../trace/describe.ts";
-import { faultsWithoutBudget } from "../../trace/renamed.ts";
+import { faultsWithoutBudget, missingNode } from "../../trace/renamed.ts";
 import type { Events } from "../../trace/retrace.ts";
 import { baseOf, otherFailure } from "../../trace/saved.ts";
 import { faultOfEvent } from "../../trace/saved-events.ts";
@@ -158,9 +157,7 @@ export function describeScope<State>(
 function missingFrom<State>({ system }: Checkable<State>, { events, near }: Scope): readonly Event[] {
   const missing = events.filter((event) => system.hasExternalEvent?.(event) === false);
   if (missing.length > 0 || near === undefined) return missing;
-  const nodes = new Set(nodesByComponent(system));
-  const lacksNode = (event: Event) => "from" in event && !(nodes.has(event.from) && nodes.has(event.node));
-  const step = near.steps.find(({ event }) => lacksNode(event));
+  const step = near.steps.find(({ event }) => missingNode(system, event) !== undefined);
   return step === undefined ? faultsWithoutBudget(system, near) : [step.event];
 }
 
