@@ -1,8 +1,8 @@
 /** Connects the conventional Raft class to the role `server` of its model. */
 import type { Implementation } from "synod";
-import { ELECTION_TICKS, RaftNode } from "../simulate/raft-node.ts";
-import type { Server } from "../simulate/server.ts";
-import type { Message } from "../simulate/types.ts";
+import { ELECTION_TICKS, RaftNode } from "../bugs/raft/raft-node.ts";
+import type { Server } from "../bugs/raft/server.ts";
+import type { Message } from "../bugs/raft/types.ts";
 
 export const implementationOf = (Node: typeof RaftNode = RaftNode): Implementation<Server, Message> => ({
   role: "server",

@@ -1,4 +1,4 @@
-/** The bugs with which the first sketch of `conforms` was tried, as edits of bench/simulate/raft-node.ts. */
+/** The bugs with which the first sketch of `conforms` was tried, as edits of bench/bugs/raft/raft-node.ts. */
 import type { PlantedBug } from "./planted-bugs.ts";
 
 const switchedOn = (name: string, about: string): PlantedBug => ({

@@ -1,5 +1,5 @@
 /**
- * Twenty one-line bugs for bench/simulate/raft-node.ts. They are model-labelled, and were written without seeing any
+ * Twenty one-line bugs for bench/bugs/raft/raft-node.ts. They are model-labelled, and were written without seeing any
  * run.
  */
 export interface PlantedBug {

@@ -4,8 +4,8 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BenchFailure } from "../failure.ts";
-import { ROOT } from "../root.ts";
+import { BenchFailure } from "../lib/failure.ts";
+import { ROOT } from "../lib/root.ts";
 
 export interface IncompleteFix {
   /** The name of a model in models/published/. */

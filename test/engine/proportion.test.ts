@@ -1,9 +1,9 @@
 // The work of a check grows in proportion to the zones, options and initial states, and long steps obey the limits.
 import { actorSystem, bag, type Checkable, check, defineNode } from "synod";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { clocks, manyStarts, manyZones, modelOf, oneChoice, upTo } from "../../bench/proportion/models.ts";
 import { Zones } from "../../src/engine/zones.ts";
 import { tickingClock } from "../clock.ts";
+import { clocks, manyStarts, manyZones, modelOf, oneChoice, upTo } from "../fixtures/large-in-one-respect.ts";
 
 /** Counts the calls of a method during a check that must hold. A spy would record all of them. */
 async function callsOf<Holder extends object>(holder: Holder, name: keyof Holder, build: () => Checkable) {

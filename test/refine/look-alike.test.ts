@@ -1,7 +1,7 @@
 // A violated refinement shows the difference between values that are usually printed alike.
 import { check, refines, transitionSystem } from "synod";
 import { expect, test } from "vitest";
-import { modelOf } from "../../bench/proportion/models.ts";
+import { modelOf } from "../fixtures/large-in-one-respect.ts";
 
 type Lock = { readonly owner: unknown };
 

@@ -1,8 +1,8 @@
 // The benchmark aborts if a checker does not find every state.
 import { expect, test } from "vitest";
-import { rumur } from "../../../bench/checkers/rumur.ts";
-import { node } from "../../../bench/checkers/yardsticks.ts";
-import { verifiedCounts } from "../../../bench/counts.ts";
+import { rumur } from "../../../bench/search/checkers/rumur.ts";
+import { node } from "../../../bench/search/checkers/yardsticks.ts";
+import { verifiedCounts } from "../../../bench/search/counts.ts";
 
 const JOB = { model: "two-phase-commit", size: { rms: 3 }, distinct: 288 };
 const printing = (distinct: number) =>

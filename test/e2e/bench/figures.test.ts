@@ -1,7 +1,7 @@
 // Turning the output of GNU time into the figures in the report.
 import { expect, test } from "vitest";
-import { figuresOf, spread } from "../../../bench/figures.ts";
-import { costIn } from "../../../bench/process.ts";
+import { costIn } from "../../../bench/lib/process.ts";
+import { figuresOf, spread } from "../../../bench/search/figures.ts";
 
 test("parses the resource usage of a run", () => {
   expect(costIn("1.50 0.25 2.01 1000\n")).toEqual({ cpu: 1.75, wall: 2.01, rss: 1_024_000 });

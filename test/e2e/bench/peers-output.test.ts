@@ -1,9 +1,9 @@
 // Parsing real output of the other checkers. The benchmark accepts a timing only if it comes with a complete and exact
 // state count.
 import { expect, test } from "vitest";
-import { rumurCounts } from "../../../bench/checkers/rumur.ts";
-import { spinCounts } from "../../../bench/checkers/spin.ts";
-import { synodCounts } from "../../../bench/checkers/synod.ts";
+import { rumurCounts } from "../../../bench/search/checkers/rumur.ts";
+import { spinCounts } from "../../../bench/search/checkers/spin.ts";
+import { synodCounts } from "../../../bench/search/checkers/synod.ts";
 
 const SPIN_HEAD = `
 (Spin Version 6.5.2 -- 6 December 2019)

@@ -1,29 +1,29 @@
 // The regression check compares ratios with a baseline and its tolerance. It fails if there was nothing to compare.
 import { expect, test } from "vitest";
-import type { Figures } from "../../../bench/figures.ts";
-import { ratiosOf } from "../../../bench/ratios.ts";
-import { compared, regressionText } from "../../../bench/regression.ts";
-import { ROWS } from "../../../bench/suite.ts";
+import type { Figures } from "../../../bench/search/figures.ts";
+import { ratiosOf } from "../../../bench/search/ratios.ts";
+import { compared, regressionText } from "../../../bench/search/regression.ts";
+import { ROWS } from "../../../bench/search/suite.ts";
 
-const baseline = { tolerance: 0.25, ratios: { "a: synod/spin": 4, "b: synod/naive": 0.2 } };
+const baseline = { tolerance: 0.25, ratios: { "a: synod/spin": 4, "b: synod/yardstick": 0.2 } };
 
 test("passes when all ratios are within the tolerance", () => {
-  const { compared: rows, passes } = compared(baseline, { "a: synod/spin": 5, "b: synod/naive": 0.17 });
+  const { compared: rows, passes } = compared(baseline, { "a: synod/spin": 5, "b: synod/yardstick": 0.17 });
   expect(rows.map(({ outcome }) => outcome)).toEqual(["as before", "as before"]);
   expect(passes).toBe(true);
 });
 
 test("fails when one ratio exceeds the tolerance", () => {
-  const { compared: rows, passes } = compared(baseline, { "a: synod/spin": 5.1, "b: synod/naive": 0.1 });
+  const { compared: rows, passes } = compared(baseline, { "a: synod/spin": 5.1, "b: synod/yardstick": 0.1 });
   expect(rows.map(({ outcome }) => outcome)).toEqual(["slower", "faster"]);
   expect(passes).toBe(false);
 });
 
 test("reports a missing peer and decides based on the others", () => {
-  const regression = compared(baseline, { "b: synod/naive": 0.2, "c: synod/rumur": 1 });
+  const regression = compared(baseline, { "b: synod/yardstick": 0.2, "c: synod/rumur": 1 });
   expect(regression.passes).toBe(true);
   expect(regressionText(regression)).toBe(`Ratios of CPU time
-  b: synod/naive: 0.2 before, 0.2 now: as before
+  b: synod/yardstick: 0.2 before, 0.2 now: as before
   a: synod/spin: not measured in this run
   c: synod/rumur: not in the baseline
 No regression.
@@ -39,10 +39,10 @@ test("fails when nothing was compared", () => {
 test("computes a ratio as Synod's CPU time divided by the peer's", () => {
   const [row] = ROWS;
   if (row === undefined) throw new Error("there are no rows");
-  const figures = [figuresAt("synod", 3), figuresAt("spin", 2), figuresAt("naive", 12)];
+  const figures = [figuresAt("synod", 3), figuresAt("spin", 2), figuresAt("yardstick", 12)];
   expect(ratiosOf([{ row, figures, skipped: [] }])).toEqual({
     [`${row.name}: synod/spin`]: 1.5,
-    [`${row.name}: synod/naive`]: 0.25,
+    [`${row.name}: synod/yardstick`]: 0.25,
   });
 });
 

@@ -1,36 +1,19 @@
 // A report must list the skipped checkers with the reason for each, and every plot must have axes.
 import { expect, test } from "vitest";
-import { withKept } from "../../../bench/kept.ts";
-import { readOptions } from "../../../bench/options.ts";
-import { reportText } from "../../../bench/report.ts";
-import { ROWS } from "../../../bench/suite.ts";
-import { howToInstall, SPIN, versionOf } from "../../../bench/tools.ts";
+import { readArguments } from "../../../bench/lib/arguments.ts";
+import { howToInstall, SPIN, versionOf } from "../../../bench/lib/tools.ts";
+import { reportText } from "../../../bench/search/report.ts";
+import { ROWS } from "../../../bench/search/suite.ts";
 import { svg } from "../../../src/report/parts/plot.ts";
 
-const machine = { cpu: "some CPU", cores: 2, memory: 2 ** 34, platform: "linux x64", versions: { node: "20.0.0" } };
+const readOptions = (args: readonly string[]) => readArguments(args, ["quick", "runs"]);
 
 test("lists a peer that is not installed as skipped, with a hint", () => {
   const [row] = ROWS;
   if (row === undefined) throw new Error("there are no rows");
-  const text = reportText({
-    machine,
-    date: "2000-01-01",
-    results: [{ row, figures: [], skipped: [{ checker: "spin", why: howToInstall(SPIN) }] }],
-    growth: [],
-  });
+  const text = reportText([{ row, figures: [], skipped: [{ checker: "spin", why: howToInstall(SPIN) }] }]);
   expect(text).toContain("**spin** was skipped: `spin` is not installed (Debian: `apt-get install spin`).");
   expect(text).toMatch(/^\| spin +\| skipped/m);
-});
-
-test("keeps rows measured earlier the same day on the same machine", () => {
-  const [one, two] = ROWS.map((row) => ({ row, figures: [], skipped: [] }));
-  if (one === undefined || two === undefined) throw new Error("there are too few rows");
-  const again = { ...one, skipped: [{ checker: "spin", why: "again" } as const] };
-  const before = { machine, date: "2000-01-01", results: [one, two], growth: [one] };
-  const now = { machine, date: "2000-01-01", results: [again], growth: [] };
-  expect(withKept(now, before)).toEqual({ ...before, results: [again, two], growth: [again] });
-  expect(withKept(now, { ...before, date: "1999-12-31" })).toBe(now);
-  expect(withKept(now, undefined)).toBe(now);
 });
 
 test("reports no version for a missing tool", () => {
@@ -64,14 +47,15 @@ test("labels the plot axes with powers of ten and supports dark mode", () => {
 });
 
 test("--quick defaults to one run per row", () => {
-  expect(readOptions(["--quick"])).toMatchObject({ isQuick: true, runs: 1 });
-  expect(readOptions(["--quick", "--runs", "3"])).toMatchObject({ isQuick: true, runs: 3 });
-  expect(readOptions([])).toMatchObject({ isQuick: false, runs: 5 });
+  expect(readOptions(["--quick"])).toMatchObject({ quick: true, runs: 1 });
+  expect(readOptions(["--quick", "--runs", "3"])).toMatchObject({ quick: true, runs: 3 });
+  expect(readOptions([])).toMatchObject({ runs: undefined });
 });
 
 test.each([
   [["--runs", "0"], "--runs must be a positive integer"],
   [["--fast"], "--fast"],
+  [["--check"], "--check does not apply"],
 ])("rejects the arguments %j", (args, message) => {
   expect(() => readOptions(args)).toThrow(message);
 });

@@ -2,22 +2,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { ROWS } from "../../../bench/suite.ts";
-import { models } from "../../../models/index.ts";
+import { ROWS } from "../../../bench/search/suite.ts";
+import { ALL_REPORTS, OF_A_RELEASE } from "../../../bench/sections.ts";
 import * as published from "../../../models/published/index.ts";
-import { mutantsOf } from "../../../src/mutants/seeded/seeded.ts";
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, "../../..", path), "utf8");
 
-test("reports/mutants.md has every seeded bug and control", () => {
-  const report = read("reports/mutants.md");
-  const names = models.flatMap(mutantsOf).map(({ name }) => name);
-  expect(names.length).toBeGreaterThan(100);
-  expect(names.filter((name) => !report.includes(`\n| \`${name}\` |`))).toEqual([]);
-});
-
-test("reports/random-runs.md has every published bug", () => {
-  const report = read("reports/random-runs.md");
+test("reports/bugs.md has every published bug", () => {
+  const report = read("reports/bugs.md");
   const names = Object.values(published).map(({ modelName }) => modelName);
   expect(names.length).toBeGreaterThan(10);
   expect(names.filter((name) => !report.includes(`\n| \`${name}\` `))).toEqual([]);
@@ -25,15 +17,23 @@ test("reports/random-runs.md has every published bug", () => {
 
 test("reports/bench.md has every benchmark", () => {
   const report = read("reports/bench.md");
-  expect(ROWS.map(({ name }) => name).filter((name) => !report.includes(`\n## ${name}: `))).toEqual([]);
+  expect(ROWS.map(({ name }) => name).filter((name) => !report.includes(`\n### ${name}: `))).toEqual([]);
 });
 
-const packaged: readonly string[] = JSON.parse(read("package.json")).files;
-// The embedded log gets no features, so a release of the checker does not outdate its report.
-const reports = packaged.filter((path) => path.startsWith("reports/") && path !== "reports/log.md");
+const ORIGIN = /^Synod ([\d.]+)(?:-dev)?, (?:up to )?commit [\da-f]{8}\b/m;
 
-test.each(reports)("%s is of the latest release, or names a commit of its development", (path) => {
+const sectionsOf = (name: string) => read(`reports/${name}.md`).split(/^## /m).slice(1);
+
+test.each(ALL_REPORTS)("every section of the report $name names its commit, and can be regenerated", (report) => {
+  const sections = sectionsOf(report.name);
+  expect(sections).not.toEqual([]);
+  for (const section of sections) {
+    expect(section).toMatch(ORIGIN);
+    expect(report.sections.map(({ title }) => title)).toContain(section.split("\n")[0]);
+  }
+});
+
+test.each(OF_A_RELEASE)("every section of reports/%s.md is of the latest release", (name) => {
   const [, release = "none"] = /^## \[(\d.+)\]/m.exec(read("CHANGELOG.md")) ?? [];
-  const [, version] = /^Synod ([\d.]+)(?:-dev \(up to commit \w+\))?, /m.exec(read(path)) ?? [];
-  expect(version).toBe(release);
+  for (const section of sectionsOf(name)) expect(ORIGIN.exec(section)?.[1]).toBe(release);
 });

@@ -3,10 +3,10 @@
 import { leaderElection } from "synod/models/leader-election";
 import { etcdReorderedAppends, natsTruncatedLog } from "synod/models/published";
 import { describe, expect, test } from "vitest";
-import { lease } from "../../../bench/time/lease.ts";
 import { fischer } from "../../faults/fischer.ts";
 import { twins } from "../../faults/twins.ts";
 import { watchdog } from "../../faults/watchdog.ts";
+import { lease } from "../../fixtures/lease.ts";
 import { expectHeld, expectViolated } from "./verdicts.ts";
 
 describe("a lease of 9.5 s against promises of 10 s", () => {

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { check, type Model } from "synod";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { Job } from "../../../bench/checkers/checker.ts";
-import { spin } from "../../../bench/checkers/spin.ts";
-import { isInstalled, output } from "../../../bench/tools.ts";
+import { isInstalled, output } from "../../../bench/lib/tools.ts";
+import type { Job } from "../../../bench/search/checkers/checker.ts";
+import { spin } from "../../../bench/search/checkers/spin.ts";
 import { models } from "../../../models/index.ts";
 
 const canRun = spin.needs.every(isInstalled);

@@ -1,9 +1,9 @@
 // Larger cases with known answers for time, disks and partitions.
 import { raftPartialPartition } from "synod/models/published";
 import { describe, expect, test } from "vitest";
-import { lease } from "../../../bench/time/lease.ts";
-import { leaseInTicks } from "../../../bench/time/lease-in-ticks.ts";
 import { expectHeld, expectViolated } from "../../e2e/models/verdicts.ts";
+import { lease } from "../../fixtures/lease.ts";
+import { leaseInTicks } from "../../fixtures/lease-in-ticks.ts";
 import { unsyncedAcceptor } from "../faults/unsynced-acceptor.ts";
 
 describe("a lease of 9.5 s against promises of 10 s", () => {

@@ -13,7 +13,7 @@ test("the examples of recorded histories produce the output shown", { timeout: 1
 });
 
 test("synod follow reads a log from standard input", async () => {
-  const child = start(["follow", join(root, "bench/extras/requests.log.ts"), "-", "--out", folder]);
+  const child = start(["follow", join(root, "test/e2e/extras/follow/requests.fixture.ts"), "-", "--out", folder]);
   child.stdin?.end('{"step":"send","n":1}\n{"step":"ask","n":1}\n');
   expect(await ended(child)).toMatchObject({ code: 0, stdout: expect.stringContaining("all 2 lines") });
 });

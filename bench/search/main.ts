@@ -1,0 +1,44 @@
+/** Measures complete searches, beside other checkers and the committed baseline. See bench/README.md. */
+import { matching } from "../lib/arguments.ts";
+import { main, type Settings } from "../lib/main.ts";
+import { table } from "../lib/markdown.ts";
+import { run, synodCommand } from "../lib/process.ts";
+import { count, digits, megabytes } from "../lib/units.ts";
+import { readBaseline, saveBaseline } from "./baseline.ts";
+import { type Result, raced } from "./race.ts";
+import { ratiosOf } from "./ratios.ts";
+import { compared, regressionText } from "./regression.ts";
+import { reportText } from "./report.ts";
+import { ROWS } from "./suite.ts";
+
+async function peers(settings: Settings): Promise<void> {
+  const rows = ROWS.filter(({ weight }) => !settings.quick || weight === "small");
+  const results: Result[] = [];
+  for (const row of matching(settings.row, rows, ({ name }) => name)) {
+    const result = await raced(row, settings.runs ?? 5);
+    console.error(row.name, result.figures.map(({ checker, cpu }) => `${checker} ${digits(cpu.median)} s`).join(", "));
+    results.push(result);
+  }
+  console.log(reportText(results));
+  const ratios = ratiosOf(results);
+  if (settings["save-baseline"]) saveBaseline(ratios);
+  if (!settings.check) return;
+  const regression = compared(readBaseline(), ratios);
+  console.log(regressionText(regression));
+  if (!regression.passes) process.exitCode = 1;
+}
+
+/** Runs the checks that the README quotes, once each. They must hold. */
+async function paxos({ row, folder }: Settings): Promise<void> {
+  const rows: string[][] = [];
+  for (const name of matching(row, ["paxos", "replicated-log/all-guarantees"])) {
+    const { cost, printed } = await run(synodCommand(["check", name, "--reporter", "json", "--out", folder]), folder);
+    const searches: readonly { readonly distinct: number }[] = JSON.parse(printed).models;
+    const states = searches.reduce((sum, { distinct }) => sum + distinct, 0);
+    rows.push([`\`${name}\``, `${searches.length}`, count(states), `${digits(cost.cpu)} s`, megabytes(cost.rss)]);
+    console.error(rows.at(-1)?.join("  "));
+  }
+  console.log(table(["check", "searches", "states", "CPU time", "memory"], rows));
+}
+
+await main({ peers, paxos }, ["row", "runs", "quick", "check", "save-baseline"]);

@@ -1,0 +1,193 @@
+/** The contents of the committed reports. */
+import { ETCD, GCC, RUMUR, SPIN, type Tool } from "./lib/tools.ts";
+
+const FROM_SOURCE = "node --conditions=synod-source --import tsx";
+
+/** A command that prints a table, and the text that introduces it. */
+export interface Section {
+  readonly title: string;
+  readonly about: string;
+  readonly command: string;
+  readonly needs?: readonly Tool[];
+}
+
+export interface Report {
+  readonly name: string;
+  readonly title: string;
+  readonly sections: readonly Section[];
+}
+
+const SEARCH: readonly Section[] = [
+  {
+    title: "Beside SPIN and rumur",
+    about: "Complete searches of the same state spaces by each checker.",
+    command: "node --import tsx bench/search/main.ts peers --runs 3",
+    needs: [SPIN, RUMUR, GCC],
+  },
+  {
+    title: "Multi-Paxos",
+    about:
+      "Plain `synod check` with one worker, in one run each. No other checker has confirmed these numbers of\n" +
+      "states.",
+    command: "node --import tsx bench/search/main.ts paxos",
+  },
+];
+
+const BUGS: readonly Section[] = [
+  {
+    title: "The published bugs",
+    about:
+      "The CPU time until `synod simulate` shows a counterexample, with one worker, including start-up and without\n" +
+      "shrinking. Each figure is a median over nine seeds. The search was developed with these bugs, but with other\n" +
+      "seeds.",
+    command: "node --import tsx bench/bugs/main.ts simulate --runs 9 --seconds 10",
+  },
+  {
+    title: "Plain check",
+    about:
+      "The CPU time until `synod check` shows a counterexample, with one worker. Its seed is fixed, so it runs\n" +
+      "once.",
+    command: "node --import tsx bench/bugs/main.ts check --runs 1 --seconds 120",
+  },
+  {
+    title: "Beside a hand-written scheduler",
+    about:
+      "The CPU time to find three bugs of a small Raft, as a median over five seeds. The scheduler lets fast-check\n" +
+      "pick the steps of a plain class.",
+    command: "node --import tsx bench/bugs/main.ts by-hand --runs 5 --seconds 20",
+  },
+  {
+    title: "A snapshot that is overtaken",
+    about: "The same measure for a bug of Raft that needs 17 steps, with two messages that arrive late.",
+    command: "node --import tsx bench/bugs/main.ts snapshot --runs 5 --seconds 60",
+  },
+  {
+    title: "A plain fast-check loop",
+    about:
+      "The CPU time to find each published safety bug, without start-up and with one seed. The loop runs the same\n" +
+      "reducers and properties, and each generated number picks a pending event.",
+    command: "node --import tsx bench/bugs/main.ts loop --runs 1 --seconds 10",
+  },
+  {
+    title: "Plain check beside its engines",
+    about:
+      "The cost of sharing the time between methods if there is no bug: CPU time and peak memory with one worker,\n" +
+      "in one run each. An engine is stopped once it has lost. The scheduler was not tuned on the rows marked *.",
+    command: "node --import tsx bench/bugs/main.ts engines",
+  },
+];
+
+const NEAR: readonly Section[] = [
+  {
+    title: "Repaired models",
+    about:
+      "Level 0 of each published safety bug with its fix, as the CPU time of the whole command with one worker, in one run\n" +
+      "each. The traces are Synod's own, from `synod simulate`. The fix of Chord removes an action that its trace has.",
+    command: `${FROM_SOURCE} bench/near/main.ts repaired`,
+  },
+  {
+    title: "Unrepaired models, without the replay",
+    about: "Each trace is altered so that it cannot be replayed, and the search must find the bug.",
+    command: `${FROM_SOURCE} bench/near/main.ts unreplayed`,
+  },
+  {
+    title: "Incomplete fixes",
+    about:
+      "Ten model-labelled fixes, written without knowledge of the results. Each defeats the replay, and a scenario shows that\n" +
+      "it is still faulty. The levels and the random runs get their default amounts of work.",
+    command: `${FROM_SOURCE} bench/near/main.ts incomplete`,
+  },
+];
+
+const CONFORMANCE: readonly Section[] = [
+  {
+    title: "Known bugs",
+    about:
+      "A conventional Raft class against its model, on a network that leaves ignored messages in flight. Each of 20 seeds\n" +
+      "has the default 1,000 runs. Times are CPU seconds within one process, including shrinking.",
+    command: "node --import tsx bench/conformance/main.ts known",
+  },
+  {
+    title: "Planted bugs",
+    about: "Twenty model-labelled one-line bugs, written without seeing any run. Each gets seed 1 and `time: 30`.",
+    command: "node --import tsx bench/conformance/main.ts planted",
+  },
+  {
+    title: "Speed",
+    about:
+      "The starter's class, beside `schedules` without properties, as medians of five interleaved seeds of 3,000 runs.",
+    command: "node --import tsx bench/conformance/main.ts speed",
+  },
+];
+
+const SHRINKING: readonly Section[] = [
+  {
+    title: "Seeded bugs",
+    about:
+      "Each seeded safety bug of `replicated-log` gets larger budgets of requests, timeouts and faults, and failing\n" +
+      "runs of at least 100 steps. Up to half are random walks that postpone the violation. The others embed a\n" +
+      "short failing run in a random one. A bug has fewer runs if no more were found. Shrinking has no time limit.\n" +
+      "The shortest known run is from a search within the bug's own bounds, or is one of the shrunk runs.\n" +
+      "The bugs of membership changes are left out, because they take long to measure.",
+    command: `${FROM_SOURCE} bench/shrinking/main.ts --runs 3`,
+  },
+];
+
+const GUARANTEES: readonly Section[] = [
+  {
+    title: "Seeded bugs",
+    about:
+      "Each seeded bug of `replicated-log` and `raft` with `facts=true`, which leaves only the five guarantees. The bounds of\n" +
+      "a bug were chosen for the model's own properties. If they hide it, it gets 30 seconds of random runs.",
+    command: `${FROM_SOURCE} bench/guarantees/main.ts bugs --seconds 30`,
+  },
+  {
+    title: "Sound configurations",
+    about: "All other configurations of the two models with `facts=true`, for at most 5 seconds each.",
+    command: `${FROM_SOURCE} bench/guarantees/main.ts sound --seconds 5`,
+  },
+  {
+    title: "The cost of the history",
+    about:
+      "States and CPU time of the explicit search of the starter, as medians of five interleaved runs. Both sides check its\n" +
+      "liveness property.",
+    command: `${FROM_SOURCE} bench/guarantees/main.ts cost`,
+  },
+];
+
+const LOG: readonly Section[] = [
+  {
+    title: "Throughput and latency beside etcd",
+    about:
+      "Three servers of each system run on this machine, and are measured in turns. Each request writes 16 bytes to one\n" +
+      "of 1,024 keys. A workload is clients × outstanding requests. Latency is the median and the 99th percentile, and CPU\n" +
+      "time is per request, summed over the servers. Each figure is the median of five 2-second measurements.",
+    command: "node --import tsx bench/log/main.ts race",
+    needs: [ETCD],
+  },
+  {
+    title: "Failover beside etcd",
+    about:
+      "etcd runs with `--pre-vote`, and its client tries the next server after 50 ms. The range is in parentheses.",
+    command: "node --import tsx bench/log/main.ts failover --runs 3",
+    needs: [ETCD],
+  },
+  {
+    title: "The size of a `table`",
+    about: "CPU time per request, summed over the servers, for 10 clients with 8 outstanding requests each.",
+    command: "node --import tsx bench/log/main.ts tables --runs 3",
+  },
+];
+
+export const ALL_REPORTS: readonly Report[] = [
+  { name: "bench", title: "The speed of a search", sections: SEARCH },
+  { name: "bugs", title: "The time to find a bug", sections: BUGS },
+  { name: "near", title: "Confirming a fix", sections: NEAR },
+  { name: "conformance", title: "Testing an implementation", sections: CONFORMANCE },
+  { name: "guarantees", title: "What the five guarantees catch alone", sections: GUARANTEES },
+  { name: "shrinking", title: "Shrinking long failing runs", sections: SHRINKING },
+  { name: "log", title: "The replicated log", sections: LOG },
+];
+
+/** The other reports are regenerated when their feature changes. */
+export const OF_A_RELEASE = ["bench", "bugs"];
