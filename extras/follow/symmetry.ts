@@ -6,6 +6,8 @@
  *
  * A large Set of names can be verified if the handler uses only `size`, `has`, `add` and `delete`. There is no
  * reduction for transition systems, for models with observers, calls or `toSelf`, or if `tells` reads `before`.
+ *
+ * The engine's symmetry does not serve here: it has a table entry for every permutation, and a log may have many nodes.
  */
 import {
   type AnyNode,

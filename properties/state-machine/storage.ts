@@ -1,6 +1,10 @@
 /**
  * Which nodes keep each decided entry. A node may drop one if a quorum still has it: in Raft, a deposed leader can make
  * a follower that was not part of the majority overwrite a committed entry.
+ *
+ * If a node does not record its log again after a crash, Synod looks for each entry's id in the node's state. The entry
+ * counts as kept if the id occurs as often as before the crash, and as lost if the id is gone and nothing else has
+ * survived. If a quorum depends on any other case, you get the warning `unrecorded-log`, which fails `--strict`.
  */
 import { type Crash, sameValue } from "synod";
 import { type AnyFact, type Breach, contentText, factIn, idsIn } from "./facts.ts";

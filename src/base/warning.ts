@@ -5,66 +5,124 @@
 
 /** The kinds of warnings that a model may accept. A released name never changes. */
 export const ACCEPTABLE = [
+  // A handler is `async`.
   "async-handler",
+  // A bound can stop time for all nodes.
   "bound-stops-time",
+  // A property reads only fields that no handler changes.
   "constant-field",
+  // A refinement mapping never changes a variable.
   "constant-mapping",
+  // An observer never changes.
   "constant-observer",
+  // The model or a library has supplied its own warning. To give it a subject, end it with `[custom: subject]`.
   "custom",
+  // A step reaches a bound after it has made changes.
   "discarded-changes",
+  // A handler returns a state that lacks a field.
   "dropped-field",
+  // Several properties have the same name.
   "duplicate-property",
+  // A reply precedes its decision, and an endless run could lose the request unnoticed. It is harmless if every run
+  // ends without reaching a bound.
   "early-reply",
+  // A property iterates over a field that is always empty.
   "empty-field",
+  // A function depends on the order of entries in a Set, a Map or an object.
   "entry-order",
+  // An update returns `undefined`.
   "erased-value",
+  // An action that changes nothing keeps a state from being terminal.
   "hidden-deadlock",
+  // A call has an argument that is ignored.
   "ignored-argument",
+  // `stored` or `truncated` is recorded without the option `quorum`.
   "ignored-storage",
+  // `faultFreeRuns` needs a timer that is always reset in time.
   "ignored-timer-reset",
+  // A fault budget, `unsynced` or `time` has no effect.
   "ineffective-option",
+  // Every random run ends during a long wait for a goal.
   "long-wait",
+  // A node restarts as a mixture of two variants of its state.
   "mixed-variants",
+  // A property never has a member to check.
   "no-members",
+  // An actor system has no nodes.
   "no-nodes",
+  // A model has no properties.
   "no-properties",
+  // A goal returns a truthy value other than `true`.
   "non-boolean-goal",
+  // A function compares objects of the state by identity.
   "object-identity",
+  // A handler returns its state after `sync()`.
   "return-after-sync",
+  // A flow of a service fails, is cut off, or does something that is not checked.
   "sequential-code",
+  // A function depends on one object being in two places.
   "shared-object",
+  // A saved failure guards nothing, usually because of a rename.
   "stale-trace",
+  // The timeout budget stops what may be a sleep in a service.
   "stopped-timer",
+  // The trace of `--near` comes from another model.
   "trace-of-other-model",
+  // The function of `always` takes two states.
   "two-state-invariant",
+  // A property is created, but not checked.
   "unchecked-property",
+  // A property reads a field that never exists.
   "undefined-field",
+  // A view returns `undefined`.
   "undefined-view",
+  // A role receives a message for which it has no handler.
   "unhandled-message",
+  // `idle` names an action that does not exist.
   "unknown-action",
+  // A budget or an observer names a node that does not exist.
   "unknown-address",
+  // A node reports an undeclared bound, or `upTo` names one that cuts off no run.
   "unknown-bound",
+  // `durable` names a field that never exists.
   "unknown-durable-field",
+  // A definition or an options object has a field that is ignored.
   "unknown-field",
+  // A budget or a property names a message type that no node handles.
   "unknown-message",
+  // `build` reads a parameter that does not exist.
   "unknown-parameter",
+  // The expected violation occurs even without the seeded bug.
   "unrelated-violation",
+  // A property may discard a violation.
   "unreturned-violation",
+  // An array, a Set or a Map has a property that a state does not store.
   "unstored-property",
 ] as const;
 
 /** These stand for a verdict other than a pass, are not about a built model, or can always be settled. */
 export const UNACCEPTABLE = [
+  // A program passed `conforms`, but ended with a failing exit code or a signal.
   "failing-exit",
+  // An option of the command or the search is ignored.
   "ignored-option",
+  // An implementation sent a message after its run, so `conforms` never compared it.
   "late-send",
+  // An operation of a recorded history seems to have lost its result.
   "missing-result",
+  // A model has no configurations.
   "no-configurations",
+  // The model of a saved failure is gone, or rejects its parameters.
   "trace-without-model",
+  // A field of the view of `conforms` was always undefined.
   "uncompared-field",
+  // A quorum depends on what a crash has left of a log. Record the log again in `restart`.
   "unrecorded-log",
+  // `conforms` cannot replay a saved run.
   "unreplayable-departure",
+  // The runs of `schedules`, or a recorded history, could not have violated a property.
   "vacuous",
+  // A property fails, but the search stopped before it had a trace.
   "violation-without-trace",
 ] as const;
 

@@ -7,6 +7,13 @@
  * - The random runs lead while no search is likely to finish. Otherwise their share grows with the age of the check.
  *
  * A useful method that does not lead keeps a share, which bounds the cost of a wrong forecast (decision 9).
+ *
+ * Worst case. Apart from the first seconds, a check does at most 12 times the work of the diagrams alone. The explicit
+ * search must catch up before it can finish, so if its speed is steady, the lead of the diagrams costs no more than
+ * that search does. A check then does less than three times the work of the explicit search, or seven times if the
+ * random runs lead by mistake. If that speed is not steady, only the share of 1/64 is guaranteed. These bounds are in
+ * counted work, which leaves out the explicit analysis of liveness, and assumes the same price for the calls of every
+ * model.
  */
 import { sum } from "../base/numbers.ts";
 import { SECOND } from "../engine/costs.ts";

@@ -11,6 +11,12 @@
  * The argument relies only on breadth-first order, so the search still finds every state, in the same order and with
  * the same parents. Skipped steps are still counted. Sets of components are stored as masks (layout.ts), which can only
  * make steps appear more dependent than they are.
+ *
+ * A successor is still built if a step property reads data that both steps touch. A hand-written system could wrongly
+ * mark two updates as commuting, so such pairs are tested on the values that both have met.
+ *
+ * Rejected alternatives: Using the fact that a delivery commutes with a send to the same inbox. The send gives the
+ * receiver a different block of steps, which would have to be matched to the old one step by step.
  */
 import type { Effect, Group } from "../define/system.ts";
 import { bitOf, maskOf } from "./layout.ts";

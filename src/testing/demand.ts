@@ -2,6 +2,10 @@
  * Decides whether `schedules` plays its campaigns. They take most of its steps and yield only violations of the model's
  * properties, so a long test does without them if its predicate never asks for the verdict. That is decided before a
  * run is generated, from what was read of the earlier ones, so reading a run never changes it.
+ *
+ * Playing campaigns only once `holds` is read would make a run depend on the order of the reads. A replayed path
+ * has no earlier runs and so skips nothing; it still leads to the run that failed, because that run is the first
+ * candidate of whatever takes its place.
  */
 
 /**

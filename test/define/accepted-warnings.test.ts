@@ -100,8 +100,10 @@ test.each([
 
 test("the reference lists every name, and marks those that cannot be accepted", () => {
   const page = readFileSync(new URL("../../docs/reference/errors.md", import.meta.url), "utf8");
-  const rows = [...page.matchAll(/^\| `([a-z-]+)` \|.*$/gm)];
-  expect(rows.map(([, name]) => name).sort()).toEqual([...ACCEPTABLE, ...UNACCEPTABLE].sort());
-  const marked = rows.filter(([row]) => row.includes("cannot be accepted"));
-  expect(marked.map(([, name]) => name).sort()).toEqual(UNACCEPTABLE.toSorted());
+  const namesAfter = (start: string) => {
+    const list = page.split("\n\n").find((paragraph) => paragraph.startsWith(start)) ?? "";
+    return [...list.matchAll(/`([a-z-]+)`/g)].map(([, name]) => name).sort();
+  };
+  expect(namesAfter("These can be accepted:")).toEqual(ACCEPTABLE.toSorted());
+  expect(namesAfter("These cannot be accepted:")).toEqual(UNACCEPTABLE.toSorted());
 });

@@ -1,4 +1,18 @@
-/** One replay of a flow: the code runs from the start, receives its history, and stops at its open operations. */
+/**
+ * One replay of a flow: the code runs from the start, receives its history, and stops at its open operations.
+ *
+ * Replaying the whole flow preserves JavaScript's semantics for variables, errors and code that outlives a timeout. It
+ * has these consequences:
+ *
+ * - `n` concurrent calls give up to `n!` histories. `scope` merges them.
+ * - A call counts as abandoned only once its flow has ended, because `async` code might still await it.
+ * - A callee's crash fails a generator's call only if the generator handles that failure, because released models rely
+ *   on such a call waiting for the restart.
+ *
+ * Rejected alternatives: A `node:vm` context runs native `await` synchronously, but reports unhandled rejections late
+ * and has its own `Error` and `Array`. Parsing SQL would let users find a bug but not check a fix that uses joins. A
+ * clock that timers advance would put every reading into the state.
+ */
 import { createHash } from "node:crypto";
 import { type Address, canonicalText, SynodError } from "synod";
 import { CONNECTION_LOST, copied, Failure, type Request, type Settlement } from "../outcome.ts";

@@ -4,6 +4,9 @@
  * The checked system would hide a missing retransmission. Its network keeps an ignored request until the recipient
  * leads, and its followers take over again and again, which repeats nearly everything. After the faults, an ignored
  * message is therefore lost, and the elections come to an end.
+ *
+ * Server 1 takes over exactly once. There are two exceptions: served nodes elect a leader with their own heartbeats and
+ * timeouts, and other servers that may lose a disk have any number of elections.
  */
 import {
   type Address,

@@ -4,6 +4,8 @@
  * other server has sent it its state. Each server is the first to promise and vote in its own epochs, so their combined
  * state covers everything the old server could have sent. This argument assumes three servers, of which only one is
  * replaced at a time, and that no answer to an earlier replacement is still in flight.
+ *
+ * A replacement learns and executes while it recovers, because a chosen value does not depend on what it has forgotten.
  */
 import type { Address, Context, NodeExtension } from "synod";
 import type { Epoch } from "../../basic-paxos/epoch.ts";

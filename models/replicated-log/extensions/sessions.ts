@@ -4,6 +4,9 @@
  * used one is evicted. A delayed duplicate of any message, including the one that opens a session, must not cause
  * anything to execute twice. The log therefore assigns each session a starting request number above the numbers of all
  * earlier sessions.
+ *
+ * A repeated `open`, or a request whose session is gone, gets a new slot. Servers have no reply to it, so the log
+ * determines the answer.
  */
 import type { Address, Draft, NodeExtension } from "synod";
 import type { Answered, Client } from "../client.ts";

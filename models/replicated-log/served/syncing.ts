@@ -2,6 +2,10 @@
  * The disk of a real server. A step does not wait for its writes. Instead the host holds the step's messages until a
  * sync has covered it, and takes further steps meanwhile. A power failure loses the steps after some point that were
  * not synced. `serve` and the model read the same list of the messages that are not held.
+ *
+ * The configurations with `syncs` omit the properties that forbid a server to undo a step, such as `keeps-promises`.
+ * Instead, they require that the promises and votes on which a leader relies survive. None has competing requests, lost
+ * or duplicated messages, or a membership change on three servers.
  */
 import {
   type Address,

@@ -7,6 +7,16 @@
  * step, and a crash before it loses the answer. A flow that has ended drops the delayed answers that lead to no further
  * operation; otherwise a loop that does not await a call could have infinitely many states. A handler that returns
  * `later` is called again when its state changes, so waiting callers are served in every order.
+ *
+ * Only a flow's own code can change its variables. If it waits for nothing else, a delayed response makes no observable
+ * difference, and merging the steps gives fewer states and shorter traces. Under `Promise.all`, other code does run in
+ * between: a read can fill a cache after a later write has cleared it.
+ *
+ * Anything else that could happen between request and response must be a step or a choice of its own, such as a crash
+ * or a broken connection. `test/full/extras/services/calls.test.ts` explores random services both this way and with
+ * real messages, and requires the same states, transitions and liveness verdicts.
+ *
+ * As a message with top priority, each response would still add a state and a line of the trace.
  */
 
 import { memoised } from "../../base/memo.ts";

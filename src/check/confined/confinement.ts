@@ -2,6 +2,9 @@
  * Confines a system to the runs whose external events the automaton accepts. The automaton's state is one more budget,
  * so the result is an ordinary system, which every engine can search. It only lacks steps, and so each of its runs is a
  * run of the whole system.
+ *
+ * The end of a pause or partition is not an external event. Every action of a transition system is one, and so is a
+ * step of sequential code that handles no message. If such a step is renamed, it is only listed as never enabled.
  */
 
 import { memoised } from "../../base/memo.ts";

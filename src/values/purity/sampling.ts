@@ -5,6 +5,11 @@
  *
  * The choice depends only on the number of the call, so a check is reproducible. The numbers are hashed, because a
  * fixed stride could fall into step with the model and, for example, always pick the same node.
+ *
+ * Holes, undefined fields and objects that are stored twice are noticed only in audited calls, and at up to 4,096
+ * places per node. When one first appears, only the first 1,024 audited calls are tested against it again.
+ * `Object.create(null)` is stored as an ordinary object and `-0` as `0`, without a warning. Derived values stay sampled
+ * even in a small search.
  */
 import { mixed } from "../../base/hash.ts";
 
