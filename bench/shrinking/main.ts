@@ -14,7 +14,7 @@ import { ignore, longRuns } from "./long-runs.ts";
 const model = replicatedLog as Model;
 
 /** Budgets that leave room for long runs. The parameters that define a bug are unchanged. */
-const LARGER = { requests: 9, timeouts: 9, retries: 3, restarts: 3, losses: 2, duplications: 9 };
+const LARGER = { clients: 4, requests: 9, timeouts: 9, retries: 9, restarts: 3, losses: 2, duplications: 9 };
 
 interface Shrink {
   readonly before: number;
@@ -62,6 +62,8 @@ async function lengths({ row, runs = 3 }: Settings): Promise<void> {
   const seeded = model.configurations.filter(({ expect }) => expect !== undefined).map(({ name }) => name);
   const bugs = seeded.filter((name) => {
     const small = model.configured(name);
+    // `progress` has the form of an invariant, but is about liveness.
+    if (small.expect?.violates === "progress") return false;
     // The bugs of membership changes take far longer to measure than the others.
     return safetyPropertyIn(small, name) !== undefined && small.parameters.extension !== "members";
   });
