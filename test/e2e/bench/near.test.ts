@@ -1,4 +1,4 @@
-// The inputs of bench/near/main.ts match the published models: each trace fails, and each incomplete fix is still faulty.
+// The inputs of bench/near/ match the published models: each trace fails, and each incomplete fix is still faulty.
 import { type Model, scenario } from "synod";
 import * as published from "synod/models/published";
 import { expect, test } from "vitest";
