@@ -5,6 +5,7 @@ import { table } from "../lib/markdown.ts";
 import { run, synodCommand } from "../lib/process.ts";
 import { count, digits, megabytes } from "../lib/units.ts";
 import { readBaseline, saveBaseline } from "./baseline.ts";
+import { AS_WITH_TEXT } from "./checkers/synod.ts";
 import { type Result, raced } from "./race.ts";
 import { ratiosOf } from "./ratios.ts";
 import { compared, regressionText } from "./regression.ts";
@@ -32,7 +33,8 @@ async function peers(settings: Settings): Promise<void> {
 async function paxos({ row, folder }: Settings): Promise<void> {
   const rows: string[][] = [];
   for (const name of matching(row, ["paxos", "replicated-log/all-guarantees"])) {
-    const { cost, printed } = await run(synodCommand(["check", name, "--reporter", "json", "--out", folder]), folder);
+    const command = synodCommand(["check", name, AS_WITH_TEXT, "--reporter", "json", "--out", folder]);
+    const { cost, printed } = await run(command, folder);
     const searches: readonly { readonly distinct: number }[] = JSON.parse(printed).models;
     const states = searches.reduce((sum, { distinct }) => sum + distinct, 0);
     rows.push([`\`${name}\``, `${searches.length}`, count(states), `${digits(cost.cpu)} s`, megabytes(cost.rss)]);

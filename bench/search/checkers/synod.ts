@@ -36,11 +36,15 @@ export const diagrams: Checker = {
   countsIn: synodCounts,
 };
 
+/** Unlike the text that users get, JSON would wait for statistics that only the explicit search knows. */
+export const AS_WITH_TEXT = "--no-statistics";
+
 export const plain: Checker = {
   name: "plain",
-  about: "`synod check <model> --reporter json`, which chooses the engine and the threads itself, with all properties",
+  about:
+    "`synod check <model> --no-statistics --reporter json`, which chooses the engine and the threads itself, with all properties",
   needs: [],
-  prepare: (job) => check(job, []),
+  prepare: (job) => check(job, [AS_WITH_TEXT]),
   countsIn: synodCounts,
 };
 
