@@ -1,6 +1,6 @@
 /**
- * A model of Multi-Paxos. First read messages.ts, state.ts, replica.ts, leader.ts and client.ts.
- * Their comments also mention optional extensions, which are in Synod's models/replicated-log/.
+ * A model of Multi-Paxos. First read the protocol that it imports: messages.ts, state.ts, replica.ts, leader.ts and
+ * client.ts. Their comments also mention optional extensions, which are in Synod's models/replicated-log/.
  */
 import { type Address, actorSystem, bag, defineModel, extendNode, flag, integer, type Values } from "synod";
 import { type MachineObservers, replicatedStateMachine } from "synod/properties";

@@ -1,6 +1,12 @@
 /**
  * The rules of the five guarantees, as a fold over the recorded facts. Rules that relate different kinds of facts are
  * evaluated at the end of a step, so their order within it does not matter.
+ *
+ * - Agreement: `decided`.
+ * - Integrity: `inventedIn`, in history.ts.
+ * - In-order execution: `executed`.
+ * - Exactly-once replies: claims.ts.
+ * - GC safety: `uncoveredIn`.
  */
 import { type Crash, SynodError, sameValue } from "synod";
 import { Claims, claimed } from "./claims.ts";
