@@ -47,12 +47,15 @@ function save({ name, title, sections }: Report, text: string): void {
 
 const failed: string[] = [];
 
-function regenerate(report: Report, { row }: Settings): void {
-  const sections = matching(row, report.sections, ({ title }) => title);
+function regenerate(report: Report, { row, names }: Settings): void {
+  const all = ALL_REPORTS.filter(({ name }) => (names.length > 0 ? names : OF_A_RELEASE).includes(name)).flatMap(
+    ({ sections }) => sections,
+  );
+  const sections = matching(row, all, ({ title }) => title);
   // The benchmark itself would skip a missing checker.
   const missing = sections.flatMap(({ needs = [] }) => needs).find((tool) => !isInstalled(tool));
   if (missing !== undefined) throw new BenchFailure(howToInstall(missing));
-  for (const section of sections) {
+  for (const section of sections.filter((each) => report.sections.includes(each))) {
     const text = measure(section);
     if (text === undefined) failed.push(`npm run reports -- ${report.name} --row '^${section.title}$'`);
     else save(report, text);

@@ -4,7 +4,7 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BenchFailure } from "./failure.ts";
 import { ROOT } from "./root.ts";
@@ -60,6 +60,9 @@ const POLLING_MS = 100;
 /** Runs in the repository root so that the import `synod` resolves. */
 export async function run({ program, args }: Command, folder: string, conditions: Conditions = {}): Promise<Run> {
   const { exitCodes = [0], limit = Number.POSITIVE_INFINITY, until } = conditions;
+  const mayStop = until !== undefined || Number.isFinite(limit);
+  if (mayStop && !existsSync(childrenOf(process.pid)))
+    throw new BenchFailure("this benchmark needs a kernel that lists child processes in /proc");
   const costs = join(folder, "cost.txt");
   const timer = spawn(TIME.program, ["-f", FORMAT, "-o", costs, program, ...args], { cwd: ROOT });
   const printed = { stdout: "", stderr: "" };
@@ -84,12 +87,14 @@ export async function run({ program, args }: Command, folder: string, conditions
   return { cost: costIn(readFileSync(costs, "utf8")), printed: printed.stdout, end: stopped ?? code };
 }
 
+const childrenOf = (pid: number | undefined) => `/proc/${pid}/task/${pid}/children`;
+
 const TICKS_PER_SECOND = 100;
 
 /** Kills the command under GNU time if it has used the given CPU seconds, and returns whether it did. */
 function stopChildOf(pid: number | undefined, seconds: number): boolean {
   try {
-    const child = Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8"), 10);
+    const child = Number.parseInt(readFileSync(childrenOf(pid), "utf8"), 10);
     // These are the times of the process and of its children, in user and in kernel mode.
     const ticks = readFileSync(`/proc/${child}/stat`, "utf8").split(" ").slice(13, 17);
     const used = ticks.reduce((sum, each) => sum + Number(each), 0) / TICKS_PER_SECOND;
