@@ -16,8 +16,10 @@ import type { GuidedRun } from "./run.ts";
 const RETRIED = 6;
 /** The most kinds of lapses in a campaign. A few are usual, unless a model makes up the names of its fields. */
 const CAPACITY = 256;
-/** Trials are costly, so steps that lose the same things are all examined only at first, and then one in so many. */
-const SAMPLE = { first: 128, oneIn: 4 };
+/** Trials are costly. Of the steps that lose the same things, so many are examined at first, and so many per run. */
+const SAMPLE = { first: 64, perRun: 1 / 4 };
+/** A kind of lapse is rare if it has happened at most once in so many runs. */
+const RARE = 400;
 
 /** A run that ends with a lapse. The key stands for the sorts of that step and of the forgotten one, and the field. */
 export interface Lapse {
@@ -27,7 +29,7 @@ export interface Lapse {
 
 interface Tally {
   hits: number;
-  /** A kind is due again once its hits have doubled. */
+  /** A rare kind is due at each hit, and any other once its hits have doubled. */
   dueAt: number;
   due?: Lapse | undefined;
 }
@@ -36,7 +38,7 @@ export class Lapses {
   private readonly run: GuidedRun;
   private readonly comparisons: Comparisons;
   private readonly tallies = new Map<number, Tally>();
-  /** The numbers of steps by a hash of their losses. */
+  /** The numbers of examined steps, by a hash of their losses. */
   private readonly steps = new Uint32Array(1024);
 
   constructor(run: GuidedRun, comparisons: Comparisons) {
@@ -44,9 +46,8 @@ export class Lapses {
     this.comparisons = comparisons;
   }
 
-  /** Whether some kind of lapse has never been picked. */
-  get hasNewKind(): boolean {
-    return [...this.tallies.values()].some(({ dueAt }) => dueAt === 1);
+  get hasRareOneDue(): boolean {
+    return [...this.tallies.values()].some((tally) => tally.due !== undefined && this.isRare(tally));
   }
 
   /** Returns the keys of the lapses in the last step. Only a step in which something shrinks is examined. */
@@ -70,8 +71,9 @@ export class Lapses {
     const { tallies, steps } = this;
     const losses = this.lossesOfLastStep();
     if (losses === 0) return;
-    const count = steps[(losses >>> 0) % steps.length]!++;
-    if (count >= SAMPLE.first && count % SAMPLE.oneIn !== 0) return;
+    const slot = (losses >>> 0) % steps.length;
+    if (steps[slot]! >= SAMPLE.first + SAMPLE.perRun * this.run.number) return;
+    steps[slot]!++;
     let schedule: Schedule | undefined;
     for (const key of this.keysOfLastStep()) {
       if (!tallies.has(key) && tallies.size < CAPACITY) tallies.set(key, { hits: 0, dueAt: 1 });
@@ -89,9 +91,13 @@ export class Lapses {
     for (const tally of waiting) {
       if (tally.due?.schedule !== rarest?.schedule) continue;
       tally.due = undefined;
-      tally.dueAt = 2 * tally.hits;
+      tally.dueAt = this.isRare(tally) ? 0 : 2 * tally.hits;
     }
     return rarest;
+  }
+
+  private isRare({ hits }: Tally): boolean {
+    return hits * RARE <= this.run.number;
   }
 
   /** Returns a hash of the sort of the last step and of what has shrunk in it, or 0 if it cannot be a lapse. */

@@ -4,40 +4,55 @@
  */
 import type { TraceStep } from "../../trace/replay.ts";
 import type { Move } from "../walk/moves.ts";
-import { type Schedule, scheduleOf } from "../walk/walk.ts";
+import type { Schedule } from "../walk/walk.ts";
 import type { GuidedRun, Saved } from "./run.ts";
+
+/** A step of a run, with the state before it and the deliveries of the messages that it has sent. */
+interface Taken {
+  readonly before: Saved;
+  readonly step: TraceStep;
+  readonly sent: readonly Move[];
+}
 
 /**
  * Leaves out one step after another, from the end, for as long as the last step stays unusual. Returns the last state
  * of the shortest such run. If an attempt ends the run, returns undefined and leaves the run there.
  */
 export function trimmed(run: GuidedRun, { initial, steps }: Schedule, isUnusual: () => boolean): Saved | undefined {
-  const prefixes: Saved[] = [];
   run.start(initial);
-  for (const step of steps) {
-    prefixes.push(run.save());
-    imitate(run, [step]);
-  }
+  let best = imitate(
+    run,
+    steps.map((step) => ({ step, sent: [] })),
+  );
   // Steps that were free during a wait now count, so the run may no longer fit its limits.
   if (!run.isOpen) return undefined;
-  let best = run.save();
-  for (let at = best.depth - 2; at >= 0 && !run.hasEnded; at--) {
-    run.resume(prefixes[at]!);
-    imitate(run, scheduleOf(best).steps.slice(at + 1));
-    if (run.walk.depth > at && isUnusual()) best = run.save();
+  let last = run.save();
+  for (let at = best.length - 2; at >= 0 && !run.hasEnded; at--) {
+    run.resume(best[at]!.before);
+    const rest = imitate(run, best.slice(at + 1));
+    if (rest.length === 0 || !isUnusual()) continue;
+    best = [...best.slice(0, at), ...rest];
+    last = run.save();
   }
-  return run.hasEnded ? undefined : best;
+  return run.hasEnded ? undefined : last;
 }
 
-/** Takes the steps that are enabled. A missing message is replaced by the latest new one of its sort on that link. */
-function imitate(run: GuidedRun, steps: readonly TraceStep[]): void {
+/** Takes the steps that are enabled. If one now sends other contents, such as a lower term, those are delivered. */
+function imitate(run: GuidedRun, originals: readonly Omit<Taken, "before">[]): Taken[] {
   const { walk } = run;
-  const sent: Move[] = [];
-  for (const step of steps) {
-    if (!run.isOpen) return;
-    const { actor, sender, sort } = walk.moveOf(step.event);
-    const substitute = sent.findLast((move) => move.actor === actor && move.sender === sender && move.sort === sort);
-    const place = walk.placeOf(step) ?? (substitute && walk.placeOf({ event: substitute.event, choice: 0 }));
-    if (place !== undefined && run.tryStep(...place)) sent.push(...walk.sent);
+  const taken: Taken[] = [];
+  const substitutes = new Map<Move, Move | undefined>();
+  for (const { step, sent } of originals) {
+    if (!run.isOpen) break;
+    const substitute = substitutes.get(walk.moveOf(step.event));
+    const place = (substitute && walk.placeOf({ event: substitute.event, choice: 0 })) ?? walk.placeOf(step);
+    const before = run.save();
+    if (place === undefined || !run.tryStep(...place)) continue;
+    taken.push({ before, step: walk.trail!, sent: walk.sent });
+    for (const old of sent) {
+      const alike = walk.sent.filter(({ actor, sort }) => actor === old.actor && sort === old.sort);
+      if (!alike.includes(old)) substitutes.set(old, alike[0]);
+    }
   }
+  return taken;
 }
