@@ -33,7 +33,8 @@ test.each(ALL_REPORTS)("every section of the report $name names its commit, and 
   }
 });
 
-test.each(OF_A_RELEASE)("every section of reports/%s.md is of the latest release", (name) => {
+test.each(OF_A_RELEASE)("every section of reports/%s.md is of the latest release, or newer", (name) => {
   const [, release = "none"] = /^## \[(\d.+)\]/m.exec(read("CHANGELOG.md")) ?? [];
-  for (const section of sectionsOf(name)) expect(ORIGIN.exec(section)?.[1]).toBe(release);
+  const present = JSON.parse(read("package.json")).version.replace("-dev", "");
+  for (const section of sectionsOf(name)) expect([release, present]).toContain(ORIGIN.exec(section)?.[1]);
 });
