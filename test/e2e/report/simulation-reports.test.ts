@@ -71,7 +71,7 @@ test("includes the seed, runs and steps in the properties and the message", asyn
   expect(xml).toMatch(
     /<failure type="violated" message="client 0 and client 1 hold the lock \(violated after \d+ steps in run 4, strategy guided; seed 5, 4 runs, 56 steps\)">/,
   );
-  expect(xml).toContain("run 2 with seed 5, strategy guided");
+  expect(xml).toContain("run 4 with seed 5, strategy guided");
 });
 
 test("test case names do not depend on the seed, the verdict or the command", async () => {
