@@ -27,6 +27,6 @@ describe("guided runs find", { timeout: 120_000 }, () => {
     const verdicts: string[] = [];
     for (const seed of [1, 2, 3, 4, 5])
       verdicts.push((await simulate(model.configured("natural") as Checkable, { seed, runs: 2000 })).verdict);
-    expect(verdicts.filter((verdict) => verdict === "violated").length).toBeGreaterThanOrEqual(3);
+    expect(verdicts.filter((verdict) => verdict === "violated").length).toBeGreaterThanOrEqual(4);
   });
 });
