@@ -36,7 +36,7 @@ function projectIn(folder: string, checkout: string): string {
 }
 
 /** How Synod and the hand-written scheduler report a bug. */
-const FOUND = /violated\s+(?:after|by)|^failed: /;
+const FOUND = /violated\s+(?:after|by)/;
 
 function methodOf(title: string, project: string, commandFor: (bug: Bug, seed: number) => Command): Method {
   return {

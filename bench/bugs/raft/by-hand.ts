@@ -8,7 +8,8 @@ import * as fc from "fast-check";
 import { type Disk, ELECTION_TICKS, RaftNode } from "./raft-node.ts";
 import { type Command, type Data, type Entry, kv, type Message } from "./types.ts";
 
-const RUNS = 20_000;
+/** The time limit of the benchmark stops a search that finds nothing. */
+const RUNS = Number.POSITIVE_INFINITY;
 const DEPTH = 80;
 /** One step in this many is a fault, a timeout or a compaction, if a message could be delivered instead. */
 const RARITY = 5;
@@ -39,6 +40,9 @@ interface Client {
 }
 
 type Step = () => void;
+
+/** Any other exception is a crash, and does not count as a found bug. */
+class Violation extends Error {}
 
 class Cluster {
   private readonly network: Envelope[] = [];
@@ -75,14 +79,14 @@ class Cluster {
   check(): void {
     const states = this.nodes.map((node) => node.getState());
     const terms = states.filter(({ state }) => state === "Leader").map(({ currentTerm }) => currentTerm);
-    if (new Set(terms).size < terms.length) throw new Error("two leaders");
+    if (new Set(terms).size < terms.length) throw new Violation("two leaders");
     for (const { log, snapshotIndex, commitIndex, data } of states) {
       for (let index = snapshotIndex; index < commitIndex; index++) {
         const entry = log[index - snapshotIndex]!;
         this.decided[index] ??= entry;
-        if (!isDeepStrictEqual(this.decided[index], entry)) throw new Error("agreement");
+        if (!isDeepStrictEqual(this.decided[index], entry)) throw new Violation("agreement");
       }
-      if (!isDeepStrictEqual(dataAfter(this.decided.slice(0, commitIndex)), data)) throw new Error("exactly-once");
+      if (!isDeepStrictEqual(dataAfter(this.decided.slice(0, commitIndex)), data)) throw new Violation("exactly-once");
     }
   }
 
@@ -165,5 +169,5 @@ function run(picks: number[]): void {
 const schedules = fc.noBias(fc.array(fc.nat(9999), { minLength: DEPTH, maxLength: DEPTH }));
 const seed = Number(process.argv[2] ?? 1);
 const result = fc.check(fc.property(schedules, run), { seed, numRuns: RUNS, endOnFailure: true });
-const outcome = result.failed ? `failed: ${result.errorInstance}` : "passed";
-console.log(`${outcome} after ${result.numRuns} runs and ${stepsTaken} steps`);
+if (!(result.errorInstance instanceof Violation)) throw result.errorInstance;
+console.log(`${result.errorInstance.message}: violated after ${result.numRuns} runs and ${stepsTaken} steps`);
