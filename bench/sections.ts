@@ -82,19 +82,23 @@ const NEAR: readonly Section[] = [
     title: "Repaired models",
     about:
       "Level 0 of each published safety bug with its fix, as the CPU time of the whole command with one worker, in one run\n" +
-      "each. The traces are Synod's own, from `synod simulate`. The fix of Chord removes an action that its trace has.",
+      "each. The traces are Synod's own, from `synod simulate`. The fix of Chord removes an action that\n" +
+      "its trace has. A command is stopped after 60 seconds of CPU time.",
     command: `${FROM_SOURCE} bench/near/main.ts repaired`,
   },
   {
     title: "Unrepaired models, without the replay",
-    about: "Each trace is altered so that it cannot be replayed, and the search must find the bug.",
+    about:
+      "Each trace is altered so that it cannot be replayed, and the search must find the bug within 60 seconds of\n" +
+      "CPU time.",
     command: `${FROM_SOURCE} bench/near/main.ts unreplayed`,
   },
   {
     title: "Incomplete fixes",
     about:
       "Ten model-labelled fixes, written without knowledge of the results. Each defeats the replay, and a scenario shows that\n" +
-      "it is still faulty. The levels and the random runs get their default amounts of work.",
+      "it is still faulty. The levels and the random runs get their default amounts of work, with no time limit.\n" +
+      "A missed fix either passes (exit code 0) or is inconclusive (exit code 3).",
     command: `${FROM_SOURCE} bench/near/main.ts incomplete`,
   },
 ];
@@ -109,7 +113,9 @@ const CONFORMANCE: readonly Section[] = [
   },
   {
     title: "Planted bugs",
-    about: "Twenty model-labelled one-line bugs, written without seeing any run. Each gets seed 1 and `time: 30`.",
+    about:
+      "Twenty model-labelled one-line bugs, written without seeing any run. Each gets seed 1 and 30 seconds of\n" +
+      "wall time.",
     command: "node --import tsx bench/conformance/main.ts planted",
   },
   {
@@ -137,13 +143,14 @@ const GUARANTEES: readonly Section[] = [
   {
     title: "Seeded bugs",
     about:
-      "Each seeded bug of `replicated-log` and `raft` with `facts=true`, which leaves only the five guarantees. The bounds of\n" +
-      "a bug were chosen for the model's own properties. If they hide it, it gets 30 seconds of random runs.",
+      "Each seeded safety bug of `replicated-log` and `raft` with `facts=true`, which leaves only the five\n" +
+      "guarantees. They do not cover liveness. The bounds of a bug were chosen for the model's own\n" +
+      "properties. If the check misses it, it gets random runs. Each of the two has 30 seconds of wall time.",
     command: `${FROM_SOURCE} bench/guarantees/main.ts bugs --seconds 30`,
   },
   {
     title: "Sound configurations",
-    about: "All other configurations of the two models with `facts=true`, for at most 5 seconds each.",
+    about: "All other configurations of the two models with `facts=true`, for at most 5 seconds of wall time each.",
     command: `${FROM_SOURCE} bench/guarantees/main.ts sound --seconds 5`,
   },
   {

@@ -2,7 +2,7 @@
  * Measures `conforms`. Times are CPU seconds within this process, including shrinking. See bench/README.md.
  *
  * - `known`: five bugs of a conventional Raft class, and the correct class, with the default options.
- * - `planted`: twenty other bugs, with one seed and a time limit.
+ * - `planted`: twenty other bugs, with one seed and a limit on wall time.
  * - `speed`: the steps per second of the starter's example, beside those of `schedules` alone.
  */
 
@@ -13,6 +13,7 @@ import { type ConformanceOptions, conforms, type Departure, SynodError, schedule
 import { inTypeScript } from "../../starter/replication/implementation/glue.ts";
 import { log } from "../../starter/replication/log.ts";
 import { raftKv } from "../bugs/raft/model.ts";
+import { matching } from "../lib/arguments.ts";
 import { BenchFailure } from "../lib/failure.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
@@ -55,7 +56,7 @@ async function measureKnown({ row, runs = 20, folder }: Settings): Promise<void>
   process.chdir(folder);
   const rows: string[][] = [];
   const seeds = seedsUpTo(runs);
-  for (const bug of [...knownBugs, undefined].filter((each) => row.test(each?.name ?? "none"))) {
+  for (const bug of matching(row, [...knownBugs, undefined], (each) => each?.name ?? "none")) {
     const implementation = bug === undefined ? implementationOf() : await implementationWith(bug, folder);
     const trials = [];
     for (const seed of seeds) trials.push(await trial(implementation, { seed }));
@@ -65,20 +66,20 @@ async function measureKnown({ row, runs = 20, folder }: Settings): Promise<void>
     rows.push([bug?.name ?? "none", `${lengths.length} of ${seeds.length}`, ...shrunk, time]);
     console.error(rows.at(-1)?.join(" | "));
   }
-  console.log(table(["bug", "seeds that fail", "median steps", "most steps", "median time"], rows));
+  console.log(table(["bug", "seeds that fail", "median steps", "most steps", "median CPU time"], rows));
 }
 
 async function measurePlanted({ row, folder }: Settings): Promise<void> {
   process.chdir(folder);
   const rows: string[][] = [];
   let found = 0;
-  for (const bug of plantedBugs.filter(({ name }) => row.test(name))) {
+  for (const bug of matching(row, plantedBugs, ({ name }) => name)) {
     const { steps, seconds } = await trial(await implementationWith(bug, folder), { time: PLANTED_SECONDS });
     if (steps !== undefined && seconds <= PLANTED_SECONDS) found++;
     rows.push([`\`${bug.name}\``, `${steps ?? "missed"}`, `${digits(seconds)} s`]);
     console.error(rows.at(-1)?.join(" | "));
   }
-  console.log(table(["bug", "steps", "time"], rows));
+  console.log(table(["bug", "steps", "CPU time"], rows));
   console.log(`\n${found} of ${rows.length} are found within ${PLANTED_SECONDS} s.`);
 }
 
@@ -111,4 +112,4 @@ async function measureSpeed({ runs = 5 }: Settings): Promise<void> {
 }
 
 const parts = { known: measureKnown, planted: measurePlanted, speed: measureSpeed };
-await main(parts, ["row", "runs"]);
+await main(parts, { known: ["row", "runs"], planted: ["row"], speed: ["runs"] });

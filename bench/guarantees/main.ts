@@ -7,46 +7,50 @@ import { actorSystem, type CheckResult, check, type Model, simulate } from "syno
 import { raft } from "../../models/raft/index.ts";
 import { replicatedLog } from "../../models/replicated-log/index.ts";
 import { log, nodesAndFaults } from "../../starter/replication/log.ts";
+import { matching } from "../lib/arguments.ts";
+import { BenchFailure } from "../lib/failure.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
 import { cpuSeconds } from "../lib/process.ts";
+import { isSafetyBug } from "../lib/seeded-bugs.ts";
 import { median } from "../lib/statistics.ts";
 
 const violatedIn = ({ properties }: CheckResult) =>
   properties.filter(({ status }) => status === "violated").map(({ name }) => name);
 
-function configurationsOf(isSeeded: boolean, row: RegExp) {
-  const models: readonly Model[] = [replicatedLog as Model, raft as Model];
-  return models
-    .flatMap((model) =>
-      model.configurations.map((each) => ({ ...each, model, label: `${model.modelName}/${each.name}` })),
-    )
-    .filter(({ expect, label }) => (expect !== undefined) === isSeeded && row.test(label));
-}
+/** Only a verdict of "held" shows that there is no violation within the bounds. */
+const outcomeOf = ({ verdict, inconclusive }: CheckResult) =>
+  verdict === "inconclusive" ? `inconclusive (${inconclusive?.kind})` : verdict;
+
+const CONFIGURATIONS = [replicatedLog as Model, raft as Model].flatMap((model) =>
+  model.configurations.map((each) => ({ ...each, model, label: `${model.modelName}/${each.name}` })),
+);
 
 /** A bug whose own bounds end before it has changed a decision is also looked for in the large configuration. */
 async function bugs({ row, seconds: time = 10 }: Settings): Promise<void> {
   const rows: string[][] = [];
-  for (const { model, name, label, set = {} } of configurationsOf(true, row)) {
+  const seeded = CONFIGURATIONS.filter(({ model, name }) => isSafetyBug(model.configured(name)));
+  for (const { model, name, label, set = {} } of matching(row, seeded, ({ label }) => label)) {
     const result = await check(model.configured(name, { facts: true }), { time, statistics: false });
     const found = violatedIn(result);
-    const within = found.length > 0 ? found.join(", ") : result.inconclusive?.kind === "limit" ? "undecided" : "none";
+    const within = found.length > 0 ? found.join(", ") : outcomeOf(result);
     const { bug, extension, members, syncs } = set as Record<string, string | undefined>;
     const kept = Object.entries({ bug, extension, members, syncs }).filter(([, value]) => value !== undefined);
     const large = model.configured("large", { ...Object.fromEntries(kept), servers: 3, facts: true });
     const { failures } = found.length > 0 ? { failures: [] } : await simulate(large, { seed: 1, runs: 1e6, time });
-    rows.push([`\`${label}\``, within, found.length > 0 ? "" : (failures[0]?.counterexample.property ?? "none")]);
+    rows.push([`\`${label}\``, within, found.length > 0 ? "" : (failures[0]?.counterexample.property ?? "not found")]);
     console.error(rows.at(-1)?.join("  "));
   }
   console.log(table(["seeded bug", "within its bounds", "in random runs of `large` with 3 servers"], rows));
 }
 
 async function sound({ row, seconds: time = 10 }: Settings): Promise<void> {
-  const counts = { "searched completely": 0, "stopped by the limit": 0, violated: 0 };
-  for (const { model, name, label } of configurationsOf(false, row)) {
+  const counts: Record<string, number> = { held: 0, violated: 0 };
+  const unseeded = CONFIGURATIONS.filter(({ expect }) => expect === undefined);
+  for (const { model, name, label } of matching(row, unseeded, ({ label }) => label)) {
     const result = await check(model.configured(name, { facts: true }), { time, statistics: false });
-    const isStopped = result.inconclusive?.kind === "limit";
-    counts[result.verdict === "violated" ? "violated" : isStopped ? "stopped by the limit" : "searched completely"]++;
+    const outcome = outcomeOf(result);
+    counts[outcome] = (counts[outcome] ?? 0) + 1;
     for (const { counterexample } of result.properties)
       if (counterexample) console.error(label, counterexample.evidence.message);
   }
@@ -63,7 +67,9 @@ async function cost({ runs = 5 }: Settings): Promise<void> {
     for (let run = 0; run < runs; run++)
       for (const side of sides) {
         const before = cpuSeconds();
-        side.states = (await check(side.model, { engine: "explicit" })).distinct;
+        const result = await check(side.model, { engine: "explicit" });
+        if (result.verdict !== "held") throw new BenchFailure(`the starter's verdict is ${outcomeOf(result)}`);
+        side.states = result.distinct;
         side.seconds.push(cpuSeconds() - before);
       }
     const [a, b] = sides.map(({ states, seconds }) => [states, median(seconds)] as const);
@@ -74,4 +80,4 @@ async function cost({ runs = 5 }: Settings): Promise<void> {
   console.log(table(["starter", "with the history", "without", "states", "CPU time"], rows));
 }
 
-await main({ bugs, sound, cost }, ["row", "runs", "seconds"]);
+await main({ bugs, sound, cost }, { bugs: ["row", "seconds"], sound: ["row", "seconds"], cost: ["runs"] });

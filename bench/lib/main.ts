@@ -13,10 +13,13 @@ export interface Settings extends Arguments {
 /** Prints its result to stdout as Markdown, and its progress to stderr. */
 type Part = (settings: Settings) => void | Promise<void>;
 
-/** Without a name on the command line, runs the `usual` parts, or else the first. */
+/**
+ * Without a name on the command line, runs the `usual` parts, or else the first. `options` are those that all parts
+ * accept, or those of each part by its name.
+ */
 export async function main(
   parts: Readonly<Record<string, Part>>,
-  options: readonly Option[],
+  options: Option[] | Readonly<Record<string, Option[]>>,
   usual = Object.keys(parts).slice(0, 1),
 ): Promise<void> {
   const partNamed = (name: string) => {
@@ -26,9 +29,13 @@ export async function main(
   const scratch = mkdtempSync(join(REPORTS, "bench-"));
   process.on("exit", () => rmSync(scratch, { recursive: true, force: true }));
   try {
-    const args = readArguments(process.argv.slice(2), options);
-    const chosen = (args.names.length > 0 ? args.names : usual).map(partNamed);
-    for (const part of chosen) await part({ ...args, folder: mkdtempSync(join(scratch, "part-")) });
+    const argv = process.argv.slice(2);
+    const { names } = readArguments(argv, [...new Set(Object.values(options).flat())]);
+    const chosen = (names.length > 0 ? names : usual).map((name) => ({
+      part: partNamed(name),
+      args: readArguments(argv, Array.isArray(options) ? options : (options[name] ?? [])),
+    }));
+    for (const { part, args } of chosen) await part({ ...args, folder: mkdtempSync(join(scratch, "part-")) });
   } catch (failure) {
     if (!(failure instanceof BenchFailure)) throw failure;
     console.error(failure.message);

@@ -91,14 +91,19 @@ const childrenOf = (pid: number | undefined) => `/proc/${pid}/task/${pid}/childr
 
 const TICKS_PER_SECOND = 100;
 
+/** Returns the CPU time that another process has used. */
+export function cpuSecondsOf(pid: number | undefined): number {
+  const afterName = readFileSync(`/proc/${pid}/stat`, "utf8").replace(/^.*\) /, "");
+  // These are the times of the process and of its children, in user and in kernel mode.
+  const ticks = afterName.split(" ").slice(11, 15);
+  return ticks.reduce((sum, each) => sum + Number(each), 0) / TICKS_PER_SECOND;
+}
+
 /** Kills the command under GNU time if it has used the given CPU seconds, and returns whether it did. */
 function stopChildOf(pid: number | undefined, seconds: number): boolean {
   try {
     const child = Number.parseInt(readFileSync(childrenOf(pid), "utf8"), 10);
-    // These are the times of the process and of its children, in user and in kernel mode.
-    const ticks = readFileSync(`/proc/${child}/stat`, "utf8").split(" ").slice(13, 17);
-    const used = ticks.reduce((sum, each) => sum + Number(each), 0) / TICKS_PER_SECOND;
-    return used >= seconds && process.kill(child, "SIGKILL");
+    return cpuSecondsOf(child) >= seconds && process.kill(child, "SIGKILL");
   } catch {
     // The command has not started yet, or has already exited.
     return false;

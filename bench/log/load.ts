@@ -1,9 +1,10 @@
 /** Puts a cluster under load and measures it. Each request writes 16 bytes to a random key. */
 
-import { readFileSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers/promises";
 import type { Settings } from "../lib/main.ts";
+import { cpuSecondsOf } from "../lib/process.ts";
+import { median } from "../lib/statistics.ts";
 import type { Client, Cluster } from "./cluster.ts";
 
 export interface Workload {
@@ -67,17 +68,12 @@ async function measure(cluster: Cluster, workload: Workload, seconds: number): P
   const cpu = (cpuOf(cluster) - before) / times.length;
   await loading;
   times.sort((a, b) => a - b);
-  const at = (part: number) => times[Math.floor(part * times.length)] ?? Number.NaN;
-  return { perSecond: times.length / seconds, median: at(0.5), p99: at(0.99), cpu };
+  const p99 = times[Math.floor(0.99 * times.length)] ?? Number.NaN;
+  return { perSecond: times.length / seconds, median: median(times), p99, cpu };
 }
 
-/** Returns the CPU time of the servers so far, in microseconds. Linux reports it in ticks of 10 ms. */
-function cpuOf({ servers }: Cluster): number {
-  return servers.reduce((sum, { pid }) => {
-    const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-    return sum + 10_000 * (Number(fields[11]) + Number(fields[12]));
-  }, 0);
-}
+/** Returns the CPU time of the servers so far, in microseconds. */
+const cpuOf = ({ servers }: Cluster) => 1e6 * servers.reduce((sum, { pid }) => sum + cpuSecondsOf(pid), 0);
 
 /** Generates load until the returned function is called, which resolves once the last request has been answered. */
 export function startLoad(cluster: Cluster, workload: Workload, done: (time: number) => void = () => undefined) {

@@ -3,7 +3,6 @@
  * one worker. See bench/README.md.
  *
  * - `repaired`: whether level 0 is exhausted with the fix.
- * - `confirmed`: the same with rising levels and random runs, which must not refute the fix.
  * - `unreplayed`: level 0 with the bug and a trace that cannot be replayed, so that only the search can find the bug.
  * - `incomplete`: where each incomplete fix is caught, beside the result of `synod replay`.
  */
@@ -11,6 +10,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { matching } from "../lib/arguments.ts";
 import { BenchFailure } from "../lib/failure.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
@@ -20,11 +20,10 @@ import { count, digits } from "../lib/units.ts";
 import { incompleteFixes, writeEditedModel } from "./incomplete-fixes.ts";
 import { tracedModels, traceOf } from "./traces.ts";
 
-const EXHAUSTED = 0;
+const HELD = 0;
 const VIOLATED = 1;
 
 const LEVEL_0_SECONDS = 60;
-const LEVEL_0 = ["--external", "0", "--time", `${LEVEL_0_SECONDS}s`];
 const INCOMPLETE_SECONDS = 30;
 
 /** The part of a JSON report that the tables show. A check that searched nothing has only a verdict. */
@@ -41,18 +40,19 @@ interface Reported {
   };
 }
 
-async function checkNear(
-  file: string,
-  model: string,
-  options: readonly string[],
-  folder: string,
-  trace = traceOf(model),
-) {
-  const args = ["check", `${file}/natural`, "--near", trace, ...options, "--reporter", "json"];
-  const { end, cost, printed } = await run(synodCommand([...args, "--out", folder]), folder, {
-    exitCodes: VERDICT_CODES,
-  });
-  const reported: Reported = JSON.parse(printed).models[0];
+interface NearCheck {
+  readonly file: string;
+  readonly trace?: string;
+  readonly options?: readonly string[];
+  /** CPU seconds. */
+  readonly limit?: number;
+}
+
+async function checkNear(model: string, check: NearCheck, folder: string) {
+  const { file, trace = traceOf(model), options = [], limit = Number.POSITIVE_INFINITY } = check;
+  const args = ["check", `${file}/natural`, "--near", trace, ...options, "--reporter", "json", "--out", folder];
+  const { end, cost, printed } = await run(synodCommand(args), folder, { exitCodes: VERDICT_CODES, limit });
+  const reported: Reported = end === "limit" ? { verdict: "time limit" } : JSON.parse(printed).models[0];
   console.error(`${model}  ${reported.verdict}  ${digits(cost.cpu)} s`);
   return { ...reported, model, exitCode: end, cpu: cost.cpu };
 }
@@ -70,9 +70,10 @@ function writeUnplayableTrace(model: string, folder: string): string {
 
 async function checkLevel0(bug: boolean, { row, folder }: Settings, traceFor = traceOf): Promise<Checked[]> {
   const results: Checked[] = [];
-  for (const model of tracedModels.filter((name) => row.test(name))) {
-    const options = ["--set", `bug=${bug}`, ...LEVEL_0];
-    results.push(await checkNear(`models/published/${model}.ts`, model, options, folder, traceFor(model)));
+  const options = ["--set", `bug=${bug}`, "--external", "0"];
+  for (const model of matching(row, tracedModels)) {
+    const check = { file: `models/published/${model}.ts`, trace: traceFor(model), options, limit: LEVEL_0_SECONDS };
+    results.push(await checkNear(model, check, folder));
   }
   return results;
 }
@@ -80,7 +81,7 @@ async function checkLevel0(bug: boolean, { row, folder }: Settings, traceFor = t
 function tableOfLevel0(results: readonly Checked[]): string {
   const rows = results.map(({ model, exitCode, verdict, inconclusive, distinct, cpu }) => [
     `\`${model}\``,
-    exitCode === EXHAUSTED ? "exhausted" : inconclusive?.kind === "vacuous" ? "vacuous" : verdict,
+    exitCode === HELD ? "exhausted" : inconclusive?.kind === "vacuous" ? "vacuous" : verdict,
     distinct === undefined ? "" : count(distinct),
     `${digits(cpu)} s`,
   ]);
@@ -89,50 +90,43 @@ function tableOfLevel0(results: readonly Checked[]): string {
 
 async function measureRepaired(setting: Settings): Promise<void> {
   const results = await checkLevel0(false, setting);
-  // `--time` limits the wall time of the search, which is not the CPU time of the command.
-  const finished = results.filter(({ exitCode, cpu }) => exitCode === EXHAUSTED && cpu <= LEVEL_0_SECONDS);
+  const finished = results.filter(({ exitCode, cpu }) => exitCode === HELD && cpu <= LEVEL_0_SECONDS);
   console.log(tableOfLevel0(results));
   console.log(`\nLevel 0 is exhausted within ${LEVEL_0_SECONDS} s for ${finished.length} of ${results.length}.`);
-}
-
-async function measureConfirmed({ row, folder }: Settings): Promise<void> {
-  const options = ["--set", "bug=false", "--time", `${LEVEL_0_SECONDS}s`];
-  const results: Checked[] = [];
-  for (const model of tracedModels.filter((name) => row.test(name)))
-    results.push(await checkNear(`models/published/${model}.ts`, model, options, folder));
-  console.log(tableOfLevel0(results));
-  console.log(
-    `\n${results.filter(({ exitCode }) => exitCode === EXHAUSTED).length} of ${results.length} are confirmed.`,
-  );
 }
 
 async function measureUnreplayed(setting: Settings): Promise<void> {
   console.log(tableOfLevel0(await checkLevel0(true, setting, (model) => writeUnplayableTrace(model, setting.folder))));
 }
 
-/** The results of `synod replay`, by exit code. */
-const REPLAY_RESULTS = ["passes", "fails", "step not enabled"];
-
 function replayResult(file: string, model: string): string {
   const args = [join(ROOT, "dist/cli.cjs"), "replay", traceOf(model), file];
-  const { status } = spawnSync(process.execPath, args, { cwd: ROOT, stdio: "ignore" });
-  const result = REPLAY_RESULTS[status ?? -1];
-  if (result === undefined) throw new BenchFailure(`the replay of ${model} exited with code ${status}`);
-  return result;
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd: ROOT, encoding: "utf8" });
+  if (status === HELD) return "passes";
+  if (status === VIOLATED) return "fails";
+  if (/SYN022: step \d+ is no longer possible/.test(stderr)) return "step not enabled";
+  throw new BenchFailure(`the replay of ${model} exited with code ${status}:\n${stderr}`);
+}
+
+function caughtIn({ exitCode, external }: Checked): string {
+  if (exitCode === HELD) return "missed: passes";
+  if (exitCode !== VIOLATED) return "missed: inconclusive";
+  if (external?.isReplay) return "the trace, with waiting";
+  return external?.isBeyond ? "whole model" : `level ${external?.searched}`;
 }
 
 async function measureIncomplete({ row, folder }: Settings): Promise<void> {
   const rows: string[][] = [];
   let caught = 0;
-  for (const fix of incompleteFixes.filter(({ model }) => row.test(model))) {
+  for (const fix of matching(row, incompleteFixes, ({ model }) => model)) {
     const file = writeEditedModel(fix, folder);
-    const { exitCode, external, cpu } = await checkNear(file, fix.model, [], folder);
+    const checked = await checkNear(fix.model, { file }, folder);
+    const { exitCode, external, cpu } = checked;
     if (exitCode === VIOLATED && cpu <= INCOMPLETE_SECONDS) caught += 1;
-    const search = external?.isBeyond ? "whole model" : `level ${external?.searched}`;
     rows.push([
       `\`${fix.model}\`: ${fix.about}`,
       replayResult(file, fix.model),
-      exitCode === VIOLATED ? (external?.isReplay ? "the trace, with waiting" : search) : "missed",
+      caughtIn(checked),
       `${external?.level ?? "none"}`,
       `${digits(cpu)} s`,
     ]);
@@ -143,7 +137,6 @@ async function measureIncomplete({ row, folder }: Settings): Promise<void> {
 
 const parts = {
   repaired: measureRepaired,
-  confirmed: measureConfirmed,
   unreplayed: measureUnreplayed,
   incomplete: measureIncomplete,
 };

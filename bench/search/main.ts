@@ -43,4 +43,4 @@ async function paxos({ row, folder }: Settings): Promise<void> {
   console.log(table(["check", "searches", "states", "CPU time", "memory"], rows));
 }
 
-await main({ peers, paxos }, ["row", "runs", "quick", "check", "save-baseline"]);
+await main({ peers, paxos }, { peers: ["row", "runs", "quick", "check", "save-baseline"], paxos: ["row"] });

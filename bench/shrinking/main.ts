@@ -1,12 +1,13 @@
 /** Measures the shrinker on long failing runs of the seeded bugs of `replicated-log`. See bench/README.md. */
 import { replicatedLog } from "../../models/replicated-log/index.ts";
-import { type Checkable, check, type Model } from "../../src/index.ts";
+import { check, type Model } from "../../src/index.ts";
 import { shrinkWith } from "../../src/shrink/shrink.ts";
 import { matching } from "../lib/arguments.ts";
 import { BenchFailure } from "../lib/failure.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
 import { cpuSeconds } from "../lib/process.ts";
+import { isSafetyBug } from "../lib/seeded-bugs.ts";
 import { median } from "../lib/statistics.ts";
 import { digits } from "../lib/units.ts";
 import { ignore, longRuns } from "./long-runs.ts";
@@ -22,24 +23,19 @@ interface Shrink {
   readonly seconds: number;
 }
 
-/** Returns undefined for a bug of liveness, which no single state or step shows. */
-function safetyPropertyIn({ properties }: Checkable, bug: string) {
-  const { expect } = model.configured(bug);
-  const property = properties.find(({ name }) => name === expect?.violates);
-  return property?.kind === "always" || property?.kind === "step" ? property : undefined;
-}
-
-async function shortestIn(small: Checkable): Promise<number> {
+async function shortestOf(bug: string): Promise<number> {
+  const small = model.configured(bug);
   const { properties } = await check(small);
   const violated = properties.find(({ name }) => name === small.expect?.violates);
-  return violated?.counterexample?.steps.length ?? Number.POSITIVE_INFINITY;
+  if (violated?.counterexample === undefined) throw new BenchFailure(`the search does not find ${bug}`);
+  return violated.counterexample.steps.length;
 }
 
 async function shrinksOf(bug: string, runs: number): Promise<Shrink[]> {
   const small = model.configured(bug);
   const large = model.configured(bug, LARGER);
-  const property = safetyPropertyIn(large, bug);
-  if (property === undefined) return [];
+  const property = large.properties.find(({ name }) => name === small.expect?.violates);
+  if (property?.kind !== "always" && property?.kind !== "step") return [];
   const shrinks: Shrink[] = [];
   for (const failure of longRuns(small, large, property, runs)) {
     // Use a fresh system so that no memoised transitions carry over from other runs.
@@ -62,17 +58,17 @@ async function lengths({ row, runs = 3 }: Settings): Promise<void> {
   const seeded = model.configurations.filter(({ expect }) => expect !== undefined).map(({ name }) => name);
   const bugs = seeded.filter((name) => {
     const small = model.configured(name);
-    // `progress` has the form of an invariant, but is about liveness.
-    if (small.expect?.violates === "progress") return false;
     // The bugs of membership changes take far longer to measure than the others.
-    return safetyPropertyIn(small, name) !== undefined && small.parameters.extension !== "members";
+    return isSafetyBug(small) && small.parameters.extension !== "members";
   });
   const rows: string[][] = [];
   const ratios: number[] = [];
+  let bugsWithRuns = 0;
   for (const bug of matching(row, bugs)) {
     const shrinks = await shrinksOf(bug, runs);
+    if (shrinks.length > 0) bugsWithRuns++;
     const all = (key: keyof Shrink) => shrinks.map((each) => each[key]);
-    const shortest = Math.min(await shortestIn(model.configured(bug)), ...all("after"));
+    const shortest = Math.min(await shortestOf(bug), ...all("after"));
     ratios.push(...all("after").map((length) => length / shortest));
     const figures =
       shrinks.length === 0
@@ -84,7 +80,8 @@ async function lengths({ row, runs = 3 }: Settings): Promise<void> {
   console.log(table(["bug", "runs", "shortest known", "before", "after", "median CPU time"], rows));
   if (ratios.length === 0) throw new BenchFailure("no long failing run was found");
   const reached = ratios.filter((ratio) => ratio === 1).length;
-  console.log(`\n${reached} of ${ratios.length} runs shrink to the shortest known length.`);
+  console.log(`\nLong failing runs were found for ${bugsWithRuns} of ${rows.length} bugs.`);
+  console.log(`${reached} of ${ratios.length} runs shrink to the shortest known length.`);
   console.log(`The worst is ${digits(Math.max(...ratios))} times as long.`);
 }
 

@@ -52,6 +52,12 @@ test("does not compare against a run that lasted only a few clock ticks", () => 
   expect(ratiosOf([{ row, figures: [figuresAt("synod", 3), figuresAt("spin", 0.02)], skipped: [] }])).toEqual({});
 });
 
+test.each(["plain", "diagrams", "from source"] as const)("does not compare Synod with itself as %s", (checker) => {
+  const [row] = ROWS;
+  if (row === undefined) throw new Error("there are no rows");
+  expect(ratiosOf([{ row, figures: [figuresAt("synod", 3), figuresAt(checker, 2)], skipped: [] }])).toEqual({});
+});
+
 function figuresAt(checker: Figures["checker"], seconds: number): Figures {
   const same = { min: seconds, median: seconds, max: seconds };
   return { checker, runs: 1, cpu: same, wall: same, rss: same, emptyRss: 1, preparation: 0, search: undefined };

@@ -3,7 +3,7 @@ import type { Configuration } from "synod";
 import { type Bug, type BugName, bugs } from "../../bugs.ts";
 import type { parameters } from "../parameters.ts";
 
-/** The default check has a quickly found bug for each of the five guarantees, for sessions and for termination. */
+/** The default check has quickly found bugs of agreement, execution, garbage collection, sessions and termination. */
 const quickBugs: readonly BugName[] = [
   "half-is-enough",
   "noop-over-a-vote",
