@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from "vitest/config";
+import { boundImports } from "./test/bound-imports.ts";
 import { LongestFirst } from "./test/durations/longest-first.ts";
 
 /**
@@ -65,7 +66,7 @@ export default defineConfig({
   // Inside this repository, `import "synod"` resolves to src/ rather than a build (see "exports" in package.json). This
   // option replaces Vite's default server conditions, so they are repeated here. Vitest passes them to its workers.
   ssr: { resolve: { conditions: ["synod-source", "module", "node", "development|production"] } },
-  plugins: [cacheKeys],
+  plugins: [cacheKeys, boundImports(import.meta.dirname)],
   test: {
     // Sources are transformed once for all projects, and again only when they change.
     experimental: { fsModuleCache: true },
