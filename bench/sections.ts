@@ -131,7 +131,7 @@ const SHRINKING: readonly Section[] = [
     title: "Seeded bugs",
     about:
       "Each seeded safety bug of `replicated-log` gets more clients, requests, timeouts and faults, and failing\n" +
-      "runs of at least 100 steps. Up to half are random walks that postpone the violation. The others embed a\n" +
+      "runs of at least 60 steps. Up to half are random walks that postpone the violation. The others embed a\n" +
       "short failing run in a random one. A bug has fewer runs if no more were found. Shrinking has no time limit.\n" +
       "The shortest known run is from a search within the bug's own bounds, or is one of the shrunk runs.\n" +
       "The bugs of membership changes are left out, because they take long to measure.",

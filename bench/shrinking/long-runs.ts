@@ -16,7 +16,7 @@ import { RandomWalks } from "../../test/shrink/random-walk.ts";
  * The minimum run length in steps. Violating steps are postponed until then, so that even shallow bugs produce long
  * runs.
  */
-const SHORTEST = 100;
+const SHORTEST = 60;
 const LONGEST = 300;
 
 /** The number of random walks to try. They supply at most half of the runs, so that the sample has both kinds. */
