@@ -73,7 +73,7 @@ export class SynodError extends Error {
 
 /** The hint for errors raised when repeating a run gives a different result. */
 export const IMPURE = {
-  hint: "A function of the model probably keeps data outside the state, or depends on the order of a Set or Map. If not, please report this as a bug in Synod.",
+  hint: "A function of the model probably keeps data outside the state, compares objects by identity, or depends on the order of a Set or Map. If not, please report this as a bug in Synod.",
 };
 
 /** Reconstructs an error from its code, message and hint. */

@@ -6,7 +6,7 @@ import { type Warned, warningsIn } from "../define/accepted-warnings.ts";
 import { roleOf } from "../define/event.ts";
 import type { Ending } from "../define/liveness.ts";
 import { nearest } from "../define/names.ts";
-import { isRecovery, type Property } from "../define/property.ts";
+import { isEnding, isRecovery, type Property } from "../define/property.ts";
 import { isRefinement } from "../define/property-list.ts";
 import type { StoppedTimer } from "../define/system.ts";
 import type { CoveredStep } from "../engine/covered.ts";
@@ -23,6 +23,7 @@ import { boundsOf, withoutFalsePasses } from "./gaps.ts";
 import { growthIn } from "./growth.ts";
 import type { ProgressCheck } from "./liveness/liveness.ts";
 import { withheldWarnings } from "./lost-evidence.ts";
+import { identityWarnings } from "./object-identity.ts";
 import type { CheckResult, Growth, PropertyResult, WitnessResult } from "./result.ts";
 import { slownessOf } from "./slowness.ts";
 
@@ -189,7 +190,8 @@ function propertyResults<State>(search: Search<State>, progress: ProgressCheck<S
 
 export function kindOf<State>(
   property: Property<State>,
-): Pick<PropertyResult, "isRefinement" | "isRecovery" | "persistence"> {
+): Pick<PropertyResult, "isRefinement" | "isRecovery" | "persistence" | "mayEndAt"> {
+  if (isEnding(property) && property.upTo.length > 0) return { mayEndAt: property.upTo };
   if ("isPersistent" in property && property.isPersistent) return { persistence: { upTo: property.upTo } };
   if (isRecovery(property)) return { isRecovery: true };
   return isRefinement(property) ? { isRefinement: true } : {};
@@ -241,12 +243,14 @@ export function warningsOn<State>(
   evaluator: Evaluator<State>,
   hasSeenAll: boolean,
 ): readonly string[] {
+  const undecided = evaluator.properties.filter(({ decidedAt }) => decidedAt < 0);
   return [
     ...(space.system.oversights ?? []),
     ...(space.system.warnings?.(space.valuesHad, hasSeenAll) ?? []),
     ...absentFields(space, hasSeenAll),
     ...new Set(evaluator.properties.flatMap(({ continuations }) => [...continuations.warnings])),
-    ...withheldWarnings(evaluator.properties.filter(({ decidedAt }) => decidedAt < 0)),
+    ...withheldWarnings(undecided),
+    ...identityWarnings(space, undecided),
     ...(hasSeenAll
       ? [...unchangedFields(space, evaluator), ...unchangedVariables(evaluator), ...withoutMembers(evaluator)]
       : []),

@@ -361,6 +361,11 @@ export function mapParts(value: object, part: (item: Value) => Value): object {
   return copy;
 }
 
+/** Returns an equal value that is not frozen, and has a new object at each location. */
+export function deepCopy(value: Value): Value {
+  return typeof value === "object" && value !== null ? mapParts(value, deepCopy) : value;
+}
+
 /** Frozen values known to be in stored form. Caching pays off because states share most of their structure. */
 const stored = new WeakSet<object>();
 

@@ -167,7 +167,7 @@ test("a liveness property that holds only through exemptions is vacuous", async 
   expect(await verdict(true, false, upToThat)).toEqual([
     "vacuous",
     "unknown",
-    "it would hold even if the goal were never reached, as every run would reach the bound calls (give its timers fair: false, or use `recovers`)",
+    "it would hold even if the goal were never reached, as every run would reach the bound calls (use `recovers` if the goal needs a timer, or else give the timers fair: false)",
   ]);
   expect(await verdict(true, false, unlessLast)).toEqual([
     "vacuous",

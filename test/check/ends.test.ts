@@ -14,6 +14,7 @@ import {
 } from "synod";
 import { expect, test } from "vitest";
 import { key } from "../fixtures/key.ts";
+import { textOf } from "./result-text.ts";
 
 interface Threads {
   /** The number of locks that each thread has taken, or 3 when it is done. */
@@ -163,4 +164,16 @@ test("a LIFO queue starves the first request, and a FIFO queue does not", async 
   const status = async (serves: "first" | "last") =>
     (await check(key({ serves }))).properties.find(({ name }) => name === "the-first-gets-in")?.status;
   expect([await status("last"), await status("first")]).toEqual(["violated", "held"]);
+});
+
+test.each(["explicit", "diagrams"] as const)("a pass names the bound that exempts runs (%s)", async (engine) => {
+  const upToThat = endsOnlyWhen<Threads>("all-are-done", isDone, { upTo: ["first steps"] });
+  const caveat = "runs that end at the bound first steps are exempt";
+  expect(textOf(await check(twoLocks("same", [upToThat], [firstSteps]), { engine }))).toContain(caveat);
+  expect(textOf(await check(twoLocks("same", [upToThat]), { engine }))).not.toContain("exempt");
+});
+
+test("a run that is stuck at a bound is not answered with upTo alone", async () => {
+  const text = textOf(await check(twoLocks("same", [allDone], [firstSteps])));
+  expect(text).toContain("check the goal with `recovers`");
 });

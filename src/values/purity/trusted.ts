@@ -3,7 +3,7 @@
  * much as such a reducer, and would report nothing that concerns the user. So a trusted reducer runs only once per
  * call, on a plain copy of the state, and is audited in Synod's tests instead.
  */
-import { isObject, mapParts, type Value } from "../value.ts";
+import { deepCopy, isObject, type Value } from "../value.ts";
 
 /** A registered symbol, because a model may import another copy of Synod than the one that runs it. */
 const TRUSTED = Symbol.for("synod.trusted");
@@ -17,13 +17,9 @@ export const isTrusted = (reducer: object | undefined): boolean => reducer !== u
 
 /** Returns the state that results from changing a copy of `base`. Unchanged parts keep their identity. */
 export function changed(base: object, change: (copy: object) => void): Value {
-  const copy = copyOf(base) as object;
+  const copy = deepCopy(base) as object;
   change(copy);
   return sharedWith(base, copy);
-}
-
-function copyOf(value: Value): Value {
-  return typeof value === "object" && value !== null ? mapParts(value, copyOf) : value;
 }
 
 /** Returns `before` if `after` is equal to it. Otherwise returns `after`, reusing the unchanged parts of `before`. */
