@@ -14,9 +14,9 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
-import { Runner } from "../../src/simulate/runner.ts";
-import { sameInAllModes } from "../differential/random-runs.ts";
-import { replay } from "../steps.ts";
+import { Runner } from "../../../src/simulate/runner.ts";
+import { sameInAllModes } from "../../differential/random-runs.ts";
+import { replay } from "../../steps.ts";
 
 interface Peer {
   digest: number;

@@ -1,6 +1,6 @@
 // Wherever a limit stops an engine, the result is not "held", keeps any violation found, and names the limit.
 import { describe, test } from "vitest";
-import { CASES, deep, expectSoundStops } from "./stopped-searches.ts";
+import { CASES, deep, expectSoundStops } from "../../engine/stopped-searches.ts";
 
 const EARLY_AND_LATE = [1 / 12, 8 / 12];
 

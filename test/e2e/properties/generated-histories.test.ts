@@ -2,7 +2,7 @@
 import type { Address } from "synod";
 import { type MachineHistory, replicatedStateMachine } from "synod/properties";
 import { expect, test } from "vitest";
-import { type Options, type Recorded, violatedBy } from "../oracle/guarantees.ts";
+import { type Options, type Recorded, violatedBy } from "../../oracle/guarantees.ts";
 import { historyFrom } from "./generated-histories.ts";
 
 const HISTORIES = 3_000;

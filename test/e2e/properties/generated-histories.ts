@@ -1,6 +1,6 @@
 /** Generates the facts of a plausible protocol, with random options and an occasional mistake. */
 import { type Guarantee, type Fact as LogFact, requestList, type StorageFact } from "synod/properties";
-import { listOf, type Options, type Recorded, range } from "../oracle/guarantees.ts";
+import { listOf, type Options, type Recorded, range } from "../../oracle/guarantees.ts";
 
 type Fact = LogFact | StorageFact;
 

@@ -14,11 +14,11 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { Runner, resolved } from "../../src/simulate/runner.ts";
-import { valuesOf } from "../../src/simulate/walk/step.ts";
-import { replay } from "../../src/trace/replay.ts";
-import { expectSchedulesToFind } from "./default-schedules.ts";
-import { modelOf } from "./faulty-models.ts";
+import { Runner, resolved } from "../../../src/simulate/runner.ts";
+import { valuesOf } from "../../../src/simulate/walk/step.ts";
+import { replay } from "../../../src/trace/replay.ts";
+import { expectSchedulesToFind } from "../../simulate/default-schedules.ts";
+import { modelOf } from "../../simulate/faulty-models.ts";
 
 /** A backup takes over after so many heartbeats of silence, but the primary never steps down. */
 function failover(beats: number, faults: object): Checkable {

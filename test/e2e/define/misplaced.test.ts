@@ -1,7 +1,7 @@
 // A model in which an option is misspelt or misplaced must not pass a smaller check than was meant, in strict mode.
 import { check, type Model, SynodError } from "synod";
 import { beforeAll, describe, expect, test, vi } from "vitest";
-import { evaluated, hasOptions, isBranch, MODELS, type Tree } from "./every-option.ts";
+import { evaluated, hasOptions, isBranch, MODELS, type Tree } from "../../define/every-option.ts";
 
 type Path = readonly string[];
 

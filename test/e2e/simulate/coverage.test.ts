@@ -2,15 +2,15 @@
 import fc from "fast-check";
 import { check, simulate } from "synod";
 import { expect, test } from "vitest";
-import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
-import { phaseIn } from "../../src/engine/traits.ts";
-import { PAGE } from "../../src/report/parts/layout.ts";
-import { coverageLines, coverageSvg } from "../../src/report/runs-covered.ts";
-import { CoverageTally } from "../../src/simulate/coverage.ts";
-import { lock } from "../fixtures/lock.ts";
-import type { Value } from "../steps.ts";
+import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { multiPaxos } from "../../../models/multi-paxos/index.ts";
+import { twoPhaseCommit } from "../../../models/two-phase-commit/index.ts";
+import { phaseIn } from "../../../src/engine/traits.ts";
+import { PAGE } from "../../../src/report/parts/layout.ts";
+import { coverageLines, coverageSvg } from "../../../src/report/runs-covered.ts";
+import { CoverageTally } from "../../../src/simulate/coverage.ts";
+import { lock } from "../../fixtures/lock.ts";
+import type { Value } from "../../steps.ts";
 
 test("counts distinct states and the runs that visited them exactly", () => {
   const round = fc.array(fc.uniqueArray(fc.nat({ max: 30 })), { minLength: 1, maxLength: 9 });

@@ -2,13 +2,13 @@
 
 import { action, always, type Checkable, canonicalText, simulate, transitionSystem, violation } from "synod";
 import { describe, expect, test } from "vitest";
-import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import { twoPhaseCommit } from "../../models/two-phase-commit/index.ts";
-import { IndependentRuns } from "../../src/simulate/independent-runs.ts";
-import { ROUND, Runner } from "../../src/simulate/runner.ts";
-import { PORTFOLIO } from "../../src/simulate/strategies.ts";
-import { expectSameRuns } from "./same-runs.ts";
+import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { multiPaxos } from "../../../models/multi-paxos/index.ts";
+import { twoPhaseCommit } from "../../../models/two-phase-commit/index.ts";
+import { IndependentRuns } from "../../../src/simulate/independent-runs.ts";
+import { ROUND, Runner } from "../../../src/simulate/runner.ts";
+import { PORTFOLIO } from "../../../src/simulate/strategies.ts";
+import { expectSameRuns } from "../../simulate/same-runs.ts";
 
 const DEPTH = 40;
 const RUNS_PER_ROUND = 12;
