@@ -108,5 +108,12 @@ test.each(ALL)(
     await expect(type(simulate)).rejects.toThrow("✗ agreement");
     const shrink = "npx synod shrink reports/traces/primary-backup.agreement.random.json foil.mjs";
     await expect(type(shrink)).rejects.toThrow("violated after 6 steps");
+
+    await type("npm pkg delete synod");
+    await type("npx synod init --paxos");
+    expect(await type("npx synod check paxos/burst --strict")).toContain("held");
+    const broken = "npx synod simulate paxos/duel --set quorum=1 --property agreement --seed 1 --shrink-time 0";
+    await expect(type(broken)).rejects.toThrow("✗ agreement");
+    await expect(type("npx synod shrink reports/traces/paxos.duel.agreement.random.json")).rejects.toThrow("down from");
   },
 );
