@@ -41,8 +41,7 @@ export const AS_WITH_TEXT = "--no-statistics";
 
 export const plain: Checker = {
   name: "plain",
-  about:
-    "`synod check <model> --no-statistics --reporter json`, which chooses the engine and the threads itself, with all properties",
+  about: "`synod check <model> --no-statistics --reporter json`, which chooses the engine itself, with all properties",
   needs: [],
   prepare: (job) => check(job, [AS_WITH_TEXT]),
   countsIn: synodCounts,

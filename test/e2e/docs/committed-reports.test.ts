@@ -26,10 +26,10 @@ const sectionsOf = (name: string) => read(`reports/${name}.md`).split(/^## /m).s
 
 test.each(ALL_REPORTS)("every section of the report $name names its commit, and can be regenerated", (report) => {
   const sections = sectionsOf(report.name);
-  expect(sections).not.toEqual([]);
-  for (const section of sections) {
-    expect(section).toMatch(ORIGIN);
-    expect(report.sections.map(({ title }) => title)).toContain(section.split("\n")[0]);
+  expect(sections.map((section) => section.split("\n")[0])).toEqual(report.sections.map(({ title }) => title));
+  for (const [at, { command }] of report.sections.entries()) {
+    expect(sections[at]).toMatch(ORIGIN);
+    expect(sections[at]).toContain(`\n${command}\n`);
   }
 });
 
