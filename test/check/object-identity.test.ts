@@ -16,7 +16,8 @@ function banks(count: number, payments: number, isBad: (all: readonly Payment[])
     isBad(nodes.bank.flatMap(({ log }) => log)) ? violation("bad payments") : undefined,
   );
   const nodes = { bank: Array.from({ length: count }, () => bank) };
-  return { name: "banks", system: actorSystem({ nodes, network: bag({ noop: "consume" }) }), properties: [property] };
+  const system = actorSystem({ nodes, network: bag({ noop: "consume" }) });
+  return { name: "banks", parameters: {}, system, properties: [property] };
 }
 
 type Banks = ReturnType<typeof banks>;
@@ -34,7 +35,15 @@ describe.each([
     ["two nodes", 2, 1],
   ])("an overlooked duplicate in %s gets a warning", async (_, count, payments) => {
     const { warnings } = await run(banks(count, payments, hasDuplicate));
-    expect(warnings).toEqual([expect.stringContaining("property payments holds only because equal objects")]);
+    expect(warnings).toEqual([expect.stringContaining("property payments compares objects by identity")]);
+  });
+
+  test("so does a duplicate that matters only together with another node", async () => {
+    const property = always<{ nodes: { bank: readonly Bank[] } }>("both", ({ nodes: { bank } }) =>
+      hasDuplicate(bank[0]?.log ?? []) && bank[1]?.log.length === 1 ? violation("bad payments") : undefined,
+    );
+    const { warnings } = await run({ ...banks(2, 2, hasDuplicate), properties: [property] });
+    expect(warnings).toEqual([expect.stringContaining("property both compares objects by identity")]);
   });
 
   test("a comparison that does not affect the result gets none", async () => {
