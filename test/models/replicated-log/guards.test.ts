@@ -71,3 +71,11 @@ test("a server that is too far behind to vote notes from whom it can catch up", 
   expect(deliver("server 0", { type: "accept", epoch: 0, slot: 3, value: NOOP })).toEqual([]);
   expect(state).toMatchObject({ votes: new Map(), ahead: "server 0" });
 });
+
+test("a replacement that gets a snapshot of slots it has executed stops asking for them", () => {
+  const { state, deliver, fire, learn } = serverWith(["snapshots", "recovery"], { unheard: new Set(["server 0"]) });
+  learn(0, 1, "old");
+  expect(fire("recover")).toEqual([{ type: "recover", slot: 0 }]);
+  deliver("server 0", { type: "snapshot", snapshot: { executed: 1, state: state.state, sessions: state.sessions } });
+  expect(fire("recover")).toEqual([{ type: "recover", slot: 1 }]);
+});

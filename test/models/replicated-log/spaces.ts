@@ -14,6 +14,7 @@ export const spaces: Readonly<Record<string, readonly [distinct: number, depth: 
   "state-machine": [10_152, 18],
   "re-election": [233, 18],
   reordering: [160, 8],
+  "pipelining-retry": [72, 8],
   impatience: [37_296, 18],
   restart: [80_596, 20],
   "votes-apart": [75_861, 25],

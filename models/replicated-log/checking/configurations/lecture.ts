@@ -111,6 +111,12 @@ export const lectureConfigurations: readonly Configuration<typeof parameters>[] 
     set: { servers: 1, requests: 3, outstanding: 2, duplications: 1 },
   },
   {
+    name: "pipelining-retry",
+    about: "A client has two outstanding requests to one server, and may resend them once.",
+    set: { servers: 1, requests: 2, outstanding: 2, retries: 1 },
+    full: true,
+  },
+  {
     name: "impatience",
     about: "Any one timer fires, so a server takes over or the client resends. The client can always get its reply.",
     set: { timeouts: 1 },
