@@ -43,7 +43,7 @@ export const EDITS: readonly Edit[] = [
     ["self.votes.set(slot, { epoch, value });", "", "impatience"],
   ]),
   ...inModel("replicated-log", "leader.ts", [
-    ["some.size >= majority(servers)", "some.size >= majority(servers) - 1"],
+    ["some.size >= size", "some.size >= size - 1"],
     ["latest?.value ?? NOOP", "NOOP", "takeover"],
   ]),
   ...inModel("two-phase-commit", "protocol.ts", [
