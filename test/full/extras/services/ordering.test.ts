@@ -1,7 +1,7 @@
 // The order of responses within one flow, and the timers that a timeout budget stops.
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { actorSystem, always, bag, check, eventually, type Faults, scenario, simulate, violation } from "synod";
+import { actorSystem, always, bag, check, eventually, type Faults, scenario, shrink, simulate, violation } from "synod";
 import { all, at, defineProcess } from "synod/services";
 import { describe, expect, test } from "vitest";
 import { describeEvent } from "../../../../src/trace/describe.ts";
@@ -160,7 +160,8 @@ describe("the race of an in-process cache", () => {
 
   test("is found by random runs, and survives shrinking", async () => {
     const { failures } = await simulate(model, { seed: 1, runs: 200 });
-    expect(failures[0]?.counterexample.steps.map(({ event }) => describeEvent(event))).toEqual(STEPS);
+    const shrunk = failures[0] && (await shrink(model, failures[0].counterexample));
+    expect(shrunk?.steps.map(({ event }) => describeEvent(event))).toEqual(STEPS);
   });
 
   test("is a scenario, in which a response is delayed only if its line says so", () => {
