@@ -96,6 +96,8 @@ describe("a violation that the diagrams know", () => {
 
   test("is reported if the check is interrupted", async () => {
     shortenTurns();
+    // On a fast machine, the grace period after the interrupt would suffice for a shortest trace.
+    tickingClock(0.1);
     expect(await byDiagrams(modelOf(DIGITS, neverFull), untilAnnounced())).toMatchObject(KNOWN);
   });
 
