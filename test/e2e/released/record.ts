@@ -19,6 +19,7 @@ const programs: Readonly<Record<string, readonly string[]>> = {
   "2b02b5a2": ["search.ts"],
   "7e4e5635": ["search.ts"],
   e3dbeff8: ["search.ts"],
+  "870fd77b": ["search.ts"],
 };
 
 /** These run in order in one directory, because some read files that others write. */
@@ -109,6 +110,15 @@ const commands: Readonly<Record<string, string>> = {
     check register.ts --near reports/traces/register.keeps-the-latest.json --set overwrites=false --reporter json
     check register.ts --external 1 --workers 1 --reporter json
     simulate register.ts --strategy paced --runs 50 --seed 7 --workers 1
+  `,
+  "870fd77b": `
+    list jobs.ts --reporter json
+    check jobs.ts --strict --workers 1 --reporter json
+    check jobs.ts --set once=true --workers 1 --reporter json
+    replay reports/traces/jobs.recovers.json jobs.ts --reporter json
+    simulate jobs.ts --set once=true --runs 50 --seed 7 --workers 1
+    check paxos/burst --set requests=2 --strict --workers 1
+    init --paxos
   `,
 };
 
