@@ -15,8 +15,6 @@ export const rare = [
   "multi-paxos/adopt-lowest",
   "multi-paxos/single-ballot-var",
   "multi-paxos/accept-no-bump",
-  "multi-paxos/install-goes-back",
-  "multi-paxos/stale-memory",
   "multi-paxos/stale-promise",
   "multi-paxos/destroyed-five-quorum",
   "multi-paxos/members-count-at-once",
