@@ -1,34 +1,39 @@
 /**
  * The corpora of a campaign. They decide which states are unusual, and from which of them a run continues. A state
- * is offered under keys of two kinds, and each kind has a corpus with its own share of the effort:
+ * is offered under keys of three kinds, and each kind has a corpus with its own share of the effort:
  *
  * - `standing`: a participant's standing among its peers in one field (standings.ts), together with the history;
- * - `disks`: how the disks of two nodes differ in all their fields at once, together with the history.
+ * - `disks`: how the disks of two nodes differ in all their fields at once, together with the history;
+ * - `message`: the sort of a message in flight, alone or with the sort of a step that has overtaken it.
  *
  * In the bug of CCF, only a minority holds an entry, which is a standing. In that of HashiCorp's Raft, a node has voted
- * for a peer with a shorter log, which takes two fields of a disk at once. The history consists of the observers,
- * pauses, cut links, unsynced writes and clocks. Nearly every step changes the clocks, but without them a stale read
- * after a pause takes longer to find. If a run may continue past a violation, states are kept in levels by the number
- * of violated properties.
+ * for a peer with a shorter log, which takes two fields of a disk at once. A request for a snapshot and its answer may
+ * change no node until the answer arrives, so only the messages show them.
+ *
+ * The history consists of the observers, pauses, cut links, unsynced writes and clocks. Nearly every step changes the
+ * clocks, but without them a stale read after a pause takes longer to find. If a run may continue past a violation,
+ * states are kept in levels by the number of violated properties.
  */
 import { combined, hashOfText } from "../../base/hash.ts";
 import { sum } from "../../base/numbers.ts";
 import type { Random } from "../random.ts";
 import type { Atom } from "../walk/atom.ts";
+import type { Mailbox } from "../walk/mailbox.ts";
 import type { Cells } from "../walk/step.ts";
 import type { Comparisons } from "./comparisons.ts";
 import { Corpus } from "./corpus.ts";
-import { historyOf, type Participant, shareOf } from "./participants.ts";
+import { changedLocal, historyOf, type Participant, shareOf } from "./participants.ts";
 import type { GuidedRun, Saved } from "./run.ts";
 import { Standings } from "./standings.ts";
 
 /**
  * For each kind of key: its share of the effort, and the factor by which each timeout, fault or action makes a state
- * less attractive.
+ * less attractive. A larger share for messages delays the deepest bugs, such as that of MongoDB.
  */
 const KINDS = {
   standing: { share: 3, perCost: 1.15 },
   disks: { share: 5, perCost: 1.5 },
+  message: { share: 1, perCost: 1.15 },
 } as const;
 type Kind = keyof typeof KINDS;
 const ALL_KINDS = Object.keys(KINDS) as Kind[];
@@ -78,7 +83,7 @@ export class Corpora {
       path: hashOfText(system.components[component]!.name.replace(/\d/g, "")),
     }));
     this.standings = new Standings(participants, run.walk.initialCells(0), comparisons, (standing) => {
-      if (this.offerAs("standing", standing)) this.lead = run.save();
+      if (this.offerAs("standing", combined(this.context, standing))) this.lead = run.save();
     });
   }
 
@@ -132,8 +137,8 @@ export class Corpora {
   }
 
   /**
-   * Offers the run's state for each participant that the last step has changed, and for the nodes at which it happened.
-   * Returns whether it has shown a new key.
+   * Offers the run's state for each participant that the last step has changed, for the nodes at which it happened,
+   * and for the messages that it has sent or overtaken. Returns whether it has shown a new key.
    */
   offer(): boolean {
     const { walk, violated } = this.run.checked;
@@ -155,6 +160,7 @@ export class Corpora {
       if (isChanged || standsForRole) this.standings.after(walk, at, inAllFields);
       if (isChanged && participant.disk.length > 0) this.offerDisks(at);
     }
+    this.offerMessages();
     return this.isNew;
   }
 
@@ -166,12 +172,24 @@ export class Corpora {
     for (const other of this.standings.roles[number]!) {
       if (other === number) continue;
       const peer = participants[other]!;
-      this.offerAs("disks", comparisons.disks(node, now, peer, cells[peer.components[0]!] as Atom));
+      const difference = comparisons.disks(node, now, peer, cells[peer.components[0]!] as Atom);
+      this.offerAs("disks", combined(this.context, difference));
     }
   }
 
+  /** A step overtakes the messages in flight to the node that it changes. They may be stale when they arrive. */
+  private offerMessages(): void {
+    const { walk } = this.run;
+    const { cells, last, sent, tables } = walk;
+    for (const { sortHash } of sent) this.offerAs("message", sortHash);
+    const inbox = tables.wiring?.inboxes[last!.actor];
+    if (inbox === undefined || changedLocal(walk, this.participants) === undefined) return;
+    for (const { sortHash } of (cells[inbox.component] as Mailbox).arrivals)
+      this.offerAs("message", combined(sortHash, last!.sortHash));
+  }
+
   private offerAs(kind: Kind, key: number): boolean {
-    const isNew = this.level[kind].offer(this.run, combined(this.context, key));
+    const isNew = this.level[kind].offer(this.run, key);
     this.isNew ||= isNew;
     return isNew;
   }
