@@ -4,7 +4,7 @@
  *
  * - `standing`: a participant's standing among its peers in one field (standings.ts), together with the history;
  * - `disks`: how the disks of two nodes differ in all their fields at once, together with the history;
- * - `message`: the sort of a message in flight, alone or with the sort of a step that has overtaken it.
+ * - `message`: the sort of a message in a built-in network, alone or with the sort of a step that has overtaken it.
  *
  * In the bug of CCF, only a minority holds an entry, which is a standing. In that of HashiCorp's Raft, a node has voted
  * for a peer with a shorter log, which takes two fields of a disk at once. A request for a snapshot and its answer may

@@ -4,7 +4,7 @@ import type { CheckedWalk, Checkpoint } from "../checked-walk.ts";
 import type { ModelTime } from "../model-time.ts";
 import type { Random } from "../random.ts";
 import { drawnFrom, type Step } from "../walk/step.ts";
-import type { Walk } from "../walk/walk.ts";
+import type { Schedule, Walk } from "../walk/walk.ts";
 import type { Kept } from "./corpus.ts";
 import { type Handled, withLastStep } from "./handled.ts";
 import { duplicatedLate } from "./late-duplicates.ts";
@@ -78,6 +78,16 @@ export class GuidedRun implements Driven {
     this.cost = saved.cost;
     this.handled = saved.handled;
     this.saved = saved;
+  }
+
+  /** Starts again, and takes the steps of a schedule while they are enabled and allowed. Returns whether all were. */
+  follow({ initial, steps }: Schedule): boolean {
+    this.start(initial);
+    for (const step of steps) {
+      const place = this.isOpen ? this.walk.placeOf(step) : undefined;
+      if (place === undefined || !this.tryStep(...place)) return false;
+    }
+    return true;
   }
 
   save(): Saved {
