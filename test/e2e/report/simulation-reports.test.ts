@@ -69,9 +69,9 @@ test("includes the seed, runs and steps in the properties and the message", asyn
   const { xml } = await reported(lock("--set", "bug=double-grant", "--seed", "5"));
   for (const property of ["seed", "runs", "steps"]) expect(xml).toMatch(new RegExp(`name="${property}" value="\\d+"`));
   expect(xml).toMatch(
-    /<failure type="violated" message="client 0 and client 1 hold the lock \(violated after \d+ steps in run 4, strategy guided; seed 5, 4 runs, 56 steps\)">/,
+    /<failure type="violated" message="client 0 and client 1 hold the lock \(violated after \d+ steps in run 2, strategy guided; seed 5, 2 runs, 15 steps\)">/,
   );
-  expect(xml).toContain("run 4 with seed 5, strategy guided");
+  expect(xml).toContain("run 2 with seed 5, strategy guided");
 });
 
 test("test case names do not depend on the seed, the verdict or the command", async () => {

@@ -116,19 +116,19 @@ test("the coverage report fits the line width", async () => {
   const lines = coverageLines(coverage, { ...PAGE, width: 70 });
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(70);
   expect(lines.join("\n")).toMatchInlineSnapshot(`
-    "    coverage: 6,061 new states per 1,000 runs at the end,
-        29 % of the states in a run are new,
-        at least 11.4k states are reachable by such runs
-        states by number of runs: 64: 1.48k  128: 2.05k  192: 2.65k
-        256: 3.21k  320: 4.28k  384: 4.70k  448: 5.09k  500: 5.37k
-        accept    acceptor 2.91k
-        accepted  proposer proposing 2.65k,
+    "    coverage: 8,083 new states per 1,000 runs at the end,
+        31 % of the states in a run are new,
+        at least 16.1k states are reachable by such runs
+        states by number of runs: 64: 2.25k  128: 3.04k  192: 3.48k
+        256: 4.03k  320: 5.62k  384: 6.41k  448: 6.80k  500: 7.08k
+        accept    acceptor 3.72k
+        accepted  proposer proposing 3.23k,
                   never proposer preparing or proposer
-        learn     learner 1.07k
-        prepare   acceptor 2.51k
-        promise   proposer preparing 1.66k,
+        learn     learner 1.25k
+        prepare   acceptor 3.34k
+        promise   proposer preparing 2.38k,
                   never proposer proposing or proposer
-        start     proposer 853,
+        start     proposer 1.22k,
                   never proposer proposing or proposer preparing"
   `);
 });
