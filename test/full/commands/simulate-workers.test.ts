@@ -7,10 +7,13 @@ import { synod } from "../../started.ts";
 
 const folder = temporaryFolder("simulate-workers", IN_REPOSITORY);
 
+/** With this seed the failure comes after two rounds, so that several threads take part. */
+const SEED = "15";
+
 /** Returns the normalized JSON report, the saved traces, and the threads that performed the runs. */
 async function simulated(workers: number, ...words: string[]) {
   const out = mkdtempSync(join(folder, "run-"));
-  const common = ["--workers", String(workers), "--seed", "4", "--reporter", "json", "--out", out, "--quiet"];
+  const common = ["--workers", String(workers), "--seed", SEED, "--reporter", "json", "--out", out, "--quiet"];
   const { code, stdout } = await synod("simulate", ...words, ...common);
   const document = JSON.parse(stdout, (key, value) =>
     ["timings", "seconds", "memory", "evaluations", "trace"].includes(key) ? undefined : value,
