@@ -112,7 +112,7 @@ test("a campaign with lapses takes the same steps, whatever is memoised", () => 
     const states: number[] = [];
     const watch = ({ fingerprint }: { fingerprint: number }) => void states.push(fingerprint);
     const runner = new Runner(model, { seed: 1, strategy: "guided", audit: "none", maxBytes, watch });
-    for (let run = ROUND; states.length < 8000; run++) runner.play(run);
+    for (let run = ROUND; states.length < 8000; run++) expect(() => runner.play(run)).not.toThrow();
     return states.join();
   });
   expect(begin).toHaveBeenCalled();
