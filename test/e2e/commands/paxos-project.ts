@@ -5,13 +5,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { run } from "../../run-cli.ts";
+import { writeKeptFiles } from "../released/files.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
-export async function paxosProject() {
+/** Creates the current project, or restores the one that a released commit created. */
+export async function paxosProject(release?: string) {
   const folder = mkdtempSync(join(tmpdir(), "synod-paxos-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  expect(await run(folder, ["init", "--paxos"])).toMatchObject({ code: 0 });
+  if (release === undefined) expect(await run(folder, ["init", "--paxos"])).toMatchObject({ code: 0 });
+  else writeKeptFiles(release, folder);
   const modules = join(folder, "node_modules");
   mkdirSync(modules);
   symlinkSync(ROOT, join(modules, "synod"));

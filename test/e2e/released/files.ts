@@ -1,14 +1,25 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { recordedAt } from "./recorded.ts";
 
 /** Copies the programs of a released commit into a directory, so that commands run there can refer to them. */
 export function writeCommandFiles(programs: string, folder: string): void {
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
+  if (!existsSync(programs)) return;
   for (const name of readdirSync(programs)) {
     const path = join(programs, name);
     const text = readFileSync(path, "utf8");
     // A reporter imports only types from Synod, which is not installed in that directory.
     const isReporter = text.includes("export default");
     writeFileSync(join(folder, name), isReporter ? text : `export * from ${JSON.stringify(path)};\n`);
+  }
+}
+
+/** Restores the project and the traces that a released commit wrote. */
+export function writeKeptFiles(commit: string, folder: string): void {
+  for (const { file, text = "" } of recordedAt(commit)) {
+    if (file === undefined) continue;
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
   }
 }

@@ -5,7 +5,7 @@
  * `node --import tsx test/e2e/released/record.ts 55d9db7`
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeCommandFiles } from "./files.ts";
@@ -120,6 +120,19 @@ const commands: Readonly<Record<string, string>> = {
     check paxos/burst --set requests=2 --strict --workers 1
     init --paxos
   `,
+  "8647db45": `
+    list paxos --reporter json
+    check paxos --set quorum=1 --property agreement --engine explicit --workers 1
+    replay reports/traces/paxos.agreement.json --reporter json
+    simulate paxos/large --set quorum=1 --property agreement --seed 7 --shrink-time 0 --workers 1
+    simulate paxos/burst --runs 20 --seed 7 --workers 1
+    init --paxos
+  `,
+};
+
+/** The contents of these files are recorded too, because users keep them when they upgrade. */
+const kept: Readonly<Record<string, RegExp>> = {
+  "8647db45": /^(?:paxos\/.*|package\.json|tsconfig\.json|reports\/traces\/.*\.json)$/,
 };
 
 const [commit = ""] = process.argv.slice(2);
@@ -139,7 +152,10 @@ for (const command of (commands[commit] ?? "").trim().split(/\s*\n\s*/)) {
   const { status, stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: "utf8", input: "" });
   lines.push({ command, code: status, ...(stdout.startsWith("{") && { json: withoutFigures(JSON.parse(stdout)) }) });
 }
-lines.push({ files: readdirSync(folder, { recursive: true, encoding: "utf8" }).sort() });
+const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).sort();
+lines.push({ files });
+for (const file of files.filter((each) => kept[commit]?.test(each)))
+  lines.push({ file, text: readFileSync(join(folder, file), "utf8").replace(/"file:[^"]*"/, '"file:synod.tgz"') });
 writeFileSync(join(import.meta.dirname, `${commit}.jsonl`), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
 
 /** Replaces values that vary between runs or measure search effort with their type. */

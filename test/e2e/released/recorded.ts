@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ReleasedModel } from "./models.ts";
 
-export const RELEASES = ["55d9db7", "511fa53", "1075dcb0", "2b02b5a2", "7e4e5635", "e3dbeff8", "870fd77b"];
+export const RELEASES = ["55d9db7", "511fa53", "1075dcb0", "2b02b5a2", "7e4e5635", "e3dbeff8", "870fd77b", "8647db45"];
 
 interface Recorded {
   readonly models: Readonly<Record<string, ReleasedModel>>;
@@ -13,6 +13,8 @@ interface Recorded {
   readonly code: number;
   readonly json?: unknown;
   readonly files: readonly string[];
+  readonly file: string;
+  readonly text: string;
 }
 
 export function recordedAt(commit: string): Partial<Recorded>[] {
