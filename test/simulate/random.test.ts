@@ -1,30 +1,7 @@
-// The sequence for a seed must never change, or existing reports could not be reproduced.
+// The distributions of the random numbers. exact-runs.test.ts pins their sequence.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Random, seedOfRun } from "../../src/simulate/random.ts";
-
-test("a seed produces the same numbers on every machine", () => {
-  const random = new Random(42);
-  expect(Array.from({ length: 8 }, () => random.below(1000))).toMatchInlineSnapshot(`
-    [
-      787,
-      785,
-      151,
-      737,
-      645,
-      985,
-      146,
-      232,
-    ]
-  `);
-  expect([0, 1, 2].map((run) => seedOfRun(42, run))).toMatchInlineSnapshot(`
-    [
-      3118121311,
-      3269203343,
-      3059423427,
-    ]
-  `);
-});
 
 test("below returns every number in its range and no others", () => {
   fc.assert(

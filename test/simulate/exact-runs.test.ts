@@ -1,0 +1,118 @@
+// The only tests that depend on which runs a seed gives. They show that the runs are the same on every machine, and pin
+// the figures that other tests mask. If you change the runs on purpose, update this file with `-u`, and say so in the
+// changelog.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { simulate } from "synod";
+import { expect, test } from "vitest";
+import { basicPaxos } from "../../models/basic-paxos/index.ts";
+import { Random, seedOfRun } from "../../src/simulate/random.ts";
+import { STRATEGIES } from "../../src/simulate/strategies.ts";
+import { temporaryFolder } from "../folder.ts";
+import { run } from "../run-cli.ts";
+import { settled } from "../settled.ts";
+
+const folder = temporaryFolder("exact-runs");
+
+async function printed(fixture: string, options: string): Promise<string> {
+  const source = join(import.meta.dirname, "../fixtures", fixture);
+  writeFileSync(join(folder, fixture), `export * from ${JSON.stringify(source)};\n`);
+  const { text } = await run(folder, ["simulate", fixture, "--seed", "1", "--workers", "1", ...options.split(" ")]);
+  return settled(text, folder);
+}
+
+test("a seed produces the same numbers on every machine", () => {
+  const random = new Random(42);
+  expect(Array.from({ length: 8 }, () => random.below(1000))).toMatchInlineSnapshot(`
+    [
+      787,
+      785,
+      151,
+      737,
+      645,
+      985,
+      146,
+      232,
+    ]
+  `);
+  expect([0, 1, 2].map((run) => seedOfRun(42, run))).toMatchInlineSnapshot(`
+    [
+      3118121311,
+      3269203343,
+      3059423427,
+    ]
+  `);
+});
+
+test("a seed gives the same runs with each strategy", async () => {
+  const counts: Record<string, string> = {};
+  for (const strategy of ["portfolio", "guided", ...Object.keys(STRATEGIES)]) {
+    const { steps, coverage } = await simulate(basicPaxos({ restarts: 1 }), { seed: 1, runs: 10, strategy });
+    counts[strategy] = `${steps} steps, ${coverage.states} states`;
+  }
+  expect(counts).toMatchInlineSnapshot(`
+    {
+      "bursts": "126 steps, 108 states",
+      "delays": "104 steps, 68 states",
+      "few": "136 steps, 114 states",
+      "guided": "4468 steps, 2945 states",
+      "hold": "135 steps, 120 states",
+      "novelty": "158 steps, 140 states",
+      "paced": "129 steps, 113 states",
+      "pct": "115 steps, 93 states",
+      "pct-messages": "139 steps, 122 states",
+      "portfolio": "296 steps, 243 states",
+      "pos": "146 steps, 130 states",
+      "starve": "144 steps, 117 states",
+      "swarm": "157 steps, 145 states",
+      "uniform": "133 steps, 117 states",
+    }
+  `);
+});
+
+test("a seed gives the same report of a pass", async () => {
+  expect(await printed("key.ts", "--set serves=first --runs 20 --coverage")).toMatchInlineSnapshot(`
+    "✓ key  no failure in 20 runs  with serves=first returns=true
+        seed 1 · strategy portfolio
+        7,396 steps · 158 states · 26 local states
+        0.00 s · N steps/s · N MB
+        10 of 20 runs cut off after 300 steps (--depth)
+        · the-first-gets-in
+          goal reached after 9 steps (median), 13 (90%), 19 at most; 6 still pending when the run ended
+
+        coverage: 7,900 new states per 1,000 runs at the end, 0.6 % of the states in a run are new,
+        at least 163 states are reachable by such runs
+        states by number of runs: 20: 158
+        ask     guest 1.56k, porter 1.85k
+        return  guest 1.20k, porter 1.27k
+        take    guest 1.52k
+    "
+  `);
+});
+
+test("a seed gives the same report of a failure", async () => {
+  expect(await printed("lock.ts", "--set clients=3 --set bug=double-grant")).toMatchInlineSnapshot(`
+    "✗ mutual-exclusion  lock  violated after 6 steps, down from 11
+        client 0 and client 1 hold the lock
+        step 5 is the cause: client 1 → server 0 request
+        happened: holder: client 0 → client 1; queue: stays []; sends grant to client 1
+        expected: holder: stays client 0; queue gains client 1; sends nothing
+
+       1  client 0             ask       phase: idle → waiting
+       2  client 0 → server 0  request   holder: – → client 0
+       3  server 0 → client 0  grant     phase: waiting → holding
+       4  client 1             ask       phase: idle → waiting
+       5  client 1 → server 0  request   holder: client 0 → client 1
+       6  server 0 → client 1  grant     phase: waiting → holding
+
+        run 1 with seed 1, strategy uniform
+        11 steps in 0.00 s, no shorter trace exists
+        with clients=3 bug=double-grant
+        replay: synod replay reports/traces/lock.mutual-exclusion.random.shrunk.json lock.ts
+        page: reports/traces/lock.mutual-exclusion.random.shrunk.html
+        original: reports/traces/lock.mutual-exclusion.random.json
+
+    1 failed: lock   1 run with seed 1, 11 steps in 0.00 s
+    "
+  `);
+});
