@@ -1,19 +1,20 @@
 // Long simulations give the same runs and the same failure with any number of threads.
 import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { simulate } from "synod";
 import { expect, test } from "vitest";
+import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { ROUND } from "../../../src/simulate/runner.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
+import { seedWhere } from "../../seeds.ts";
 import { synod } from "../../started.ts";
 
 const folder = temporaryFolder("simulate-workers", IN_REPOSITORY);
 
-/** With this seed the failure comes after two rounds, so that several threads take part. */
-const SEED = "15";
-
 /** Returns the normalized JSON report, the saved traces, and the threads that performed the runs. */
 async function simulated(workers: number, ...words: string[]) {
   const out = mkdtempSync(join(folder, "run-"));
-  const common = ["--workers", String(workers), "--seed", SEED, "--reporter", "json", "--out", out, "--quiet"];
+  const common = ["--workers", String(workers), "--reporter", "json", "--out", out, "--quiet"];
   const { code, stdout } = await synod("simulate", ...words, ...common);
   const document = JSON.parse(stdout, (key, value) =>
     ["timings", "seconds", "memory", "evaluations", "trace"].includes(key) ? undefined : value,
@@ -30,9 +31,16 @@ async function simulated(workers: number, ...words: string[]) {
 const RUNS = 1500;
 
 test("produces the same runs and stops at the same failure with one or several threads", async () => {
+  // The failure must come after two rounds, so that several threads participate.
+  const seed = await seedWhere(async (seed) => {
+    const { asExpected, runs } = await simulate(basicPaxos.configured("adopt-lowest"), { seed, runs: RUNS, depth: 20 });
+    return asExpected && runs > 2 * ROUND;
+  });
   const words = [
     "basic-paxos/adopt-lowest",
     "two-phase-commit/",
+    "--seed",
+    String(seed),
     "--runs",
     String(RUNS),
     "--depth",
@@ -42,7 +50,7 @@ test("produces the same runs and stops at the same failure with one or several t
   const { found, threads } = await simulated(1, ...words);
   expect(threads).toEqual([1, 1]);
   expect(found.document.models[0]).toMatchObject({ verdict: "violated", asExpected: true });
-  expect(found.document.models[0].runs).toBeGreaterThan(512);
+  expect(found.document.models[0].runs).toBeGreaterThan(2 * ROUND);
   expect(found.document.models[1].runs).toBe(RUNS);
   expect(found.traces.length).toBe(2 + 2);
   for (const workers of [2, 4]) {

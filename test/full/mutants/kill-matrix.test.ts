@@ -1,27 +1,45 @@
-// The kill matrix of a shipped model.
-import { type Model, simulate } from "synod";
+// The number of random runs that the kill matrix reports for a bug that takes several rounds to find.
+import { always, type Checkable, simulate, transitionSystem, violation } from "synod";
 import { expect, test } from "vitest";
-import { leaderElection } from "../../../models/leader-election/index.ts";
-import { metAtRandom, mutantsOf } from "../../../src/mutants/seeded/seeded.ts";
+import { metAtRandom } from "../../../src/mutants/seeded/seeded.ts";
 import { ROUND } from "../../../src/simulate/runner.ts";
+import { seeds } from "../../seeds.ts";
 
 const signal = new AbortController().signal;
+const RUNS = 20_000;
+
+type Keypad = { readonly typed: string };
+
+/** One code of four letters opens it. Nothing guides a run toward that code, so each further key makes it rarer. */
+function keypad(keys: number): Checkable {
+  const system = transitionSystem<Keypad>({
+    initial: { typed: "" },
+    actions: [..."abcdefghijklmnop".slice(0, keys)].map((key) => ({
+      name: `press ${key}`,
+      reads: ["typed"],
+      next: ({ typed }: Keypad) => (typed.length < 4 ? { typed: typed + key } : undefined),
+    })),
+  });
+  const closed = always<Keypad>("closed", ({ typed }) => (typed === "cafe" ? violation("it is open") : undefined));
+  return { name: "keypad", parameters: {}, system, properties: [closed] } as Checkable;
+}
+
+/** Returns a bug whose median comes after the first round, and which some seed finds in a still later one. */
+async function lateBug() {
+  for (let keys = 6; keys <= 16; keys++) {
+    const alone: number[] = [];
+    for (const seed of seeds(9)) alone.push((await simulate(keypad(keys), { seed, runs: RUNS })).runs);
+    const median = alone.toSorted((a, b) => a - b)[4] as number;
+    // The measurement ends with the round of the median, so the slowest seeds do not have to finish.
+    const within = Math.ceil(median / ROUND) * ROUND;
+    const met = alone.filter((runs) => runs <= within).length;
+    if (median > ROUND && met < 9) return { build: () => keypad(keys), standalone: { runs: median, within, met } };
+  }
+  throw new Error("every keypad is opened too soon");
+}
 
 test("each seed needs as many runs as a standalone simulation, and the median is reported", async () => {
-  const mutant = mutantsOf(leaderElection as unknown as Model).find(
-    ({ name }) => name === "leader-election/timeout-reset-by-rival",
-  );
-  if (mutant === undefined) throw new Error("the bug has another name");
-  const model = mutant.build();
-  const properties = model.properties.filter(({ name }) => name === mutant.expected);
-  const alone: number[] = [];
-  for (let seed = 1; seed <= 9; seed++)
-    alone.push((await simulate({ ...model, properties }, { seed, runs: 20_000 })).failures[0]?.run ?? 0);
-  const median = alone.toSorted((a, b) => a - b)[4] as number;
-  expect(median).toBeGreaterThan(ROUND);
-  // The measurement ends with the round of the median, so the slowest seeds do not have to finish.
-  const within = Math.ceil(median / ROUND) * ROUND;
-  const met = alone.filter((runs) => runs <= within).length;
-  expect(met).toBeLessThan(9);
-  expect(await metAtRandom(mutant, { seeds: 9, runs: 20_000 }, signal)).toMatchObject({ runs: median, within, met });
+  const { build, standalone } = await lateBug();
+  const mutant = { name: "keypad", about: "", expected: "closed", build };
+  expect(await metAtRandom(mutant, { seeds: 9, runs: RUNS }, signal)).toMatchObject(standalone);
 });
