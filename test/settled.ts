@@ -31,3 +31,34 @@ export function settled(text: string, folder: string): string {
     .replaceAll(/ time="[\d.]+"/g, ' time="0"')
     .replaceAll(/synod \d+\.\d+\.\d+[\w.-]*/g, "synod 0.0.0");
 }
+
+/** The figures that depend on which runs a seed gives, and their masks. */
+const BY_SEED: readonly (readonly [RegExp, string])[] = [
+  [/[\d,]+ steps? · [\d,]+ states? · [\d,]+ local states?/g, "N steps · N states · N local states"],
+  [/[\d,]+ steps?(?= in 0\.00 s| · states are counted)/g, "N steps"],
+  [/[\d,]+ schedules tried/g, "N schedules tried"],
+  [/(?<=\(run |reached in run )[\d,]+/g, "N"],
+  [/run [\d,]+ (with seed \d+), strategy [\w-]+/g, "run N $1, strategy S"],
+  // A simulation stops at its first failure.
+  [/((?:failed: |bugs? caught).* {3})[\d,]+ runs?(?= with seed)/g, "$1N runs"],
+  // The failing run may be as short as the shrunk one.
+  [/, down from \d+(?=\n(?:(?: .*)?\n)*? +run N with seed)/g, ""],
+  [/[\d,]+(?= of [\d,]+ runs cut off)/g, "N"],
+  [/"(waits|median|nineOfTen|longest|open)":\d+/g, '"$1":0'],
+  [/"run":\d+,"strategy":"[\w-]+"/g, '"run":0,"strategy":"S"'],
+  [/(?<="strategy":"S","steps":)\d+/g, "0"],
+  [/(?<=goal reached after .*)\b\d+(?= )/g, "N"],
+  // Coverage.
+  [/(?<=states by number of runs:.*: )[\d.]+k?/g, "N"],
+  [/(?<=states by number of runs:.*\n(?: .*\n)* .* )[\d.]+k?(?=[,\n])/g, "N"],
+  // Seeded bugs.
+  [/found after [\d,]+ runs?/g, "found after N runs"],
+  [/(?<=^\| `[^|]+\|(?:[^|\n]+\|){3} )[\d,]+(?= \|)/gm, "N"],
+];
+
+/**
+ * Like `settled`, and also masks what depends on the seed. Use it to compare output with a stored copy. Two outputs for
+ * the same seed must agree in these figures too, so compare those with `settled`.
+ */
+export const settledForAnySeed = (text: string, folder: string): string =>
+  BY_SEED.reduce((rest, [figure, mask]) => rest.replace(figure, mask), settled(text, folder));

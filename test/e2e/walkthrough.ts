@@ -9,7 +9,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "vitest";
-import { settled, withoutProgress } from "../settled.ts";
+import { settledForAnySeed, withoutProgress } from "../settled.ts";
 
 export interface Project {
   readonly folder: string;
@@ -19,6 +19,9 @@ export interface Project {
 
 const BLOCK = /(^```[^\n]*\n[\s\S]*?^```\n)/m;
 
+/** A page may omit the line that marks a failure as random, so the length before shrinking is never compared. */
+const masked = (text: string, folder: string) => settledForAnySeed(text, folder).replaceAll(/, down from \d+/g, "");
+
 /** Runs a page and expects it to show the actual output. With `-u`, Vitest updates the page. */
 export async function expectAsShown(page: string, project: Project, fromHeading = ""): Promise<void> {
   const shown = readFileSync(page, "utf8");
@@ -27,7 +30,7 @@ export async function expectAsShown(page: string, project: Project, fromHeading 
   const parts = shown.slice(start).split(BLOCK);
   const printed = shown.slice(0, start) + parts.map((part) => carriedOut(part, project)).join("");
   // Timings vary between runs, so a block that differs only in its timings is left unchanged.
-  const isSame = settled(printed, project.folder) === settled(shown, project.folder);
+  const isSame = masked(printed, project.folder) === masked(shown, project.folder);
   await expect(isSame ? shown : printed).toMatchFileSnapshot(page);
 }
 
@@ -41,7 +44,7 @@ function carriedOut(part: string, project: Project): string {
   const [command = "", ...lines] = body.split("\n");
   if (project.programOf(command.slice("$ ".length).replace("npx --no-install ", "npx ")) === undefined) return part;
   const { text } = ranOf(command.slice("$ ".length), project);
-  const isCut = isShortened(settled(lines.join("\n"), folder), settled(text, folder));
+  const isCut = isShortened(masked(lines.join("\n"), folder), masked(text, folder));
   return isCut ? part : `\`\`\`console\n${command}\n${text}\`\`\`\n`;
 }
 

@@ -44,6 +44,16 @@ test("shows the shrunk run and saves both", async () => {
   expect(replayed).toMatchObject({ code: 1, stdout: expect.stringContaining("violated after 3 steps") });
 });
 
+test("a run that ends in a loop is reported with the start of its loop, and shrunk", async () => {
+  const folder = newFolder();
+  const model = [join(import.meta.dirname, "../../fixtures/key.ts"), "--set", "serves=last"];
+  const { stdout } = await run(folder, ["simulate", ...model, "--seed", "1", "--reporter", "text,json"]);
+  const { loop, trace, shrunk } = jsonIn(folder, "reports/simulate.json").models[0].failures[0];
+  expect(loop).toBeGreaterThan(0);
+  expect(loop).toBe(jsonIn(folder, trace).loop);
+  expect(stdout).toContain(`a run that repeats steps ${jsonIn(folder, shrunk.trace).loop + 1} to ${shrunk.steps}`);
+});
+
 test("--shrink-time 0 turns shrinking off", async () => {
   const { stdout, folder, failure } = await simulated("--shrink-time", "0");
   expect(stdout).not.toMatch(/down from|shorter|original/);

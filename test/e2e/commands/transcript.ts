@@ -5,12 +5,12 @@
 //   or `cat file`. `NAME=value` sets an environment variable.
 // - A `json file=x.json` block creates a file for later commands to use.
 //
-// Files in fixtures/ can be referred to by name. Figures that vary between runs are masked by `settled`.
+// Files in fixtures/ can be referred to by name. Figures that vary between runs or seeds are masked.
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type Ran, run } from "../../run-cli.ts";
-import { settled } from "../../settled.ts";
+import { settledForAnySeed } from "../../settled.ts";
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -60,8 +60,8 @@ async function outputOf(command: string, folder: string): Promise<string> {
   const pipe = words.indexOf("|");
   const [program, ...args] = pipe < 0 ? words : words.slice(0, pipe);
   const { stdout, stderr, text, code } = await ran(program, args, env, folder);
-  if (pipe >= 0) return `${settled(stderr, folder)}${settled(picked(stdout, words.slice(pipe + 1)), folder)}\n`;
-  return settled(text, folder) + (code === 0 ? "" : `[exit ${code}]\n`);
+  if (pipe >= 0) return settledForAnySeed(`${stderr}${picked(stdout, words.slice(pipe + 1))}\n`, folder);
+  return settledForAnySeed(text, folder) + (code === 0 ? "" : `[exit ${code}]\n`);
 }
 
 async function ran(

@@ -2,11 +2,14 @@
 // model names as plain text.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { simulate } from "synod";
 import { expect, test } from "vitest";
 import { hostile } from "../../fixtures/hostile.ts";
+import { lock as lockModel } from "../../fixtures/lock.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
-import { settled } from "../../settled.ts";
+import { seedWhere } from "../../seeds.ts";
+import { settledForAnySeed } from "../../settled.ts";
 import { faultsOfJunit } from "./junit.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -66,12 +69,19 @@ test("the JUnit report is valid for every outcome", async () => {
 });
 
 test("includes the seed, runs and steps in the properties and the message", async () => {
-  const { xml } = await reported(lock("--set", "bug=double-grant", "--seed", "5"));
-  for (const property of ["seed", "runs", "steps"]) expect(xml).toMatch(new RegExp(`name="${property}" value="\\d+"`));
-  expect(xml).toMatch(
-    /<failure type="violated" message="client 0 and client 1 hold the lock \(violated after \d+ steps in run 2, strategy guided; seed 5, 2 runs, 15 steps\)">/,
+  const model = lockModel({ bug: "double-grant" });
+  // After the first run, the steps of the failure differ from the total.
+  const seed = await seedWhere(async (seed) => (await simulate(model, { seed, runs: 300 })).runs > 1);
+  const { runs, steps, failures } = await simulate(model, { seed, runs: 300 });
+  const strategy = failures[0]?.strategy;
+  const { xml } = await reported(lock("--set", "bug=double-grant", "--seed", String(seed)));
+  for (const [name, value] of Object.entries({ seed, runs, steps }))
+    expect(xml).toContain(`name="${name}" value="${value}"`);
+  expect(xml).toContain(
+    '<failure type="violated" message="client 0 and client 1 hold the lock ' +
+      `(violated after 6 steps in run ${runs}, strategy ${strategy}; seed ${seed}, ${runs} runs, ${steps} steps)">`,
   );
-  expect(xml).toContain("run 2 with seed 5, strategy guided");
+  expect(xml).toContain(`run ${runs} with seed ${seed}, strategy ${strategy}`);
 });
 
 test("test case names do not depend on the seed, the verdict or the command", async () => {
@@ -83,7 +93,7 @@ test("test case names do not depend on the seed, the verdict or the command", as
 });
 
 test("a missing violation or unreached witness is a failure, and an unchecked property is skipped", async () => {
-  const missed = (await reported(["simulate", "basic-paxos/reuse-epoch", "--runs", "5", "--seed", "1"])).xml;
+  const missed = (await reported(["simulate", "basic-paxos/reuse-epoch", "--runs", "5", "--depth", "3"])).xml;
   expect(missed).toMatch(/name="one-value-per-epoch"[^>]*>\s*<failure type="not violated"/);
   const vacuous = (await reported(lock("--set", "bug=no-grant", "--seed", "1"))).xml;
   expect(vacuous).toMatch(/name="everybody-had-it"[^>]*>\s*<failure type="vacuous" message="no run reached/);
@@ -106,8 +116,11 @@ test("the summary has a table of verdicts, and a trace and diagram for each fail
   writeFileSync(join(folder, "lock.ts"), `export * from ${JSON.stringify(fixture("lock.ts"))};\n`);
   const asked = ["simulate", "lock.ts", "--set", "bug=double-grant", "--seed", "1", "--reporter", "github"];
   await run(folder, asked);
-  const summary = settled(readFileSync(join(folder, "reports/simulate.summary.md"), "utf8"), root);
-  await expect(summary).toMatchFileSnapshot("simulation-summary.golden.md");
+  const summary = settledForAnySeed(readFileSync(join(folder, "reports/simulate.summary.md"), "utf8"), root);
+  const { runs, steps } = await simulate(lockModel({ bug: "double-grant" }), { seed: 1 });
+  await expect(summary.replace(`| ${runs} | ${steps} |`, "| RUNS | STEPS |")).toMatchFileSnapshot(
+    "simulation-summary.golden.md",
+  );
 });
 
 test.each(names)("%s does not inject workflow commands into the output of merged runs", async (name) => {

@@ -1,6 +1,6 @@
 // Tests the coverage statistics: distinct states, the runs that visited them, phases, and the coverage curve.
 import fc from "fast-check";
-import { check, simulate } from "synod";
+import { check, simulate, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
@@ -111,8 +111,44 @@ test("the phase is a string field called phase, at the top level or one level do
   expect(phaseIn(7)).toBe(undefined);
 });
 
-test("the coverage report fits the line width", async () => {
-  const { coverage } = await simulate(basicPaxos(), { seed: 1, runs: 500 });
+test("a run counts a state once, however often it returns to it", async () => {
+  const next = ({ hour }: { hour: number }) => ({ hour: (hour + 1) % 3 });
+  const system = transitionSystem({ initial: { hour: 0 }, actions: [{ name: "tick", reads: ["hour"], next }] });
+  const model = { name: "clock", parameters: {}, system, properties: [] };
+  const { coverage, steps } = await simulate(model, { seed: 1, runs: 1, depth: 10, strategy: "uniform" });
+  expect(steps).toBe(10);
+  expect(coverage).toMatchObject({ states: 3, newShare: 1 });
+});
+
+test("the coverage report fits the line width", () => {
+  const coverage = {
+    states: 7080,
+    statesAreMore: false,
+    localStates: 100,
+    newShare: 0.31,
+    estimatedStates: 16_100,
+    newPerThousandRuns: 8083,
+    curve: [0, 2250, 3040, 3480, 4030, 5620, 6410, 6800, 7080].map((states, at) => ({
+      runs: Math.min(64 * at, 500),
+      states,
+    })),
+    exercised: [
+      { sort: "accept", phase: "acceptor", times: 3720 },
+      { sort: "accepted", phase: "proposer proposing", times: 3230 },
+      { sort: "learn", phase: "learner", times: 1250 },
+      { sort: "prepare", phase: "acceptor", times: 3340 },
+      { sort: "promise", phase: "proposer preparing", times: 2380 },
+      { sort: "start", phase: "proposer", times: 1220 },
+    ],
+    missing: [
+      { sort: "accepted", phase: "proposer preparing" },
+      { sort: "accepted", phase: "proposer" },
+      { sort: "promise", phase: "proposer proposing" },
+      { sort: "promise", phase: "proposer" },
+      { sort: "start", phase: "proposer proposing" },
+      { sort: "start", phase: "proposer preparing" },
+    ],
+  };
   const lines = coverageLines(coverage, { ...PAGE, width: 70 });
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(70);
   expect(lines.join("\n")).toMatchInlineSnapshot(`
