@@ -29,8 +29,8 @@ test("a client that never resends violates termination in random runs", async ()
 });
 
 /** Whether the project's test of a configuration reports the violation, for most seeds in place of its own. */
-const isCaught = (edit: ReturnType<typeof withQuorums>, configuration: string, property: string) =>
-  holdsForMostSeeds(3, async (seed) => {
+const isCaught = (edit: ReturnType<typeof withQuorums>, configuration: string, property: string, seeds: number) =>
+  holdsForMostSeeds(seeds, async (seed) => {
     const { node } = await editedProject(edit, { file: "model.test.ts", right: "seed: 1", wrong: `seed: ${seed}` });
     const { status, stderr } = node("vitest/vitest.mjs", "run", "-t", configuration);
     return status === 1 && stderr.includes(property);
@@ -38,12 +38,12 @@ const isCaught = (edit: ReturnType<typeof withQuorums>, configuration: string, p
 
 test("the random runs of its tests reach a gap in the log, which the routine searches do not", async () => {
   const wrong = '?? { client: "client 0", number: 9, command: "a9" }';
-  expect(await isCaught({ file: "leader.ts", right: "?? NOOP", wrong }, "gap", "integrity")).toBe(true);
+  expect(await isCaught({ file: "leader.ts", right: "?? NOOP", wrong }, "gap", "integrity", 7)).toBe(true);
 });
 
 test("the random runs of its tests catch a leader that adopts an outdated vote", async () => {
   const edit = { file: "leader.ts", right: " || vote.epoch > other.epoch", wrong: "" };
-  expect(await isCaught(edit, "duel", "agreement")).toBe(true);
+  expect(await isCaught(edit, "duel", "agreement", 3)).toBe(true);
 });
 
 test("an added timer does not hide a stall", async () => {
