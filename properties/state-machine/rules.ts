@@ -118,13 +118,12 @@ export class Rules {
       if ([...covered.values()].every((end) => end < before)) return "which no snapshot covers";
       return snapshots === "majority" && before > released && "which the snapshots of no majority have covered";
     };
-    for (const [node, before] of [...kept].sort()) {
-      const lack = lackAt(node, before);
-      const earlier = [{ type: "discarded", before, by: node }];
-      if (lack)
-        return { message: `${node} has discarded slot ${before - 1}, ${lack}`, earlier, node, slot: before - 1 };
-    }
-    return undefined;
+    let node: string | undefined;
+    for (const [each, before] of kept) if (lackAt(each, before) && (node === undefined || each < node)) node = each;
+    if (node === undefined) return undefined;
+    const before = this.slotOf(kept, node);
+    const message = `${node} has discarded slot ${before - 1}, ${lackAt(node, before)}`;
+    return { message, earlier: [{ type: "discarded", before, by: node }], node, slot: before - 1 };
   }
 
   private submitted(before: MachineHistory, fact: Submitted, node: string): MachineHistory {

@@ -7,6 +7,7 @@
  *   as reading its source.
  */
 import { types } from "node:util";
+import { memoised } from "../base/memo.ts";
 import { SynodError } from "../errors.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { whatIs } from "../values/value.ts";
@@ -207,13 +208,17 @@ const BLAME = {
 
 let evaluations = 0;
 
+/** The watchdog reads these labels in every evaluation, which is slow for a string that has just been concatenated. */
+const labels = new Map<string, string>();
+const labelOf = (name: string) => `property ${name}`;
+
 /** Returns whether a property or its view is running. */
 export const isEvaluating = (): boolean => evaluations > 0;
 
 function evaluated<T>(name: string, run: () => T): T {
   evaluations++;
   try {
-    return callUserCode(`property ${name}`, run, BLAME);
+    return callUserCode(memoised(labels, name, labelOf), run, BLAME);
   } finally {
     evaluations--;
   }

@@ -6,6 +6,9 @@ import { combined } from "../../base/hash.ts";
 import type { Envelope, Inbox, Network } from "../../define/network.ts";
 import type { Move } from "./moves.ts";
 
+/** Equal messages are adjacent in an unordered mailbox. */
+const isFirstCopy = (arrival: Move, at: number, arrivals: readonly Move[]) => at === 0 || arrival !== arrivals[at - 1];
+
 export class Mailbox {
   readonly network: Network["kind"];
   readonly arrivals: readonly Move[];
@@ -40,8 +43,7 @@ export class Mailbox {
     const { arrivals } = this;
     if (this.network === "fifo")
       return arrivals.filter(({ sender }, at) => at === 0 || sender !== arrivals[at - 1]!.sender);
-    for (let at = 1; at < arrivals.length; at++) if (arrivals[at] === arrivals[at - 1]) return [...new Set(arrivals)];
-    return arrivals;
+    return arrivals.every(isFirstCopy) ? arrivals : arrivals.filter(isFirstCopy);
   }
 
   with(sent: Move): Mailbox {

@@ -7,18 +7,22 @@ import { mapParts, type Value } from "../value.ts";
 
 /** Runs a function with the global `structuredClone` replaced. */
 export function withPlainClones<T>(run: () => T): T {
+  if (isReplaced) return run();
   const original = globalThis.structuredClone;
-  if (original === cloneAsPlain) return run();
   native = original;
   globalThis.structuredClone = cloneAsPlain;
+  isReplaced = true;
   try {
     return run();
   } finally {
+    isReplaced = false;
     globalThis.structuredClone = original;
   }
 }
 
 let native: typeof structuredClone;
+/** The global is an accessor in some versions of Node, which is too slow to ask in every call. */
+let isReplaced = false;
 
 const cloneAsPlain: typeof structuredClone = (value, options) => {
   try {
