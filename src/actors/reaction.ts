@@ -17,7 +17,6 @@ import { type Order, UNCHANGED } from "../values/purity/orders.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import { messageCopy, type PlainCopy } from "../values/purity/plain-copy.ts";
 import { detached, isAsyncNothing, type Returned, returnedBy, stateLeft } from "../values/purity/returned.ts";
-import { callHandler } from "../values/purity/trial.ts";
 import { changed, isTrusted } from "../values/purity/trusted.ts";
 import { asKept, isObject, pathFrom, requireValue, sameValue, type Value } from "../values/value.ts";
 import type { AnyNode, Identity } from "./actors.ts";
@@ -81,8 +80,7 @@ type Beginning = "start" | "restart" | "replace";
 /** Returns the stimulus for delivering a message to a node. */
 export function deliveryTo(node: Address, { on }: AnyNode, { from, message }: Envelope): Stimulus {
   const what = `${node}: ${message.type} from ${from}`;
-  const runWith = (draft: object, context: Delivery, given: Message) =>
-    callHandler(on[message.type], () => on[message.type]?.(draft, given, context));
+  const runWith = (draft: object, context: Delivery, given: Message) => on[message.type]?.(draft, given, context);
   const run: Stimulus["run"] = (draft, context) => runWith(draft, context, message);
   return { what, from, heard: message, run, runWith, isTrusted: isTrusted(on[message.type]) };
 }

@@ -72,6 +72,8 @@ export const ACCEPTABLE = [
   "two-state-invariant",
   // A property is created, but not checked.
   "unchecked-property",
+  // An in-place run seems to fail, but does not when it is replayed.
+  "unconfirmed-run",
   // A property reads a field that never exists.
   "undefined-field",
   // A view returns `undefined`.

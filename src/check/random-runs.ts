@@ -5,10 +5,12 @@
  */
 import { performance } from "node:perf_hooks";
 import type { GuidedRuns } from "../analysis/result.ts";
+import { DistinctWarnings } from "../base/warning.ts";
 import { isEvaluable } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
 import type { Subject } from "../simulate/checked-walk.ts";
-import { Driver, type Extent, extentOf } from "../simulate/driver.ts";
+import { Driver, extentOf, NO_RUNS } from "../simulate/driver.ts";
+import type { Extent } from "../simulate/result.ts";
 import { firstOfEach, type MetFailure, type Plan, type Run } from "../simulate/round.ts";
 import { DEFAULT_DEPTH } from "../simulate/runner.ts";
 import { PORTFOLIO } from "../simulate/strategies.ts";
@@ -39,6 +41,8 @@ interface Outcome {
   readonly failures: readonly MetFailure[];
   readonly exception?: Pick<Run, "thrown"> | undefined;
   readonly guided?: GuidedRuns;
+  /** The warnings about in-place runs that did not replay. */
+  readonly warnings: readonly string[];
 }
 
 export class RandomRuns<State> implements Method {
@@ -55,7 +59,9 @@ export class RandomRuns<State> implements Method {
   readonly reached = new Set<string>();
   readonly exercised = new Set<string>();
   /** The totals of the runs that begin within the granted work. */
-  private accepted = { runs: 0, steps: 0, work: 0 };
+  private accepted = { ...NO_RUNS, work: 0 };
+  private readonly warnings = new DistinctWarnings();
+  private hasStoppedTrials = false;
   private readonly driver: Driver<State>;
   private readonly goal: Goal;
   private readonly workers: WorkerOptions | undefined;
@@ -74,7 +80,8 @@ export class RandomRuns<State> implements Method {
 
   /** The runs and steps of all threads. */
   get extent(): Extent {
-    return this.driver.extent;
+    const { runs, steps } = this.driver.extent;
+    return { runs, steps };
   }
 
   /** Whether the granted work includes the violations that are looked for. */
@@ -113,14 +120,23 @@ export class RandomRuns<State> implements Method {
   }
 
   outcome(ending: Ending): Outcome {
-    if (ending === "answered") return { failures: this.failures };
+    const warnings = [...this.warnings.values()];
+    if (ending === "answered") return { failures: this.failures, warnings };
     // Only a limit lets the runs count that were made ahead of their turn.
     const countsAll = ending === "limit" && !this.isViolated;
-    const { runs, steps } = countsAll ? this.extent : this.accepted;
+    const { runs, steps, inPlace } = countsAll ? this.driver.extent : this.accepted;
+    const guided: GuidedRuns = {
+      seed: PLAN.seed,
+      runs,
+      steps,
+      ...(inPlace.runs > 0 && { inPlace }),
+      ...(this.hasStoppedTrials && { hasStoppedTrials: true }),
+    };
     return {
       failures: countsAll ? this.known : this.failures,
       exception: this.exception,
-      ...(runs > 0 && { guided: { seed: PLAN.seed, runs, steps } }),
+      ...(runs > 0 && { guided }),
+      warnings,
     };
   }
 
@@ -128,6 +144,8 @@ export class RandomRuns<State> implements Method {
     this.accepted = { ...extentOf([run], this.accepted), work: this.accepted.work + run.work };
     for (const witness of run.reached) this.reached.add(witness);
     for (const action of run.exercised) this.exercised.add(action);
+    for (const each of run.warnings) this.warnings.add(each);
+    this.hasStoppedTrials ||= run.hasStoppedTrials;
     this.depth = Math.max(this.depth, run.depth);
     this.failures = firstOfEach([...this.failures, ...run.failures]);
     if (run.end === "thrown" && !this.isViolated) this.exception = run;

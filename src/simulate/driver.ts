@@ -14,6 +14,7 @@ import { givenData } from "../threads/thread.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import { joinPool, WorkerPool } from "../threads/worker-pool.ts";
 import type { Subject } from "./checked-walk.ts";
+import { type Extent, totalOf } from "./result.ts";
 import {
   type MetFailure,
   type Plan,
@@ -31,13 +32,19 @@ const GRACE = 5000;
 /** The number of rounds by which workers may be ahead of the current one. */
 const MOST_AHEAD = 256;
 
-export interface Extent {
-  readonly runs: number;
-  readonly steps: number;
+/** The steps include those of the in-place runs, but the runs do not. */
+export interface Totals extends Extent {
+  readonly inPlace: Extent;
 }
 
-export function extentOf(runs: readonly Run[], before: Extent = { runs: 0, steps: 0 }): Extent {
-  return { runs: before.runs + runs.length, steps: before.steps + sum(runs.map(({ steps }) => steps)) };
+export const NO_RUNS: Totals = { runs: 0, steps: 0, inPlace: totalOf([]) };
+
+export function extentOf(runs: readonly Run[], before = NO_RUNS): Totals {
+  return {
+    runs: before.runs + runs.length,
+    steps: before.steps + sum(runs.map(({ steps }) => steps)),
+    inPlace: totalOf([before, ...runs].map(({ inPlace }) => inPlace)),
+  };
 }
 
 /** The data passed to a worker at startup. */
@@ -61,7 +68,7 @@ export class Driver<State> {
   private nth = 0;
   private runsTaken = 0;
   /** The totals of the rounds before it. */
-  private before: Extent = { runs: 0, steps: 0 };
+  private before = NO_RUNS;
   /** The current round and the later ones, as far as any thread has executed them. */
   private readonly rounds = new Map<number, Round>();
   /** The last round that this thread has begun. */
@@ -80,7 +87,7 @@ export class Driver<State> {
   }
 
   /** The runs and steps of all threads. */
-  get extent(): Extent {
+  get extent(): Totals {
     return [...this.rounds.values()].reduce((before, { runs }) => extentOf(runs, before), this.before);
   }
 

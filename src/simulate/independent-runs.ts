@@ -6,7 +6,7 @@ import type { System } from "../define/system.ts";
 import type { Subject } from "./checked-walk.ts";
 import { Random } from "./random.ts";
 import { type Failure, Runner, type RunnerOptions } from "./runner.ts";
-import { GUIDED } from "./strategies.ts";
+import { GUIDED, STRATEGIES } from "./strategies.ts";
 import { addressesIn } from "./walk/moves.ts";
 import type { Cells } from "./walk/step.ts";
 import type { Position, Schedule } from "./walk/walk.ts";
@@ -39,7 +39,7 @@ export class IndependentRuns<State> {
   /** Throws SYN004 for an invalid strategy or depth. */
   constructor(model: Subject<State>, options: Omit<RunnerOptions, "watch">) {
     const watch = ({ cells }: Position) => {
-      if (this.runner.strategy !== GUIDED) this.latest.states.push(cells);
+      if (this.runner.strategy in STRATEGIES) this.latest.states.push(cells);
     };
     this.runner = new Runner(model, { ...options, watch });
     const { strategies } = this.runner;
@@ -61,7 +61,7 @@ export class IndependentRuns<State> {
     this.latest = { states: [] };
     const end = runner.playFirst(strategy, random, guidedSteps(random));
     const { schedule } = runner;
-    if (strategy !== GUIDED) this.latest.steps = schedule.steps;
+    if (strategy in STRATEGIES) this.latest.steps = schedule.steps;
     const hasCampaign = this.hasCampaigns && end !== "violated" && random.oneIn(CAMPAIGNS.oneIn);
     if (hasCampaign && campaigns === "played") runner.playBriefCampaign(random, this.campaignSteps);
     return { schedule, failure: runner.failures[0], hasCampaign };

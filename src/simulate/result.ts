@@ -1,5 +1,6 @@
 /** The result of a simulation, from which all reports are generated. */
 import type { CommonResult, Counterexample, Inconclusive, PropertyResult, WitnessResult } from "../analysis/result.ts";
+import { sum } from "../base/numbers.ts";
 import type { LimitKind } from "../engine/limits.ts";
 import type { CoverageResult } from "./coverage.ts";
 
@@ -61,11 +62,23 @@ export interface Shard {
   readonly of: number;
 }
 
+/** A number of runs, and of their steps. */
+export interface Extent {
+  readonly runs: number;
+  readonly steps: number;
+}
+
+export function totalOf(extents: readonly Extent[]): Extent {
+  return { runs: sum(extents.map(({ runs }) => runs)), steps: sum(extents.map(({ steps }) => steps)) };
+}
+
 /** Per-round statistics. Shards may keep running after the earliest failure, but later rounds are not counted. */
 export interface RoundFigures {
   /** The number of steps and of cut-off runs in each round, in order. */
   readonly steps: readonly number[];
   readonly cut: readonly number[];
+  /** The in-place runs of each round, if there were any. */
+  readonly inPlace?: readonly Extent[];
   /** Each action, with the first round (0-based) in which it was enabled. */
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean; readonly round?: number }[];
   /** The limit that stopped the simulation early. */
@@ -83,7 +96,12 @@ export interface SimulationResult extends CommonResult {
   readonly shard: Shard;
   /** The number of runs in this shard. */
   readonly runs: number;
+  /** The number of steps, including those of in-place runs. */
   readonly steps: number;
+  /** The in-place runs, if any. They come on top of `runs`, and are checked only for invariants and step properties. */
+  readonly inPlace?: Extent;
+  /** Set if a handler did not return from a trial step. The same seed may then give other runs. */
+  readonly hasStoppedTrials?: true;
   /** `depth` is the maximum number of steps per run, and `cut` is the number of runs cut off at that depth. */
   readonly depth: number;
   readonly cut: number;

@@ -4,6 +4,7 @@ import { confinementFaults } from "./confined.ts";
 import { conformanceFaults } from "./conformance.ts";
 import { diagramLivenessFaults } from "./diagram-liveness.ts";
 import { engineFaults } from "./engines.ts";
+import { inPlaceFaults } from "./in-place-runs.ts";
 import { livenessFaults } from "./liveness.ts";
 import { protocolFaults } from "./protocols.ts";
 import { randomRunFaults } from "./random-runs.ts";
@@ -28,6 +29,7 @@ export const checkerFaults = [
   ...savedFailureFaults,
   ...shrinkingFaults,
   ...randomRunFaults,
+  ...inPlaceFaults,
   ...conformanceFaults,
 ];
 

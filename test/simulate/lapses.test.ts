@@ -71,7 +71,7 @@ test.each<[string, Handler]>([
     },
   ],
   ["stores an invalid value", (self) => void Object.assign(self, { value: Number.NaN })],
-])("a trial step that %s leaves no mark on the result", async (_, onDuplicate) => {
+])("a trial step that %s leaves no mark on the verdict", async (kind, onDuplicate) => {
   const complaint = vi.spyOn(console, "assert");
   onTestFinished(() => complaint.mockRestore());
   let trials = 0;
@@ -81,7 +81,8 @@ test.each<[string, Handler]>([
     return onDuplicate(self, message, context);
   });
   const outcomeOf = async (strategy: string) => {
-    const { verdict, warnings } = await simulate(model, { seed: 1, strategy, runs: 10 });
+    const { verdict, warnings, hasStoppedTrials = false } = await simulate(model, { seed: 1, strategy, runs: 10 });
+    expect(hasStoppedTrials).toBe(kind === "never returns" && strategy === "guided");
     const runner = new Runner(model, { seed: 1, strategy });
     for (let run = 0; run < 10; run++) runner.play(run);
     return { verdict, warnings, bounds: runner.checked.walk.system.reported?.() };
@@ -91,6 +92,18 @@ test.each<[string, Handler]>([
   expect(await outcomeOf("guided")).toEqual(withoutTrials);
   expect(trials).toBeGreaterThan(0);
   expect(complaint).not.toHaveBeenCalled();
+});
+
+test("one timeout of a trial, as after a pause of the machine, changes no answer", () => {
+  let isPaused = false;
+  const { run, isLapse } = afterClearing((self) => {
+    const hangs = isPaused;
+    isPaused = false;
+    while (hangs) self.value++;
+    assign(self);
+  });
+  isPaused = true;
+  expect([isLapse(), isPaused, run.walk.hasStoppedTrials]).toEqual([true, false, false]);
 });
 
 test("mutation testing does not see trial steps", async () => {

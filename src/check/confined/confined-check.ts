@@ -68,7 +68,7 @@ async function withWholeModel<State>(
   if (isFinal(early) || context.deadline() !== undefined) return early;
   if (!check.mayUseRuns) return await withWitnesses(check, early);
   const runs = await sample(check, work);
-  const { failures, guided } = runs.outcome(Number.isFinite(work) ? "abandoned" : "limit");
+  const { failures, guided, warnings } = runs.outcome(Number.isFinite(work) ? "abandoned" : "limit");
   const violated = failures.map(({ property }) => property);
   if (meets(check.goal, violated)) {
     const found = await new Violations(model, context, undefined).addedTo(withoutPasses(early), failures);
@@ -77,6 +77,7 @@ async function withWholeModel<State>(
   const findings = await finishLevels();
   const sampled = {
     ...withReached(findings, runs),
+    warnings: [...findings.warnings, ...warnings],
     external: { ...findings.external, ...(guided && { runs: guided }) },
   };
   return (scope.allowances.signsOfLife ?? 0) > work ? await withWitnesses(check, sampled) : sampled;

@@ -110,7 +110,7 @@ function aboutReporters(command: CommandName): string {
   return WITH_REPORTS.includes(command) ? "comma-separated list, such as text,junit" : "text or json";
 }
 const STRATEGIES =
-  "portfolio (guided runs, and other strategies in turn), guided, uniform, paced, pct, pct-messages, pos, delays, hold, starve, bursts, few, swarm or novelty";
+  "portfolio (all kinds of runs in turn), guided, in-place, uniform, paced, pct, pct-messages, pos, delays, hold, starve, bursts, few, swarm or novelty";
 
 /**
  * Options that are passed through, when given, to the `check`, `simulate` and `shrink` functions under the same names.

@@ -5,8 +5,9 @@
  */
 import { combined, hashOfText } from "../../base/hash.ts";
 import { type Atom, LEAF } from "../walk/atom.ts";
-import { NOTHING } from "../walk/step.ts";
-import { type Schedule, scheduleOf } from "../walk/walk.ts";
+import type { Move } from "../walk/moves.ts";
+import { type Cells, NOTHING } from "../walk/step.ts";
+import { type Position, type Schedule, scheduleOf } from "../walk/walk.ts";
 import type { Comparisons } from "./comparisons.ts";
 import type { FieldWrite, Handled } from "./handled.ts";
 import { changedLocal } from "./participants.ts";
@@ -27,6 +28,14 @@ export interface Lapse {
   readonly schedule: Schedule;
 }
 
+/** A step in which something has shrunk in the component `local`, with the state after it. */
+interface Suspect extends Position {
+  readonly cellsBefore: Cells;
+  readonly last: Move;
+  readonly local: number;
+  readonly handled: Handled | undefined;
+}
+
 interface Tally {
   hits: number;
   /** A rare kind is due at each hit, and any other once its hits have doubled. */
@@ -40,6 +49,8 @@ export class Lapses {
   private readonly tallies = new Map<number, Tally>();
   /** The numbers of examined steps, by a hash of their losses. */
   private readonly steps = new Uint32Array(1024);
+  /** The steps that wait for their trials, which are cheaper in a batch. */
+  private readonly suspects: Suspect[] = [];
 
   constructor(run: GuidedRun, comparisons: Comparisons) {
     this.run = run;
@@ -52,36 +63,25 @@ export class Lapses {
 
   /** Returns the keys of the lapses in the last step. Only a step in which something shrinks is examined. */
   keysOfLastStep(): readonly number[] {
-    const { walk, participants, handled } = this.run;
-    const { last, depth } = walk;
-    if (this.lossesOfLastStep() === 0) return NOTHING;
-    const local = changedLocal(walk, participants)!;
-    const keys: number[] = [];
-    for (let earlier = handled, left = RETRIED; earlier !== undefined && left > 0; earlier = earlier.parent) {
-      if (earlier.node !== last!.actor || earlier.depth === depth) continue;
-      left--;
-      for (const { field } of this.forgotten(earlier, local))
-        keys.push(combined(combined(walk.moveOf(earlier.event).sortHash, last!.sortHash), hashOfText(field)));
-    }
-    return keys;
+    return this.lossesOfLastStep() === 0 ? NOTHING : (this.keysOfEach([this.lastStep()])[0] ?? NOTHING);
   }
 
-  /** Counts the lapses in a sample of the steps, and keeps the run if one of them is due. */
+  /** Keeps a sample of the steps for `examine`. */
   noteStep(): void {
-    const { tallies, steps } = this;
+    const { steps } = this;
     const losses = this.lossesOfLastStep();
     if (losses === 0) return;
     const slot = (losses >>> 0) % steps.length;
     if (steps[slot]! >= SAMPLE.first + SAMPLE.perRun * this.run.number) return;
     steps[slot]!++;
-    let schedule: Schedule | undefined;
-    for (const key of this.keysOfLastStep()) {
-      if (!tallies.has(key) && tallies.size < CAPACITY) tallies.set(key, { hits: 0, dueAt: 1 });
-      const tally = tallies.get(key);
-      if (tally === undefined || ++tally.hits < tally.dueAt || tally.due !== undefined) continue;
-      schedule ??= scheduleOf(this.run.walk);
-      tally.due = { key, schedule };
-    }
+    this.suspects.push(this.lastStep());
+  }
+
+  /** Counts the lapses in the noted steps. Call it before the walk replaces its tables. */
+  examine(): void {
+    if (this.suspects.length === 0) return;
+    const suspects = this.suspects.splice(0);
+    for (const [at, keys] of this.keysOfEach(suspects).entries()) this.count(keys, suspects[at]!);
   }
 
   /** Removes the rarest lapse that is due, with any others of the same run. */
@@ -94,6 +94,51 @@ export class Lapses {
       tally.dueAt = this.isRare(tally) ? 0 : 2 * tally.hits;
     }
     return rarest;
+  }
+
+  private lastStep(): Suspect {
+    const { walk, participants, handled } = this.run;
+    const { cells, cellsBefore, initial, trail, depth, last } = walk;
+    return {
+      cells,
+      cellsBefore,
+      initial,
+      trail,
+      depth,
+      last: last!,
+      local: changedLocal(walk, participants)!,
+      handled,
+    };
+  }
+
+  private keysOfEach(suspects: readonly Suspect[]): number[][] {
+    return this.run.walk.trials.ask(suspects, (suspect) => this.keysOf(suspect));
+  }
+
+  private keysOf(suspect: Suspect): number[] {
+    const { walk } = this.run;
+    const { last, depth, handled } = suspect;
+    const keys: number[] = [];
+    for (let earlier = handled, left = RETRIED; earlier !== undefined && left > 0; earlier = earlier.parent) {
+      if (earlier.node !== last.actor || earlier.depth === depth) continue;
+      left--;
+      for (const { field } of this.forgotten(earlier, suspect))
+        keys.push(combined(combined(walk.moveOf(earlier.event).sortHash, last.sortHash), hashOfText(field)));
+    }
+    return keys;
+  }
+
+  /** Counts the lapses of a step, and keeps its run if one of them is due. */
+  private count(keys: readonly number[], suspect: Suspect): void {
+    const { tallies } = this;
+    let schedule: Schedule | undefined;
+    for (const key of keys) {
+      if (!tallies.has(key) && tallies.size < CAPACITY) tallies.set(key, { hits: 0, dueAt: 1 });
+      const tally = tallies.get(key);
+      if (tally === undefined || ++tally.hits < tally.dueAt || tally.due !== undefined) continue;
+      schedule ??= scheduleOf(suspect);
+      tally.due = { key, schedule };
+    }
   }
 
   private isRare({ hits }: Tally): boolean {
@@ -109,9 +154,9 @@ export class Lapses {
     return this.comparisons.change(cells[local] as Atom, cellsBefore[local] as Atom, last!.sortHash, "only losses");
   }
 
-  /** Returns the writes of an earlier step that the node would make again because of the last step. */
-  private forgotten({ event, writes }: Handled, local: number): readonly FieldWrite[] {
-    const { cells, cellsBefore, trials } = this.run.walk;
+  /** Returns the writes of an earlier step that the node would make again because of a later one. */
+  private forgotten({ event, writes }: Handled, { cells, cellsBefore, local }: Suspect): readonly FieldWrite[] {
+    const { trials } = this.run.walk;
     const move = this.run.walk.moveOf(event).plain;
     const now = cells[local] as Atom;
     const again = trials.cellAfter(move, cells, local) as Atom;

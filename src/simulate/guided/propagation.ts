@@ -1,6 +1,7 @@
 /** Takes the steps of a guided run, and keeps track of their consequences: the messages that they have just sent. */
 import type { Event } from "../../define/event.ts";
 import type { Wiring } from "../../define/system.ts";
+import type { Heuristics } from "../heuristics.ts";
 import type { ModelTime } from "../model-time.ts";
 import type { Random } from "../random.ts";
 import type { Mailbox } from "../walk/mailbox.ts";
@@ -10,6 +11,7 @@ import { nodesByRole, type Participant } from "./participants.ts";
 
 /** The run that is extended. */
 export interface Driven {
+  readonly heuristics: Heuristics;
   readonly walk: Walk<unknown>;
   readonly time: ModelTime;
   readonly participants: readonly Participant[];

@@ -1,6 +1,7 @@
 /** The current run of a campaign. It keeps to the limits, and can return to any state that it has saved. */
 import type { Event } from "../../define/event.ts";
 import type { CheckedWalk, Checkpoint } from "../checked-walk.ts";
+import { type Heuristics, heuristicsWithout } from "../heuristics.ts";
 import type { ModelTime } from "../model-time.ts";
 import type { Random } from "../random.ts";
 import { drawnFrom, type Step } from "../walk/step.ts";
@@ -36,6 +37,7 @@ export class GuidedRun implements Driven {
   readonly time: ModelTime;
   readonly participants: readonly Participant[];
   readonly most: Required<Extent>;
+  readonly heuristics: Heuristics;
   /** The number of the run in its campaign. Sweeps and focuses do not count. */
   number = 0;
   /** The length and the cost, as `Extent` counts them. */
@@ -47,7 +49,9 @@ export class GuidedRun implements Driven {
   onStep: (() => void) | undefined;
   private saved: Saved | undefined;
 
-  constructor(checked: CheckedWalk<unknown>, { depth, length = depth, cost = Number.POSITIVE_INFINITY }: Extent) {
+  constructor(checked: CheckedWalk<unknown>, extent: Extent, heuristics = heuristicsWithout()) {
+    const { depth, length = depth, cost = Number.POSITIVE_INFINITY } = extent;
+    this.heuristics = heuristics;
     this.checked = checked;
     this.walk = checked.walk;
     this.time = checked.time;
@@ -113,7 +117,7 @@ export class GuidedRun implements Driven {
   }
 
   duplicateLate(random: Random): Pending | undefined {
-    if (this.cost >= this.most.cost || !this.hasRoomFor(2)) return undefined;
+    if (!this.heuristics.lateDuplicates || this.cost >= this.most.cost || !this.hasRoomFor(2)) return undefined;
     const pending = duplicatedLate(this.checked, random);
     if (pending === undefined) return undefined;
     this.cost++;

@@ -1,52 +1,44 @@
 /**
  * During a trial, a handler may get a message that no run would give it, so even a correct one may complain or loop
- * forever. Its console is silenced, and a call that does not return is stopped.
+ * forever. Its console is silenced, and a timeout stops it.
  */
 import { Console } from "node:console";
 import { Writable } from "node:stream";
 import { type Context, createContext, Script } from "node:vm";
+import { during } from "../../base/running.ts";
+import { withPlainClones } from "./structured-clone.ts";
 
-const TIMEOUT_MS = 100;
-/** One timeout may be a pause of the machine. A handler that has two within so many calls gets no more trials. */
-const PROBATION = 1000;
+/** A batch of trials takes about a millisecond. Any longer, and a loop that allocates could fill the heap. */
+const TIMEOUT_MS = 1000;
 
 let isActive = false;
 let silent: Console | undefined;
 /** Only a script can be stopped without ending its thread. */
 let runner: { readonly script: Script; readonly context: Context } | undefined;
-/** For each handler that has timed out, the calls that must still return before it is trusted again. */
-const probations = new WeakMap<object, number>();
 
 export const isOnTrial = (): boolean => isActive;
 
-export function onTrial<T>(compute: () => T): T {
+/** Makes trials under one timeout. Each call starts a thread, which takes longer than several trials. */
+export function onTrial(makeTrials: () => void): "finished" | "timed out" {
   const outer = { isActive, console: globalThis.console };
   silent ??= new Console(new Writable({ write: (_chunk, _encoding, done) => done() }));
+  runner ??= { script: new Script("makeTrials()"), context: createContext() };
+  const { script, context } = runner;
   globalThis.console = silent;
   isActive = true;
+  context.makeTrials = makeTrials;
   try {
-    return compute();
-  } finally {
-    isActive = outer.isActive;
-    globalThis.console = outer.console;
-  }
-}
-
-/** Makes a call of a handler. During a trial, it throws if the handler does not return. */
-export function callHandler<T>(handler: object | undefined, call: () => T): T {
-  if (!isActive || handler === undefined) return call();
-  const probation = probations.get(handler) ?? 0;
-  if (probation > PROBATION) throw new Error("the handler gets no more trials");
-  if (probation > 0) probations.set(handler, probation - 1);
-  runner ??= { script: new Script("call()"), context: createContext() };
-  runner.context.call = call;
-  try {
-    return runner.script.runInContext(runner.context, { timeout: TIMEOUT_MS, displayErrors: false });
+    // A timeout skips the `finally` blocks within the script, so these two restore what a call of user code changes.
+    during("a trial step", () =>
+      withPlainClones(() => script.runInContext(context, { timeout: TIMEOUT_MS, displayErrors: false })),
+    );
+    return "finished";
   } catch (thrown) {
-    const hasTimedOut = (thrown as { code?: unknown } | null)?.code === "ERR_SCRIPT_EXECUTION_TIMEOUT";
-    if (hasTimedOut) probations.set(handler, probation + PROBATION);
+    if ((thrown as { code?: unknown } | null)?.code === "ERR_SCRIPT_EXECUTION_TIMEOUT") return "timed out";
     throw thrown;
   } finally {
-    runner.context.call = undefined;
+    context.makeTrials = undefined;
+    isActive = outer.isActive;
+    globalThis.console = outer.console;
   }
 }

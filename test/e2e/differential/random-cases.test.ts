@@ -27,6 +27,8 @@ const CASES: Readonly<Record<Kind, number>> = {
   "replays and shrunk runs": 5,
   "random runs": 3,
   "guided runs": 4,
+  "in-place runs": 10,
+  "in-place runs with choices and faults": 6,
   "checks and simulations": 4,
   "checks in turns": 6,
   "recorded histories": 100,

@@ -1,0 +1,19 @@
+/** What reports say about the random runs that take shortcuts: in-place runs, and trial steps. */
+import { count, plural } from "../base/numbers.ts";
+import { isOfRuns, type Result } from "./run.ts";
+
+export const STOPPED_TRIALS =
+  "a handler did not return when it was tried on a repeated message or timer, so such trials were switched off; " +
+  "this seed may not always give the same runs";
+
+const runsIn = (result: Result) => (isOfRuns(result) ? result : (result.guided ?? result.external?.runs));
+
+/** Returns an empty string if there were no in-place runs. */
+export function inPlaceText(result: Result): string {
+  const { inPlace } = runsIn(result) ?? {};
+  if (inPlace === undefined) return "";
+  const steps = isOfRuns(result) ? ` (${count(inPlace.steps)} of the steps)` : "";
+  return `plus ${plural(inPlace.runs, "in-place run")}${steps}, checked for invariants only`;
+}
+
+export const stoppedTrialsText = (result: Result): string => (runsIn(result)?.hasStoppedTrials ? STOPPED_TRIALS : "");
