@@ -49,3 +49,21 @@ jobs:
         with:
           name: fixed-cases
           path: test/differential/cases/
+
+  # Random runs of the protocols, with drawn bounds and a new seed.
+  simulate:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci
+      - run: npm run simulate -- paxos/drawn raft/drawn replicated-log/drawn --time 20m
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: traces
+          path: reports/traces/

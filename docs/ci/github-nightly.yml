@@ -31,10 +31,10 @@ jobs:
           key: synod-nightly-traces-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: synod-nightly-traces-
       # Stop before the deadline: a job that GitHub kills saves no results.
-      # A configuration that reaches --time is inconclusive, so choose --runs to finish well before it.
+      # Each configuration runs for --time, so lower that, or name some, if you have more than 15.
       # The run number is a seed that all shards share, and that changes every night.
       - run: >-
-          timeout 170m node_modules/.bin/synod simulate --time 60m --runs 100k --save
+          timeout 170m node_modules/.bin/synod simulate --time 10m --save
           --seed ${{ github.run_number }} --shard ${{ matrix.shard }}/${{ strategy.job-total }}
       # Upload the results even if the simulation failed or timed out.
       # Keep reports/traces/: only the shard that finds a failure writes its HTML page.

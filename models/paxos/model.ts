@@ -19,9 +19,9 @@ const parameters = {
   clients: integer({ default: 1, min: 1, max: 5, about: "the number of clients" }),
   requests: integer({ default: 2, min: 1, max: 9, about: "the number of requests of each client" }),
   outstanding: integer({ default: 1, min: 1, max: 9, about: "how many requests a client pipelines" }),
-  timeouts: integer({ default: 1, max: 9, about: "how often a timer of server 1 may fire" }),
+  timeouts: integer({ default: 1, max: 99, about: "how often a timer of server 1 may fire" }),
   retries: flag({ default: false, about: "client 0 may spend the timeouts too, to resend its requests" }),
-  restarts: integer({ default: 0, max: 9, about: "how often a node may crash" }),
+  restarts: integer({ default: 0, max: 99, about: "how often a node may crash" }),
   snapshots: flag({ default: false, about: "servers take snapshots and discard their logs" }),
   lossy: flag({ default: false, about: "messages are lost and duplicated, and any node may time out" }),
 };
@@ -85,6 +85,21 @@ export const paxos = defineModel({
       about: "Five servers, two clients and every fault, for random runs.",
       set: { servers: 5, clients: 2, outstanding: 2, timeouts: 6, restarts: 2, snapshots: true, lossy: true },
       simulateOnly: true,
+    },
+    {
+      name: "drawn",
+      about: "Random runs draw the sizes, and generous numbers of faults.",
+      set: { lossy: true },
+      draw: {
+        servers: [3, 3, 3, 4, 5],
+        clients: { min: 1, max: 3 },
+        requests: { min: 1, max: 4 },
+        outstanding: { min: 1, max: 3 },
+        timeouts: { min: 1, max: 16 },
+        restarts: { min: 0, max: 7 },
+        snapshots: [false, true],
+      },
+      where: ({ clients, requests }) => clients * requests > 1,
     },
   ],
   build(bounds) {

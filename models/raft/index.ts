@@ -105,6 +105,20 @@ export const raft = defineModel({
       set: { servers: 5, terms: 4, timeouts: 9, commands: 4, commandsPerTerm: 2, restarts: 2 },
       simulateOnly: true,
     },
+    {
+      name: "drawn",
+      about: "Random runs draw the sizes, generous numbers of terms and faults, and whether the members change.",
+      draw: {
+        servers: { min: 3, max: 5 },
+        terms: { min: 2, max: 9 },
+        timeouts: { min: 2, max: 24 },
+        commands: { min: 1, max: 9 },
+        commandsPerTerm: { min: 1, max: 3 },
+        restarts: { min: 0, max: 5 },
+        members: ["fixed", "change"],
+      },
+      where: ({ terms, commands }) => commands <= terms,
+    },
     ...Object.entries<Bug>(bugs).map(([name, { about, source, violates, needs, stages }]) => ({
       name,
       about: `Seeded bug (${source}): ${about}`,

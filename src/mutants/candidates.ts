@@ -61,7 +61,9 @@ const keyOf = (model: Model, target: Target): string =>
 
 /** Returns all sound configurations, and those of seeded bugs with the bug switched off. */
 function writtenFor(model: Model, base: Target): Target[] {
-  return model.configurations.flatMap(({ name: configuration, expect }) => {
+  return model.configurations.flatMap(({ name: configuration, expect, draw }) => {
+    // A mutant is compared with the original step by step, which needs one system.
+    if (draw !== undefined) return [];
     const target = { ...base, configuration, set: {} };
     if (expect === undefined) return [target];
     const set = repairOf(model.parameters, model.configurations, valuesOf(model, target));

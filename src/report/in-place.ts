@@ -1,5 +1,7 @@
 /** What reports say about the random runs that take shortcuts: in-place runs, and trial steps. */
+
 import { count, plural } from "../base/numbers.ts";
+import { IN_PLACE } from "../simulate/strategies.ts";
 import { isOfRuns, type Result } from "./run.ts";
 
 export const STOPPED_TRIALS =
@@ -8,10 +10,13 @@ export const STOPPED_TRIALS =
 
 const runsIn = (result: Result) => (isOfRuns(result) ? result : (result.guided ?? result.external?.runs));
 
-/** Returns an empty string if there were no in-place runs. */
+/** Returns an empty string if in-place runs were neither made nor asked for. */
 export function inPlaceText(result: Result): string {
   const { inPlace } = runsIn(result) ?? {};
-  if (inPlace === undefined) return "";
+  const wasAsked =
+    isOfRuns(result) && result.strategy === IN_PLACE && result.asExpected && result.failures.length === 0;
+  if (inPlace === undefined)
+    return wasAsked ? "no in-place runs: the model has no invariants, or does not support them" : "";
   const steps = isOfRuns(result) ? ` (${count(inPlace.steps)} of the steps)` : "";
   return `plus ${plural(inPlace.runs, "in-place run")}${steps}, checked for invariants only`;
 }

@@ -91,8 +91,8 @@ function resultData(outcome: AnyOutcome): object {
   };
 }
 
-function runData({ start, steps, loop, evidence }: Counterexample, trace: string | undefined): object {
-  return { start, steps: steps.length, loop, evidence: writable(evidence), trace };
+function runData({ parameters, start, steps, loop, evidence }: Counterexample, trace: string | undefined): object {
+  return { parameters, start, steps: steps.length, loop, evidence: writable(evidence), trace };
 }
 
 function shrunkData({ counterexample, trace, isShortest, stoppedBy, error }: ShrunkFailure): object {

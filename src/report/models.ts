@@ -30,7 +30,7 @@ export function modelData(model: Model) {
     parameters: Object.entries(model.parameters).map(([name, { default: value, about, accepts }]) => {
       return { name, default: value, about, accepts };
     }),
-    configurations: configurations.map(({ name, full = false, ...configuration }) => {
+    configurations: configurations.map(({ name, full = false, where: _, ...configuration }) => {
       return { name: name === "" ? modelName : `${modelName}/${name}`, ...configuration, full };
     }),
     properties: properties.map(({ name, kind, about, source }) => ({ name, kind, about, source })),

@@ -2,7 +2,9 @@
  * Shrinks runs that end in an exception of the model. Such a run violates the property that nothing throws (see
  * `subjectOf`), so the usual passes apply. Only the same exception counts: one of the same kind from the same place.
  */
+
 import { reproduced } from "../analysis/counterexample.ts";
+import { instanceOf } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
 import { withFinalProperties } from "../define/property-list.ts";
 import {
@@ -18,8 +20,9 @@ import type { Events } from "../trace/retrace.ts";
 import { asViolation, identityOf, NOTHING_THROWS } from "../trace/throwing.ts";
 import type { Trace } from "../trace/trace-file.ts";
 import { violable } from "./candidates.ts";
+import { shrinkWithParameters } from "./drawn.ts";
 import { Runs, type Shrinkable } from "./runs.ts";
-import { type Effort, type Failure, type ShrinkOptions, type Shrunk, shrinkWith } from "./shrink.ts";
+import type { Effort, Failure, ShrinkOptions, Shrunk } from "./shrink.ts";
 import { Stages, skip } from "./stages.ts";
 
 /** A run whose last step throws, or at whose end a property throws. */
@@ -35,9 +38,13 @@ export async function shrinkException<State>(
   options: ShrinkOptions & Effort,
 ): Promise<ModelError> {
   try {
-    const whole = withFinalProperties(model);
-    const shrunk = await shrinkThrowing(whole, throwingOf(error.run), options);
+    const shrunk = await shrinkThrowing(
+      model.draws ? model : withFinalProperties(model),
+      throwingOf(error.run),
+      options,
+    );
     if (shrunk === undefined) return error;
+    const whole = withFinalProperties(instanceOf(model, shrunk.parameters));
     const { isShortest, stoppedBy, evidence } = shrunk;
     return withRun(whole, error, new ThrownAfter(evidence.details.thrown, shrunk), { isShortest, stoppedBy });
   } catch {
@@ -52,7 +59,7 @@ const FEW_STAGES = 25;
 export function shrinkExceptionSync<State>(model: Checkable<State>, error: ModelError): ModelError {
   try {
     const whole = withFinalProperties(model);
-    const { model: watched, property } = sameException(whole, throwingOf(error.run));
+    const { model: watched, property } = sameException(whole, throwingOf(error.run))(whole);
     const simplest = Stages.of(watched, property as Shrinkable<unknown>, error.run)?.bestAfter(FEW_STAGES);
     if (simplest === undefined) return error;
     const { evidence } = reproduced(watched.system.fresh(), property, simplest);
@@ -68,26 +75,26 @@ export function shrinkThrowing<State>(
   run: Throwing,
   options: ShrinkOptions & Effort,
 ): Promise<Shrunk | undefined> {
-  return shrinkWith(sameException(model, run).model, run, options, skip);
+  const subjectIn = sameException(instanceOf(model, run.parameters), run);
+  return shrinkWithParameters(model, run, { ...options, subjectOf: (instance) => subjectIn(instance).model }, skip);
 }
 
-function throwingOf({ property, initial, steps }: ExceptionRun): Throwing {
-  if (property === undefined) return { property: NOTHING_THROWS, verdict: "step threw", initial, steps };
-  return { property, verdict: "property threw", initial, steps };
+function throwingOf({ property, initial, steps, parameters }: ExceptionRun): Throwing {
+  if (property === undefined) return { property: NOTHING_THROWS, verdict: "step threw", initial, steps, parameters };
+  return { property, verdict: "property threw", initial, steps, parameters };
 }
 
 /**
- * Returns the subject that only the run's own exception violates. Its property rethrows any other, which rejects the
- * candidate, because a replay would end there.
+ * Returns a function that gives an instance the subject that only the run's own exception violates. Its property
+ * rethrows any other, which rejects the candidate, because a replay would end there.
  */
-function sameException<State>(model: Checkable<State>, run: Throwing): Subject {
-  const any = subjectOf(model, run);
-  const wanted = identityAtEnd(any, run);
-  if (wanted === undefined) return any;
-  return subjectOf(model, run, (thrown) => {
-    if (identityOf(thrown) !== wanted) throw thrown;
+function sameException<State>(model: Checkable<State>, run: Throwing): (instance: Checkable<State>) => Subject {
+  const wanted = identityAtEnd(subjectOf(model, run), run);
+  const ifWanted = (thrown: unknown) => {
+    if (wanted !== undefined && identityOf(thrown) !== wanted) throw thrown;
     return asViolation(thrown);
-  });
+  };
+  return (instance) => subjectOf(instance, run, ifWanted);
 }
 
 /** Returns the identity of the exception that ends a run, if there is one. The model may have changed since. */

@@ -103,7 +103,7 @@ export class Driver<State> {
 
   /** Returns the timers that only the timeout budget may have kept from firing in this thread's runs. */
   stoppedTimers(): readonly StoppedTimer[] {
-    return this.own?.runner.checked.stoppedTimers() ?? [];
+    return this.own?.runner?.checked.stoppedTimers() ?? [];
   }
 
   /** Returns the next round of the plan, if it has ended. */

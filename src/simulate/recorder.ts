@@ -5,12 +5,14 @@ import { memoised } from "../base/memo.ts";
 import { sum } from "../base/numbers.ts";
 import { isLiveness } from "../define/property.ts";
 import type { Subject } from "./checked-walk.ts";
-import type { Part } from "./conclusion.ts";
 import type { RoundCoverage } from "./coverage.ts";
 import { CoverageRecorder } from "./coverage-recorder.ts";
+import type { DrawsResult } from "./draws/tally.ts";
+import type { Inventory } from "./inventory.ts";
+import type { ThreadPart } from "./part.ts";
 import { type RunEnd, Runner, type RunnerOptions } from "./runner.ts";
 import { GUIDED } from "./strategies.ts";
-import { type Waited, WaitTally } from "./waits.ts";
+import { WaitTally } from "./waits.ts";
 
 export interface Statistics {
   readonly coverage: RoundCoverage;
@@ -18,21 +20,41 @@ export interface Statistics {
   readonly warnings: readonly string[];
   /** The thread id, and that thread's findings over all its rounds so far. */
   readonly thread: number;
-  readonly part: Omit<Part, "goalTimes"> & { readonly goalTimes: ReadonlyMap<string, Waited> };
+  readonly part: ThreadPart;
+  /** With drawn parameters: the draws of this round, and what their instances have. */
+  readonly drawn?: { readonly tally: DrawsResult; readonly inventory: Inventory };
 }
 
-export class Recorder<State> {
+/** The 0-based position of a round in its shard, and among the rounds of all shards. */
+export interface RoundPlace {
+  readonly nth: number;
+  readonly number: number;
+}
+
+/** Supplies the runner for each run of a thread, and may keep statistics. */
+export interface Recording<State> {
+  runnerFor(run: number, place: RoundPlace): Runner<State>;
+  endRun?(run: number, end: RunEnd): void;
+  endRound?(place: RoundPlace): Statistics;
+}
+
+export class Recorder<State> implements Recording<State> {
   /** The runner whose runs are recorded. */
   readonly runner: Runner<State>;
   private readonly coverage: CoverageRecorder<unknown>;
   private readonly waits: ReadonlyMap<string, WaitTally>;
   private readonly reached = new Map<string, number>();
+  private readonly timesReached = new Map<string, number>();
   private readonly enabled = new Map<string, number>();
 
   constructor(subject: Subject<State>, options: RunnerOptions) {
     this.runner = new Runner(subject, { ...options, watch: (walk) => this.coverage.note(walk) });
     this.coverage = new CoverageRecorder<unknown>(subject.system);
     this.waits = new Map(subject.properties.filter(isLiveness).map(({ name }) => [name, new WaitTally()]));
+  }
+
+  runnerFor(): Runner<State> {
+    return this.runner;
   }
 
   endRun(run: number, end: RunEnd): void {
@@ -42,18 +64,21 @@ export class Recorder<State> {
     // A guided run skips from one state to another, so its waits would say nothing about typical runs.
     for (const { property, met, wait } of strategy === GUIDED ? [] : checked.progress.monitors)
       this.waits.get(property.name)?.addRun(met, wait && checked.walk.depth - wait.since);
-    for (const { property, isDecided } of checked.evaluator.properties)
-      if (property.kind === "sometimes" && isDecided) memoised(this.reached, property.name, () => run + 1);
+    for (const { property, isDecided } of checked.evaluator.properties) {
+      if (property.kind !== "sometimes" || !isDecided) continue;
+      memoised(this.reached, property.name, () => run + 1);
+      this.timesReached.set(property.name, (this.timesReached.get(property.name) ?? 0) + 1);
+    }
   }
 
-  endRound({ nth, number }: { readonly nth: number; readonly number: number }): Statistics {
+  endRound({ nth, number }: RoundPlace): Statistics {
     const { checked } = this.runner;
     for (const action of checked.walk.exercised) memoised(this.enabled, action, () => number);
     const { part } = this;
     return { coverage: this.coverage.take(), warnings: nth === 0 ? checked.warnings() : [], thread: threadId, part };
   }
 
-  private get part(): Statistics["part"] {
+  private get part(): ThreadPart {
     const { properties, recoveries } = this.runner.checked.evaluator;
     const { monitors } = this.runner.checked.progress;
     const evaluations = new Map(properties.map(({ property, evaluations }) => [property.name, evaluations]));
@@ -68,6 +93,7 @@ export class Recorder<State> {
       neverWaiting: namesOf(recoveries.filter(({ continuations }) => !continuations.hasWaited)),
       undecided: new Map(properties.map(({ property, continuations }) => [property.name, continuations.undecided])),
       reached: new Map(this.reached),
+      timesReached: new Map(this.timesReached),
       enabled: new Map(this.enabled),
     };
   }

@@ -1,8 +1,10 @@
 /** The result of a simulation, from which all reports are generated. */
+
 import type { CommonResult, Counterexample, Inconclusive, PropertyResult, WitnessResult } from "../analysis/result.ts";
 import { sum } from "../base/numbers.ts";
 import type { LimitKind } from "../engine/limits.ts";
 import type { CoverageResult } from "./coverage.ts";
+import type { DrawsResult } from "./draws/tally.ts";
 
 /**
  * - `violated`: some run violated a property.
@@ -53,6 +55,8 @@ export interface SimulatedProperty extends Pick<PropertyResult, OfProperty> {
 export interface SimulatedWitness extends Pick<WitnessResult, "name" | "about" | "definedAt"> {
   /** The first run (1-based) that reached the witness. */
   readonly run?: number;
+  /** With drawn parameters, the number of runs that reached it, unless a failure stopped the simulation. */
+  readonly runs?: number;
 }
 
 /** One of several parts into which a simulation is split. */
@@ -81,6 +85,8 @@ export interface RoundFigures {
   readonly inPlace?: readonly Extent[];
   /** Each action, with the first round (0-based) in which it was enabled. */
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean; readonly round?: number }[];
+  /** With drawn parameters, describes the model, since shards need not meet the same properties. */
+  readonly definition?: string;
   /** The limit that stopped the simulation early. */
   readonly stoppedBy?: LimitKind;
 }
@@ -105,6 +111,8 @@ export interface SimulationResult extends CommonResult {
   /** `depth` is the maximum number of steps per run, and `cut` is the number of runs cut off at that depth. */
   readonly depth: number;
   readonly cut: number;
+  /** The drawn parameters, if any. `parameters` then has only the others, and a counterexample has all of its own. */
+  readonly draws?: DrawsResult;
   readonly failures: readonly RunFailure[];
   readonly properties: readonly SimulatedProperty[];
   readonly witnesses: readonly SimulatedWitness[];

@@ -1,10 +1,12 @@
 /** The values of `schedules`: a run as a predicate sees it, together with what is needed to shrink and print it. */
+
 import { reproduced } from "../analysis/counterexample.ts";
 import type { Counterexample } from "../analysis/result.ts";
 import { count, plural } from "../base/numbers.ts";
 import { warning } from "../base/warning.ts";
 import type { Address, Event, Message } from "../define/event.ts";
 import { emitWarnings } from "../define/fields.ts";
+import { setToIn } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
 import type { Effect, Read, System } from "../define/system.ts";
 import { IMPURE, reasonOf, SynodError } from "../errors.ts";
@@ -12,7 +14,8 @@ import { PAGE } from "../report/parts/layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
 import { traceOf } from "../report/trace/trace-of.ts";
 import { type Candidate, candidatesOf, violable } from "../shrink/candidates.ts";
-import type { IndependentRun, IndependentRuns } from "../simulate/independent-runs.ts";
+import { lowerInstances, movedTo, type Placed, withLowerParameters } from "../shrink/lower-parameters.ts";
+import type { IndependentRun } from "../simulate/independent-runs.ts";
 import { resolved } from "../simulate/runner.ts";
 import { type Cells, valuesOf } from "../simulate/walk/step.ts";
 import type { Schedule } from "../simulate/walk/walk.ts";
@@ -22,11 +25,13 @@ import { type Replay, replay } from "../trace/replay.ts";
 import { messagesSentBy } from "../trace/sent.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { sameValue } from "../values/value.ts";
-import type { Demand } from "./demand.ts";
 import { followUpOf } from "./follow-up.ts";
+import type { Source } from "./sources.ts";
 
 /** A run of a model. fast-check prints it as a readable trace. */
 export interface Run<State> {
+  /** The values of all parameters in this run, including those that were drawn. */
+  readonly parameters: Checkable["parameters"];
   readonly events: readonly Event[];
   /**
    * The states as properties see them, starting with the initial state. There is one more state than there are events.
@@ -46,13 +51,6 @@ export interface StepOutput {
   readonly sent: readonly { readonly from: Address; readonly to: Address; readonly message: Message }[];
   /** The events that the step records, if an observer sees them. */
   readonly recorded: readonly unknown[];
-}
-
-/** What all runs of an arbitrary share. */
-export interface Source<State> {
-  readonly model: Checkable<State>;
-  readonly runs: IndependentRuns<State>;
-  readonly demand: Demand;
 }
 
 interface Origin<State> {
@@ -77,6 +75,7 @@ const FIELDS: Record<keyof Run<unknown>, PropertyDescriptor> = {
   states: fieldOf((drawn) => drawn.readStates()),
   // Copying or comparing a run must not replay it.
   outputs: { ...fieldOf((drawn) => drawn.readOutputs()), enumerable: false },
+  parameters: { ...fieldOf((drawn) => ({ ...drawn.source.model.parameters })), enumerable: false },
 };
 
 function fieldOf(read: (drawn: Drawn<unknown>) => unknown): PropertyDescriptor {
@@ -115,7 +114,8 @@ export class Drawn<State> {
     this.source = source;
     this.candidate = candidate;
     this.origin = origin;
-    this.failure = violated && reproduced(system.fresh(), violated, { ...resolved(system.fresh(), candidate), loop });
+    const failure = violated && reproduced(system.fresh(), violated, { ...resolved(system.fresh(), candidate), loop });
+    this.failure = failure && source.all.model.draws ? { ...failure, ...setToIn(source.model) } : failure;
     // fast-check calls this to print the value. A trace is saved only for runs that get printed.
     const printed = { [Symbol.for("fast-check/toStringMethod")]: () => `\n${this.textOrError()}\n` };
     Object.defineProperty(printed, DRAWN, { value: this });
@@ -123,7 +123,7 @@ export class Drawn<State> {
   }
 
   readFailure(): Counterexample | undefined {
-    this.source.demand.noteVerdict();
+    this.source.all.demand.noteVerdict();
     return this.failure;
   }
 
@@ -135,21 +135,21 @@ export class Drawn<State> {
   }
 
   readEvents(): readonly Event[] {
-    this.source.demand.noteSteps();
+    this.source.all.demand.noteSteps();
     this.events ??= this.candidate.steps.map(({ event }) => copyOf(event));
     return this.events;
   }
 
   readStates(): readonly State[] {
-    const { model, runs, demand } = this.source;
-    demand.noteSteps();
+    const { model, runs, all } = this.source;
+    all.demand.noteSteps();
     this.states ??= runs.statesOf(this.candidate).map((cells) => snapshotOf(model.system, cells));
     return this.states;
   }
 
   readOutputs(): readonly StepOutput[] {
-    const { model, runs, demand } = this.source;
-    demand.noteSteps();
+    const { model, runs, all } = this.source;
+    all.demand.noteSteps();
     this.outputs ??= outputsOf(
       model.system.fresh("trusting"),
       this.candidate,
@@ -185,12 +185,35 @@ export class Drawn<State> {
       const drawn = this.confirmed(candidate, { parent: this, lengthAtFirst });
       if (drawn !== undefined) yield drawn;
     }
+    for (const { instance, violated, ...run } of this.withLowerValues()) {
+      const lower = source.all.withValues(instance.parameters);
+      const candidate = { ...run, violated: lower.model.properties.find(({ name }) => name === violated?.name) };
+      const drawn = this.confirmed(candidate, { parent: this, lengthAtFirst }, lower);
+      if (drawn !== undefined) yield drawn;
+    }
+  }
+
+  /** Yields the run with lower values of the drawn parameters. */
+  private *withLowerValues(): Generator<Placed<State>> {
+    const { model: instance, all } = this.source;
+    const { initial, steps, violated } = this.candidate;
+    const from = { initial, steps, instance };
+    const checking = (each: Checkable<State>) => ({ system: each.system, properties: violable(each) });
+    // Each candidate that fails starts the passes again, so a violation first tries to lower all values at once.
+    const lowest = violated === undefined ? from : withLowerParameters(all.model, from, checking);
+    if (lowest !== from) yield lowest;
+    for (const name of Object.keys(all.model.draws?.values ?? {}))
+      for (const lower of lowerInstances(all.model, instance.parameters, name)) yield* movedTo(lower, from, checking);
   }
 
   /** Rejects a candidate that cannot be replayed, because an error here would hide the failure being shrunk. */
-  private confirmed(candidate: Candidate<State>, origin: Origin<State>): Drawn<State> | undefined {
+  private confirmed(
+    candidate: Candidate<State>,
+    origin: Origin<State>,
+    source = this.source,
+  ): Drawn<State> | undefined {
     try {
-      return new Drawn(this.source, candidate, origin);
+      return new Drawn(source, candidate, origin);
     } catch {
       return undefined;
     }

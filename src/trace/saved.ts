@@ -2,11 +2,15 @@
  * Saved failures are traces from earlier runs. They are replayed before the search, since a limit may stop the search
  * before it finds them again.
  */
+
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { withText } from "../base/shell.ts";
+import { canDraw } from "../define/draws.ts";
 import type { Evidence } from "../define/evidence.ts";
+import { fixedIn, instanceOf, setToIn } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
+import type { ParameterValue } from "../define/parameters.ts";
 import { isEvaluable, isLiveness } from "../define/property.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
@@ -94,6 +98,7 @@ function tracesIn(root: string, folder: string, onError: (failure: unknown) => v
  * has the properties that the check leaves out. Throws a ModelError if a trace ends in an exception, as a search would.
  */
 export function retriedOn<State>(model: Checkable<State>, saved: readonly SavedFailure[], whole = model): Retried[] {
+  if (model.draws !== undefined) return saved.flatMap((each) => retriedOnInstance(model, each, whole));
   const own = saved.filter(({ trace }) => isAbout(trace, model));
   return own.flatMap((each): Retried | [] => {
     const { trace } = each;
@@ -108,6 +113,14 @@ export function retriedOn<State>(model: Checkable<State>, saved: readonly SavedF
     const missing = missingFor(model, trace, lacksProperty);
     return missing === undefined ? retried : { ...retried, missing };
   });
+}
+
+function retriedOnInstance<State>(model: Checkable<State>, saved: SavedFailure, whole: Checkable<State>): Retried[] {
+  const { parameters } = saved.trace;
+  if (!isAbout(saved.trace, model)) return [];
+  const instance = instanceOf(model, parameters);
+  const retried = retriedOn(instance, [saved], instanceOf(whole, parameters));
+  return retried.map((each) => (each.outcome === "fails" ? { ...each, ...setToIn(instance) } : each));
 }
 
 /**
@@ -148,13 +161,20 @@ export function guardsNothing(retried: Retried): boolean {
   return near?.isVacuous === true || (missing !== undefined && !isExhausted);
 }
 
-/** Whether a trace belongs to this model: the names match, and so do all the parameters they have in common. */
-export function isAbout({ model: name, parameters }: Trace, model: Pick<Checkable, "name" | "parameters">): boolean {
+/**
+ * Whether a trace belongs to this model: the names match, and so do all the parameters they have in common. Drawn
+ * parameters match if their values could be drawn.
+ */
+export function isAbout(
+  { model: name, parameters }: Trace,
+  model: Pick<Checkable, "name" | "parameters" | "draws">,
+): boolean {
+  const isSame = ([key, value]: [string, ParameterValue]) =>
+    !Object.hasOwn(parameters, key) || canonicalText(parameters[key]) === canonicalText(value);
   return (
     baseOf(name) === baseOf(model.name) &&
-    Object.entries(model.parameters).every(
-      ([key, value]) => !Object.hasOwn(parameters, key) || canonicalText(parameters[key]) === canonicalText(value),
-    )
+    Object.entries(fixedIn(model).parameters).every(isSame) &&
+    (model.draws === undefined || canDraw(model.draws, parameters))
   );
 }
 

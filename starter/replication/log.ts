@@ -12,7 +12,7 @@ const parameters = {
   replicas: integer({ default: 2, min: 1, max: 5, about: "the number of replicas" }),
   clients: integer({ default: 1, min: 1, max: 3, about: "the number of clients" }),
   requests: integer({ default: 2, min: 1, max: 3, about: "the number of requests of each client" }),
-  restarts: integer({ default: 0, max: 3, about: "how often a replica may crash" }),
+  restarts: integer({ default: 0, max: 9, about: "how often a replica may crash" }),
 };
 
 const { observers, properties } = replicatedStateMachine({ program: counter });
@@ -42,6 +42,11 @@ export const log = defineModel({
       set: { replicas: 1, clients: 2, requests: 1, restarts: 1 },
     },
     { name: "large", about: "for `synod simulate`", set: { replicas: 3, clients: 2, restarts: 2 }, simulateOnly: true },
+    {
+      name: "drawn",
+      about: "`synod simulate` draws these bounds",
+      draw: { replicas: { min: 1, max: 5 }, clients: [1, 2, 3], requests: [1, 2, 3], restarts: { min: 0, max: 7 } },
+    },
   ],
   build: (values) => ({
     system: actorSystem({ ...nodesAndFaults(values), observers }),

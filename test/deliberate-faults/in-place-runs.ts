@@ -70,9 +70,9 @@ export const inPlaceFaults: readonly CaughtByTest[] = [
   },
   {
     what: "in place, a run that did not replay was dropped silently",
-    file: "src/simulate/in-place/runs.ts",
-    right: "if (isConfirmed || !this.isTrusted) return;",
-    wrong: "if (this.isTrusted) return;",
+    file: "src/simulate/in-place/batches.ts",
+    right: "if (this.unconfirmed.has(violated?.name)) return;",
+    wrong: "if (violated) return;",
     test,
     name: "is a warning, in any shard",
   },

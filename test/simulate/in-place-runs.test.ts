@@ -135,8 +135,8 @@ test.each([
 
 test("a limit stops a batch within a run", () => {
   let steps = 0;
-  const runner = new Runner(large(), { strategy: "in-place", isOver: () => ++steps >= 1000 });
-  expect([runner.play(0), steps]).toEqual(["left", 1000]);
+  const runner = new Runner(large(), { strategy: "in-place", isOver: () => ++steps >= 300 });
+  expect([runner.play(0), steps]).toEqual(["left", 300]);
 });
 
 test("a suspect run that does not replay is a warning, in any shard", async () => {
@@ -146,6 +146,17 @@ test("a suspect run that does not replay is a warning, in any shard", async () =
   expect(second.failures).toEqual([]);
   expect(second.namedWarnings).toContainEqual(unconfirmed);
   expect(merged([first, second]).namedWarnings).toContainEqual(unconfirmed);
+});
+
+test("a property whose run does not replay leaves the others their in-place runs", async () => {
+  const { inPlace } = await simulate(overflowing(), { seed: 1, runs: 5, strategy: "in-place" });
+  expect(inPlace?.runs).toBeGreaterThan(10);
+});
+
+test("a limit that strikes while a failure is being confirmed does not lose it", () => {
+  const isOver = () => runner.checked.steps > 0;
+  const runner: Runner<View> = new Runner<View>(modelOf(peers(), shorterThan(2)), { strategy: "in-place", isOver });
+  expect(runner.play(0)).toBe("violated");
 });
 
 test("a check reports a suspect run that does not replay", async () => {

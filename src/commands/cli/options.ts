@@ -1,7 +1,9 @@
 /** The command-line options. Each is declared once, and the declaration drives both parsing and the help text. */
+
 import { isDeepStrictEqual, parseArgs } from "node:util";
 import { warning } from "../../base/warning.ts";
 import { ENGINES, MOST_EXTERNAL } from "../../check/options.ts";
+import type { Draw } from "../../define/draws.ts";
 import { suggestion } from "../../define/names.ts";
 import type { SetTo } from "../../define/parameters.ts";
 import { SynodError } from "../../errors.ts";
@@ -79,7 +81,10 @@ function onlyTrace(given: Given, name: string): string | undefined {
   return last(given);
 }
 
-const settings = (given: Given): SetTo["parameters"] => Object.fromEntries(given.map(assignment));
+const settings = (given: Given): SetTo["parameters"] =>
+  Object.fromEntries(given.map((text) => assignment("--set", text)));
+const draws = (given: Given): Draw =>
+  Object.fromEntries(given.map((text) => assignment("--draw", text)).map(([name, values]) => [name, valuesIn(values)]));
 const reporters = (given: Given): string[] => names(lastOr("text")(given).split(","));
 
 const EVERY = COMMAND_NAMES.join(" ");
@@ -154,6 +159,7 @@ const LIMITS = {
 /** All options, in the order in which the help lists them. */
 const OPTIONS = {
   set: option("--set name=value", "override a parameter (repeatable)", BUILDING, settings),
+  draw: option("--draw name=values", "draw a parameter, as in servers=3..5 or 3,5 (repeatable)", "simulate", draws),
   with: option("--with FILE", "add the properties that a file exports (repeatable)", ADDING, names),
   properties: option("--property NAME", "check only this property, plus witnesses (repeatable)", EVALUATING, names),
   from: option("--from WITNESS", "start counting at this witness", "costs", last, "the initial state"),
@@ -212,19 +218,25 @@ const OPTIONS = {
   noColor: option("--no-color", "disable colours, like NO_COLOR", EVERY, isGiven),
 };
 
-function assignment(text: string): [string, string] {
+/** Reads a range, or a comma-separated list. */
+function valuesIn(text: string): NonNullable<Draw[string]> {
+  const [, min, max] = /^(-?\d+)\.\.(-?\d+)$/.exec(text) ?? [];
+  if (min !== undefined) return { min: Number(min), max: Number(max) };
+  return text === "" ? [] : names(text.split(","));
+}
+
+function assignment(flag: string, text: string): [string, string] {
   const at = text.indexOf("=");
   if (at > 0) return [text.slice(0, at).trim(), text.slice(at + 1).trim()];
-  throw new SynodError("badParameter", `--set takes name=value, not ${JSON.stringify(text)}`);
+  throw new SynodError("badParameter", `${flag} takes name=value, not ${JSON.stringify(text)}`);
 }
 
 /**
  * These options affect results, so a command that does not support one must reject it. Other unsupported options are
  * ignored with a warning.
  */
-const ESSENTIAL = "set with properties near external from to reduce merge shard save strict format reporters".split(
-  " ",
-);
+const ESSENTIAL =
+  "set draw with properties near external from to reduce merge shard save strict format reporters".split(" ");
 
 type Values<Table extends Readonly<Record<string, Option>>> = {
   readonly [Name in keyof Table]: ReturnType<Table[Name]["read"]>;

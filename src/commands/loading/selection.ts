@@ -1,6 +1,8 @@
 /** Selects configurations according to the command-line arguments and options. */
+
 import { relative, resolve } from "node:path";
 import { quoted, withText } from "../../base/shell.ts";
+import { drawing } from "../../define/draws.ts";
 import { addedTo, type Checkable, type Model, withWarnings } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
 import { SynodError } from "../../errors.ts";
@@ -22,7 +24,7 @@ export interface Chosen {
    * Metadata that is available without rebuilding the model. Absent if the definition throws; the search reports that
    * error.
    */
-  readonly outline?: Pick<Checkable, "name" | "parameters" | "definedAt" | "addedAt">;
+  readonly outline?: Pick<Checkable, "name" | "parameters" | "definedAt" | "addedAt" | "draws">;
   /** The model's file, if it was given on the command line. */
   readonly file: string | undefined;
   /** The files whose properties were added with `--with`, if any. */
@@ -59,6 +61,17 @@ export function selectorOf(entry: Entry): string {
 
 export const build = ({ model, configuration, warnings = [] }: Entry, set: Options["set"]): Checkable =>
   withWarnings(configuration === undefined ? model(set) : model.configured(configuration, set), warnings);
+
+/** Like `build`, but also draws the parameters of `--draw`. They replace what the configuration has for them. */
+function buildDrawing(entry: Entry, set: Options["set"], draw: Options["draw"]): Checkable {
+  if (Object.keys(draw).length === 0) return build(entry, set);
+  const own = configurationOf(entry);
+  const configuration = { ...own, draw: { ...own?.draw, ...draw } };
+  return drawing(nameOf(entry), entry.model.parameters, configuration, set, (values) => build(entry, values));
+}
+
+const configurationOf = ({ model, configuration }: Entry) =>
+  model.configurations.find(({ name }) => name === configuration);
 
 /** Resolves the command-line arguments, defaulting to all models. Throws SYN001 or SYN005. */
 export async function entriesFor(
@@ -126,12 +139,12 @@ export async function choose(folder: string, options: Options, which: "all" | "s
 
 /** Like `choose`, but also returns the models that are selected as a whole, and their `simulateOnly` configurations. */
 export async function selectionOf(folder: string, options: Options, which: "all" | "sound" = "all") {
-  const { words, set, full, properties } = options;
+  const { words, set, draw, full, properties } = options;
   if (options.near !== undefined)
     return { chosen: await chosenNear(folder, options, options.near), simulateOnly: [], models: [] };
-  const hasSettings = Object.keys(set).length > 0;
+  const hasSettings = Object.keys({ ...set, ...draw }).length > 0;
   const named = await entriesFor(folder, options);
-  if (words.length === 0 && hasSettings && named.length > 1) throw modelNeededFor(set, named);
+  if (words.length === 0 && hasSettings && named.length > 1) throw modelNeededFor(options, named);
   const isWholeModel = ({ configuration }: Entry) => configuration === undefined && !hasSettings;
   const all = named.flatMap((entry): Entry[] => {
     if (!isWholeModel(entry)) return [entry];
@@ -176,7 +189,9 @@ async function chosenNear(folder: string, options: Options, path: string): Promi
   const entries = named.filter(isAsked);
   const chosen = entries.map((entry) => {
     const name = nameAmong(entries, entry, folder);
-    if (entry.configuration !== undefined) return chosenFrom(entry, name, options);
+    const drawn = Object.entries(trace.parameters).filter(([each]) => configurationOf(entry)?.draw?.[each]);
+    if (entry.configuration !== undefined)
+      return chosenFrom(entry, name, { ...options, set: { ...Object.fromEntries(drawn), ...options.set } });
     const set = { ...changedIn(trace, entry.model), ...options.set };
     return chosenFrom(entry, isOwn(entry) && entries.length === 1 ? trace.model : name, { ...options, set });
   });
@@ -199,12 +214,23 @@ function changedIn(trace: Trace, { parameters }: Model): Options["set"] {
 }
 
 /** The example names a model that has the parameters, if there is one. */
-function modelNeededFor(set: Options["set"], entries: readonly Entry[]): SynodError {
-  const fitting = entries.find(({ model }) => Object.keys(set).every((name) => name in model.parameters));
-  return new SynodError("badParameter", "--set needs the name of a model, because there are several", {
-    hint: `Example: synod check ${fitting?.model.modelName ?? "<model>"}${settingsText(set)}`,
+function modelNeededFor({ set, draw }: Options, entries: readonly Entry[]): SynodError {
+  const fitting = entries.find(({ model }) =>
+    Object.keys({ ...set, ...draw }).every((name) => name in model.parameters),
+  );
+  const [flag, command] = Object.keys(draw).length > 0 ? ["--draw", "simulate"] : ["--set", "check"];
+  return new SynodError("badParameter", `${flag} needs the name of a model, because there are several`, {
+    hint: `Example: synod ${command} ${fitting?.model.modelName ?? "<model>"}${settingsText(set)}${drawText(draw)}`,
   });
 }
+
+const drawText = (draw: Options["draw"]): string =>
+  Object.entries(draw)
+    .map(
+      ([name, values = []]) =>
+        ` --draw ${quoted(`${name}=${"min" in values ? `${values.min}..${values.max}` : values}`)}`,
+    )
+    .join("");
 
 export const settingsText = (set: Options["set"]): string =>
   Object.entries(set)
@@ -239,17 +265,25 @@ export function sameAmong(chosen: readonly Chosen[], wanted: Pick<Chosen, "name"
  * caches.
  */
 function chosenFrom(entry: Entry, name: string, options: Options): Chosen {
-  const { model, configuration, file } = entry;
-  const { set } = options;
-  const about = [model.about, model.configurations.find((each) => each.name === configuration)?.about ?? ""] as const;
-  const words = `${selectorOf(entry)}${settingsText(set)}${withText(options.with)}`;
+  const { model, file } = entry;
+  const { set, draw } = options;
+  const about = [model.about, configurationOf(entry)?.about ?? ""] as const;
+  const words = `${selectorOf(entry)}${settingsText(set)}${drawText(draw)}${withText(options.with)}`;
   const added = options.with.length > 0 && { with: options.with };
   const settingFor = (property: string) =>
     settingThatAdds(property, model.parameters, (change) => build(entry, { ...set, ...change }));
-  const chosen = { name, file, ...added, about, words, settingFor, build: () => ({ ...build(entry, set), name }) };
+  const chosen = {
+    name,
+    file,
+    ...added,
+    about,
+    words,
+    settingFor,
+    build: () => ({ ...buildDrawing(entry, set, draw), name }),
+  };
   try {
-    const { parameters, definedAt, addedAt } = build(entry, set);
-    return { ...chosen, outline: { name, parameters, definedAt, addedAt } };
+    const { parameters, definedAt, addedAt, draws } = chosen.build();
+    return { ...chosen, outline: { name, parameters, definedAt, addedAt, ...(draws && { draws }) } };
   } catch (failure) {
     if (failure instanceof SynodError && (failure.kind === "badParameter" || failure.kind === "unknownOption"))
       throw failure;
@@ -306,5 +340,10 @@ function settingHint([first]: readonly Chosen[], property: string): string | und
 /** Keeps the named properties, and drops the expected violation if its property is not among them. */
 export function narrowed({ expect, ...model }: Checkable, names: readonly string[]): Checkable {
   const properties = model.properties.filter(({ name, kind }) => names.includes(name) || kind === "sometimes");
-  return { ...model, properties, ...(expect && names.includes(expect.violates) && { expect }) };
+  const { draws } = model;
+  // Another draw may have further properties.
+  const ofDraws = draws && {
+    draws: { ...draws, build: (values: Options["set"]) => narrowed(draws.build(values), names) },
+  };
+  return { ...model, ...ofDraws, properties, ...(expect && names.includes(expect.violates) && { expect }) };
 }

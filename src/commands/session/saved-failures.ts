@@ -129,7 +129,8 @@ function withParameters({ path, trace }: SavedFailure, others: Checkable["parame
 
 /** Returns the configurations that have the parameters of a trace. */
 function configurationsOf(model: Model, { trace }: SavedFailure) {
-  return model.configurations.filter(({ set }) => {
+  return model.configurations.filter(({ set, draw }) => {
+    if (draw !== undefined) return false;
     const parameters = { ...defaultsOf(model), ...set } as Checkable["parameters"];
     return isAbout(trace, { name: model.modelName, parameters });
   });

@@ -191,7 +191,8 @@ class Session {
       if ("gone" in answer || answer.result.failures.length === 0) return { ...described, ...answer, ...files };
       const original = { ...described, ...answer, ...files };
       const shrunk = await this.shrunk(chosen, original, source);
-      return { ...original, result: await this.saver.saveShrunk(chosen, shrunk, files) };
+      const kept = this.saver.keepDrawn(chosen, shrunk, files);
+      return { ...original, kept, result: await this.saver.saveShrunk(chosen, shrunk, files) };
     } catch (thrown) {
       const elapsed = (performance.now() - startedAt) / 1000;
       return await this.errorOutcome(chosen, described, thrown, elapsed);
@@ -202,7 +203,8 @@ class Session {
   private async outcomeAsFound(chosen: Chosen, outcome: Simulated | Broken, lost: SynodError): Promise<AnyOutcome> {
     if ("result" in outcome) {
       const noted = withShrinkingError(outcome.result, this.job.options, lost.message);
-      return { ...outcome, result: await this.saver.saveShrunk(chosen, noted, outcome) };
+      const kept = this.saver.keepDrawn(chosen, noted, outcome);
+      return { ...outcome, kept, result: await this.saver.saveShrunk(chosen, noted, outcome) };
     }
     const { error, exception } = outcome;
     // Drop the stack, which would point to this thread rather than to the model.

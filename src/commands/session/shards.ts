@@ -117,9 +117,11 @@ export function requireRelated(shards: readonly [AnyShard, ...AnyShard[]]): void
 /** What a simulation's result contains about its model, regardless of the runs. */
 const DEFINITION: Readonly<Record<string, (result: SimulationResult) => unknown>> = {
   parameters: ({ parameters }) => parameters,
-  properties: ({ properties }) => properties.map(({ name, kind }) => [name, kind]),
-  witnesses: ({ witnesses }) => witnesses.map(({ name }) => name),
-  actions: ({ rounds }) => rounds.actions.map(({ name, isIdle }) => [name, isIdle]),
+  // With drawn parameters, the next three depend on the draws.
+  definitions: ({ rounds }) => rounds.definition,
+  properties: ({ draws, properties }) => !draws && properties.map(({ name, kind }) => [name, kind]),
+  witnesses: ({ draws, witnesses }) => !draws && witnesses.map(({ name }) => name),
+  actions: ({ draws, rounds }) => !draws && rounds.actions.map(({ name, isIdle }) => [name, isIdle]),
   "expected violations": ({ expected = "" }) => expected,
 };
 

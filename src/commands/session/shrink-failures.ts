@@ -3,6 +3,7 @@
  * `synod shrink`: without `--verbose`, those listed as "also violated" and the expected violations of several selected
  * configurations. Each shard shrinks its own failure, so `synod merge` needs no model.
  */
+
 import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
 import type { Counterexample } from "../../analysis/result.ts";
@@ -10,8 +11,9 @@ import { lookingAt } from "../../base/running.ts";
 import { reasonOf } from "../../errors.ts";
 import { accountOf } from "../../report/account.ts";
 import type { ShownFailure, ShownResult, ShrunkFailure } from "../../report/run.ts";
+import { shrinkWithParameters } from "../../shrink/drawn.ts";
 import { shrinkException } from "../../shrink/exception.ts";
-import { counterexampleIn, type ShrinkOptions, shrinkWith, TIME } from "../../shrink/shrink.ts";
+import { counterexampleIn, type ShrinkOptions, TIME } from "../../shrink/shrink.ts";
 import type { SimulationResult } from "../../simulate/result.ts";
 import { ModelError } from "../../trace/exception.ts";
 import type { Options } from "../cli/options.ts";
@@ -47,7 +49,7 @@ export async function shrunkFailures(
     // A simulation does not audit the failures on the way to an expected one.
     const isAudited = result.expected === undefined || result.expected === original.property;
     const confirmed = isAudited ? [original] : [];
-    const shrunk = await shrinkWith(build(), original, { ...budget.left, confirmed }, note).catch(note);
+    const shrunk = await shrinkWithParameters(build(), original, { ...budget.left, confirmed }, note).catch(note);
     if (shrunk === undefined) return { counterexample: original, isShortest: false, error };
     const { isShortest, stoppedBy } = shrunk;
     const counterexample = counterexampleIn(shrunk);

@@ -1,5 +1,8 @@
 /** Saves the trace and HTML page of each failure in the `--out` folder and, with `--save`, in `traces/`. */
+
 import { basename, join, resolve } from "node:path";
+import type { Counterexample } from "../../analysis/result.ts";
+import { instanceOf } from "../../define/instances.ts";
 import { accountOf, shortestText } from "../../report/account.ts";
 import type { Explanation, Picture } from "../../report/page/picture.ts";
 import { present } from "../../report/parts/layout.ts";
@@ -21,9 +24,10 @@ import type { keepFailure } from "../../shrink/keep.ts";
 import { digestOf } from "../../trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../../trace/exception.ts";
 import type { ReplayedStep } from "../../trace/replay.ts";
-import { textOfEvents } from "../../trace/retrace.ts";
+import { type Events, textOfEvents } from "../../trace/retrace.ts";
 import { KEPT } from "../../trace/saved.ts";
 import { type Trace, writeTrace } from "../../trace/trace-file.ts";
+import { sameValue } from "../../values/value.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { Chosen } from "../loading/selection.ts";
@@ -59,7 +63,7 @@ interface SavedFiles {
   trace?: string;
   replay?: string;
   picture?: string | undefined;
-  kept?: string;
+  kept?: string | undefined;
 }
 
 type FilesByProperty = Pick<Found, "traces" | "replays" | "kept" | "pictures" | "explanations">;
@@ -90,7 +94,10 @@ export class TraceSaver {
     for (const { counterexample, random } of accountOf(result).failures) {
       const origin = { ...originOf(terminal.folder, chosen), random };
       const files = await this.save(chosen, traceOf(result, counterexample, origin), counterexample.steps, {
-        isKept: counterexample.property !== result.expected && (counterexample.saved === undefined || isOfNear),
+        isKept:
+          counterexample.parameters === undefined &&
+          counterexample.property !== result.expected &&
+          (counterexample.saved === undefined || isOfNear),
         hasPage,
         isCompared: !result.asExpected,
         notes: [shortestText(result, counterexample)].filter((note) => note !== ""),
@@ -111,7 +118,7 @@ export class TraceSaver {
   async saveShrunk(chosen: Chosen, result: ShownResult, originals: FilesByProperty): Promise<ShownResult> {
     const filesOf = ({ counterexample: original, run, strategy }: ShownFailure, { counterexample }: ShrunkFailure) => {
       const { property, steps } = counterexample;
-      if (textOfEvents(counterexample) === textOfEvents(original)) {
+      if (isSameRun(counterexample, original)) {
         const { traces, replays, pictures, explanations } = originals;
         const explanation = explanations?.get(property);
         return {
@@ -140,6 +147,27 @@ export class TraceSaver {
     return { ...result, failures };
   }
 
+  /**
+   * With `--save`, keeps the failures that have drawn parameters, and returns the paths of all kept ones. This waits
+   * for the shrinker, because a check searches the runs near a kept trace, which the drawn bounds would not allow.
+   */
+  keepDrawn(chosen: Chosen, result: ShownResult, { kept = new Map() }: FilesByProperty): ReadonlyMap<string, string> {
+    const { terminal, canWrite, onWriteError } = this.context;
+    const all = new Map(kept);
+    for (const { counterexample, shrunk, random } of accountOf(result).failures) {
+      const { property, parameters } = counterexample;
+      if (parameters === undefined || random === undefined || property === result.expected || !canWrite()) continue;
+      const origin = { ...originOf(terminal.folder, chosen), random };
+      try {
+        const path = this.keep(chosen, traceOf(result, shrunk?.counterexample ?? counterexample, origin));
+        if (path !== undefined) all.set(property, path);
+      } catch (thrown) {
+        onWriteError(thrown);
+      }
+    }
+    return all;
+  }
+
   /** Describes the error that aborted a configuration. If model code threw it, also saves the run that led to it. */
   async saveError(chosen: Chosen, thrown: unknown): Promise<SavedError> {
     const { folder } = this.context.terminal;
@@ -160,7 +188,7 @@ export class TraceSaver {
   /** Saves the shrunk run of an exception next to the original, unless they are the same. */
   async saveShrunkError(chosen: Chosen, shrunk: ModelError, { error, exception }: SavedError): Promise<SavedError> {
     const { run } = shrunk;
-    if (exception !== undefined && textOfEvents(exception) === textOfEvents(run))
+    if (exception !== undefined && isSameRun(exception, run))
       return { error, exception: { ...exception, shrinking: run.shrinking } };
     const withOriginal = { ...run, original: error.trace, kept: exception?.kept };
     return await this.saveError(chosen, new ModelError(shrunk, withOriginal));
@@ -168,6 +196,13 @@ export class TraceSaver {
 
   async end(): Promise<void> {
     await this.comparison?.end();
+  }
+
+  /** Returns the path of the regression test, or undefined without `--save`. */
+  private keep({ build }: Chosen, trace: Trace): string | undefined {
+    const { terminal, keepFailure } = this.context;
+    const kept = keepFailure?.(resolve(terminal.folder, KEPT), instanceOf(build(), trace.parameters), trace);
+    return kept && join(KEPT, kept.name);
   }
 
   private async addComparison(picture: Picture, { file, outline }: Chosen, trace: Trace): Promise<Picture> {
@@ -185,9 +220,11 @@ export class TraceSaver {
     { isKept, hasPage, isCompared, isShrunk, ...notes }: SaveOptions,
   ): Promise<SavedFiles> {
     const { build, whole = build } = chosen;
-    const { terminal, options, keepFailure, canWrite, onWriteError } = this.context;
+    const { terminal, options, canWrite, onWriteError } = this.context;
     const { folder } = terminal;
-    const drawn = hasPage ? pictureOfTrace(whole, trace, steps, notes) : undefined;
+    const drawn = hasPage
+      ? pictureOfTrace(() => instanceOf(whole(), trace.parameters), trace, steps, notes)
+      : undefined;
     const picture = drawn && isCompared ? await this.addComparison(drawn, chosen, trace) : drawn;
     const files: SavedFiles = { property: trace.property, explanation: picture?.explanation };
     if (!canWrite()) return files;
@@ -201,7 +238,7 @@ export class TraceSaver {
       writeTrace(resolve(folder, path), trace);
       files.trace = path;
       files.replay = replayLine(terminal.invocationOf("replay"), path, chosen);
-      if (isKept && keepFailure) files.kept = join(KEPT, keepFailure(resolve(folder, KEPT), build(), trace).name);
+      if (isKept) files.kept = this.keep(chosen, trace);
       const overview = options.reporters.includes("html") && { check: "../check.html" };
       files.picture = picture && savePage(folder, path, { ...picture, replay: files.replay, ...overview });
     } catch (thrown) {
@@ -210,6 +247,11 @@ export class TraceSaver {
     return files;
   }
 }
+
+type Run = Events & Pick<Counterexample, "parameters">;
+
+const isSameRun = (one: Run, other: Run): boolean =>
+  textOfEvents(one) === textOfEvents(other) && sameValue(one.parameters, other.parameters);
 
 function byProperty<T>(saved: readonly SavedFiles[], select: (files: SavedFiles) => T | undefined): Map<string, T> {
   const values = new Map<string, T>();

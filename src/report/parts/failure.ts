@@ -34,6 +34,7 @@ export function failureText(saved: Saved, failure: Failure, options: Screen, mor
   const isExpected = original.property === result.expected;
   const isShorter = counterexample.steps.length < original.steps.length;
   const trace = traces?.get(original.property);
+  const { parameters = result.parameters, changed = result.changed } = counterexample;
   const view: TraceView = {
     ...counterexample,
     mark: isExpected ? "✓" : "✗",
@@ -44,7 +45,7 @@ export function failureText(saved: Saved, failure: Failure, options: Screen, mor
       isExpected && "as expected",
     ).join(", "),
     explanation,
-    notes: [...notesOn(result, failure), briefSettings(result), ...more],
+    notes: [...notesOn(result, failure), briefSettings({ parameters, changed }), ...more],
     commands: {
       replay,
       page: saved.pictures && picture,

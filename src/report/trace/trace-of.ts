@@ -21,7 +21,7 @@ export function traceOf(
     tool: TOOL,
     model: name,
     ...origin,
-    parameters,
+    parameters: run.parameters ?? parameters,
     property,
     verdict: "violated",
     evidence: writable(evidence),

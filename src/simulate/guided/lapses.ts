@@ -29,7 +29,7 @@ export interface Lapse {
 }
 
 /** A step in which something has shrunk in the component `local`, with the state after it. */
-interface Suspect extends Position {
+interface Shrinkage extends Position {
   readonly cellsBefore: Cells;
   readonly last: Move;
   readonly local: number;
@@ -50,7 +50,7 @@ export class Lapses {
   /** The numbers of examined steps, by a hash of their losses. */
   private readonly steps = new Uint32Array(1024);
   /** The steps that wait for their trials, which are cheaper in a batch. */
-  private readonly suspects: Suspect[] = [];
+  private readonly shrinkages: Shrinkage[] = [];
 
   constructor(run: GuidedRun, comparisons: Comparisons) {
     this.run = run;
@@ -74,14 +74,14 @@ export class Lapses {
     const slot = (losses >>> 0) % steps.length;
     if (steps[slot]! >= SAMPLE.first + SAMPLE.perRun * this.run.number) return;
     steps[slot]!++;
-    this.suspects.push(this.lastStep());
+    this.shrinkages.push(this.lastStep());
   }
 
   /** Counts the lapses in the noted steps. Call it before the walk replaces its tables. */
   examine(): void {
-    if (this.suspects.length === 0) return;
-    const suspects = this.suspects.splice(0);
-    for (const [at, keys] of this.keysOfEach(suspects).entries()) this.count(keys, suspects[at]!);
+    if (this.shrinkages.length === 0) return;
+    const shrinkages = this.shrinkages.splice(0);
+    for (const [at, keys] of this.keysOfEach(shrinkages).entries()) this.count(keys, shrinkages[at]!);
   }
 
   /** Removes the rarest lapse that is due, with any others of the same run. */
@@ -96,7 +96,7 @@ export class Lapses {
     return rarest;
   }
 
-  private lastStep(): Suspect {
+  private lastStep(): Shrinkage {
     const { walk, participants, handled } = this.run;
     const { cells, cellsBefore, initial, trail, depth, last } = walk;
     return {
@@ -111,32 +111,32 @@ export class Lapses {
     };
   }
 
-  private keysOfEach(suspects: readonly Suspect[]): number[][] {
-    return this.run.walk.trials.ask(suspects, (suspect) => this.keysOf(suspect));
+  private keysOfEach(shrinkages: readonly Shrinkage[]): number[][] {
+    return this.run.walk.trials.ask(shrinkages, (shrinkage) => this.keysOf(shrinkage));
   }
 
-  private keysOf(suspect: Suspect): number[] {
+  private keysOf(shrinkage: Shrinkage): number[] {
     const { walk } = this.run;
-    const { last, depth, handled } = suspect;
+    const { last, depth, handled } = shrinkage;
     const keys: number[] = [];
     for (let earlier = handled, left = RETRIED; earlier !== undefined && left > 0; earlier = earlier.parent) {
       if (earlier.node !== last.actor || earlier.depth === depth) continue;
       left--;
-      for (const { field } of this.forgotten(earlier, suspect))
+      for (const { field } of this.forgotten(earlier, shrinkage))
         keys.push(combined(combined(walk.moveOf(earlier.event).sortHash, last.sortHash), hashOfText(field)));
     }
     return keys;
   }
 
   /** Counts the lapses of a step, and keeps its run if one of them is due. */
-  private count(keys: readonly number[], suspect: Suspect): void {
+  private count(keys: readonly number[], shrinkage: Shrinkage): void {
     const { tallies } = this;
     let schedule: Schedule | undefined;
     for (const key of keys) {
       if (!tallies.has(key) && tallies.size < CAPACITY) tallies.set(key, { hits: 0, dueAt: 1 });
       const tally = tallies.get(key);
       if (tally === undefined || ++tally.hits < tally.dueAt || tally.due !== undefined) continue;
-      schedule ??= scheduleOf(suspect);
+      schedule ??= scheduleOf(shrinkage);
       tally.due = { key, schedule };
     }
   }
@@ -155,7 +155,7 @@ export class Lapses {
   }
 
   /** Returns the writes of an earlier step that the node would make again because of a later one. */
-  private forgotten({ event, writes }: Handled, { cells, cellsBefore, local }: Suspect): readonly FieldWrite[] {
+  private forgotten({ event, writes }: Handled, { cells, cellsBefore, local }: Shrinkage): readonly FieldWrite[] {
     const { trials } = this.run.walk;
     const move = this.run.walk.moveOf(event).plain;
     const now = cells[local] as Atom;

@@ -11,8 +11,8 @@ const RETRIED = 12;
 /** On an ordered network, one in so many of the messages that are in the way is lost. */
 const LOST = 5;
 
-/** A node that has just ignored a message that may wait gets only one in so many of the others of that type. */
-const DESPITE_OTHERS = 6;
+/** A follower that ignores one request ignores them all. Until its state changes, only one in so many is tried. */
+const THROTTLED = 6;
 
 /** What has been learned about a type of message. */
 interface TypeRecord {
@@ -42,8 +42,8 @@ export class Deliveries {
     if (run.network === "fifo" && !this.clearWayFor(packet)) return false;
     const record = this.recordOf(packet);
     const { actor } = packet;
-    const isHopeless = record.lastIgnored[actor] !== undefined && run.isIgnored(record.lastIgnored[actor]);
-    if (run.isIgnored(packet) || (isHopeless && mayWait(record) && !run.random.oneIn(DESPITE_OTHERS))) return false;
+    const isThrottled = record.lastIgnored[actor] !== undefined && run.isIgnored(record.lastIgnored[actor]);
+    if (run.isIgnored(packet) || (isThrottled && mayWait(record) && !run.random.oneIn(THROTTLED))) return false;
     const isRetry = packet.ignoredIn !== 0;
     const isTaken = run.deliver(packet);
     if (isRetry) record.retries++;

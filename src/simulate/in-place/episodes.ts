@@ -30,7 +30,7 @@ const drawSettings = (random: Random) => ({
   episodes: random.pick([6, 8, 12]),
   /** The most deliveries in an episode, for each node of the largest role. */
   length: random.pick([2, 4, 8]),
-  /** Whether a leader hears only from its quorum, which omits the previous leader. Neither of them steps down. */
+  /** Whether a leader receives only from its quorum, which omits the previous leader. Neither of them steps down. */
   isSplitBrain: random.chance(0.8),
   // The following happen once in so many times.
   /** Before an episode, a node crashes, or an earlier leader returns without a timeout. */
@@ -106,7 +106,7 @@ export class Episodes {
     this.fireAny(this.crashes.filter(({ actor }) => !isAimed || (this.quorum.has(actor) && actor !== this.leader)));
   }
 
-  /** A leader that has nothing new to say goes on with the messages that it has sent before. */
+  /** A leader that has nothing new to send goes on with the messages that it has sent before. */
   private resume(): void {
     const isUntried = ({ sender, ignoredIn }: Packet) => sender === this.leader && ignoredIn === 0;
     this.run.sent = this.held.filter(isUntried);

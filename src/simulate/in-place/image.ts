@@ -4,7 +4,7 @@
  * that a reducer has put in a new place is copied, so that, as in a stored state, no two places share one.
  */
 import { freeze } from "../../values/purity/freeze.ts";
-import { sameValue, type Value } from "../../values/value.ts";
+import { MAX_PARTS, sameValue, type Value } from "../../values/value.ts";
 import { ARRAY, MAP, RECORD, SET } from "../walk/atom.ts";
 import { areSame } from "../walk/atoms.ts";
 import { NOTHING } from "../walk/step.ts";
@@ -36,6 +36,7 @@ export class Image {
     this.parts = parts;
     let size = parts.length;
     for (const part of parts) if (isImage(part)) size += part.size;
+    if (size > MAX_PARTS) throw NOT_A_VALUE;
     this.size = size;
   }
 
@@ -231,5 +232,6 @@ function kindOf(value: object): Kind {
 function validated(primitive: Value): Part {
   if (typeof primitive === "function" || typeof primitive === "symbol") throw NOT_A_VALUE;
   if (typeof primitive === "number" && !Number.isFinite(primitive)) throw NOT_A_VALUE;
-  return primitive as Part;
+  // A state does not distinguish -0 from 0.
+  return primitive === 0 ? 0 : (primitive as Part);
 }

@@ -29,11 +29,13 @@ export interface OwnEvent {
   ignoredIn: number;
 }
 
-export interface RunLimits {
+export interface RunOptions {
   /** The maximum number of steps. */
   readonly depth: number;
   /** Called after every step. Returning true abandons the run. */
   readonly isOver?: (() => boolean) | undefined;
+  /** Receives the names of the actions that are taken. */
+  readonly exercised?: Set<string>;
 }
 
 /** Rough costs in microseconds. `part` is that of comparing one part of a node's state with its image. */
@@ -73,6 +75,8 @@ export class InPlaceRun<State> {
   /** The property that the run seems to violate. */
   violated: Evaluable<State> | undefined;
   isAbandoned = false;
+  /** The number of steps in all runs that the system has had to compute. */
+  drafts = 0;
   private initial = 0;
   private firstVersion = 0;
   private nodes: readonly LiveNode[] = [];
@@ -81,7 +85,7 @@ export class InPlaceRun<State> {
   private cellsBefore: readonly Value[] = [];
   private ownWork = 0;
   private readonly system: System<State>;
-  private readonly limits: RunLimits;
+  private readonly options: RunOptions;
   private readonly inboxes: Wiring["inboxes"];
   private readonly reducers: readonly (InPlace | undefined)[];
   private readonly indices: ReadonlyMap<Address, number>;
@@ -89,10 +93,10 @@ export class InPlaceRun<State> {
   private readonly observed = new ObservedValues();
 
   /** The system must pass `canRunInPlace`. Its first components are the states of its nodes. */
-  constructor(system: System<State>, properties: readonly Evaluable<State>[], limits: RunLimits) {
+  constructor(system: System<State>, properties: readonly Evaluable<State>[], options: RunOptions) {
     const { inboxes, ofNodes } = wiringOf(system)!;
     this.system = system;
-    this.limits = limits;
+    this.options = options;
     this.inboxes = inboxes;
     this.network = inboxes[0]!.network;
     this.addresses = addressesIn(system);
@@ -114,7 +118,7 @@ export class InPlaceRun<State> {
 
   /** Whether the run may take another step. If not, all attempts to take one fail. */
   get isOpen(): boolean {
-    return this.violated === undefined && !this.isAbandoned && this.events.length < this.limits.depth;
+    return this.violated === undefined && !this.isAbandoned && this.events.length < this.options.depth;
   }
 
   get schedule(): Schedule {
@@ -249,7 +253,9 @@ export class InPlaceRun<State> {
     const { sent, recorded, resets, consumes } = reacted;
     const hasRequests = crash === undefined && (node.hasSynced || resets.length > 0);
     const changed = node.commit();
-    if (changed.length + sent.length + recorded.length === 0 && !hasRequests && !consumes) return false;
+    const isNoop = changed.length + sent.length + recorded.length === 0 && !hasRequests;
+    if (isNoop && !consumes) return false;
+    if (!isNoop) this.options.exercised?.add(reacted.action);
     this.beginStep(actor, changed);
     if (cause instanceof Packet) this.remove(cause);
     for (const { to, message } of sent) this.send(actor, this.indices.get(to)!, message);
@@ -267,10 +273,12 @@ export class InPlaceRun<State> {
     );
     const effects = expand(values, (each) => each === event || each.kind === "deliver");
     this.ownWork += COST.draft * Math.max(1, effects.length);
+    this.drafts++;
     if (effects.length === 0) return false;
     const effect = this.random.pick(effects);
     const node = this.nodes[actor]!;
     this.events[this.events.length - 1] = effect.event;
+    if (effect.action !== null) this.options.exercised?.add(effect.action);
     node.assign(effect.writes.find(([component]) => component === actor)![1]);
     this.beginStep(actor, node.commit());
     for (const [component, update] of effect.updates) {
@@ -293,7 +301,7 @@ export class InPlaceRun<State> {
     if (budget !== undefined) (this.cells[budget] as number)--;
     this.ownWork += COST.step;
     this.violated = this.monitor.findViolated();
-    this.isAbandoned = this.limits.isOver?.() === true;
+    this.isAbandoned = this.options.isOver?.() === true;
   }
 
   private observe(component: number, update: Update): void {

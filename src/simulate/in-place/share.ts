@@ -18,17 +18,21 @@ const NOVELTY = 0.4;
 const FAULT_FREE_STEPS = 10;
 /** Each step earns this much once a round has had so many local states and steps. Guided runs find easy bugs sooner. */
 const VARIETY = { earning: 8, states: 256, steps: 20_000 };
+/** Each step earns this much more in a draw with so many local states. It ends before memoising and campaigns pay. */
+const IN_DRAW = { earning: 600, states: 32 };
 /** Less work than this is saved up, because the first batch has to be compiled. */
 const LEAST_BATCH = 10_000;
 
 export class InPlaceShare {
   private readonly seen = new Int32Array(1 << REMEMBERED);
   private readonly nodes: number;
+  private readonly isOfDraw: boolean;
   private round = { steps: 0, states: 0, saved: 0 };
   /** What has happened since the last call of `take`, and the steps of all fault-free runs before it. */
   private recent = { steps: 0, states: 0, parts: 0, faultFreeBefore: 0 };
 
-  constructor(nodes: number) {
+  constructor(nodes: number, { isOfDraw = false }) {
+    this.isOfDraw = isOfDraw;
     this.nodes = nodes;
   }
 
@@ -70,6 +74,7 @@ export class InPlaceShare {
     const novelty = Math.min(1, states / (NOVELTY * steps));
     const forSpeed = PARTS.earning * parts * novelty * novelty * (1 + faultFreeSteps / (FAULT_FREE_STEPS * steps));
     const isVaried = this.round.states >= VARIETY.states && this.round.steps >= VARIETY.steps;
-    return Math.max(forSpeed, isVaried ? VARIETY.earning * steps : 0);
+    const forDraw = this.isOfDraw && this.round.states >= IN_DRAW.states ? IN_DRAW.earning * steps * novelty : 0;
+    return forDraw + Math.max(forSpeed, isVaried ? VARIETY.earning * steps : 0);
   }
 }

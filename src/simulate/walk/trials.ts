@@ -37,6 +37,8 @@ export class Trials {
    */
   ask<Item, Answer>(items: readonly Item[], question: (item: Item) => Answer): Answer[] {
     const answers: Answer[] = [];
+    this.hasGivenUp ||= this.isStopped;
+    if (this.hasGivenUp) return answers;
     const answerTheRest = () => {
       while (answers.length < items.length) answers.push(question(items[answers.length]!));
     };
@@ -69,10 +71,14 @@ export class Trials {
     });
   }
 
+  private get isStopped(): boolean {
+    return this.definitions.every((definition) => stopped.has(definition));
+  }
+
   /** One timeout may be a pause of the machine, so only a second one on the same question counts. */
   private withTimeout(answerTheRest: () => void, answers: readonly unknown[]): void {
     let stuckAt = -1;
-    while (!this.definitions.every((definition) => stopped.has(definition))) {
+    while (!this.isStopped) {
       if (onTrial(answerTheRest) === "finished") return;
       // The computation may have stopped anywhere.
       forgetRunningLayers();

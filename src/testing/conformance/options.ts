@@ -1,4 +1,5 @@
 /** Validates the arguments of `conforms`. A test runs without type checking, so a misspelt option would weaken it. */
+import { requireFixed } from "../../define/instances.ts";
 import { type Checkable, isModel, isSystem, requireCheckable } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
 import { SynodError } from "../../errors.ts";
@@ -25,6 +26,7 @@ export function modelFrom(subject: unknown): Checkable {
   if (isModel(subject)) return subject();
   if (isSystem(subject)) return { name: "system", parameters: {}, system: subject, properties: [] };
   requireCheckable("conforms", subject as Checkable);
+  requireFixed("conforms", subject as Checkable);
   return subject as Checkable;
 }
 

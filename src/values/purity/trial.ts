@@ -8,7 +8,7 @@ import { type Context, createContext, Script } from "node:vm";
 import { during } from "../../base/running.ts";
 import { withPlainClones } from "./structured-clone.ts";
 
-/** A batch of trials takes about a millisecond. Any longer, and a loop that allocates could fill the heap. */
+/** About a thousand times what a batch of trials needs. With much more, a loop that allocates could fill the heap. */
 const TIMEOUT_MS = 1000;
 
 let isActive = false;

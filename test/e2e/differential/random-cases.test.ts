@@ -50,7 +50,6 @@ const CASES: Readonly<Record<Kind, number>> = {
   "confined searches of actors": 2,
   "confined searches of transition systems": 1,
   "confined searches with faults and time": 3,
-  "parameters of the replicated log": 1,
 };
 
 test.each(Object.entries(CASES))("%s", async (kind, numRuns) => {

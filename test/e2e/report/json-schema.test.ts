@@ -30,6 +30,8 @@ const runs: readonly (readonly [what: string, args: readonly string[]])[] = [
   ["an accepted warning", ["check", fixture("accepted-warning.ts")]],
   ["random runs with an accepted warning", ["simulate", fixture("accepted-warning.ts"), "--seed", "1", "--runs", "2"]],
   ["a named warning", ["check", fixture("accepted-warning.ts"), "--set", "accepts=false"]],
+  ["drawn parameters", ["simulate", `${fixture("tallies.ts")}/drawn`, "--seed", "1", "--runs", "48"]],
+  ["a failure with them", ["simulate", `${fixture("tallies.ts")}/drawn`, "--seed", "1", "--set", "fault=violates"]],
   ["calls", ["check", fixture("adders.ts")]],
   ["a run stopped by a limit", ["check", "two-phase-commit", "--max-states", "50"]],
   ["a run with unbounded growth", ["check", fixture("growing.ts"), "--max-states", "500"]],

@@ -3,6 +3,7 @@
  * searched exhaustively, so its verdict is conclusive, but only for that space. `about` describes what it covers.
  */
 
+import { drawnConfiguration } from "./drawn.ts";
 import { extensionsConfigurations } from "./extensions.ts";
 import { factsConfigurations } from "./facts.ts";
 import { largeConfigurations } from "./large.ts";
@@ -16,5 +17,6 @@ export const configurations = [
   ...servedConfigurations,
   ...factsConfigurations,
   ...largeConfigurations,
+  drawnConfiguration,
   ...seededConfigurations,
 ];

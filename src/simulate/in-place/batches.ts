@@ -2,6 +2,7 @@
  * The in-place runs of one round. They decide nothing: a run that seems to fail is repeated on the checked walk, which
  * alone reports violations and exceptions.
  */
+import { plural } from "../../base/numbers.ts";
 import { warning } from "../../base/warning.ts";
 import { newTally, tallying } from "../../define/continuations.ts";
 import type { Evaluable } from "../../define/property.ts";
@@ -11,29 +12,34 @@ import type { Heuristics } from "../heuristics.ts";
 import type { Random } from "../random.ts";
 import { Deliveries } from "./deliveries.ts";
 import { Episodes } from "./episodes.ts";
-import { InPlaceRun, type RunLimits } from "./run.ts";
+import { InPlaceRun, type RunOptions } from "./run.ts";
 import { InPlaceWaves } from "./waves.ts";
 
 /** So many runs consist of episodes for each one that consists of waves, which is longer and finds fewer bugs. */
 const EPISODES_PER_WAVES = 4;
+
+/** The system remembers every message that is sent from a draft. */
+const MOST_DRAFTS = 100_000;
+/** What a batch is charged for each step of a run that has to be confirmed. */
+const REPEATED_STEP = 100;
 
 /** What the in-place runs of all rounds have done. `runs` and `steps` omit those that the walk has repeated. */
 export interface InPlaceTotals {
   runs: number;
   steps: number;
   work: number;
-  /** A warning for each run that seemed to fail, but did not on the walk. There is at most one in a round. */
+  /** A warning for each run that seemed to fail, but did not on the walk. A round has one per subject. */
   readonly warnings: string[];
 }
 
-export interface InPlaceOptions<State> extends RunLimits {
+export interface InPlaceOptions<State> extends RunOptions {
   readonly properties: readonly Evaluable<State>[];
   readonly heuristics: Heuristics;
   /** The runs add to these. */
   readonly totals: InPlaceTotals;
 }
 
-export class InPlaceRuns<State> {
+export class Batches<State> {
   private readonly checked: CheckedWalk<State>;
   private readonly run: InPlaceRun<State>;
   private readonly totals: InPlaceTotals;
@@ -43,14 +49,17 @@ export class InPlaceRuns<State> {
   private readonly continuations = newTally("verdicts");
   /** The work that is left. The last run of a batch overdraws it. */
   private credit = 0;
-  /** False once the walk has contradicted a run. The rest of the round would only repeat the warning. */
-  private isTrusted = true;
+  /** The subjects of the warnings in this round. */
+  private readonly unconfirmed = new Set<string | undefined>();
 
   constructor(checked: CheckedWalk<State>, options: InPlaceOptions<State>) {
     const { properties, heuristics, totals } = options;
     this.checked = checked;
     this.totals = totals;
-    this.run = new InPlaceRun(checked.walk.system.fresh("uncached"), properties, options);
+    this.run = new InPlaceRun(checked.walk.system.fresh("uncached"), properties, {
+      ...options,
+      exercised: checked.walk.exercised,
+    });
     const run = this.run as InPlaceRun<unknown>;
     const deliveries = new Deliveries(run, heuristics);
     this.schedulers = [
@@ -59,10 +68,15 @@ export class InPlaceRuns<State> {
     ];
   }
 
+  /** Whether to replace these runs with new ones, because their copy of the system has grown. */
+  get isFull(): boolean {
+    return this.run.drafts > MOST_DRAFTS;
+  }
+
   /** Plays runs for so many microseconds of counted work, or until the walk's `end` is set. */
   play(random: Random, work: number): void {
     this.credit += work;
-    while (this.credit > 0 && this.isTrusted && this.checked.end === undefined) this.playOne(random, "if it fails");
+    while (this.credit > 0 && this.checked.end === undefined) this.playOne(random, "if it fails");
   }
 
   /** Plays one run, and repeats it on the walk in any case. */
@@ -103,25 +117,34 @@ export class InPlaceRuns<State> {
 
   private confirm(suspicion: string): void {
     const { checked, run } = this;
+    const { violated } = run;
     this.repeat();
-    const isConfirmed = checked.end !== undefined || checked.violated.some((each) => each === run.violated);
-    if (isConfirmed || !this.isTrusted) return;
-    this.isTrusted = false;
+    this.credit -= REPEATED_STEP * run.events.length;
+    if (checked.end === "violated" || checked.violated.some((each) => each === violated)) return;
+    // The other properties keep their runs, so that accepting this warning cannot hide their violations.
+    if (violated !== undefined) run.monitor.drop([violated]);
+    if (this.unconfirmed.has(violated?.name)) return;
+    this.unconfirmed.add(violated?.name);
     const sentence =
-      `a run ${suspicion} on plain objects, but not when it is replayed; ` +
-      "look for a function that keeps data between calls, or depends on the identity or order of objects";
-    this.totals.warnings.push(warning("unconfirmed-run", run.violated ? [run.violated.name] : [], sentence));
+      `an in-place run ${suspicion} after ${plural(run.events.length, "step")}, but not on stored states, so such runs ` +
+      "cannot check this; look for a function that keeps data between calls, or depends on the identity or order of objects";
+    this.totals.warnings.push(warning("unconfirmed-run", violated ? [violated.name] : [], sentence));
   }
 
-  /** Takes the steps of the run on the walk, as far as they are enabled there. */
+  /** Repeats the run on the walk, without the steps that are not enabled there. A limit waits until that is done. */
   private repeat(): void {
     const { checked, run } = this;
     const { initial, steps } = run.schedule;
+    let isOver = run.isAbandoned;
     checked.start(initial);
     for (const step of steps) {
       const place = checked.end === undefined ? checked.walk.placeOf(step) : undefined;
       if (place !== undefined) checked.take(...place);
+      if (checked.end !== "left") continue;
+      checked.end = undefined;
+      isOver = true;
     }
+    if (isOver) checked.end ??= "left";
     checked.sample();
     run.monitor.drop(checked.violated);
   }

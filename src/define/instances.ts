@@ -1,0 +1,51 @@
+/** An *instance* of a configuration with drawn parameters is the ordinary model for one combination of their values. */
+import { SynodError } from "../errors.ts";
+import { combinationIn } from "./draws.ts";
+import type { Checkable } from "./model.ts";
+import type { SetTo, Settings } from "./parameters.ts";
+import { withFinalProperties } from "./property-list.ts";
+
+/**
+ * Returns the instance with the given values. A model that draws nothing is its only instance. Whatever a copy such as
+ * `{ ...model, properties }` has changed is changed in the instance too. Throws SYN006 if that is the system.
+ */
+export function instanceOf<State>(model: Checkable<State>, values: Settings | undefined): Checkable<State> {
+  const { draws, properties, ...fields } = model;
+  if (draws === undefined) return model;
+  const { example } = draws;
+  if (model.system !== example.system)
+    throw new SynodError("badDefinition", `${model.name} draws its parameters, so its system cannot be replaced`, {
+      hint: "Change the system in `build`, which is called for each draw.",
+    });
+  const { expect: _, ...built } = draws.build(combinationIn(draws, values ?? model.parameters));
+  const changes = Object.entries(fields).filter(([key, value]) => value !== example[key as keyof Checkable]);
+  const warnings = (model.warnings ?? []).filter((each) => !example.warnings?.includes(each));
+  const removed = example.properties.filter((each) => !properties.includes(each)).map(({ name }) => name);
+  const added = properties.filter((each) => !example.properties.includes(each));
+  return withFinalProperties<State, Checkable<State>>({
+    ...built,
+    ...Object.fromEntries(changes),
+    ...(model.expect && { expect: model.expect }),
+    properties: [...built.properties.filter(({ name }) => !removed.includes(name)), ...added],
+    warnings: [...(built.warnings ?? []), ...warnings],
+  });
+}
+
+/** Returns the parameters that are the same in all instances. */
+export function fixedIn({ parameters, changed, draws }: SetTo & Pick<Checkable, "draws">): SetTo {
+  if (draws === undefined) return { parameters, changed };
+  const fixed = (all: Settings) =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => !Object.hasOwn(draws.values, name)));
+  return { parameters: fixed(parameters), changed: changed && fixed(changed) };
+}
+
+export const setToIn = ({ parameters, changed }: SetTo): SetTo => ({ parameters, changed });
+
+/** Throws SYN004 if a model draws parameters, since `caller` would examine only one of their combinations. */
+export function requireFixed(caller: string, { name, draws }: Checkable): void {
+  if (draws === undefined) return;
+  const names = Object.keys(draws.values).join(", ");
+  throw new SynodError("badParameter", `${caller} needs fixed parameters, but ${name} draws ${names}`, {
+    hint: "Simulate it instead, or set each of these parameters.",
+  });
+}

@@ -1,0 +1,151 @@
+/** Shrinks a failure of a model with drawn parameters: its run, and the values with which it happens. */
+import { performance } from "node:perf_hooks";
+import { reproduced } from "../analysis/counterexample.ts";
+import { isAskedToEnd } from "../base/running.ts";
+import { canDraw } from "../define/draws.ts";
+import { instanceOf, setToIn } from "../define/instances.ts";
+import { type Checkable, propertyNamed } from "../define/model.ts";
+import { SECOND } from "../engine/costs.ts";
+import { Runner } from "../simulate/runner.ts";
+import { addressesIn } from "../simulate/walk/moves.ts";
+import { violable } from "./candidates.ts";
+import {
+  type Checking,
+  instanceOrNothing,
+  lowerInstances,
+  type Placed,
+  withLowerParameters,
+} from "./lower-parameters.ts";
+import { Deadline, type Failure, type InternalOptions, QUICK_EFFORT, type Shrunk, shrinkWith, TIME } from "./shrink.ts";
+
+/** The work of the random runs that look for the same failure among fewer nodes. */
+const FOR_FEWER_NODES = 2 * SECOND;
+/** The shares of the remaining time for those runs, and for the passes. The rest is for lowering the values again. */
+const SHARE = { fewerNodes: 0.5, passes: 0.8 };
+
+export interface DrawnOptions extends InternalOptions {
+  /** Converts an instance to the model whose property is violated, such as that nothing throws. */
+  readonly subjectOf?: (instance: Checkable) => Checkable;
+}
+
+/** Like `shrinkWith`, for any model. If it draws parameters, they are shrunk too, and the result has their values. */
+export async function shrinkWithParameters(
+  model: Checkable,
+  failure: Failure,
+  options: DrawnOptions,
+  onException?: (thrown: unknown) => void,
+): Promise<Shrunk | undefined> {
+  if (model.draws !== undefined) return await new DrawnShrinker(model, failure, options, onException).shrink();
+  return await shrinkWith(options.subjectOf?.(model) ?? model, failure, options, onException);
+}
+
+type Best = Placed<unknown> & Partial<Pick<Shrunk, "isShortest" | "stoppedBy">>;
+
+class DrawnShrinker {
+  private readonly model: Checkable;
+  private readonly failure: Failure;
+  private readonly options: DrawnOptions;
+  private readonly onException: ((thrown: unknown) => void) | undefined;
+  private readonly deadline: Deadline;
+  private tries = 0;
+
+  constructor(model: Checkable, failure: Failure, options: DrawnOptions, onException?: (thrown: unknown) => void) {
+    this.model = model;
+    this.failure = failure;
+    this.options = options;
+    this.onException = onException;
+    this.deadline = new Deadline(options.time ?? TIME, options.signal, options.maxMemory);
+  }
+
+  async shrink(): Promise<Shrunk | undefined> {
+    const { model, failure } = this;
+    const startedAt = performance.now();
+    const instance = instanceOf(model, failure.parameters);
+    const quick = await this.shortened({ ...failure, instance }, QUICK_EFFORT);
+    if (quick === undefined) return undefined;
+    const smaller = await this.withFewerNodes(quick, instance);
+    const best = (await this.shortened(smaller, {})) ?? smaller;
+    const subject = this.subjectOf(best.instance);
+    const { initial, steps, loop, isShortest = false, stoppedBy } = best;
+    return {
+      ...reproduced(subject.system.fresh(), propertyNamed(subject, failure.property), { initial, steps, loop }),
+      ...setToIn(best.instance),
+      before: failure.steps.length,
+      isShortest,
+      ...(stoppedBy && { stoppedBy }),
+      tries: this.tries,
+      seconds: (performance.now() - startedAt) / 1000,
+    };
+  }
+
+  private subjectOf(instance: Checkable): Checkable {
+    return this.options.subjectOf?.(instance) ?? instance;
+  }
+
+  private readonly checking: Checking<unknown> = (instance) => {
+    const subject = this.subjectOf(instance);
+    return {
+      system: subject.system,
+      properties: violable(subject).filter(({ name }) => name === this.failure.property),
+    };
+  };
+
+  /** Runs the passes, and then lowers the parameters as far as the resulting run allows. */
+  private async shortened(from: Placed<unknown>, effort: InternalOptions): Promise<Best | undefined> {
+    const { instance } = from;
+    const { model, failure, deadline } = this;
+    // An equal run that was confirmed in another instance has other states.
+    const options = { ...this.options, ...effort, time: SHARE.passes * deadline.left.time, confirmed: [] };
+    const run = { ...from, property: failure.property };
+    const shrunk = await shrinkWith(this.subjectOf(instance), run, options, this.onException);
+    if (shrunk === undefined) return undefined;
+    this.tries += shrunk.tries;
+    const lower = withLowerParameters(
+      model,
+      { ...shrunk, instance },
+      this.checking,
+      () => deadline.isSpent() || isAskedToEnd(),
+    );
+    const stoppedBy = shrunk.stoppedBy ?? ((await deadline.isOver()) ? deadline.stoppedBy : undefined);
+    return { ...lower, ...(stoppedBy && { stoppedBy }) };
+  }
+
+  /**
+   * A run among five nodes often has no counterpart among three, whose quorums overlap differently. So new runs look
+   * for one, with the other values as they were drawn, which are known to be generous enough.
+   */
+  private async withFewerNodes(given: Best, drawn: Checkable): Promise<Best> {
+    const { model } = this;
+    const nodesIn = ({ system }: Checkable) => addressesIn(system).length;
+    const reserve = (1 - SHARE.fewerNodes) * this.deadline.left.time;
+    let best = given;
+    let generous = drawn.parameters;
+    for (const name of Object.keys(model.draws!.values)) {
+      const [lowest] = lowerInstances(model, best.instance.parameters, name);
+      if (lowest === undefined || nodesIn(lowest) >= nodesIn(best.instance)) continue;
+      const values = { ...generous, [name]: lowest.parameters[name]! };
+      const instance = (canDraw(model.draws!, values) && instanceOrNothing(model, values)) || lowest;
+      const found = await this.findFailure(instance, () => this.deadline.left.time <= reserve);
+      const other = found && (await this.shortened(found, QUICK_EFFORT));
+      if (other === undefined || nodesIn(other.instance) >= nodesIn(best.instance)) continue;
+      best = other;
+      generous = instance.parameters;
+    }
+    return best;
+  }
+
+  private async findFailure(instance: Checkable, isOver: () => boolean): Promise<Placed<unknown> | undefined> {
+    try {
+      const runner = new Runner(this.checking(instance), { seed: 1, audit: "none", isOfDraw: true, isOver });
+      for (let run = 0; runner.checked.work + runner.inPlaceTotals.work + run < FOR_FEWER_NODES; run++) {
+        if (isOver() || (await this.deadline.isOver())) break;
+        runner.play(run);
+        const [failure] = runner.failures;
+        if (failure !== undefined) return { ...failure.schedule, loop: failure.loop, instance };
+      }
+    } catch (thrown) {
+      this.onException?.(thrown);
+    }
+    return undefined;
+  }
+}

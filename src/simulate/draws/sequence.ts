@@ -1,0 +1,78 @@
+/**
+ * The combination of parameter values for each run. It depends only on the seed and the run's number. Within a round,
+ * the values of each parameter are drawn without replacement, so a short job meets all of them.
+ */
+import { combinationOf, type Domain } from "../../define/draws.ts";
+import type { ParameterValue, Settings } from "../../define/parameters.ts";
+import { Random, seedOfRun } from "../random.ts";
+import { ROUND } from "../runner.ts";
+
+/** The runs of each draw, by round in turn. Short draws try more combinations, and long ones let a campaign go deep. */
+const RUNS = [8, 16, 8, 64];
+/** The first round has draws of this length instead, if a parameter has more than so many values. */
+const HURRIED = { runs: 4, values: 8 };
+
+/** The attempts to find an allowed combination with fresh values of all parameters, of a random one, and of any. */
+const TRIES = { all: 16, one: 256, any: 10_000 };
+
+export class DrawSequence {
+  private readonly domain: Domain;
+  private readonly seed: number;
+  private round = -1;
+  private combinations: readonly Settings[] = [];
+
+  constructor(domain: Domain, seed: number) {
+    this.domain = domain;
+    this.seed = seed;
+  }
+
+  /** The runs of one draw get the same object. The run's number is 0-based. */
+  combinationFor(run: number): Settings {
+    const round = Math.floor(run / ROUND);
+    const isHurried = round === 0 && Object.values(this.domain.values).some(({ length }) => length > HURRIED.values);
+    const runs = isHurried ? HURRIED.runs : RUNS[round % RUNS.length]!;
+    if (round !== this.round) {
+      // No run has a negative number.
+      const urn = new Urn(this.domain, new Random(seedOfRun(this.seed, -1 - round)));
+      this.combinations = Array.from({ length: ROUND / runs }, () => urn.draw());
+      this.round = round;
+    }
+    return this.combinations[Math.floor((run % ROUND) / runs)]!;
+  }
+}
+
+/** Draws allowed combinations, and prefers the values that have not had their turn. */
+export class Urn {
+  private readonly domain: Domain;
+  private readonly random: Random;
+  private readonly fresh = new Map<string, ParameterValue[]>();
+
+  constructor(domain: Domain, random: Random) {
+    this.domain = domain;
+    this.random = random;
+  }
+
+  draw(): Settings {
+    for (const [name, list] of Object.entries(this.domain.values))
+      if (!this.fresh.get(name)?.length) this.fresh.set(name, [...list]);
+    const combination = this.findAllowed();
+    for (const [name, list] of this.fresh) {
+      const at = list.indexOf(combination[name]!);
+      if (at >= 0) list.splice(at, 1);
+    }
+    return combination;
+  }
+
+  private findAllowed(): Settings {
+    const { domain, random, fresh } = this;
+    const names = [...fresh.keys()];
+    for (let tries = 0; tries < TRIES.any; tries++) {
+      const favoured = tries < TRIES.all ? names : tries < TRIES.one ? [random.pick(names)] : [];
+      const combination = combinationOf(domain.values, (list, name) =>
+        random.pick(favoured.includes(name) ? fresh.get(name)! : list),
+      );
+      if (domain.allows(combination)) return combination;
+    }
+    return { ...domain.first };
+  }
+}
