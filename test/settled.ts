@@ -36,6 +36,7 @@ export function settled(text: string, folder: string): string {
 const BY_SEED: readonly (readonly [RegExp, string])[] = [
   [/[\d,]+ steps? · [\d,]+ states? · [\d,]+ local states?/g, "N steps · N states · N local states"],
   [/[\d,]+ steps?(?= in 0\.00 s| · states are counted)/g, "N steps"],
+  [/^ *plus [\d,]+ in-place runs?.*\n/gm, ""],
   [/[\d,]+ schedules tried/g, "N schedules tried"],
   [/(?<=\(run |reached in run )[\d,]+/g, "N"],
   [/run [\d,]+ (with seed \d+), strategy [\w-]+/g, "run N $1, strategy S"],

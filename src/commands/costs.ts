@@ -1,7 +1,9 @@
 /** `synod costs`: counts the messages and message delays between witnesses in fault-free runs. */
+
 import { join, resolve } from "node:path";
 import { costOf, type Sheet, sheetsOf, witnessesOf } from "../costs/costs.ts";
 import { MOST_SIZES } from "../define/costs.ts";
+import { requireFixed } from "../define/instances.ts";
 import { SynodError } from "../errors.ts";
 import { costPage, sheetText } from "../report/costs.ts";
 import { documentText } from "../report/json.ts";
@@ -65,6 +67,7 @@ async function* sheetsFor(folder: string, options: Options): AsyncGenerator<Shee
 function ownSheet(entry: Entry, { set, from, to }: Options): Sheet {
   const { by, sizes, settings } = columnsOf(set);
   const built = settings.map((each) => build(entry, each));
+  for (const each of built) requireFixed("costs", each);
   const wanted = to.length > 0 ? to : built.flatMap((each) => witnessesOf(each).map(({ name }) => name));
   const [witness = "", ...witnesses] = new Set(wanted);
   if (witness === "")

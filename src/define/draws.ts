@@ -1,9 +1,11 @@
 /** Drawn parameters: a configuration gives several values for each, and random runs try their combinations. */
+
 import { combined } from "../base/hash.ts";
 import { count } from "../base/numbers.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { isObject, requireKind, whatIs } from "../values/value.ts";
 import { type Parameters, type ParameterValue, resolveParameters, type Settings, type Values } from "./parameters.ts";
+import type { Property } from "./property.ts";
 
 /** For some parameters, the values to draw from: an array, or an inclusive range of integers. */
 export type Draw<P extends Parameters = Parameters> = {
@@ -24,6 +26,8 @@ export interface Domain {
 export interface Draws<Built> extends Domain {
   /** The model for the first combination. */
   readonly example: Built;
+  /** Properties that were asked for by name, so that a simulation is vacuous unless some draw has each of them. */
+  readonly required?: readonly Property<unknown>[];
   build(combination: Settings): Built;
 }
 
@@ -87,7 +91,7 @@ function listed(what: string, given: unknown): readonly ParameterValue[] {
     });
   if (!Array.isArray(given) && !isRange(given)) throw refusal(whatIs(given));
   const length = Array.isArray(given) ? given.length : given.max - given.min + 1;
-  if (length <= 0) throw refusal(Array.isArray(given) ? "an empty list" : "an empty range");
+  if (length <= 0) throw refusal(Array.isArray(given) ? "an empty array" : "an empty range");
   if (length > MOST_VALUES) throw refusal(`more than ${count(MOST_VALUES)} values`);
   return Array.from({ length }, (_, at) => (Array.isArray(given) ? given[at] : given.min + at));
 }

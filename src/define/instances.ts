@@ -7,21 +7,24 @@ import { withFinalProperties } from "./property-list.ts";
 
 /**
  * Returns the instance with the given values. A model that draws nothing is its only instance. Whatever a copy such as
- * `{ ...model, properties }` has changed is changed in the instance too. Throws SYN006 if that is the system.
+ * `{ ...model, properties }` has changed is changed in the instance too. Throws SYN006 if it has replaced the system or a
+ * property, since those belong to one combination.
  */
 export function instanceOf<State>(model: Checkable<State>, values: Settings | undefined): Checkable<State> {
   const { draws, properties, ...fields } = model;
   if (draws === undefined) return model;
   const { example } = draws;
-  if (model.system !== example.system)
-    throw new SynodError("badDefinition", `${model.name} draws its parameters, so its system cannot be replaced`, {
-      hint: "Change the system in `build`, which is called for each draw.",
+  const removed = example.properties.filter((each) => !properties.includes(each)).map(({ name }) => name);
+  const added = properties.filter((each) => !example.properties.includes(each));
+  const replaced =
+    model.system === example.system ? added.find(({ name }) => removed.includes(name))?.name : "its system";
+  if (replaced !== undefined)
+    throw new SynodError("badDefinition", `${model.name} draws its parameters, so ${replaced} cannot be replaced`, {
+      hint: "Change it in `build`, which is called for each draw.",
     });
   const { expect: _, ...built } = draws.build(combinationIn(draws, values ?? model.parameters));
   const changes = Object.entries(fields).filter(([key, value]) => value !== example[key as keyof Checkable]);
   const warnings = (model.warnings ?? []).filter((each) => !example.warnings?.includes(each));
-  const removed = example.properties.filter((each) => !properties.includes(each)).map(({ name }) => name);
-  const added = properties.filter((each) => !example.properties.includes(each));
   return withFinalProperties<State, Checkable<State>>({
     ...built,
     ...Object.fromEntries(changes),

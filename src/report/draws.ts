@@ -1,4 +1,4 @@
-/** Describes the parameter values that a simulation has drawn, in the notation of `--draw`. */
+/** Describes the parameter values that a simulation has drawn. */
 import { plural } from "../base/numbers.ts";
 import type { ParameterValue } from "../define/parameters.ts";
 import type { DrawsResult } from "../simulate/draws/tally.ts";

@@ -11,9 +11,9 @@ import { addressesIn } from "../simulate/walk/moves.ts";
 import { violable } from "./candidates.ts";
 import {
   type Checking,
+  type InstanceRun,
   instanceOrNothing,
   lowerInstances,
-  type Placed,
   withLowerParameters,
 } from "./lower-parameters.ts";
 import { Deadline, type Failure, type InternalOptions, QUICK_EFFORT, type Shrunk, shrinkWith, TIME } from "./shrink.ts";
@@ -39,7 +39,7 @@ export async function shrinkWithParameters(
   return await shrinkWith(options.subjectOf?.(model) ?? model, failure, options, onException);
 }
 
-type Best = Placed<unknown> & Partial<Pick<Shrunk, "isShortest" | "stoppedBy">>;
+type Best = InstanceRun<unknown> & Partial<Pick<Shrunk, "isShortest" | "stoppedBy">>;
 
 class DrawnShrinker {
   private readonly model: Checkable;
@@ -91,7 +91,7 @@ class DrawnShrinker {
   };
 
   /** Runs the passes, and then lowers the parameters as far as the resulting run allows. */
-  private async shortened(from: Placed<unknown>, effort: InternalOptions): Promise<Best | undefined> {
+  private async shortened(from: InstanceRun<unknown>, effort: InternalOptions): Promise<Best | undefined> {
     const { instance } = from;
     const { model, failure, deadline } = this;
     // An equal run that was confirmed in another instance has other states.
@@ -134,7 +134,7 @@ class DrawnShrinker {
     return best;
   }
 
-  private async findFailure(instance: Checkable, isOver: () => boolean): Promise<Placed<unknown> | undefined> {
+  private async findFailure(instance: Checkable, isOver: () => boolean): Promise<InstanceRun<unknown> | undefined> {
     try {
       const runner = new Runner(this.checking(instance), { seed: 1, audit: "none", isOfDraw: true, isOver });
       for (let run = 0; runner.checked.work + runner.inPlaceTotals.work + run < FOR_FEWER_NODES; run++) {

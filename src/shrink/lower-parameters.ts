@@ -19,7 +19,7 @@ const LOWEST = 6;
 const MOST_MAPPINGS = 60;
 
 /** A run, and the instance in which it takes place. */
-export interface Placed<State> extends Run<State>, Events {
+export interface InstanceRun<State> extends Run<State>, Events {
   readonly instance: Checkable<State>;
 }
 
@@ -34,7 +34,8 @@ export function* lowerInstances<State>(model: Checkable<State>, from: Settings, 
   const { draws } = model;
   if (draws === undefined) return;
   const all = [...new Set(draws.values[name])];
-  const lower = all.slice(0, all.indexOf(from[name]!)).filter((value) => canDraw(draws, { ...from, [name]: value }));
+  const position = Math.max(0, all.indexOf(from[name]!));
+  const lower = all.slice(0, position).filter((value) => canDraw(draws, { ...from, [name]: value }));
   for (let at = 0; at < lower.length; at += at < LOWEST ? 1 : Math.ceil((lower.length - at) / 2)) {
     const instance = instanceOrNothing(model, { ...from, [name]: lower[at]! });
     if (instance !== undefined) yield instance;
@@ -51,24 +52,24 @@ export function instanceOrNothing<State>(model: Checkable<State>, values: Settin
 }
 
 /** Yields what becomes of a run in another instance, whether or not it fails there. */
-export function* movedTo<State>(instance: Checkable<State>, from: Placed<State>, checking: Checking<State>) {
+export function* movedTo<State>(instance: Checkable<State>, from: InstanceRun<State>, checking: Checking<State>) {
   const { system, properties } = checking(instance);
   const initial = from.initial < system.initial.length ? from.initial : 0;
   const runs = new Runs(system.fresh("trusting"), properties, initial, { wants: "any", onException: skip });
   for (const names of mappingsOf(addressesIn(from.instance.system), addressesIn(instance.system))) {
     const run = runs.candidate(withNames(runs, from.steps, names));
-    if (run !== undefined) yield { ...run, initial, instance } satisfies Placed<State>;
+    if (run !== undefined) yield { ...run, initial, instance } satisfies InstanceRun<State>;
   }
 }
 
 /** Lowers the parameters of a failing run until it would no longer fail with a lower value of any one of them. */
 export function withLowerParameters<State>(
   model: Checkable<State>,
-  given: Placed<State>,
+  given: InstanceRun<State>,
   checking: Checking<State>,
   isOver = () => false,
-): Placed<State> {
-  function lowered(from: Placed<State>, name: string): Placed<State> {
+): InstanceRun<State> {
+  function lowered(from: InstanceRun<State>, name: string): InstanceRun<State> {
     for (const instance of lowerInstances(model, from.instance.parameters, name))
       for (const moved of movedTo(instance, from, checking)) {
         if (moved.violated !== undefined) return moved;

@@ -28,6 +28,12 @@ export function inventoryOf<State>({ properties, system, idle = [] }: Checkable<
   };
 }
 
+/** Returns what a simulation reports on, whichever parameters it draws. */
+export function initialInventoryOf<State>(model: Checkable<State>): Inventory {
+  if (model.draws === undefined) return inventoryOf(model);
+  return unionOf([{ ...inventoryOf({ ...model, properties: model.draws.required ?? [] }), actions: [] }]);
+}
+
 /** Adds the source locations of those properties that a model has. */
 export function locatedIn<State>(model: Checkable<State>, { properties, witnesses, actions }: Inventory): Inventory {
   const located = <Each extends Defined>(each: Each) => ({

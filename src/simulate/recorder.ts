@@ -16,7 +16,7 @@ import { WaitTally } from "./waits.ts";
 
 export interface Statistics {
   readonly coverage: RoundCoverage;
-  /** Only the first round has warnings, so the number of threads cannot affect them. */
+  /** Only a recorder's first round has warnings, so the number of threads cannot affect them. */
   readonly warnings: readonly string[];
   /** The thread id, and that thread's findings over all its rounds so far. */
   readonly thread: number;

@@ -14,7 +14,7 @@ import { PAGE } from "../report/parts/layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
 import { traceOf } from "../report/trace/trace-of.ts";
 import { type Candidate, candidatesOf, violable } from "../shrink/candidates.ts";
-import { lowerInstances, movedTo, type Placed, withLowerParameters } from "../shrink/lower-parameters.ts";
+import { type InstanceRun, lowerInstances, movedTo, withLowerParameters } from "../shrink/lower-parameters.ts";
 import type { IndependentRun } from "../simulate/independent-runs.ts";
 import { resolved } from "../simulate/runner.ts";
 import { type Cells, valuesOf } from "../simulate/walk/step.ts";
@@ -194,7 +194,7 @@ export class Drawn<State> {
   }
 
   /** Yields the run with lower values of the drawn parameters. */
-  private *withLowerValues(): Generator<Placed<State>> {
+  private *withLowerValues(): Generator<InstanceRun<State>> {
     const { model: instance, all } = this.source;
     const { initial, steps, violated } = this.candidate;
     const from = { initial, steps, instance };

@@ -73,7 +73,7 @@ test("a combination that the model refuses is named", async () => {
 });
 
 test.each<[object, string]>([
-  [{ draw: { nodes: [] } }, "nodes cannot be drawn from an empty list"],
+  [{ draw: { nodes: [] } }, "nodes cannot be drawn from an empty array"],
   [{ draw: { nodes: { min: 3, max: 2 } } }, "nodes cannot be drawn from an empty range"],
   [{ draw: { nodes: { min: 1, max: 5, step: 2 } } }, "nodes cannot be drawn from an object"],
   [{ draw: { most: { min: 0, max: 1000 } } }, "more than 1,000 values"],
@@ -105,4 +105,10 @@ test("fast-check shrinks the parameters for a predicate of the user's", () => {
     most: 4,
     carries: false,
   });
+});
+
+test("a property of one combination cannot stand in for those of the others", async () => {
+  const model = broken();
+  const properties = model.properties.map((property) => ({ ...property }));
+  await expect(simulate({ ...model, properties }, { runs: 8 })).rejects.toThrow("positive cannot be replaced");
 });

@@ -76,7 +76,7 @@ test("a seed gives the same report of a pass", async () => {
         seed 1 · strategy portfolio
         7,396 steps · 158 states · 26 local states
         0.00 s · N steps/s · N MB
-        10 of 20 runs cut off after 300 steps (--depth)
+        12 of 20 runs cut off after 300 steps (--depth)
         · the-first-gets-in
           goal reached after 9 steps (median), 13 (90%), 19 at most; 6 still pending when the run ended
 

@@ -83,8 +83,6 @@ function onlyTrace(given: Given, name: string): string | undefined {
 
 const settings = (given: Given): SetTo["parameters"] =>
   Object.fromEntries(given.map((text) => assignment("--set", text)));
-const draws = (given: Given): Draw =>
-  Object.fromEntries(given.map((text) => assignment("--draw", text)).map(([name, values]) => [name, valuesIn(values)]));
 const reporters = (given: Given): string[] => names(lastOr("text")(given).split(","));
 
 const EVERY = COMMAND_NAMES.join(" ");
@@ -217,6 +215,13 @@ const OPTIONS = {
   verbose: option("--verbose", "print more detail, including stack traces", EVERY, isGiven),
   noColor: option("--no-color", "disable colours, like NO_COLOR", EVERY, isGiven),
 };
+
+function draws(given: Given): Draw {
+  const all = given.map((text) => assignment("--draw", text));
+  const repeated = all.find(([name], at) => all.findIndex(([other]) => other === name) < at);
+  if (repeated !== undefined) throw new SynodError("badParameter", `--draw is given twice for ${repeated[0]}`);
+  return Object.fromEntries(all.map(([name, values]) => [name, valuesIn(values)]));
+}
 
 /** Reads a range, or a comma-separated list. */
 function valuesIn(text: string): NonNullable<Draw[string]> {

@@ -2,10 +2,12 @@
  * `synod explore`: serves a page for stepping through a model, starting from its initial state or from the end of a
  * saved trace.
  */
+
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { clearInterval, setInterval } from "node:timers";
 import { lookingAt } from "../../base/running.ts";
+import { requireFixed } from "../../define/instances.ts";
 import { limitsFrom } from "../../engine/limits.ts";
 import { SynodError } from "../../errors.ts";
 import { briefSettings } from "../../report/parts/trace-text.ts";
@@ -57,5 +59,7 @@ async function subjectOf(folder: string, options: Options) {
     return { model: whole, about: "", trace };
   }
   const [chosen] = (await choose(folder, { ...options, full: true })) as [Chosen];
-  return { model: chosen.build(), about: chosen.about?.findLast((text) => text !== "") ?? "", trace: undefined };
+  const model = chosen.build();
+  requireFixed("explore", model);
+  return { model, about: chosen.about?.findLast((text) => text !== "") ?? "", trace: undefined };
 }

@@ -3,9 +3,12 @@
 import { relative, resolve } from "node:path";
 import { quoted, withText } from "../../base/shell.ts";
 import { drawing } from "../../define/draws.ts";
+import { instanceOf } from "../../define/instances.ts";
 import { addedTo, type Checkable, type Model, withWarnings } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
 import { SynodError } from "../../errors.ts";
+import { Urn } from "../../simulate/draws/sequence.ts";
+import { Random } from "../../simulate/random.ts";
 import { baseOf, type SavedFailure } from "../../trace/saved.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { partsOf, type Word } from "../cli/model-argument.ts";
@@ -65,6 +68,8 @@ export const build = ({ model, configuration, warnings = [] }: Entry, set: Optio
 /** Like `build`, but also draws the parameters of `--draw`. They replace what the configuration has for them. */
 function buildDrawing(entry: Entry, set: Options["set"], draw: Options["draw"]): Checkable {
   if (Object.keys(draw).length === 0) return build(entry, set);
+  const pinned = Object.keys(draw).find((name) => Object.hasOwn(set, name));
+  if (pinned !== undefined) throw new SynodError("badParameter", `${pinned} is given to both --set and --draw`);
   const own = configurationOf(entry);
   const configuration = { ...own, draw: { ...own?.draw, ...draw } };
   return drawing(nameOf(entry), entry.model.parameters, configuration, set, (values) => build(entry, values));
@@ -319,7 +324,7 @@ export function groupsOf(chosen: readonly Chosen[], folder: string) {
 
 /** Keeps the named properties and all witnesses, which guard against vacuity. Throws SYN002 for an unknown name. */
 function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
-  const all = chosen.map((each) => each.build().properties.map(({ name }) => name));
+  const all = chosen.map((each) => propertiesOf(each.build()).map(({ name }) => name));
   const known = [...new Set(all.flat())];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
@@ -329,6 +334,16 @@ function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[]
   return chosen
     .filter((_, at) => all[at]?.some((name) => names.includes(name)))
     .map((each) => ({ ...each, build: () => narrowed(each.build(), names), whole: each.build }));
+}
+
+/** The number of draws in which properties are looked up. */
+const SAMPLED_DRAWS = 32;
+
+/** With drawn parameters, returns the properties of several instances, since they may differ. */
+function propertiesOf(model: Checkable): Checkable["properties"] {
+  if (model.draws === undefined) return model.properties;
+  const urn = new Urn(model.draws, new Random(1));
+  return Array.from({ length: SAMPLED_DRAWS }, () => instanceOf(model, urn.draw()).properties).flat();
 }
 
 /** Tries only the first configuration, because a model is built once for each value of each parameter. */
@@ -343,7 +358,11 @@ export function narrowed({ expect, ...model }: Checkable, names: readonly string
   const { draws } = model;
   // Another draw may have further properties.
   const ofDraws = draws && {
-    draws: { ...draws, build: (values: Options["set"]) => narrowed(draws.build(values), names) },
+    draws: {
+      ...draws,
+      required: propertiesOf(model).filter(({ name }) => names.includes(name)),
+      build: (values: Options["set"]) => narrowed(draws.build(values), names),
+    },
   };
   return { ...model, ...ofDraws, properties, ...(expect && names.includes(expect.violates) && { expect }) };
 }

@@ -176,7 +176,9 @@ export class TraceSaver {
     const run: ExceptionRun & Partial<Exception> = thrown.run;
     const trace = exceptionTraceOf(chosen.name, error, run, originOf(folder, chosen));
     const isShrunk = run.original !== undefined;
-    const how = { isKept: chosen.replays === undefined && !isShrunk, hasPage: true, isCompared: false, isShrunk };
+    // As in `keepDrawn`, a run with drawn parameters is kept only after it has been shrunk.
+    const isKept = chosen.replays === undefined && (chosen.outline?.draws === undefined ? !isShrunk : isShrunk);
+    const how = { isKept, hasPage: true, isCompared: false, isShrunk };
     const { trace: path, replay, picture, kept } = await this.save(chosen, trace, run.steps, how);
     // A merged result already refers to the page that its shard wrote, so do not overwrite that with undefined.
     return {
@@ -188,7 +190,7 @@ export class TraceSaver {
   /** Saves the shrunk run of an exception next to the original, unless they are the same. */
   async saveShrunkError(chosen: Chosen, shrunk: ModelError, { error, exception }: SavedError): Promise<SavedError> {
     const { run } = shrunk;
-    if (exception !== undefined && isSameRun(exception, run))
+    if (exception !== undefined && chosen.outline?.draws === undefined && isSameRun(exception, run))
       return { error, exception: { ...exception, shrinking: run.shrinking } };
     const withOriginal = { ...run, original: error.trace, kept: exception?.kept };
     return await this.saveError(chosen, new ModelError(shrunk, withOriginal));

@@ -14,7 +14,7 @@ import type { RunEnd, Runner, RunnerOptions } from "../runner.ts";
 import { DrawSequence } from "./sequence.ts";
 import { addedTallies, tallyOf } from "./tally.ts";
 
-interface Draw<State> {
+interface CurrentDraw<State> {
   readonly combination: Settings;
   readonly instance: Checkable<State>;
   readonly recorder: Recorder<State>;
@@ -26,7 +26,7 @@ export class DrawRecorder<State> implements Recording<State> {
   private readonly domain: Domain;
   private readonly options: RunnerOptions;
   private readonly sequence: DrawSequence;
-  private current: Draw<State> | undefined;
+  private current: CurrentDraw<State> | undefined;
   /** What all finished draws have found, and what those of this round have. */
   private part: ThreadPart = joinedParts([]);
   private round: ReturnType<typeof newRound>;
@@ -83,12 +83,12 @@ export class DrawRecorder<State> implements Recording<State> {
     this.current = undefined;
     if (current === undefined || current.runs === 0) return;
     const { combination, instance, recorder, runs } = current;
-    const { coverage, warnings, part } = recorder.endRound(place);
+    // Each draw is another model, and has a recorder for which this is the first round.
+    const { coverage, warnings, part } = recorder.endRound({ ...place, nth: 0 });
     this.part = joinedParts([this.part, part]);
     round.coverages.push(coverage);
     round.tally = addedTallies(round.tally, tallyOf(this.domain, combination, runs));
     round.inventory = unionOf([round.inventory, inventoryOf(instance)]);
-    if (place.nth > 0) return;
     const ofIdle = unknownIdle(instance.idle ?? [], instance.system.actions);
     for (const each of [...(instance.warnings ?? []), ...warnings, ...ofIdle]) round.warnings.add(each);
   }

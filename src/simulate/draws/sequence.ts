@@ -10,7 +10,7 @@ import { ROUND } from "../runner.ts";
 /** The runs of each draw, by round in turn. Short draws try more combinations, and long ones let a campaign go deep. */
 const RUNS = [8, 16, 8, 64];
 /** The first round has draws of this length instead, if a parameter has more than so many values. */
-const HURRIED = { runs: 4, values: 8 };
+const SHORT = { runs: 4, values: 8 };
 
 /** The attempts to find an allowed combination with fresh values of all parameters, of a random one, and of any. */
 const TRIES = { all: 16, one: 256, any: 10_000 };
@@ -29,8 +29,8 @@ export class DrawSequence {
   /** The runs of one draw get the same object. The run's number is 0-based. */
   combinationFor(run: number): Settings {
     const round = Math.floor(run / ROUND);
-    const isHurried = round === 0 && Object.values(this.domain.values).some(({ length }) => length > HURRIED.values);
-    const runs = isHurried ? HURRIED.runs : RUNS[round % RUNS.length]!;
+    const isShort = round === 0 && Object.values(this.domain.values).some(({ length }) => length > SHORT.values);
+    const runs = isShort ? SHORT.runs : RUNS[round % RUNS.length]!;
     if (round !== this.round) {
       // No run has a negative number.
       const urn = new Urn(this.domain, new Random(seedOfRun(this.seed, -1 - round)));

@@ -8,6 +8,7 @@ import { run } from "../../run-cli.ts";
 const file = join(import.meta.dirname, "../../fixtures/tallies.ts");
 const folder = temporaryFolder("draws");
 const saving = temporaryFolder("saved-draws");
+const throwing = temporaryFolder("throwing-draws");
 const simulate = (options: string, where = folder) =>
   run(where, ["simulate", `${file}/drawn`, "--seed", "1", "--shrink-time", "10m", ...options.split(" ")]);
 
@@ -22,6 +23,8 @@ test("--draw replaces the values of a parameter, and --set pins one", async () =
 test.each([
   ["most=", "SYN004"],
   ["nodes=1..10", "SYN004"],
+  ["most=1,2 --draw most=3", "SYN004"],
+  ["most=1,2 --set most=3", "SYN004"],
   ["node=1,2", "SYN003"],
 ])("--draw %s is an error", async (draw, error) => {
   expect(await simulate(`--draw ${draw}`)).toMatchObject({ code: 2, stderr: expect.stringContaining(error) });
@@ -30,12 +33,27 @@ test.each([
 test("a check skips the configuration, and refuses it by name", async () => {
   expect((await run(folder, ["check", file])).stdout).toMatch(/1 skipped.*tallies\/drawn/);
   expect((await run(folder, ["check", `${file}/drawn`])).code).toBe(2);
+  expect((await run(folder, ["costs", `${file}/drawn`])).stderr).toContain("costs needs fixed parameters");
+});
+
+test("--property accepts a property that only some draws have, and requires one of those", async () => {
+  const options = "--property single --strict --set most=3";
+  expect((await simulate(`${options} --runs 16`)).code).toBe(0);
+  const rarely = `--draw carries=${"false,".repeat(15)}true`;
+  const outputs = [];
+  for (const seed of [1, 2, 3]) outputs.push((await simulate(`${options} ${rarely} --runs 1 --seed ${seed}`)).text);
+  expect(outputs.join()).toContain("no draw had this property");
 });
 
 test("an exception shrinks with its parameters", async () => {
-  const { code, text } = await simulate("--set fault=throws");
+  const { code, text } = await simulate("--set fault=throws --save", throwing);
   expect(code).toBe(2);
   expect(text).toContain("with nodes=1 most=4 carries=false");
+  const [name = ""] = readdirSync(join(throwing, "traces"));
+  expect(JSON.parse(readFileSync(join(throwing, "traces", name), "utf8")).parameters).toMatchObject({
+    nodes: 1,
+    most: 4,
+  });
 });
 
 test("the saved trace has the lowest values, and every command fails on it", async () => {
