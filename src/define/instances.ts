@@ -7,8 +7,8 @@ import { withFinalProperties } from "./property-list.ts";
 
 /**
  * Returns the instance with the given values. A model that draws nothing is its only instance. Whatever a copy such as
- * `{ ...model, properties }` has changed is changed in the instance too. Throws SYN006 if it has replaced the system or a
- * property, since those belong to one combination.
+ * `{ ...model, properties }` has changed is changed in the instance too. Throws SYN006 if it has replaced the system
+ * or a property, since those belong to one combination.
  */
 export function instanceOf<State>(model: Checkable<State>, values: Settings | undefined): Checkable<State> {
   const { draws, properties, ...fields } = model;
