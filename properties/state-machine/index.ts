@@ -90,8 +90,11 @@ const DESCRIPTIONS: Readonly<Record<Guarantee, Description>> = {
  * return { system: actorSystem({ nodes, network, observers }), properties };
  */
 export function replicatedStateMachine<State, Command = string>(
+  options?: StateMachineOptions<State, Command>,
+): StateMachineChecks;
+export function replicatedStateMachine<State, Command = string>(
   options: StateMachineOptions<State, Command> = {},
-  ...others: readonly never[]
+  ...others: readonly unknown[]
 ): StateMachineChecks {
   const settings = settingsFrom(options, others);
   const rules = new Rules(settings);

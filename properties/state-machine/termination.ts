@@ -1,4 +1,5 @@
 /** Termination: every submitted request is answered. One goal serves both `recovers` and a liveness property. */
+
 import {
   type AboutEventual,
   type AboutRecovery,
@@ -10,6 +11,7 @@ import {
   type System,
   violation,
 } from "synod";
+import { laggingIn } from "./catch-up.ts";
 import { historyIn, type MachineObservers, type ObservedMachine, requestsIn } from "./observed.ts";
 import type { Settings } from "./options.ts";
 import type { Log } from "./sequential.ts";
@@ -17,10 +19,12 @@ import type { Log } from "./sequential.ts";
 interface Workload {
   /** How many different requests must be answered. Without it, a client that stops submitting goes unnoticed. */
   readonly requests?: number;
+  /** The role of the replicas, each of which must also execute every request that a live one has executed. */
+  readonly catchUp?: string;
 }
 
 /** The requests of a node that stays `down` need no reply. */
-interface ByRecovery extends Workload, Pick<AboutRecovery<never>, "within" | "down"> {
+interface ByRecovery extends Workload, Pick<AboutRecovery<never>, "within" | "down" | "noop"> {
   readonly by: "recovers";
   /** Builds the system with larger bounds, which needs these observers too. */
   readonly system?: (observers: MachineObservers) => System<unknown>;
@@ -39,23 +43,28 @@ type Options = ByRecovery | ByLiveness;
 export type Termination = Options["by"] | Options;
 
 const FIELDS: Readonly<Record<Options["by"], readonly string[]>> = {
-  recovers: ["requests", "within", "down", "system"],
-  eventually: ["requests", "upTo", "unless"],
+  recovers: ["requests", "catchUp", "within", "down", "system", "noop"],
+  eventually: ["requests", "catchUp", "upTo", "unless"],
 };
 
 export function terminationFor(
   termination: Termination,
-  { refusals }: Settings,
+  { refusals, firstSlot }: Settings,
   observers: MachineObservers,
 ): Property<ObservedMachine> {
-  const { requests = 0, ...options } = validated(termination);
+  const { requests = 0, catchUp, ...options } = validated(termination);
   const unansweredIn = (state: ObservedMachine, down: readonly Address[]) =>
     [...requestsIn(state).waiting].filter(
       ([id, client]) => !down.includes(client) && !(refusals && isRefused(historyIn(state), id)),
     );
-  const isDone = (state: ObservedMachine, down: readonly Address[] = []) =>
+  const isAnswered = (state: ObservedMachine, down: readonly Address[]) =>
     unansweredIn(state, down).length === 0 && requestsIn(state).answered.size >= requests;
+  const lagging = (state: ObservedMachine, down: readonly Address[]) =>
+    catchUp === undefined ? [] : laggingIn(state, catchUp, down, firstSlot);
+  const isDone = (state: ObservedMachine, down: readonly Address[] = []) =>
+    isAnswered(state, down) && lagging(state, down).length === 0;
   const missing = (state: ObservedMachine, down: readonly Address[] = []) => {
+    if (isAnswered(state, down)) return violation(lagging(state, down).join("; "));
     const { answered } = requestsIn(state);
     const waits = unansweredIn(state, down).map(
       ([id, client]) => `${client} has no reply to ${answered.has(id) ? "the repeated read" : "request"} ${id}`,
@@ -63,8 +72,9 @@ export function terminationFor(
     const shortfall = `${answered.size} of ${requests} requests are answered, and no other is outstanding`;
     return violation(waits.length > 0 ? waits.sort().join("; ") : shortfall);
   };
-  const described = { about: "Every submitted request is answered.", missing };
-  return { ...propertyFor(options, observers, isDone, described), shows: ["submitted", "answered"] };
+  const about = `Every submitted request is answered${catchUp ? ", and the live replicas catch up" : ""}.`;
+  const shows = ["submitted", "answered", ...(catchUp ? ["executed"] : [])];
+  return { ...propertyFor(options, observers, isDone, { about, missing }), shows };
 }
 
 /** The casts are for `down` and `unless`, which get the model's state, whose type is not known here. */
@@ -101,11 +111,13 @@ const refusal = (problem: string, hint = FORM) =>
 function validated(termination: Termination): Options {
   const options: Options = typeof termination === "string" ? { by: termination } : termination;
   if (!Object.keys(FIELDS).includes(options?.by)) throw refusal('must be checked by "recovers" or "eventually"');
-  const { by, requests } = options;
+  const { by, requests, catchUp } = options;
   const unknown = Object.keys(options).find((name) => name !== "by" && !FIELDS[by].includes(name));
   if (unknown !== undefined) throw refusal(`has no option ${unknown} with "${by}"`, `It has ${FIELDS[by].join(", ")}.`);
   if (requests !== undefined && !(Number.isInteger(requests) && requests > 0))
     throw refusal("needs a positive integer as `requests`");
+  if (catchUp !== undefined && typeof catchUp !== "string")
+    throw refusal("needs the role of the replicas as `catchUp`", 'Write it as in: catchUp: "server"');
   if (options.by === "recovers" && options.system !== undefined && typeof options.system !== "function")
     throw refusal("needs a function as `system`", "Write it as in: (observers) => actorSystem({ …, observers })");
   return options;

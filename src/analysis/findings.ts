@@ -6,7 +6,7 @@ import { type Warned, warningsIn } from "../define/accepted-warnings.ts";
 import { roleOf } from "../define/event.ts";
 import type { Ending } from "../define/liveness.ts";
 import { nearest } from "../define/names.ts";
-import { isEnding, isRecovery, type Property } from "../define/property.ts";
+import { isEnding, isRecovery, type Property, recoveryFieldsOf } from "../define/property.ts";
 import { isRefinement } from "../define/property-list.ts";
 import type { StoppedTimer } from "../define/system.ts";
 import type { CoveredStep } from "../engine/covered.ts";
@@ -190,10 +190,10 @@ function propertyResults<State>(search: Search<State>, progress: ProgressCheck<S
 
 export function kindOf<State>(
   property: Property<State>,
-): Pick<PropertyResult, "isRefinement" | "isRecovery" | "persistence" | "mayEndAt"> {
+): Pick<PropertyResult, "isRefinement" | "isRecovery" | "down" | "persistence" | "mayEndAt"> {
   if (isEnding(property) && property.upTo.length > 0) return { mayEndAt: property.upTo };
   if ("isPersistent" in property && property.isPersistent) return { persistence: { upTo: property.upTo } };
-  if (isRecovery(property)) return { isRecovery: true };
+  if (isRecovery(property)) return recoveryFieldsOf(property);
   return isRefinement(property) ? { isRefinement: true } : {};
 }
 

@@ -9,9 +9,12 @@ import { heartbeat, isAskedToEnd } from "./running.ts";
 /** The milliseconds between two reports of a loop. A shorter loop makes none, so it cannot hide an endless caller. */
 const INTERVAL = 100;
 
+/** Ends a long loop. It passes through user code, such as a property that makes a run, without being blamed on it. */
+export class Abandoned extends Error {}
+
 let poll: (() => void) | undefined;
 
-/** Runs some work, during which long loops regularly call `mayThrow`. It abandons them by throwing. */
+/** Runs some work, during which long loops regularly call `mayThrow`. It ends them by throwing `Abandoned`. */
 export function pollingWith<T>(mayThrow: (() => void) | undefined, work: () => T): T {
   const outer = poll;
   poll = mayThrow;

@@ -32,6 +32,8 @@ export const ACCEPTABLE = [
   "entry-order",
   // An update returns `undefined`.
   "erased-value",
+  // The goal of `recovers` is true only because a node that is down appears in its initial state.
+  "goal-needs-down-node",
   // An action that changes nothing keeps a state from being terminal.
   "hidden-deadlock",
   // A call has an argument that is ignored.

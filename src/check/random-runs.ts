@@ -70,7 +70,7 @@ export class RandomRuns<State> implements Method {
 
   constructor({ system, properties }: Subject<State>, goal: Goal, context: CheckContext, workers?: WorkerOptions) {
     const subject = { system, properties: goal.isPart ? properties.filter(isEvaluable) : properties };
-    this.driver = new Driver(subject, { ...PLAN, until: goal.until }, () => context.deadline() !== undefined);
+    this.driver = new Driver(subject, { ...PLAN, until: goal.until }, () => this.isOver());
     this.goal = goal;
     // A worker can build the model, but does not know the state in which its last stage begins.
     this.workers = goal.isPart ? undefined : workers;
@@ -98,8 +98,7 @@ export class RandomRuns<State> implements Method {
 
   advance(target: number): boolean {
     const { driver, workers } = this;
-    const room = this.maxMemory - process.memoryUsage.rss();
-    if (room < Math.min(MEMORY, RESERVE * this.maxMemory)) this.isDone = true;
+    const room = this.measureRoom();
     if (workers !== undefined && this.work >= WORTH_WORKERS && room > (2 * workers.members + 1) * MEMORY)
       driver.startWorkers(workers, this.context.limits().time);
     const end = performance.now() + SLICE;
@@ -111,6 +110,17 @@ export class RandomRuns<State> implements Method {
     }
     this.work = target;
     return true;
+  }
+
+  /** Returns the free memory, and ends the runs if the search may need it. */
+  private measureRoom(): number {
+    const room = this.maxMemory - process.memoryUsage.rss();
+    if (room < Math.min(MEMORY, RESERVE * this.maxMemory)) this.isDone = true;
+    return room;
+  }
+
+  private isOver(): boolean {
+    return this.context.deadline() !== undefined || this.measureRoom() < 0;
   }
 
   /** Frees the memory and stops the workers. What has been found stays known. */

@@ -45,10 +45,14 @@ export function canRunOut({ clocks, bounds }: Pick<Zone, "clocks" | "bounds">, c
   return at >= 0 && bounds[at + 1] === 0;
 }
 
-/** Returns whether a running clock must run out by some time. */
-export function hasDeadline({ clocks, bounds }: Zone, clock: Clock): boolean {
-  return (bounds[(clocks.indexOf(clock) + 1) * (clocks.length + 1)] as number) < UNBOUNDED;
+/** Returns the most time that a clock may have left. That is unbounded if it is not running. */
+export function latestOf({ clocks, bounds }: Zone, clock: Clock): number {
+  const at = clocks.indexOf(clock);
+  return at < 0 ? UNBOUNDED : (bounds[(at + 1) * (clocks.length + 1)] as number);
 }
+
+/** Returns whether a running clock must run out by some time. */
+export const hasDeadline = (zone: Zone, clock: Clock): boolean => latestOf(zone, clock) < UNBOUNDED;
 
 export type ClockOperation =
   | readonly [kind: "start", clock: Clock, least: number, most: number]

@@ -54,8 +54,12 @@ export function noteCutOff(reason: string | undefined): void {
 
 /** Throws SYN025 if the continuations of a property were cut off, for a caller whose result cannot say so. */
 export function requireNoCutOff(property: string, { undecided }: Tally): void {
-  if (undecided !== undefined) throw new SynodError("undecided", `${property} is undecided: ${undecided}`);
+  if (undecided === undefined) return;
+  throw Object.assign(new SynodError("undecided", `${property} is undecided: ${undecided}`), { cutOff: undecided });
 }
+
+/** Returns the reason in such an error, or undefined for any other. */
+export const cutOffIn = (error: SynodError): string | undefined => Reflect.get(error, "cutOff");
 
 /** Evaluates an invariant. If its violation rests on a continuation that was cut off, tallies that instead. */
 export function unlessCutOff(evaluate: () => Finding): Finding {

@@ -1,6 +1,8 @@
 /** Search limits and coverage. A search that stops at a limit is inconclusive, regardless of what it has found. */
+
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
+import { Abandoned } from "../base/long-work.ts";
 import { heartbeat, isAskedToEnd } from "../base/running.ts";
 import { availableMemory, collectGarbage, largestGrowth } from "./memory.ts";
 
@@ -21,7 +23,7 @@ export interface Limits {
 export type LimitKind = "states" | "depth" | "time" | "memory" | "interrupted";
 
 /** Abandons an operation at a limit. */
-export class Stopped extends Error {
+export class Stopped extends Abandoned {
   readonly limit: LimitKind;
 
   constructor(limit: LimitKind) {

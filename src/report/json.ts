@@ -66,13 +66,14 @@ function resultData(outcome: AnyOutcome): object {
   return {
     ...Object.fromEntries(names.flatMap((name) => (Number.isNaN(result[name]) ? [] : [[name, result[name]]]))),
     properties: (properties as readonly (PropertyResult & SimulatedProperty)[]).map((each) => {
-      const { counterexample, goalTimes, ...property } = placeless(each);
+      const { counterexample, undecidedRun, goalTimes, ...property } = placeless(each);
       return {
         ...property,
         ...(counterexample && {
           saved: counterexample.saved,
           ...runData(counterexample, traces.get(counterexample.property)),
         }),
+        ...(undecidedRun && { undecidedRun: runData(undecidedRun, traces.get(undecidedRun.property)) }),
         ...(goalTimes && { goalTimes: { ...typicalOf(goalTimes), open: goalTimes.open } }),
       };
     }),

@@ -2,7 +2,7 @@
 import { isIdle } from "../analysis/idle.ts";
 import type { Sites } from "../base/site.ts";
 import type { Checkable } from "../define/model.ts";
-import { isEvaluable, isRecovery } from "../define/property.ts";
+import { isEvaluable, recoveryFieldsOf } from "../define/property.ts";
 import { isRunProperty } from "./liveness.ts";
 import type { SimulatedProperty } from "./result.ts";
 
@@ -10,7 +10,7 @@ export type Defined = { readonly name: string; readonly definedAt?: Sites | unde
 
 export interface Inventory {
   readonly properties: readonly (Defined &
-    Pick<SimulatedProperty, "about" | "source" | "isRecovery"> & { readonly kind: string })[];
+    Pick<SimulatedProperty, "about" | "source" | "isRecovery" | "down"> & { readonly kind: string })[];
   readonly witnesses: readonly (Defined & Pick<SimulatedProperty, "about">)[];
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean }[];
 }
@@ -19,7 +19,7 @@ export interface Inventory {
 export function inventoryOf<State>({ properties, system, idle = [] }: Checkable<State>): Inventory {
   const all = [...properties.filter(isEvaluable), ...properties.filter(isRunProperty)].map((property) => {
     const { name, kind, about, source } = property;
-    return { name, kind, about, source, ...(isRecovery(property) && { isRecovery: true as const }) };
+    return { name, kind, about, source, ...recoveryFieldsOf(property) };
   });
   return {
     properties: all.filter(({ kind }) => kind !== "sometimes"),

@@ -1,7 +1,9 @@
 /** What one thread, shard or draw has found out about each property and action. */
 import { sum } from "../base/numbers.ts";
-import { type GoalTimes, together } from "./result.ts";
+import { type GoalTimes, type SimulatedProperty, together } from "./result.ts";
 import type { Waited } from "./waits.ts";
+
+export type UndecidedRun = NonNullable<SimulatedProperty["undecidedRun"]>;
 
 export interface Part {
   /** Keyed by property name. With drawn parameters, a part may lack a property that another one has. */
@@ -15,6 +17,7 @@ export interface Part {
   /** The `recovers` properties whose goal was always true, and why a fault-free run left a property undecided. */
   readonly neverWaiting: ReadonlySet<string>;
   readonly undecided: ReadonlyMap<string, string | undefined>;
+  readonly undecidedRuns: ReadonlyMap<string, UndecidedRun | undefined>;
   /** The first run (1-based) that reached each witness, and the first round that enabled each action. */
   readonly reached: ReadonlyMap<string, number | undefined>;
   readonly enabled: ReadonlyMap<string, number | undefined>;
@@ -49,6 +52,7 @@ export function joinedParts(parts: readonly Part[]): ThreadPart {
     untriggered: inAll("untriggered"),
     neverWaiting: inAll("neverWaiting"),
     undecided: byName((part) => part.undecided, firstInOrder),
+    undecidedRuns: byName((part) => part.undecidedRuns, earliest),
     reached: byName((part) => part.reached, least),
     enabled: byName((part) => part.enabled, least),
     timesReached: byName((part) => part.timesReached, sum),
@@ -56,6 +60,7 @@ export function joinedParts(parts: readonly Part[]): ThreadPart {
 }
 
 const least = (numbers: readonly number[]) => Math.min(...numbers);
+const earliest = (runs: readonly UndecidedRun[]) => runs.toSorted((a, b) => a.run! - b.run!)[0];
 const firstInOrder = (texts: readonly string[]) => texts.toSorted()[0];
 
 function joinedWaits(all: readonly (GoalTimes & Partial<Waited>)[]): Waited {

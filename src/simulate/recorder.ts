@@ -1,16 +1,20 @@
 /** Records what a simulation reports about one thread's runs, apart from their failures. */
+
 import { threadId } from "node:worker_threads";
+import { reproduced } from "../analysis/counterexample.ts";
 import { losesEvidence } from "../analysis/lost-evidence.ts";
 import { memoised } from "../base/memo.ts";
 import { sum } from "../base/numbers.ts";
+import type { SetTo } from "../define/parameters.ts";
 import { isLiveness } from "../define/property.ts";
+import { ignoringCutOffs } from "../define/undecided.ts";
 import type { Subject } from "./checked-walk.ts";
 import type { RoundCoverage } from "./coverage.ts";
 import { CoverageRecorder } from "./coverage-recorder.ts";
 import type { DrawsResult } from "./draws/tally.ts";
 import type { Inventory } from "./inventory.ts";
-import type { ThreadPart } from "./part.ts";
-import { type RunEnd, Runner, type RunnerOptions } from "./runner.ts";
+import type { ThreadPart, UndecidedRun } from "./part.ts";
+import { type RunEnd, Runner, type RunnerOptions, resolved } from "./runner.ts";
 import { GUIDED } from "./strategies.ts";
 import { WaitTally } from "./waits.ts";
 
@@ -46,8 +50,12 @@ export class Recorder<State> implements Recording<State> {
   private readonly reached = new Map<string, number>();
   private readonly timesReached = new Map<string, number>();
   private readonly enabled = new Map<string, number>();
+  private readonly undecidedRuns = new Map<string, UndecidedRun>();
+  private readonly drawn: SetTo | undefined;
 
-  constructor(subject: Subject<State>, options: RunnerOptions) {
+  /** `drawn` has the parameters of the subject, if they were drawn. */
+  constructor(subject: Subject<State>, options: RunnerOptions, drawn?: SetTo) {
+    this.drawn = drawn;
     this.runner = new Runner(subject, { ...options, watch: (walk) => this.coverage.note(walk) });
     this.coverage = new CoverageRecorder<unknown>(subject.system);
     this.waits = new Map(subject.properties.filter(isLiveness).map(({ name }) => [name, new WaitTally()]));
@@ -61,6 +69,15 @@ export class Recorder<State> implements Recording<State> {
     const { checked, strategy } = this.runner;
     this.coverage.endRun(end === "left");
     if (end === "left") return;
+    for (const [property, schedule] of checked.undecided)
+      memoised(this.undecidedRuns, property.name, () => {
+        const system = checked.walk.system.fresh();
+        return {
+          ...reproduced(system, ignoringCutOffs(property), resolved(system, schedule)),
+          ...this.drawn,
+          run: run + 1,
+        };
+      });
     // A guided run skips from one state to another, so its waits would say nothing about typical runs.
     for (const { property, met, wait } of strategy === GUIDED ? [] : checked.progress.monitors)
       this.waits.get(property.name)?.addRun(met, wait && checked.walk.depth - wait.since);
@@ -92,6 +109,7 @@ export class Recorder<State> implements Recording<State> {
       untriggered: namesOf(monitors.filter(({ property, isTriggered }) => isLiveness(property) && !isTriggered)),
       neverWaiting: namesOf(recoveries.filter(({ continuations }) => !continuations.hasWaited)),
       undecided: new Map(properties.map(({ property, continuations }) => [property.name, continuations.undecided])),
+      undecidedRuns: new Map(this.undecidedRuns),
       reached: new Map(this.reached),
       timesReached: new Map(this.timesReached),
       enabled: new Map(this.enabled),

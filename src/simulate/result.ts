@@ -41,7 +41,9 @@ type OfProperty =
   | "isEmpty"
   | "saysNothing"
   | "isRecovery"
-  | "undecided";
+  | "down"
+  | "undecided"
+  | "undecidedRun";
 
 /** The result for one property. `evaluations` is summed over all threads, each of which has its own verdict cache. */
 export interface SimulatedProperty extends Pick<PropertyResult, OfProperty> {

@@ -6,6 +6,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { withText } from "../base/shell.ts";
+import { cutOffIn } from "../define/continuations.ts";
 import { canDraw } from "../define/draws.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { fixedIn, instanceOf, setToIn } from "../define/instances.ts";
@@ -37,6 +38,8 @@ export type Retried = { readonly path: string; readonly property: string } & (
       readonly reason: string;
       /** Something that the trace needs and that is no longer defined, such as `the property agreement`. */
       readonly missing?: string;
+      /** Why a fault-free run from one of its states was cut off. Its bug may then well be there still. */
+      readonly undecided?: string;
       readonly near?: Surroundings;
     }
 );
@@ -201,9 +204,10 @@ export function retry<State>(model: Checkable<State>, { path, trace }: { path: s
     };
   } catch (failure) {
     const unknown = ["unknownProperty", "stepNotEnabled", "undecided"];
-    if (failure instanceof SynodError && unknown.includes(failure.kind))
-      return { ...known, outcome: "lost", reason: reasonOf(failure) + neededFor(trace, failure) };
-    throw failure;
+    if (!(failure instanceof SynodError && unknown.includes(failure.kind))) throw failure;
+    const undecided = cutOffIn(failure);
+    const reason = reasonOf(failure) + neededFor(trace, failure);
+    return { ...known, outcome: "lost", reason, ...(undecided && { undecided }) };
   }
 }
 

@@ -2,6 +2,7 @@
 import type { CaughtByTest } from "./fault.ts";
 
 const RULES = "test/recovers/continuation.test.ts";
+const HABITS = "test/recovers/habits.test.ts";
 const METHODS = "test/recovers/methods.test.ts";
 
 export const recoveryFaults: readonly CaughtByTest[] = [
@@ -55,8 +56,8 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery missed a goal within a burst",
-    file: "src/simulate/fault-free/recovers.ts",
-    right: " || hasPassedGoal(run)",
+    file: "src/simulate/fault-free/trial.ts",
+    right: " || passes(run, isMet)",
     wrong: "",
     test: RULES,
     name: "between two deliveries",
@@ -97,6 +98,70 @@ export const recoveryFaults: readonly CaughtByTest[] = [
     what: "a saved failure counted as fixed although its recovery was cut off",
     file: "src/trace/retrace.ts",
     right: "requireNoCutOff(property.name, tally);",
+    wrong: "",
+    test: METHODS,
+    name: "not fixed by a bound",
+  },
+  {
+    what: "a recovery failed by bad luck",
+    file: "src/simulate/fault-free/trial.ts",
+    right: "if (this.wasUnlucky(run, options))",
+    wrong: "if (false)",
+    test: HABITS,
+    name: "an unlucky series",
+  },
+  {
+    what: "a recovery passed although a choice did lasting harm",
+    file: "src/simulate/fault-free/trial.ts",
+    right: "|| recoversFrom(run.moment, {})",
+    wrong: "|| true",
+    test: HABITS,
+    name: "lasting harm",
+  },
+  {
+    what: "a recovery restarted a running timer",
+    file: "src/simulate/fault-free/clocks.ts",
+    right: "if (zone !== undefined) this.continueFrom(zone);",
+    wrong: "",
+    test: HABITS,
+    name: "remaining time",
+  },
+  {
+    what: "a recovery failed although an action was cut off",
+    file: "src/simulate/fault-free/bursts.ts",
+    right: "this.boundOfAction ??= bound;",
+    wrong: "",
+    test: HABITS,
+    name: "action at its bound",
+  },
+  {
+    what: "a recovery could not wait for a backoff",
+    file: "src/simulate/fault-free/idle-cycles.ts",
+    right: "if (isSteady)",
+    wrong: "if (false)",
+    test: HABITS,
+    name: "twenty timeouts",
+  },
+  {
+    what: "a recovery lost deferred messages",
+    file: "src/simulate/fault-free/trial.ts",
+    right: "run.hasThinned &&",
+    wrong: "false &&",
+    test: HABITS,
+    name: "deferred messages",
+  },
+  {
+    what: "a recovery relied on a node that is down",
+    file: "src/simulate/fault-free/goal.ts",
+    right: "if (!continuation.hasReadStoppedNode)",
+    wrong: "if (true)",
+    test: HABITS,
+    name: "unnoticed",
+  },
+  {
+    what: "a saved failure passed although its recovery was undecided",
+    file: "src/trace/saved.ts",
+    right: "...(undecided && { undecided })",
     wrong: "",
     test: METHODS,
     name: "not fixed by a bound",

@@ -7,7 +7,7 @@ import {
   type StateMachineOptions,
   type Termination,
 } from "synod/properties";
-import { describe, expect, test } from "vitest";
+import { describe, expect, expectTypeOf, test } from "vitest";
 import { playing, type Step } from "./fact-models.ts";
 
 const submitted = (id: string): Fact => ({ type: "submitted", id });
@@ -52,6 +52,19 @@ describe.for([
 
   test("a protocol that submits nothing does not pass", async () => {
     expect(await outcomeAfter([[0], [1]])).toBe("inconclusive");
+  });
+
+  test("`catchUp` names a replica that lags behind, unless it lacks only no-ops", async () => {
+    const facts: Fact[] = [
+      { type: "decided", slot: 0, id: "a" },
+      { type: "executed", slot: 0, state: ["a"] },
+    ];
+    const noOp: Step = [1, { type: "decided", slot: 1, id: null }, { type: "executed", slot: 1, state: ["a"] }];
+    const script: Step[] = [ASK, [1, ...facts], [0, ...facts], noOp, [0, answered("a")]];
+    const options = { termination: { by, catchUp: "node" } };
+    expect(await outcomeAfter(script, options)).toMatch(/: node 2 has not executed slot 0$/);
+    expect(await outcomeAfter([...script, [2, ...facts]], options)).toBe("held");
+    await expect(outcomeAfter(script, { termination: { by, catchUp: "nodes" } })).rejects.toThrow("the role nodes");
   });
 
   test("`requests` exposes a client that stops submitting", async () => {
@@ -194,3 +207,6 @@ test.for<[unknown, string]>([
 ])("refuses %j", ([termination, message]) => {
   expect(() => replicatedStateMachine({ termination: termination as Termination })).toThrow(message);
 });
+
+// The type checker is what fails here.
+expectTypeOf<ReturnType<typeof replicatedStateMachine>>().not.toBeAny();

@@ -1,5 +1,15 @@
 // The rules by which a system goes on once the faults are over, and what `recovers` concludes from that.
-import { type AboutRecovery, always, check, faultFreeRuns, recovers, type System, set, violation } from "synod";
+import {
+  type AboutRecovery,
+  always,
+  check,
+  faultFreeRuns,
+  recovers,
+  type System,
+  scenario,
+  set,
+  violation,
+} from "synod";
 import { describe, expect, test } from "vitest";
 import { counters } from "../engine/counters.ts";
 import { modelOf } from "../model-of.ts";
@@ -162,8 +172,15 @@ describe("the verdict", () => {
   });
 
   test("is undecided if the deadline is too many steps away", async () => {
-    const system = ticker({ poll: { after: 1, run() {} }, tick: { ...tick, after: 1e9 } });
-    expect((await resultOf(system, (state) => countIn(state) > 0))?.undecided).toContain("100,000 steps");
+    const system = ticker({
+      gossip: { after: 1, run: (self, { choose }) => void Object.assign(self, { count: choose([0, -1]) }) },
+      tick: { after: 1e9, run: (self) => void Object.assign(self, { count: 1 }) },
+    });
+    const model = modelOf(
+      system,
+      recovers("progress", (state) => countIn(state as never) > 0),
+    );
+    expect(() => scenario(model, "").violated).toThrow("100,000 steps");
   });
 
   test("needs no deadline if the states are exhausted", async () => {

@@ -14,7 +14,8 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { merged } from "../../src/simulate/conclusion.ts";
+import { resultOfSaved, withSaved } from "../../src/analysis/conclusion.ts";
+import { merged, withSavedRuns } from "../../src/simulate/conclusion.ts";
 import { retry } from "../../src/trace/saved.ts";
 import { modelOf } from "../model-of.ts";
 import { isDone, type ServiceState, service } from "./clusters.ts";
@@ -30,7 +31,11 @@ const trivial = () =>
     recovers("progress", () => true),
   );
 
-const CUT_OFF = { asExpected: false, inconclusive: { kind: "cut off", properties: ["progress"] } };
+const CUT_OFF = {
+  asExpected: false,
+  properties: [{ undecidedRun: { property: "progress" } }],
+  inconclusive: { kind: "cut off", properties: ["progress"] },
+};
 const VACUOUS = { asExpected: false, inconclusive: { kind: "vacuous", witnesses: ["progress"] } };
 const RUNS = { seed: 1, runs: 60 };
 
@@ -94,6 +99,13 @@ test("a saved failure is not fixed by a bound", async () => {
   const silenced = modelOf(service({ ...TWO, resends: "on a timer", attempts: 0 }), progress);
   const outcomes = [stuck(), sound(), silenced].map((model) => retry(model, { path: "saved.json", trace }).outcome);
   expect(outcomes).toEqual(["fails", "fixed", "lost"]);
+  const retried = retry(silenced, { path: "saved.json", trace });
+  for (const result of [
+    resultOfSaved(silenced, retried, 0),
+    withSaved(await check(sound(), { external: 1 }), [retried]),
+    withSavedRuns(await simulate(sound(), RUNS), [retried]),
+  ])
+    expect(result).toMatchObject({ asExpected: false, inconclusive: CUT_OFF.inconclusive });
 });
 
 test("a scenario does not pass if it is undecided", () => {

@@ -8,12 +8,15 @@ import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
 import type { Counterexample } from "../../analysis/result.ts";
 import { lookingAt } from "../../base/running.ts";
+import type { Checkable } from "../../define/model.ts";
+import { failingIfUndecided } from "../../define/undecided.ts";
 import { reasonOf } from "../../errors.ts";
 import { accountOf } from "../../report/account.ts";
 import type { ShownFailure, ShownResult, ShrunkFailure } from "../../report/run.ts";
 import { shrinkWithParameters } from "../../shrink/drawn.ts";
 import { shrinkException } from "../../shrink/exception.ts";
-import { counterexampleIn, type ShrinkOptions, TIME } from "../../shrink/shrink.ts";
+import { counterexampleIn, QUICK_EFFORT, type ShrinkOptions, TIME } from "../../shrink/shrink.ts";
+import { skip } from "../../shrink/stages.ts";
 import type { SimulationResult } from "../../simulate/result.ts";
 import { ModelError } from "../../trace/exception.ts";
 import type { Options } from "../cli/options.ts";
@@ -129,4 +132,30 @@ class Budget {
   private get elapsed(): number {
     return (performance.now() - this.startedAt) / 1000;
   }
+}
+
+/** The seconds for shrinking an undecided run. Each attempt at it may go on until one of the limits of `recovers`. */
+const FOR_UNDECIDED = 3;
+
+export async function withShortUndecidedRuns<Result extends SimulationResult>(
+  model: Checkable,
+  result: Result,
+  options: Pick<ShrinkOptions, "signal" | "maxMemory">,
+): Promise<Result> {
+  const properties = [...result.properties];
+  for (const [at, property] of properties.entries()) {
+    const { name, undecidedRun } = property;
+    if (undecidedRun === undefined) continue;
+    lookingAt(result.name, FOR_UNDECIDED);
+    const subjectOf = (instance: Checkable) => failingIfUndecided(instance, name);
+    const shrunk = await shrinkWithParameters(
+      model,
+      undecidedRun,
+      { ...options, ...QUICK_EFFORT, time: FOR_UNDECIDED, subjectOf },
+      skip,
+    );
+    if (shrunk !== undefined)
+      properties[at] = { ...property, undecidedRun: { ...undecidedRun, ...counterexampleIn(shrunk) } };
+  }
+  return Object.assign(result, { properties });
 }

@@ -3,7 +3,7 @@
 import { basename, join, resolve } from "node:path";
 import type { Counterexample } from "../../analysis/result.ts";
 import { instanceOf } from "../../define/instances.ts";
-import { accountOf, shortestText } from "../../report/account.ts";
+import { accountOf, shortestText, undecidedRunsIn } from "../../report/account.ts";
 import type { Explanation, Picture } from "../../report/page/picture.ts";
 import { present } from "../../report/parts/layout.ts";
 import {
@@ -104,6 +104,10 @@ export class TraceSaver {
         stages: isOfRuns(result) ? [] : result.stages,
       });
       saved.push(files);
+    }
+    for (const run of result.verdict === "inconclusive" ? undecidedRunsIn(result) : []) {
+      const trace = traceOf(result, run, originOf(terminal.folder, chosen));
+      saved.push(await this.save(chosen, trace, run.steps, { isKept: false, hasPage: false, isCompared: false }));
     }
     return {
       traces: byProperty(saved, (files) => files.trace),

@@ -1,6 +1,6 @@
 /** Renders counterexamples, exceptions and replayed traces as text, with notes on how they were found. */
 
-import { type CheckResult, isFromDiagrams } from "../../analysis/result.ts";
+import { type CheckResult, type Counterexample, isFromDiagrams } from "../../analysis/result.ts";
 import { count, plural, seconds } from "../../base/numbers.ts";
 import type { Evidence } from "../../define/evidence.ts";
 import type { SetTo } from "../../define/parameters.ts";
@@ -53,6 +53,17 @@ export function failureText(saved: Saved, failure: Failure, options: Screen, mor
     },
   };
   return traceText(view, options);
+}
+
+/** Renders a run after which a fault-free run was cut off. */
+export function undecidedRunText({ result, replays }: Saved, run: Counterexample, options: Screen): string {
+  const { property, parameters, changed } = run;
+  const notes = parameters === undefined ? [] : [briefSettings({ parameters, changed })];
+  const commands = { replay: replays.get(property) };
+  return traceText(
+    { ...run, mark: "?", model: result.name, ending: `undecided ${lengthText(run)}`, notes, commands },
+    options,
+  );
 }
 
 function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure | Shrinking): string {
@@ -171,6 +182,8 @@ export function goneText(gone: readonly Retried[], layout: Layout, nearCommandFo
   const lines = gone.flatMap((each) => {
     const file = printable(each.path);
     const near = each.outcome === "fails" ? undefined : each.near;
+    if (each.outcome === "lost" && each.undecided !== undefined)
+      return wrapped(`? ${file} may still fail, since ${printable(each.reason)}`, width).map(style.yellow);
     const heading =
       each.outcome === "lost"
         ? wrapped(`? ${file} can no longer be replayed to the end: ${printable(each.reason)}`, width).map(style.yellow)

@@ -64,7 +64,7 @@ export function traceText(view: TraceView, options: Screen): string {
     ...stepLines(steps, options, verbose ? undefined : marked),
     ...(loop === undefined || steps.length === 0 ? [] : [repetitionText(steps.length, loop)]),
     ...abstractStepLines(evidence?.details, steps.length, options),
-    ...afterwardsLines(afterwardsIn(evidence?.details), width),
+    ...afterwardsLines(afterwardsIn(evidence?.details), options),
   ];
   const beginning = indented([start === undefined ? "" : printable(startText(start))], width);
   const timers = hanging(printable(initialTimersText(steps), 240), width);
@@ -163,14 +163,15 @@ export function commandLines(purpose: string, command: string | undefined, width
 const AFTERWARDS = 12;
 const LONGEST_AFTERWARDS = 210;
 
-function afterwardsLines(sections: readonly Section[], width: number): string[] {
-  return sections.length === 0 ? [] : ["", ...sections.flatMap((section) => sectionLines(section, width))];
+function afterwardsLines(sections: readonly Section[], layout: Layout): string[] {
+  return sections.length === 0 ? [] : ["", ...sections.flatMap((section) => sectionLines(section, layout))];
 }
 
 /** A long section loses its middle, since its end shows where the run gets stuck. */
-function sectionLines({ title, lines: all }: Section, width: number): string[] {
+function sectionLines({ title, lines: all, summary }: Section, { width, verbose }: Layout): string[] {
+  if (summary !== undefined && !verbose) return hanging(`${title} ${summary}`, width);
   const left = all.length - AFTERWARDS;
-  const shown = left > 1 ? all.toSpliced(AFTERWARDS / 4, left, `… ${left} more`) : all;
+  const shown = left > 1 && !verbose ? all.toSpliced(AFTERWARDS / 4, left, `… ${left} more`) : all;
   const lines = shown.flatMap((text) => {
     const [first = "", ...rest] = wrapped(printable(text, LONGEST_AFTERWARDS), width - 8);
     return [`      ${first}`, ...rest.map((line) => `        ${line}`)];

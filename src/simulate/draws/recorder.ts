@@ -3,7 +3,7 @@ import { threadId } from "node:worker_threads";
 import { unknownIdle } from "../../analysis/idle.ts";
 import { DistinctWarnings } from "../../base/warning.ts";
 import type { Domain } from "../../define/draws.ts";
-import { instanceOf } from "../../define/instances.ts";
+import { instanceOf, setToIn } from "../../define/instances.ts";
 import { type Checkable, preparedModel } from "../../define/model.ts";
 import type { Settings } from "../../define/parameters.ts";
 import type { RoundCoverage } from "../coverage.ts";
@@ -46,7 +46,8 @@ export class DrawRecorder<State> implements Recording<State> {
       this.current?.recorder.runner.checked.finishAudit();
       this.endDraw(place);
       const instance = preparedModel(instanceOf(this.model, combination), []);
-      this.current = { combination, instance, recorder: new Recorder(instance, this.options), runs: 0 };
+      const recorder = new Recorder(instance, this.options, setToIn(instance));
+      this.current = { combination, instance, recorder, runs: 0 };
     }
     const { runner } = this.current.recorder;
     // Otherwise a witness would be evaluated only until its first run.

@@ -4,7 +4,7 @@
  */
 import type { Random } from "../random.ts";
 import type { Move } from "../walk/moves.ts";
-import { type Cell, type Cells, drawnFrom } from "../walk/step.ts";
+import { type Cell, type Cells, outcomesOf, type Step } from "../walk/step.ts";
 import type { Survivors } from "./cluster.ts";
 import type { Enabled } from "./moment.ts";
 
@@ -13,6 +13,8 @@ export const BURST = 200;
 export class Bursts {
   /** A fixed order lets runs share their steps and outcomes, but might always be the unlucky one. */
   isShuffled = false;
+  /** The first bound that has cut off an action. Such an action is passed over, since others may not need it. */
+  boundOfAction: string | undefined;
   private readonly groups: Survivors["groups"];
   private readonly random: Random;
   private readonly mayAct: (move: Move) => boolean;
@@ -51,11 +53,21 @@ export class Bursts {
         const index = (firstMove + tried) % moves.length;
         const move = moves[index]!;
         if (move.event.kind !== kind || !isWanted(move)) continue;
-        const step = steps.stepOf(cells, moves, index);
-        if (step !== null) return { move, step: drawnFrom(step, random) };
+        const pending = steps.stepOf(cells, moves, index);
+        const step = pending !== null && kind === "act" ? this.withinBounds(pending) : pending;
+        if (step !== null) return { move, step };
         if (kind === "deliver") this.ignored.set(move, cells[move.actor]!);
       }
     }
     return undefined;
+  }
+
+  private withinBounds(action: Step): Step | null {
+    const { bound } = outcomesOf(action).find((outcome) => outcome.bound !== undefined) ?? {};
+    if (bound === undefined) return action;
+    this.boundOfAction ??= bound;
+    const outcomes = outcomesOf(action).filter((outcome) => outcome.bound === undefined);
+    const [first] = outcomes;
+    return first === undefined ? null : { changes: first.changes, sent: first.sent, outcomes };
   }
 }

@@ -4,8 +4,9 @@
  */
 import type { AnyNode } from "../../actors/actors.ts";
 import { memoised } from "../../base/memo.ts";
-import type { Range } from "../../define/durations.ts";
-import { numberOf } from "../../define/event.ts";
+import { latestOf, timerClock, type Zone } from "../../define/clocks.ts";
+import { type Range, SCALE, UNBOUNDED } from "../../define/durations.ts";
+import { type Address, numberOf } from "../../define/event.ts";
 import { SynodError } from "../../errors.ts";
 import { callUserCode } from "../../values/purity/call.ts";
 import type { Random } from "../random.ts";
@@ -25,9 +26,18 @@ interface Timer {
 /** A timer that is running, with the earliest time at which it could fire, and the time at which it will. */
 interface Running {
   readonly timer: Timer;
-  readonly earliest: number;
-  readonly due: number;
+  earliest: number;
+  due: number;
 }
+
+/** The time, and for each running timer an object that is replaced whenever it starts again. */
+export interface Reading {
+  readonly now: number;
+  readonly starts: ReadonlyMap<Move, object>;
+}
+
+/** A few more doublings of such a duration are still finite. */
+const LONGEST = 1e100;
 
 /** The timers of a group in each state of its node. */
 const enabledTimers = new WeakMap<LiveGroup, Map<Cell, readonly Timer[]>>();
@@ -35,8 +45,17 @@ const enabledTimers = new WeakMap<LiveGroup, Map<Cell, readonly Timer[]>>();
 export class Clocks {
   /** The time in periods. Each stretch counts by the period at that time, so timeouts may grow without end. */
   periods = 0;
+  /** The same, if each timer had kept the first duration that it had in this run. */
+  periodsWithoutBackoff = 0;
+  /** Whether the random duration of a timer may have mattered, because it has fired. */
+  hasDrawn = false;
+  /** The number of times that a timer was stopped although it could have fired. */
+  nearMisses = 0;
+  /** It leaves out the skipped time, beside which a short duration would be lost in rounding. */
   private now = 0;
   private longest = 0;
+  private longestAtFirst = 0;
+  private readonly started = new Set<Move>();
   private readonly cluster: Cluster;
   private readonly groups: readonly LiveGroup[];
   private readonly random: Random;
@@ -44,11 +63,57 @@ export class Clocks {
   /** For each timer, the time in periods since which it has always been reset or stopped before it could fire. */
   private readonly postponedSince = new Map<Move, number>();
 
-  constructor(cluster: Cluster, { groups }: Survivors, random: Random, { cells }: Moment) {
+  constructor(
+    { cluster, survivors }: { cluster: Cluster; survivors: Survivors },
+    random: Random,
+    { cells }: Moment,
+    zone?: Zone,
+  ) {
     this.cluster = cluster;
-    this.groups = groups.timeout;
+    this.groups = survivors.groups.timeout;
     this.random = random;
     this.startAll(this.groups.flatMap((group) => this.timersOf(group, cells)));
+    if (zone !== undefined) this.continueFrom(zone);
+  }
+
+  /** The latest times of all the clocks in a zone are possible together. */
+  private continueFrom(zone: Zone): void {
+    for (const running of this.running.values()) {
+      const { group, name } = running.timer;
+      const node = this.cluster.system.components[group.reads[0]!]!.name as Address;
+      const latest = latestOf(zone, timerClock(node, name));
+      if (latest >= UNBOUNDED) continue;
+      running.due = Math.max(0, latest / SCALE);
+      running.earliest = running.due;
+    }
+  }
+
+  get reading(): Reading {
+    return { now: this.now, starts: new Map(this.running) };
+  }
+
+  get isNearOverflow(): boolean {
+    return this.longest > LONGEST;
+  }
+
+  /** Skips the repetitions of a cycle, which restarts the `busy` timers, until one of the others is nearly due. */
+  skip(cycle: number, busy: readonly Move[]): void {
+    const { now } = this;
+    const waiting = [...this.running.values()].filter(({ timer }) => !busy.includes(timer.move));
+    const wait = Math.min(...waiting.map(({ due }) => due - now));
+    if (waiting.length === 0 || cycle <= 0 || wait <= 2 * cycle) return;
+    const rest = cycle + (wait % cycle);
+    const moved = (time: number) => now + rest + (time - now - wait);
+    for (const running of waiting) {
+      running.due = moved(running.due);
+      running.earliest = moved(running.earliest);
+    }
+    this.count(wait - rest);
+  }
+
+  private count(time: number): void {
+    this.periods += time / this.period;
+    this.periodsWithoutBackoff += time / (this.longestAtFirst || this.period);
   }
 
   private get period(): number {
@@ -60,10 +125,11 @@ export class Clocks {
     let next: Running | undefined;
     for (const each of this.running.values()) if (next === undefined || each.due < next.due) next = each;
     const due = next?.due ?? this.now + this.period;
-    this.periods += (due - this.now) / this.period;
+    this.count(due - this.now);
     this.now = due;
     if (next === undefined) return undefined;
-    const { move, group } = next.timer;
+    const { move, group, duration } = next.timer;
+    this.hasDrawn ||= duration !== undefined && duration[0] < duration[1];
     const moves = group.steps.movesIn(cells);
     const step = group.steps.stepOf(cells, moves, moves.indexOf(move));
     this.stop(next);
@@ -81,7 +147,9 @@ export class Clocks {
       for (const { move, name } of this.timersOf(group, before!.cells)) {
         const isOver = (isActor && taken!.step.resets?.includes(name)) || !enabled.some((each) => each.move === move);
         const running = this.running.get(move);
-        if (isOver && running !== undefined) this.stop(running);
+        if (!isOver || running === undefined) continue;
+        if (running.earliest <= this.now && running.earliest < running.due) this.nearMisses++;
+        this.stop(running);
       }
       this.startAll(enabled);
     }
@@ -110,6 +178,8 @@ export class Clocks {
     for (const { duration } of enabled) this.longest = Math.max(this.longest, duration?.[1] ?? 0);
     for (const timer of enabled) {
       if (running.has(timer.move)) continue;
+      if (!this.started.has(timer.move)) this.longestAtFirst = Math.max(this.longestAtFirst, timer.duration?.[1] ?? 0);
+      this.started.add(timer.move);
       const [least, most] = timer.duration ?? [this.period / 2, this.period];
       const due = now + least + this.random.fraction() * (most - least);
       running.set(timer.move, { timer, earliest: now + (timer.duration?.[0] ?? 0), due });

@@ -3,8 +3,11 @@
  * the system of the run, takes the steps, shows the later states to a goal, memoises outcomes and accounts for the
  * work. The caller only decides which step comes next.
  */
+
 import { originOf } from "../../actors/actors.ts";
+import { Abandoned, pacer } from "../../base/long-work.ts";
 import { memoised } from "../../base/memo.ts";
+import type { Zone } from "../../define/clocks.ts";
 import { currentTally } from "../../define/continuations.ts";
 import type { Address } from "../../define/event.ts";
 import type { Projection, Read, System } from "../../define/system.ts";
@@ -12,7 +15,7 @@ import { frozen } from "../../define/views.ts";
 import { SynodError } from "../../errors.ts";
 import type { Value } from "../../values/value.ts";
 import { ReadTree } from "../walk/read-tree.ts";
-import type { Cell } from "../walk/step.ts";
+import type { Cell, Cells } from "../walk/step.ts";
 import type { Cluster, StepKind, Survivors } from "./cluster.ts";
 import { type Enabled, type Moment, observerAt, StateMap } from "./moment.ts";
 
@@ -22,6 +25,8 @@ export type Start = number | "initial" | "empty";
 export interface Setup<State> {
   readonly cluster: Cluster<State>;
   readonly starts: readonly Start[];
+  /** The component of the checked state that holds its clocks, if the run may use them. */
+  readonly zone?: number | undefined;
 }
 
 /** The rough size in bytes of a memoised state, for each of its components. */
@@ -34,7 +39,12 @@ export class Continuation<State, Outcome extends object = object> {
   start!: Moment;
   /** The observers that the run has read since it has looked for a memoised outcome. */
   readonly observers = new Set<number>();
+  /** Whether the latest result of `stateAt` has been asked for a node that is down. */
+  hasReadStoppedNode = false;
+  /** Long loops must call this, so that a limit can end them. */
+  readonly pace = pacer();
   private readSource!: Read;
+  private readonly zone: number | undefined;
   readonly starts: readonly Start[];
   /** One view serves all moments, since building it takes longer than most goals. */
   private readonly view: State;
@@ -43,7 +53,8 @@ export class Continuation<State, Outcome extends object = object> {
   /** A search passes the same frozen values again and again. */
   private readonly adopted: readonly WeakMap<object, Cell>[];
 
-  constructor({ cluster, starts }: Setup<State>) {
+  constructor({ cluster, starts, zone }: Setup<State>) {
+    this.zone = zone;
     this.cluster = cluster;
     this.starts = starts;
     this.adopted = starts.map(() => new WeakMap());
@@ -75,6 +86,7 @@ export class Continuation<State, Outcome extends object = object> {
   /** Returns a moment as properties see a state. The result is valid until the next call. */
   stateAt(moment: Moment): State {
     this.viewed = moment;
+    this.hasReadStoppedNode = false;
     return this.view;
   }
 
@@ -84,6 +96,7 @@ export class Continuation<State, Outcome extends object = object> {
         hint: "Once the faults are over, the network keeps no old messages. Read the nodes or an observer instead.",
       });
     const isOfNode = this.cluster.nodes[component] !== undefined;
+    this.hasReadStoppedNode ||= isOfNode && !this.survivors.isUp[component];
     const { value } = isOfNode ? this.viewed.cells[component]! : this.observerAt(this.viewed, component);
     return projection === undefined ? value : projection.of(value);
   };
@@ -91,6 +104,16 @@ export class Continuation<State, Outcome extends object = object> {
   observerAt(moment: Moment, component: number): Cell {
     this.observers.add(component);
     return observerAt(moment, component, () => this.firstCellOf(component));
+  }
+
+  /** Identifies the state at a moment, as far as the run and its goal have depended on it. */
+  keyOf(moment: Moment): Cells {
+    return [...moment.cells, ...[...this.observers].map((component) => this.observerAt(moment, component))];
+  }
+
+  /** Returns the clocks of the checked state, if its system has time. */
+  readZone(): Zone | undefined {
+    return this.zone === undefined ? undefined : (this.readSource(this.zone) as unknown as Zone);
   }
 
   /** Yields the steps of one kind in the order of their definition, whether or not they are fair. */
@@ -147,6 +170,8 @@ export function continuing<State, Outcome extends object>(setupFor: (source: Sys
     try {
       return run(continuation);
     } catch (thrown) {
+      // The run may have filled the memory.
+      if (thrown instanceof Abandoned) known.delete(system);
       throw withContext(thrown);
     } finally {
       currentTally().work += continuation.cluster.work - work;

@@ -2,8 +2,10 @@
  * `faultFreeRuns`: continuations (continuation.ts) for invariants that examine the outcome themselves. Unlike those of
  * `recovers`, they have a fixed order of steps (ordered-schedule.ts), which ignores durations and fairness.
  */
+
 import { types } from "node:util";
 import type { ActorState, AnyNode, Observers, Roles } from "../../actors/actors.ts";
+import { Abandoned } from "../../base/long-work.ts";
 import { warning } from "../../base/warning.ts";
 import { currentTally, noteCutOff } from "../../define/continuations.ts";
 import type { Address, Event } from "../../define/event.ts";
@@ -42,7 +44,7 @@ const MAX_STEPS = 10_000;
 
 /**
  * Returns a function that computes fault-free runs of a system, starting from its own states or from those of a system
- * with the same nodes. To require that such a run reaches a goal, prefer `recovers`.
+ * with the same nodes.
  *
  * A run delivers all messages, including those from stopped nodes, then takes actions whether or not they are fair, and
  * then fires the timers in turn, whatever their durations. Paused nodes resume, cut links heal, and `choose` takes its
@@ -51,6 +53,8 @@ const MAX_STEPS = 10_000;
  *
  * The system may have larger bounds than the one that is checked, such as more epochs. If a run ends at a bound without
  * an outcome, an invariant that then reports a violation is undecided instead.
+ *
+ * @deprecated Use `recovers`, which respects durations and fairness, and explains its failures.
  */
 export function faultFreeRuns<R extends Roles, O extends Observers, Outcome>(
   system: System<ActorState<R, O>>,
@@ -156,7 +160,7 @@ class OrderedRun<State, Outcome> {
       if (isSameState(this.moment.cells, earlier.cells)) break;
       if (taken % BURST === 0) earlier = this.moment;
     }
-    const shuffled = new SynchronousRun(continuation, this.moment, "all");
+    const shuffled = new SynchronousRun(continuation, this.moment, { actions: "all" });
     shuffled.settle();
     this.moment = shuffled.moment;
     this.isQuiescent = schedule.nextDeliveryOrAction() === undefined;
@@ -175,11 +179,12 @@ class OrderedRun<State, Outcome> {
     const hasDuration = ({ event, actor }: Move) =>
       event.kind === "timeout" && (components[actor]!.definition as AnyNode).timers?.[event.timer]?.after !== undefined;
     if (!fired.some(hasDuration)) return undefined;
-    const timed = new SynchronousRun(this.continuation, settled, "all");
+    const timed = new SynchronousRun(this.continuation, settled, { actions: "all" });
     try {
       if (timed.reaches((moment) => timed.isQuiescent && this.outcomeAt(moment) !== undefined, WITHIN))
         return undefined;
-    } catch {
+    } catch (thrown) {
+      if (thrown instanceof Abandoned) throw thrown;
       // Nobody has asked for this run, so its exceptions are no failures.
       return undefined;
     }

@@ -1,5 +1,9 @@
 /** `recovers`: the invariant that the synchronous run from a state reaches a goal. */
+
+import { originOf } from "../../actors/actors.ts";
+import { memoised } from "../../base/memo.ts";
 import { callersOf } from "../../base/site.ts";
+import { warning } from "../../base/warning.ts";
 import { currentTally, noteCutOff } from "../../define/continuations.ts";
 import { noteCreated } from "../../define/created.ts";
 import { missingIn } from "../../define/evaluate.ts";
@@ -8,17 +12,18 @@ import { type About, type Evidence, evidenceMade, type Finding, setEvidenceMade 
 import { validateFields } from "../../define/fields.ts";
 import { requireForm } from "../../define/form.ts";
 import { isSystem } from "../../define/model.ts";
+import { requireKnown } from "../../define/names.ts";
 import type { Always, Recovery } from "../../define/property.ts";
-import type { Component, System } from "../../define/system.ts";
+import { type Component, type System, zoneComponentOf } from "../../define/system.ts";
 import { SynodError } from "../../errors.ts";
-import { requireFinished } from "../../values/purity/call.ts";
-import { requireKind, whatIs } from "../../values/value.ts";
-import { BURST } from "./bursts.ts";
+import { isKind, requireKind } from "../../values/value.ts";
 import { Cluster } from "./cluster.ts";
 import { type Continuation, continuing, type Setup, type Start } from "./continuation.ts";
-import { type Moment, momentsBetween } from "./moment.ts";
-import { explain, isExhausted } from "./stuck.ts";
-import { SynchronousRun, WITHIN } from "./synchronous-run.ts";
+import { type AnyNodes, anyNodesText, requireAnyNodes, setsOf } from "./down.ts";
+import { asBoolean, goalIn } from "./goal.ts";
+import { explain } from "./stuck.ts";
+import { WITHIN } from "./synchronous-run.ts";
+import { type Outcome, Trial } from "./trial.ts";
 
 /** Options for `recovers`. */
 export interface AboutRecovery<View> extends About {
@@ -27,10 +32,14 @@ export interface AboutRecovery<View> extends About {
   /** A system with the same nodes and observers, but larger bounds, in which the run takes place. */
   readonly system?: System<unknown>;
   /**
-   * The nodes that stay down, or a function that picks them in the state in which the faults stop. Their earlier
-   * messages still arrive. The goal sees them in their initial states, and gets their addresses as its second argument.
+   * The nodes that stay down: any minority of a role, any of its nodes up to a number, a list, or a function that picks
+   * them in the state in which the faults stop. The first two try every such set, including the empty one, and allow
+   * 256 sets. Earlier messages of these nodes still arrive. The goal sees them in their initial states, and gets their
+   * addresses as its second argument.
    */
-  readonly down?: readonly Address[] | ((view: View) => readonly Address[]);
+  readonly down?: AnyNodes | readonly Address[] | ((view: View) => readonly Address[]);
+  /** Loses the messages that a node ignores. A network that keeps them can hide a missing retransmission. */
+  readonly noop?: "consume";
   /** Explains a state that lacks the goal, such as which node is waiting and for what. */
   readonly missing?: (view: View, down: readonly Address[]) => Finding;
 }
@@ -41,13 +50,16 @@ const MOST_PERIODS = 10_000;
  * Requires that from any state, once the faults stop, the goal is reached. It need not stay true.
  *
  * This tries one schedule from a state. Links heal, unless the partition has `heals: false`, and the timeout budget is
- * lifted. Messages arrive at once, but those that a `set` network already holds count as lost. All timers start afresh
- * and keep to `after` and `resetTimer`, even without `time`. One without `after` takes half to all of the longest
- * timeout. Only fair timers and actions run, and choices are drawn at random. A search does this from every state, and
- * random runs from a sample.
+ * lifted. Messages arrive at once, but those that a `set` network already holds count as lost. Timers keep to `after`
+ * and `resetTimer`, even without `time`. One without `after` takes half to all of the longest timeout. Only fair timers
+ * and actions run, and choices are drawn at random. A search does this from every state, and random runs from a sample.
  *
- * The property is undecided if that run reaches a bound, takes over 100,000 steps, or piles up over 3,000 messages to
- * one node. It is vacuous if the goal is true in every state. It needs an `actorSystem`.
+ * A run that misses the goal is repeated with other random numbers if it has drawn any, and in a system with `time`
+ * also with the time that its timers had left, since they first start afresh.
+ *
+ * The property is undecided if the run reaches a bound, takes over 100,000 steps in one timeout or a million in all, or
+ * floods a node with over 3,000 messages. After the default deadline, that counts as a missed deadline instead. It is
+ * vacuous if the goal is true in every state. It needs an `actorSystem`.
  *
  * @example
  * recovers("answered", ({ nodes }) => nodes.client.every(({ pending }) => pending.length === 0));
@@ -59,13 +71,15 @@ export function recovers<View>(
 ): Always<View> {
   requireForm("recovers(name, (state) => boolean)", [name, goal], ["a string", "a function"]);
   const warnings = validateOptions(name, options);
-  const { about = "", source = "", mayBeEmpty } = options;
-  const down = options.down || [];
-  const settings = { name, within: options.within ?? WITHIN, system: options.system || undefined };
+  const { about = "", source = "", mayBeEmpty, noop } = options;
+  const given = options.down || [];
+  const [anyNodes, down] = isAnyNodes(given) ? [given, []] : [undefined, given];
+  const settings = { name, within: options.within ?? WITHIN, system: options.system || undefined, noop, anyNodes };
   const recovery: Recovery<View> = {
     goal,
     down: typeof down === "function" ? down : () => down,
     missing: options.missing ?? (() => undefined),
+    downText: downText(given),
     checkOf: (ofState) => checkOf(settings, ofState),
   };
   const described = {
@@ -79,10 +93,24 @@ export function recovers<View>(
   return noteCreated({ kind: "always", ...described, recovery, check: recovery.checkOf(recovery) });
 }
 
+const isAnyNodes = (down: unknown): down is AnyNodes => typeof down !== "function" && isKind(down, "an object");
+
+function downText<View>(down: NonNullable<AboutRecovery<View>["down"]>): string {
+  if (typeof down === "function") return "the picked nodes";
+  return isAnyNodes(down) ? anyNodesText(down) : down.join(", ");
+}
+
 function validateOptions<View>(name: string, options: AboutRecovery<View>): string[] {
   const what = `the options argument of property ${name}`;
   const warnings = validateFields(what, options, {
-    optional: { within: "a number", system: "an object", down: "a value", missing: "a function", mayBeEmpty: "a list" },
+    optional: {
+      within: "a number",
+      system: "an object",
+      noop: "a string",
+      down: "a value",
+      missing: "a function",
+      mayBeEmpty: "a list",
+    },
     harmless: ["about", "source"],
   });
   const { system, down } = options;
@@ -93,7 +121,9 @@ function validateOptions<View>(name: string, options: AboutRecovery<View>): stri
     });
   if (system && !(isSystem(system) && system.synchronous))
     throw new SynodError("badDefinition", `${what}: system is not the result of actorSystem`);
-  if (down !== undefined && typeof down !== "function") requireKind(`${what}: down`, down, "a list");
+  if (isAnyNodes(down)) requireAnyNodes(`${what}: down`, down);
+  else if (down !== undefined && typeof down !== "function") requireKind(`${what}: down`, down, "a list");
+  if (options.noop) requireKnown(`${what}: noop is`, options.noop, ["consume"]);
   return warnings;
 }
 
@@ -101,87 +131,103 @@ interface Settings {
   readonly name: string;
   readonly within: number;
   readonly system: System<unknown> | undefined;
+  readonly noop: "consume" | undefined;
+  readonly anyNodes: AnyNodes | undefined;
 }
 
-/** What a run has come to after its timers have started. */
-interface Outcome {
-  readonly isReached: boolean;
+/** A run that has not reached the goal. It is no violation if it was cut off. */
+interface Miss {
+  readonly evidence: Evidence;
   readonly cutOff: string | undefined;
-  readonly steps: number;
 }
 
 const UNEXPLAINED: Evidence = { message: "the fault-free run from here does not reach the goal", details: {} };
 
 function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: State) => Finding {
+  const { name, anyNodes } = settings;
   const continueFrom = continuing<State, Outcome>((source) => setupFor(settings, source));
-  return (state) => {
+  const knownSets = new WeakMap<System<unknown>, (readonly Address[])[]>();
+
+  function setsIn(state: State): (readonly Address[])[] {
+    if (anyNodes !== undefined)
+      return memoised(knownSets, originOf(state).system, (system) => setsOf(name, anyNodes, system));
     const down = recovery.down(state);
-    requireKind(`property ${settings.name}: the result of down`, down, "a list");
+    requireKind(`property ${name}: the result of down`, down, "a list");
+    return [down];
+  }
+
+  function worstMissFrom(state: State): Miss | undefined {
+    let undecided: Miss | undefined;
+    for (const down of setsIn(state)) {
+      // The checked state tracks its reads, which lets states share this answer, and exposes a misspelt field.
+      if (down.length === 0 && asBoolean(name, recovery.goal(state, down))) continue;
+      const miss = continueFrom(state, down, (each) => missFrom(each, settings, recovery, down));
+      if (miss !== undefined && miss.cutOff === undefined) return miss;
+      undecided ??= miss;
+    }
+    return undecided;
+  }
+
+  return (state) => {
     // A goal may compare a violation with undefined, which does not lose it.
     const made = evidenceMade();
-    // The checked state tracks its reads, which lets states share this answer, and exposes a misspelt field.
-    const isMet = down.length === 0 && asBoolean(settings.name, recovery.goal(state, down));
-    const finding = isMet
-      ? undefined
-      : continueFrom(state, down, (each) => findingFrom(each, settings, recovery, down));
+    const miss = worstMissFrom(state);
     setEvidenceMade(made);
-    return finding;
+    noteCutOff(miss?.cutOff);
+    return miss?.evidence;
   };
 }
 
-function findingFrom<State>(
+function missFrom<State>(
   continuation: Continuation<State, Outcome>,
   { name, within }: Settings,
-  { goal, missing }: Recovery<State>,
+  recovery: Recovery<State>,
   down: readonly Address[],
-): Finding {
-  const isGoal = (moment: Moment) => asBoolean(name, goal(continuation.stateAt(moment), down));
-  // Most goals stay true, so a run looks for them only between bursts until it has failed.
-  const hasPassedGoal = ({ first, moment }: SynchronousRun<State>) => momentsBetween(first, moment).some(isGoal);
-  if (isGoal(continuation.start)) return undefined;
-  // Many states lead to the same one once their messages have arrived, so the timers start only there.
-  const settling = new SynchronousRun(continuation, continuation.start);
-  settling.settle(10 * BURST);
-  const settled = settling.moment;
-  const runOn = (run = new SynchronousRun(continuation, settled)): Outcome => {
-    const isReached = run.reaches(isGoal, within) || hasPassedGoal(run);
-    // Quick heartbeats can use up the steps long before the deadline, which a proof does not need.
-    const isDecided = isReached || (run.isAtLimit && isExhausted({ continuation, run, isGoal }));
-    return { isReached, cutOff: isDecided ? undefined : run.cutOff, steps: run.moment.depth - settled.depth };
-  };
-  const { isReached, cutOff, steps } =
-    settling.cutOff === undefined
-      ? continuation.outcomeFrom(settled, runOn)
-      : { isReached: false, cutOff: settling.cutOff, steps: 0 };
+): Miss | undefined {
+  const goal = goalIn(continuation, name, recovery, down);
+  if (goal.isMet(continuation.start)) return undefined;
+  const trial = new Trial(continuation, goal, within);
+  const outcome = trial.outcome();
   const tally = currentTally();
   tally.hasWaited = true;
-  tally.steps += settled.depth + steps;
-  if (isReached || hasPassedGoal(settling)) return undefined;
-  noteCutOff(cutOff);
-  if (cutOff !== undefined || !tally.needsEvidence) return UNEXPLAINED;
+  tally.steps += outcome.steps;
+  if (outcome.result === "reached") return undefined;
+  if (outcome.result === "through a stopped node") {
+    tally.warnings.add(onStoppedNode(name));
+    return undefined;
+  }
+  const isUndecided = outcome.result === "undecided";
+  const cutOff = isUndecided ? outcome.cutOff : undefined;
+  if (!tally.needsEvidence) return { evidence: UNEXPLAINED, cutOff };
 
-  const run = new SynchronousRun(continuation, settled);
-  runOn(run);
-  const { problem, isStuckForGood, sections } = explain({ continuation, run, isGoal, within, down });
-  const reason = missingIn({ name, missing: (state: State) => missing(state, down) }, continuation.stateAt(run.moment));
-  return {
+  const run = trial.missedRun();
+  const { problem, isStuckForGood, wayIn, sections } = explain({ run, isGoal: goal.isMet, within, down, isUndecided });
+  const missing = (state: State) => recovery.missing(state, down);
+  const reason = missingIn({ name, missing }, continuation.stateAt(run.moment));
+  const evidence = {
     message: reason === undefined ? problem : `${problem}: ${reason.message}`,
-    details: { ...reason?.details, isStuckForGood, continuation: sections },
+    details: {
+      ...reason?.details,
+      isStuckForGood,
+      ...(down.length > 0 && { down }),
+      ...(wayIn && { wayIn }),
+      continuation: sections,
+    },
   };
+  return { evidence, cutOff };
 }
 
-/** A message, a violation or an empty array would count as true. A missing field is merely false. */
-function asBoolean(name: string, answer: unknown): boolean {
-  if (!answer || answer === true) return answer === true;
-  requireFinished(`the goal of ${name}`, answer);
-  throw new SynodError("badReturn", `the goal of ${name} returns ${whatIs(answer)}, not true or false`, {
-    hint: "To explain why the goal is not reached, use the option `missing`.",
-  });
-}
+const onStoppedNode = (name: string) =>
+  warning(
+    "goal-needs-down-node",
+    [name],
+    `the goal of ${name} is met only through the initial state of a node that is down; skip the nodes in its second argument`,
+  );
 
-function setupFor<State>({ name, system: larger }: Settings, source: System<unknown>): Setup<State> {
+function setupFor<State>({ name, system: larger, noop }: Settings, source: System<unknown>): Setup<State> {
   const links = source.components.some(({ isPermanent }) => isPermanent) ? "stay cut" : "heal";
-  const system = (larger ?? source).synchronous!(links) as System<State>;
+  const base = larger ?? source;
+  const system = (noop ? base.fresh("uncached", noop) : base).synchronous!(links) as System<State>;
   if (visibleNames(system) !== visibleNames(source))
     throw new SynodError("badDefinition", `the \`system\` of ${name} has other nodes or observers than the model`, {
       hint: "It may differ only in its bounds and in what its handlers do.",
@@ -191,7 +237,12 @@ function setupFor<State>({ name, system: larger }: Settings, source: System<unkn
     if (component.isBudget) return "initial";
     return source.components[own]!.isSet ? "empty" : own;
   };
-  return { cluster: new Cluster(system, "are lost"), starts: system.components.map(startOf) };
+  const zone = zoneComponentOf(source);
+  return {
+    cluster: new Cluster(system, "are lost"),
+    starts: system.components.map(startOf),
+    ...(zone >= 0 && { zone }),
+  };
 }
 
 function visibleNames({ components }: System<unknown>): string {

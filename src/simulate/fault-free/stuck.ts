@@ -1,7 +1,6 @@
-/** Explains a synchronous run that has missed its deadline, and tries to prove that more time would not help. */
+/** Explains a synchronous run that has missed its goal. */
 import { memoised } from "../../base/memo.ts";
-import { count, plural } from "../../base/numbers.ts";
-import { heartbeat } from "../../base/running.ts";
+import { count } from "../../base/numbers.ts";
 import { type Address, type Event, roleOf } from "../../define/event.ts";
 import type { Section } from "../../define/evidence.ts";
 import { shownEvent, shownIfPossible } from "../../define/shown.ts";
@@ -9,37 +8,36 @@ import { isRecord } from "../../define/views.ts";
 import { describeEvent, showValue } from "../../trace/describe.ts";
 import type { Value } from "../../values/value.ts";
 import { Mailbox } from "../walk/mailbox.ts";
-import type { Move } from "../walk/moves.ts";
-import { outcomesOf } from "../walk/step.ts";
 import type { Continuation } from "./continuation.ts";
-import { type Enabled, type Moment, momentsBetween, StateMap } from "./moment.ts";
+import { type Enabled, type Moment, momentsBetween } from "./moment.ts";
+import { isFair, prospectOf } from "./prospect.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
+import { kindOf, wayInto } from "./way-in.ts";
 
-/** The limit on the states of a proof. */
-const MOST_STATES = 2000;
 /** The steps of this many last periods are shown. Every timer that is not reset fires within them. */
 const SHOWN_PERIODS = 3;
 /** Fields of up to this many characters keep their order. */
 const SHORT_FIELD = 30;
 
 export interface Miss<State> {
-  readonly continuation: Continuation<State>;
   readonly run: SynchronousRun<State>;
   readonly isGoal: (moment: Moment) => boolean;
   readonly within: number;
   readonly down: readonly Address[];
+  readonly isUndecided: boolean;
 }
 
 export interface Explained {
   readonly problem: string;
   readonly isStuckForGood: boolean;
+  readonly wayIn: Section | undefined;
   readonly sections: readonly Section[];
 }
 
 export function explain<State>(miss: Miss<State>): Explained {
-  const { continuation, run, within, down } = miss;
-  const { moment, clocks } = run;
-  const isStuckForGood = isExhausted(miss);
+  const { run, isGoal, down, isUndecided } = miss;
+  const { continuation, moment, clocks } = run;
+  const isStuckForGood = !isUndecided && prospectOf(run, isGoal) === "stuck for good";
   const textOf = ({ event }: { readonly event: Event }) =>
     describeEvent(shownEvent(event, continuation.cluster.system.show));
   const own = [...continuation.enabledIn(moment, "act"), ...continuation.enabledIn(moment, "timeout")];
@@ -53,21 +51,30 @@ export function explain<State>(miss: Miss<State>): Explained {
     ["enabled, but not fair", unfair],
   ] as const;
   const isDead = isStuckForGood && run.isQuiescent && !own.some(isFair);
-  const last = isDead ? [] : withBroadcasts(lastSteps(run)).map(textOf);
+  const loopStart = isDead ? moment : (run.periodStarts.at(-SHOWN_PERIODS) ?? run.first);
+  const loop = momentsBetween(loopStart, moment);
+  const last = withBroadcasts(distinctSteps(loop)).map(textOf);
   const title = isDead
-    ? `${moment.depth === 0 ? "" : `after ${plural(moment.depth, "more step")} without faults, `}no fair step is enabled`
+    ? "no fair step is enabled"
     : `without further faults, these steps ${isStuckForGood ? "repeat forever" : "come last"}:`;
   return {
-    problem: isStuckForGood
-      ? "stuck for good, although the faults are over"
-      : `no recovery within ${count(within)} times the longest timeout (the option \`within\` raises this limit)`,
+    problem: isStuckForGood ? "stuck for good, although the faults are over" : problemOf(miss),
     isStuckForGood,
+    wayIn: wayInto(momentsBetween(continuation.start, loopStart), loop, textOf),
     sections: [
-      { title, lines: last },
+      ...(isUndecided && last.length === 0 ? [] : [{ title, lines: last }]),
       ...notes.flatMap(([note, all]) => (all.length === 0 ? [] : [{ title: `${note}: ${all.join(", ")}`, lines: [] }])),
       { title: "the nodes in the end:", lines: nodeTexts(continuation, moment) },
     ],
   };
+}
+
+function problemOf<State>({ run, within, isUndecided }: Miss<State>): string {
+  if (isUndecided) return "the fault-free run from here is cut off before it reaches the goal";
+  const periods = run.cutOff === undefined ? within : Math.floor(run.completePeriods);
+  const unit = run.discountsBackoff ? "the longest timeout before its backoff" : "the longest timeout";
+  const remedy = run.cutOff === undefined ? "the option `within` raises this limit" : `after that, ${run.cutOff}`;
+  return `no recovery within ${count(periods)} times ${unit} (${remedy})`;
 }
 
 function messageTypesIn({ cells }: Moment): string[] {
@@ -75,50 +82,10 @@ function messageTypesIn({ cells }: Moment): string[] {
   return [...new Set(types)].sort();
 }
 
-const isFair = ({ move }: Enabled) => move.fairness !== undefined;
-
-/**
- * Tries every order of the deliveries, fair actions, choices and timers from the end of the run, except for the timers
- * that were always reset in time. Returns whether that has exhausted the states without reaching the goal or a bound.
- */
-export function isExhausted<State>({ continuation, run, isGoal }: Omit<Miss<State>, "within" | "down">): boolean {
-  const { postponed } = run.clocks!;
-  // Only in the states of its second half has the run shown that those timers are reset in time.
-  const shown = new StateMap<boolean>();
-  for (const { cells } of momentsBetween(run.periodStarts[run.periodStarts.length >> 1]!, run.moment))
-    shown.ensure(cells, () => true);
-  const observers = [...continuation.observers];
-  const visited = new StateMap<Moment>();
-  const moments = [run.moment];
-  const visit = (moment: Moment) => {
-    const cells = [...moment.cells, ...observers.map((component) => continuation.observerAt(moment, component))];
-    if (visited.ensure(cells, () => moment) === moment) moments.push(moment);
-  };
-  // This is a worklist: the loop appends to the array as it iterates.
-  for (const moment of moments) {
-    heartbeat();
-    if (visited.size > MOST_STATES || isGoal(moment) || continuation.observers.size > observers.length) return false;
-    const steps = [...continuation.enabledIn(moment, "deliver")];
-    steps.push(...[...continuation.enabledIn(moment, "act")].filter(isFair));
-    // If the messages never stop, timers fire among them.
-    if (steps.length === 0 || !run.isQuiescent)
-      for (const timer of [...continuation.enabledIn(moment, "timeout")].filter(isFair))
-        if (!postponed.includes(timer.move) || !shown.ensure(moment.cells, () => false)) steps.push(timer);
-    for (const { move, step } of steps)
-      for (const outcome of outcomesOf(step)) {
-        if (outcome.bound !== undefined) return false;
-        visit(continuation.after(moment, { move, step: outcome }));
-      }
-  }
-  return true;
-}
-
-/** Returns one step for each timer, action, and type of message on a link, that occurs at the end of a run. */
-function lastSteps<State>({ periodStarts, first, moment }: SynchronousRun<State>): Enabled[] {
-  const keyOf = ({ sort, sender, actor }: Move) => `${sort} ${sender} ${actor}`;
+/** Returns one step of each kind. */
+function distinctSteps(moments: readonly Moment[]): Enabled[] {
   const distinct = new Map<string, Enabled>();
-  for (const { taken } of momentsBetween(periodStarts.at(-SHOWN_PERIODS) ?? first, moment))
-    memoised(distinct, keyOf(taken!.move), () => taken!);
+  for (const { taken } of moments) memoised(distinct, kindOf(taken!.move), () => taken!);
   return [...distinct.values()];
 }
 

@@ -3,13 +3,15 @@
  * from a seed that depends only on the first state, so the outcome is a function of that state.
  */
 import { count } from "../../base/numbers.ts";
-import { heartbeat } from "../../base/running.ts";
-import { Random, SEEDS } from "../random.ts";
+import type { Zone } from "../../define/clocks.ts";
+import { Random, SEEDS, seedOfRun } from "../random.ts";
 import { Mailbox } from "../walk/mailbox.ts";
-import { drawnFrom, fingerprintOf } from "../walk/step.ts";
+import { drawnFrom, fingerprintOf, outcomesOf } from "../walk/step.ts";
+import { thinned } from "./backlog.ts";
 import { BURST, Bursts } from "./bursts.ts";
 import { Clocks } from "./clocks.ts";
 import { type Continuation, cutOffBy } from "./continuation.ts";
+import { IdleCycles, PATIENCE } from "./idle-cycles.ts";
 import type { Enabled, Moment } from "./moment.ts";
 
 /** The default deadline, in periods (clocks.ts). */
@@ -18,31 +20,53 @@ export const WITHIN = 20;
 const ORDERLY = 3;
 
 /** The limits on the steps and timeouts of a run, and on the messages to one node. */
-const MOST_STEPS = 100_000;
+const MOST_STEPS = { perPeriod: 100_000, inAll: 1_000_000 };
 const MOST_MESSAGES = 3_000;
+/** Backoff prolongs the periods only while they take fewer steps than this on average. */
+const STEPS_OF_BACKOFF = 5_000;
+
+export interface RunOptions {
+  readonly actions?: "fair" | "all";
+  /** Each attempt draws other random numbers. */
+  readonly attempt?: number;
+  /** The remaining times of the timers in the first state. Without it, they start afresh. */
+  readonly zone?: Zone | undefined;
+  /** Whether to keep all ignored messages (backlog.ts). */
+  readonly keepsIgnored?: boolean;
+}
 
 export class SynchronousRun<State> {
+  readonly continuation: Continuation<State>;
   readonly first: Moment;
   moment: Moment;
-  /** Why the run could not go on until its deadline, if that is so. */
+  /** Why the run shows nothing by missing its goal, if that is so. */
   cutOff: string | undefined;
   /** Whether that is one of Synod's limits, and not a bound of the model. */
   isAtLimit = false;
+  /** The periods before the first step that was cut off. */
+  completePeriods = 0;
   /** Whether only timers are enabled. */
   isQuiescent = false;
+  hasThinned = false;
+  /** The number of steps that had several outcomes. */
+  choices = 0;
   /** Undefined until the timers have started. */
   clocks: Clocks | undefined;
   /** For each period so far, the moment before its first timeout. */
   readonly periodStarts: Moment[] = [];
-  private readonly continuation: Continuation<State>;
+  private timeouts = 0;
+  private readonly options: RunOptions;
   private readonly random: Random;
   private readonly bursts: Bursts;
 
-  constructor(continuation: Continuation<State>, first: Moment, actions: "fair" | "all" = "fair") {
+  constructor(continuation: Continuation<State>, first: Moment, options: RunOptions = {}) {
+    const { actions, attempt } = options;
+    const seed = fingerprintOf(first.cells) % SEEDS;
     this.continuation = continuation;
     this.first = first;
     this.moment = first;
-    this.random = new Random(fingerprintOf(first.cells) % SEEDS);
+    this.options = options;
+    this.random = new Random(attempt === undefined ? seed : seedOfRun(seed, attempt));
     this.bursts = new Bursts(continuation.survivors, this.random, actions === "all" ? () => true : undefined);
   }
 
@@ -58,40 +82,92 @@ export class SynchronousRun<State> {
 
   /** Starts the timers, and returns whether the goal is true after some burst before the deadline. */
   reaches(isGoal: (moment: Moment) => boolean, within: number): boolean {
-    const { cluster, survivors } = this.continuation;
-    const clocks = new Clocks(cluster, survivors, this.random, this.moment);
+    const { continuation, bursts } = this;
+    const clocks = new Clocks(continuation, this.random, this.moment, this.options.zone);
+    const cycles = new IdleCycles(clocks);
     this.clocks = clocks;
-    for (let timeouts = 0; !isGoal(this.moment); timeouts++) {
-      if (this.cutOff !== undefined || clocks.periods >= within) return false;
-      this.cutOff = this.exceededLimit(timeouts);
-      this.isAtLimit = this.cutOff !== undefined;
-      if (this.isAtLimit) return false;
-      heartbeat();
-      const due = clocks.advance(this.moment.cells);
-      while (this.periodStarts.length < clocks.periods) this.periodStarts.push(this.moment);
-      this.bursts.isShuffled = clocks.periods > ORDERLY;
-      if (due?.step) this.take({ move: due.move, step: drawnFrom(due.step, this.random) });
-      this.settle();
+    this.settle();
+    while (!isGoal(this.moment)) {
+      if (bursts.boundOfAction === undefined) this.completePeriods = this.periods;
+      if (this.mustEnd(within)) {
+        this.cutOff ??= bursts.boundOfAction && actionCutOffBy(bursts.boundOfAction);
+        return false;
+      }
+      continuation.pace();
+      if (this.timeouts >= PATIENCE && this.isQuiescent)
+        cycles.visit(continuation.keyOf(this.moment), this.timeouts, this.choices);
+      this.fireNextTimer(clocks);
     }
     return true;
   }
 
-  private exceededLimit(timeouts: number): string | undefined {
-    const { depth, cells } = this.moment;
-    if (Math.max(timeouts, depth - this.first.depth) > MOST_STEPS)
-      return `a fault-free run takes over ${count(MOST_STEPS)} steps before its deadline; bring the timeouts closer together`;
-    if (cells.some((cell) => cell instanceof Mailbox && cell.arrivals.length > MOST_MESSAGES))
-      return `a fault-free run piles up over ${count(MOST_MESSAGES)} messages to one node before it reaches its goal`;
+  /** Whether another run from the end of this one could not wait for its timers. */
+  get isTooSlowToContinue(): boolean {
+    return this.isAtLimit || this.discountsBackoff;
+  }
+
+  get discountsBackoff(): boolean {
+    return this.periods > this.clocks!.periods;
+  }
+
+  private get steps(): number {
+    return Math.max(this.timeouts, this.moment.depth - this.first.depth);
+  }
+
+  /** If heartbeats count or log something, they form no cycle, and no run could wait for twenty doubled timeouts. */
+  private get periods(): number {
+    const { periods, periodsWithoutBackoff } = this.clocks!;
+    return Math.max(periods, Math.min(periodsWithoutBackoff, this.steps / STEPS_OF_BACKOFF));
+  }
+
+  private mustEnd(within: number): boolean {
+    if (this.cutOff !== undefined || this.periods >= within) return true;
+    this.cutOff = this.exceededLimit();
+    this.isAtLimit = this.cutOff !== undefined;
+    return this.isAtLimit;
+  }
+
+  private exceededLimit(): string | undefined {
+    const { perPeriod, inAll } = MOST_STEPS;
+    if (this.steps > perPeriod * Math.max(1, this.periods))
+      return tooLong(`${count(perPeriod)} steps during one timeout`);
+    if (this.steps > inAll) return tooLong(`${count(inAll)} steps`);
+    if (this.clocks!.isNearOverflow)
+      return "a timeout of a fault-free run grows beyond any real duration; cap its backoff";
+    if (this.moment.cells.some((cell) => cell instanceof Mailbox && cell.arrivals.length > MOST_MESSAGES))
+      return `a fault-free run piles up over ${count(MOST_MESSAGES)} messages to one node; look for handlers that multiply their messages`;
     return undefined;
   }
 
-  private take(enabled: Enabled): void {
-    const { bound } = enabled.step;
-    if (bound !== undefined) {
-      this.cutOff = cutOffBy(bound);
+  private fireNextTimer(clocks: Clocks): void {
+    const before = this.moment;
+    const due = clocks.advance(before.cells);
+    this.timeouts++;
+    while (this.periodStarts.length < clocks.periods) this.periodStarts.push(before);
+    this.bursts.isShuffled = clocks.periods > ORDERLY;
+    if (due?.step) this.take({ move: due.move, step: due.step });
+    this.settle();
+    if (this.timeouts < PATIENCE || !this.isQuiescent || this.options.keepsIgnored || this.moment === before) return;
+    const lighter = thinned(this.moment);
+    this.hasThinned ||= lighter !== this.moment;
+    this.moment = lighter;
+  }
+
+  private take({ move, step: pending }: Enabled): void {
+    const step = drawnFrom(pending, this.random);
+    if (outcomesOf(pending).length > 1) this.choices++;
+    if (step.bound !== undefined) {
+      this.cutOff = cutOffBy(step.bound);
       return;
     }
-    this.moment = this.continuation.after(this.moment, enabled);
+    this.moment = this.continuation.after(this.moment, { move, step });
     this.clocks?.update(this.moment);
   }
 }
+
+const tooLong = (steps: string) =>
+  `a fault-free run takes over ${steps}; shorten the longest timeout or cap its backoff, or slow down the heartbeats`;
+
+const actionCutOffBy = (bound: string) =>
+  `a fault-free run misses its goal after a fair action has reached the bound ${bound}; if that bound only limits the ` +
+  "workload, stop the action with `enabled` instead, and otherwise raise it in the option `system`";

@@ -1,5 +1,7 @@
 /** Calls user code and reports failures with the function's name. Models are not type-checked when they are loaded. */
+
 import { types } from "node:util";
+import { Abandoned } from "../../base/long-work.ts";
 import { during } from "../../base/running.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { withPlainClones } from "./structured-clone.ts";
@@ -32,7 +34,7 @@ export function callUserCode<T>(
       during(what, () => withPlainClones(run)),
     );
   } catch (thrown) {
-    if (thrown instanceof SynodError) throw thrown;
+    if (thrown instanceof SynodError || thrown instanceof Abandoned) throw thrown;
     const reason = reasonOf(thrown);
     // The message is the only way to tell that a TypeError came from mutating a frozen object.
     if (thrown instanceof TypeError && MUTATION.test(thrown.message))

@@ -1,0 +1,26 @@
+/** The optional part of termination: every live replica executes the requests that another one has executed. */
+import { type Address, SynodError } from "synod";
+import { historyIn, type ObservedMachine } from "./observed.ts";
+
+/**
+ * Describes the replicas that lag behind. What only a stopped replica has executed does not count, since Raft may not
+ * commit it again before the next request. Neither do trailing no-ops, which a leader may append forever.
+ */
+export function laggingIn(state: ObservedMachine, role: string, down: readonly Address[], firstSlot: number): string[] {
+  const { next, decided } = historyIn(state);
+  const isLive = (node: string) => !down.includes(node as Address);
+  const nextOf = (node: string) => next.get(node) ?? firstSlot;
+  let slot = Math.max(...[...next.keys()].filter(isLive).map(nextOf)) - 1;
+  while (decided.get(slot)?.length === 0) slot--;
+  const lagging = replicasIn(state, role).filter((node) => isLive(node) && nextOf(node) <= slot);
+  return lagging.map((node) => `${node} has not executed slot ${nextOf(node)}`);
+}
+
+function replicasIn(state: ObservedMachine, role: string): Address[] {
+  const { nodes = {} } = state as { readonly nodes?: Readonly<Record<string, readonly unknown[]>> };
+  const members = Object.hasOwn(nodes, role) ? nodes[role] : undefined;
+  if (members !== undefined) return Array.from({ length: members.length }, (_, index) => `${role} ${index}` as Address);
+  throw new SynodError("badDefinition", `\`catchUp\` names the role ${role}, which does not exist`, {
+    hint: `The roles are ${Object.keys(nodes).join(", ")}.`,
+  });
+}
