@@ -12,6 +12,9 @@ const INTERVAL = 100;
 /** Ends a long loop. It passes through user code, such as a property that makes a run, without being blamed on it. */
 export class Abandoned extends Error {}
 
+/** An audit replaces `performance.now` with a shifted clock. */
+const realTime = performance.now.bind(performance);
+
 let poll: (() => void) | undefined;
 
 /** Runs some work, during which long loops regularly call `mayThrow`. It ends them by throwing `Abandoned`. */
@@ -31,7 +34,7 @@ export function pacer(): () => void {
   let due: number | undefined;
   return () => {
     if (calls++ === 0) return;
-    const now = performance.now();
+    const now = realTime();
     due ??= now + INTERVAL;
     if (now < due) return;
     due = now + INTERVAL;

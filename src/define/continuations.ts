@@ -54,9 +54,11 @@ export function noteCutOff(reason: string | undefined): void {
 
 /** Throws SYN025 if the continuations of a property were cut off, for a caller whose result cannot say so. */
 export function requireNoCutOff(property: string, { undecided }: Tally): void {
-  if (undecided === undefined) return;
-  throw Object.assign(new SynodError("undecided", `${property} is undecided: ${undecided}`), { cutOff: undecided });
+  if (undecided !== undefined) throw cutOffError(property, undecided);
 }
+
+export const cutOffError = (property: string, cutOff: string): SynodError =>
+  Object.assign(new SynodError("undecided", `${property} is undecided: ${cutOff}`), { cutOff });
 
 /** Returns the reason in such an error, or undefined for any other. */
 export const cutOffIn = (error: SynodError): string | undefined => Reflect.get(error, "cutOff");

@@ -3,7 +3,9 @@
  * exception that does not recur has no trace.
  */
 
+import { Abandoned } from "../base/long-work.ts";
 import { authorsOf, type Site } from "../base/site.ts";
+import { cutOffError } from "../define/continuations.ts";
 import { decides, isExempt, isGoal, isTriggered, missingIn, WHOLE } from "../define/evaluate.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
@@ -206,6 +208,7 @@ export function reevaluate<State>(
     if (evidence === undefined || trace.verdict === "violated") return found;
     return { ...found, exception: withRun(evidence.details.thrown, { initial, steps: run.steps }, run.retimed) };
   } catch (failure) {
+    if (failure instanceof Abandoned) throw cutOffError(property.name, "a limit has ended its fault-free run");
     const before = trace.verdict === "step threw" ? ignoredAfter(system, trace) : undefined;
     if (before !== undefined) return { initial: trace.initial, run: before, evidence: undefined };
     throw withRun(failure, trace);

@@ -118,8 +118,8 @@ describe("beside heartbeats", () => {
   });
 
   test("that count, backoff still ends in a verdict", async () => {
-    const result = await resultOf(cluster([heartbeat(countUp), backoff(-1)]), someIsDone, { within: 12 });
-    expect(result).toMatchObject(VIOLATED);
+    expect(await resultOf(cluster([heartbeat(countUp), backoff(18)]), someIsDone)).toMatchObject(HELD);
+    expect(await resultOf(cluster([heartbeat(countUp), backoff(30)]), someIsDone)).toMatchObject(VIOLATED);
   });
 
   test("that feed it only now and then, a watchdog is not fired by skipping time", async () => {
@@ -147,6 +147,17 @@ describe("beside heartbeats", () => {
     expect(await resultOf(cluster([sending, deaf]), someIsDone)).toMatchObject(STUCK);
   });
 
+  test("a goal is not reached by losing deferred messages", async () => {
+    const counting: Parts = {
+      timers: {
+        ...sleeper(-1).timers,
+        look: { after: 10_100, run: (self) => void (self.count < 100 && finish(self)) },
+      },
+      on: sleeper(-1).on ?? {},
+    };
+    expect(await resultOf(cluster([sending, counting]), someIsDone, { within: 2 })).toMatchObject(VIOLATED);
+  });
+
   test("deferred messages still arrive", async () => {
     expect(await resultOf(cluster([sending, sleeper(300)]), someIsDone, { within: 2 })).toMatchObject(HELD);
     expect(await resultOf(cluster([sending, sleeper(300)]), someIsDone, { within: 2, noop: "consume" })).toMatchObject(
@@ -158,7 +169,18 @@ describe("beside heartbeats", () => {
 test("a longer deadline that runs into a bound keeps the violation", async () => {
   const system = service({ resends: "on a timer", attempts: 50 });
   const result = await resultOf(system, isDone, { down: ["server 0"], within: 100 });
-  expect(result?.counterexample?.evidence.message).toMatch(/^no recovery within \d\d times.*the bound attempts/);
+  expect(result?.counterexample?.evidence.message).toMatch(
+    /^with server 0 down, no recovery within \d\d times.*the bound attempts/,
+  );
+});
+
+test("the shifted clock of an audit does not end a fault-free run", async () => {
+  const system = cluster([heartbeat((self) => void (++self.count > 5 && finish(self)))]);
+  // A run with the remaining times is not memoised, so the audit repeats it.
+  const timed = cluster([heartbeat(() => {})], { network: bag({ noop: "consume" }), time: { delay: 1 } });
+  const statusOf = async (each: typeof system) =>
+    (await check(modelOf(each, recovers("progress", someIsDone)), { time: 600 })).properties[0]?.status;
+  expect([await statusOf(system), await statusOf(timed)]).toEqual(["held", "violated"]);
 });
 
 describe("a limit ends a long fault-free run", () => {
@@ -229,7 +251,7 @@ test("an unfair timeout budget binds liveness, but not recovery", async () => {
 test("the evidence has the way into the loop", async () => {
   const election: Parts = { timers: { elect: { after: 80, enabled: ({ count }) => count < 2, run: countUp } } };
   const result = await resultOf(cluster([election, heartbeat(countUp)]), someIsDone);
-  expect(result?.counterexample?.evidence.details.wayIn).toEqual({
+  expect(result?.counterexample?.evidence.details.stem).toEqual({
     title: "then 5 steps without faults:",
     summary: "node 0 elect ×2 (--verbose lists all)",
     lines: ["node 1 beat", "node 0 elect", "node 1 beat", "node 1 beat", "node 0 elect"],

@@ -2,11 +2,16 @@
  * The failures in `traces/` that belong to no selected configuration, because they were found with `--set` or in a
  * configuration that a check skips. Each is replayed with the parameters that it records, and is a result of its own.
  */
+
 import { performance } from "node:perf_hooks";
 import { resultOfSaved } from "../../analysis/conclusion.ts";
 import { withStaleTraces } from "../../analysis/stale-traces.ts";
+import { Abandoned, pollingWith } from "../../base/long-work.ts";
+import { isAskedToEnd } from "../../base/running.ts";
 import type { CheckOptions } from "../../check/options.ts";
+import { isEvaluating } from "../../define/evaluate.ts";
 import type { Checkable, Model } from "../../define/model.ts";
+import { exceededSince, type Limits, limitsFrom } from "../../engine/limits.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import type { Answer, Checked } from "../../report/run.ts";
 import { namesOnlyIn, renamedParameters } from "../../trace/renamed.ts";
@@ -30,9 +35,18 @@ export function retriedFor(
   options: Options,
 ): Retried[] {
   const selected = own.filter((each) => isSelected(each, options)).map(({ path }) => path);
-  return retriedOn(model, own, chosen.whole?.()).filter(
+  return withinLimits(options.limits, () => retriedOn(model, own, chosen.whole?.())).filter(
     ({ outcome, path }) => outcome === "fails" || selected.includes(path),
   );
+}
+
+/** Lets a limit end a long fault-free run of a replay, which leaves that saved failure undecided. */
+function withinLimits(limits: Partial<Limits>, replay: () => Retried[]): Retried[] {
+  const exceeded = exceededSince(performance.now(), limitsFrom(limits));
+  const poll = () => {
+    if (isEvaluating() && (isAskedToEnd() || exceeded())) throw new Abandoned();
+  };
+  return pollingWith(poll, replay);
 }
 
 /** Returns whether one of the configurations replays a saved failure. */
@@ -166,7 +180,7 @@ export async function replayed(chosen: Chosen, saved: SavedFailure, options: Che
   const lost = (reason: string, missing: string): Retried => ({ ...known, outcome: "lost", reason, missing });
   try {
     const model = build();
-    const [retried] = retriedOn(model, [saved]);
+    const [retried] = withinLimits(options, () => retriedOn(model, [saved]));
     // `retriedOn` leaves out a failure only if its parameters are in doubt.
     if (retried === undefined && !trace.wasFine) {
       const names = namesOnlyIn(trace.parameters, model.parameters).join(" and ");

@@ -28,12 +28,20 @@ interface Running {
   readonly timer: Timer;
   earliest: number;
   due: number;
+  readonly slack: number;
 }
 
 /** The time, and for each running timer an object that is replaced whenever it starts again. */
 export interface Reading {
   readonly now: number;
   readonly starts: ReadonlyMap<Move, object>;
+}
+
+export interface Timing {
+  /** The remaining times of the timers in the first state. Without it, they start afresh. */
+  readonly zone?: Zone | undefined;
+  /** A limit on all durations, with which a timer that backs off gets its turns sooner. */
+  readonly cap?: number | undefined;
 }
 
 /** A few more doublings of such a duration are still finite. */
@@ -47,6 +55,8 @@ export class Clocks {
   periods = 0;
   /** The same, if each timer had kept the first duration that it had in this run. */
   periodsWithoutBackoff = 0;
+  /** The longest of those first durations. */
+  longestAtFirst = 0;
   /** Whether the random duration of a timer may have mattered, because it has fired. */
   hasDrawn = false;
   /** The number of times that a timer was stopped although it could have fired. */
@@ -54,7 +64,9 @@ export class Clocks {
   /** It leaves out the skipped time, beside which a short duration would be lost in rounding. */
   private now = 0;
   private longest = 0;
-  private longestAtFirst = 0;
+  /** How much later the last timer could have fired. */
+  private slack = 0;
+  private readonly cap: number;
   private readonly started = new Set<Move>();
   private readonly cluster: Cluster;
   private readonly groups: readonly LiveGroup[];
@@ -67,11 +79,12 @@ export class Clocks {
     { cluster, survivors }: { cluster: Cluster; survivors: Survivors },
     random: Random,
     { cells }: Moment,
-    zone?: Zone,
+    { zone, cap = Number.POSITIVE_INFINITY }: Timing,
   ) {
     this.cluster = cluster;
     this.groups = survivors.groups.timeout;
     this.random = random;
+    this.cap = cap;
     this.startAll(this.groups.flatMap((group) => this.timersOf(group, cells)));
     if (zone !== undefined) this.continueFrom(zone);
   }
@@ -129,6 +142,7 @@ export class Clocks {
     this.now = due;
     if (next === undefined) return undefined;
     const { move, group, duration } = next.timer;
+    this.slack = next.slack;
     this.hasDrawn ||= duration !== undefined && duration[0] < duration[1];
     const moves = group.steps.movesIn(cells);
     const step = group.steps.stepOf(cells, moves, moves.indexOf(move));
@@ -148,7 +162,7 @@ export class Clocks {
         const isOver = (isActor && taken!.step.resets?.includes(name)) || !enabled.some((each) => each.move === move);
         const running = this.running.get(move);
         if (!isOver || running === undefined) continue;
-        if (running.earliest <= this.now && running.earliest < running.due) this.nearMisses++;
+        if (running.timer.duration && running.earliest < this.now + this.slack) this.nearMisses++;
         this.stop(running);
       }
       this.startAll(enabled);
@@ -173,8 +187,16 @@ export class Clocks {
     else if (!this.postponedSince.has(move)) this.postponedSince.set(move, this.periods);
   }
 
-  private startAll(enabled: readonly Timer[]): void {
+  private capped(timer: Timer): Timer {
+    const { cap } = this;
+    const { duration } = timer;
+    if (duration === undefined || duration[1] <= cap) return timer;
+    return { ...timer, duration: [(cap * duration[0]) / duration[1], cap] };
+  }
+
+  private startAll(timers: readonly Timer[]): void {
     const { now, running } = this;
+    const enabled = timers.map((timer) => this.capped(timer));
     for (const { duration } of enabled) this.longest = Math.max(this.longest, duration?.[1] ?? 0);
     for (const timer of enabled) {
       if (running.has(timer.move)) continue;
@@ -182,7 +204,12 @@ export class Clocks {
       this.started.add(timer.move);
       const [least, most] = timer.duration ?? [this.period / 2, this.period];
       const due = now + least + this.random.fraction() * (most - least);
-      running.set(timer.move, { timer, earliest: now + (timer.duration?.[0] ?? 0), due });
+      running.set(timer.move, {
+        timer,
+        earliest: now + (timer.duration?.[0] ?? 0),
+        due,
+        slack: timer.duration ? now + most - due : 0,
+      });
     }
   }
 

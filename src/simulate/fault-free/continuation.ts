@@ -40,7 +40,7 @@ export class Continuation<State, Outcome extends object = object> {
   /** The observers that the run has read since it has looked for a memoised outcome. */
   readonly observers = new Set<number>();
   /** Whether the latest result of `stateAt` has been asked for a node that is down. */
-  hasReadStoppedNode = false;
+  hasReadDownNode = false;
   /** Long loops must call this, so that a limit can end them. */
   readonly pace = pacer();
   private readSource!: Read;
@@ -86,7 +86,7 @@ export class Continuation<State, Outcome extends object = object> {
   /** Returns a moment as properties see a state. The result is valid until the next call. */
   stateAt(moment: Moment): State {
     this.viewed = moment;
-    this.hasReadStoppedNode = false;
+    this.hasReadDownNode = false;
     return this.view;
   }
 
@@ -96,7 +96,7 @@ export class Continuation<State, Outcome extends object = object> {
         hint: "Once the faults are over, the network keeps no old messages. Read the nodes or an observer instead.",
       });
     const isOfNode = this.cluster.nodes[component] !== undefined;
-    this.hasReadStoppedNode ||= isOfNode && !this.survivors.isUp[component];
+    this.hasReadDownNode ||= isOfNode && !this.survivors.isUp[component];
     const { value } = isOfNode ? this.viewed.cells[component]! : this.observerAt(this.viewed, component);
     return projection === undefined ? value : projection.of(value);
   };

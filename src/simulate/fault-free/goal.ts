@@ -5,7 +5,7 @@ import { SynodError } from "../../errors.ts";
 import { requireFinished } from "../../values/purity/call.ts";
 import { whatIs } from "../../values/value.ts";
 import type { Continuation } from "./continuation.ts";
-import { withoutNodes } from "./down.ts";
+import { withBlankNodes, withoutNodes } from "./down.ts";
 import type { Moment } from "./moment.ts";
 
 export interface Goal {
@@ -24,12 +24,16 @@ export function goalIn<State>(
   const seemsMet = (moment: Moment) => asBoolean(name, goal(continuation.stateAt(moment), down));
   function isMet(moment: Moment): boolean {
     if (!seemsMet(moment)) return false;
-    if (!continuation.hasReadStoppedNode) return true;
+    if (!continuation.hasReadDownNode) return true;
+    const state = continuation.stateAt(moment);
+    return tried(withBlankNodes(state, down)) ?? tried(withoutNodes(state, down)) ?? false;
+  }
+  function tried(state: State): boolean | undefined {
     try {
-      return goal(withoutNodes(continuation.stateAt(moment), down), down);
+      return Boolean(goal(state, down));
     } catch {
-      // A goal is entitled to the fields of every node, so this shows nothing.
-      return true;
+      // A goal is entitled to the fields of every node.
+      return undefined;
     }
   }
   return { isMet, seemsMet };

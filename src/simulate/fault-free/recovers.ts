@@ -32,10 +32,10 @@ export interface AboutRecovery<View> extends About {
   /** A system with the same nodes and observers, but larger bounds, in which the run takes place. */
   readonly system?: System<unknown>;
   /**
-   * The nodes that stay down: any minority of a role, any of its nodes up to a number, a list, or a function that picks
-   * them in the state in which the faults stop. The first two try every such set, including the empty one, and allow
-   * 256 sets. Earlier messages of these nodes still arrive. The goal sees them in their initial states, and gets their
-   * addresses as its second argument.
+   * The nodes that stay down: any minority of a role, any of its nodes up to a number, an array, or a function that
+   * picks them in the state in which the faults stop. The first two try every such set, including the empty one, and
+   * allow 256 sets. Earlier messages of these nodes still arrive. The goal sees them in their initial states, and gets
+   * their addresses as its second argument.
    */
   readonly down?: AnyNodes | readonly Address[] | ((view: View) => readonly Address[]);
   /** Loses the messages that a node ignores. A network that keeps them can hide a missing retransmission. */
@@ -158,7 +158,10 @@ function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: 
 
   function worstMissFrom(state: State): Miss | undefined {
     let undecided: Miss | undefined;
-    for (const down of setsIn(state)) {
+    const sets = setsIn(state);
+    if (anyNodes !== undefined && "minorityOf" in anyNodes && sets.length === 1)
+      currentTally().warnings.add(onEmptyMinority(name));
+    for (const down of sets) {
       // The checked state tracks its reads, which lets states share this answer, and exposes a misspelt field.
       if (down.length === 0 && asBoolean(name, recovery.goal(state, down))) continue;
       const miss = continueFrom(state, down, (each) => missFrom(each, settings, recovery, down));
@@ -189,11 +192,11 @@ function missFrom<State>(
   const trial = new Trial(continuation, goal, within);
   const outcome = trial.outcome();
   const tally = currentTally();
-  tally.hasWaited = true;
+  tally.hasWaited ||= outcome.result === "reached" || !goal.seemsMet(continuation.start);
   tally.steps += outcome.steps;
   if (outcome.result === "reached") return undefined;
-  if (outcome.result === "through a stopped node") {
-    tally.warnings.add(onStoppedNode(name));
+  if (outcome.result === "through a down node") {
+    tally.warnings.add(onDownNode(name));
     return undefined;
   }
   const isUndecided = outcome.result === "undecided";
@@ -201,7 +204,7 @@ function missFrom<State>(
   if (!tally.needsEvidence) return { evidence: UNEXPLAINED, cutOff };
 
   const run = trial.missedRun();
-  const { problem, isStuckForGood, wayIn, sections } = explain({ run, isGoal: goal.isMet, within, down, isUndecided });
+  const { problem, isStuckForGood, stem, sections } = explain({ run, isGoal: goal.isMet, within, down, isUndecided });
   const missing = (state: State) => recovery.missing(state, down);
   const reason = missingIn({ name, missing }, continuation.stateAt(run.moment));
   const evidence = {
@@ -210,14 +213,21 @@ function missFrom<State>(
       ...reason?.details,
       isStuckForGood,
       ...(down.length > 0 && { down }),
-      ...(wayIn && { wayIn }),
+      ...(stem && { stem }),
       continuation: sections,
     },
   };
   return { evidence, cutOff };
 }
 
-const onStoppedNode = (name: string) =>
+const onEmptyMinority = (name: string) =>
+  warning(
+    "ineffective-option",
+    ["down", name],
+    `no node is down in ${name}, since a minority needs at least three nodes`,
+  );
+
+const onDownNode = (name: string) =>
   warning(
     "goal-needs-down-node",
     [name],

@@ -11,15 +11,15 @@ import { Mailbox } from "../walk/mailbox.ts";
 import type { Continuation } from "./continuation.ts";
 import { type Enabled, type Moment, momentsBetween } from "./moment.ts";
 import { isFair, prospectOf } from "./prospect.ts";
+import { kindOf, stemOf } from "./stem.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
-import { kindOf, wayInto } from "./way-in.ts";
 
 /** The steps of this many last periods are shown. Every timer that is not reset fires within them. */
 const SHOWN_PERIODS = 3;
 /** Fields of up to this many characters keep their order. */
 const SHORT_FIELD = 30;
 
-export interface Miss<State> {
+export interface MissedRun<State> {
   readonly run: SynchronousRun<State>;
   readonly isGoal: (moment: Moment) => boolean;
   readonly within: number;
@@ -30,11 +30,11 @@ export interface Miss<State> {
 export interface Explained {
   readonly problem: string;
   readonly isStuckForGood: boolean;
-  readonly wayIn: Section | undefined;
+  readonly stem: Section | undefined;
   readonly sections: readonly Section[];
 }
 
-export function explain<State>(miss: Miss<State>): Explained {
+export function explain<State>(miss: MissedRun<State>): Explained {
   const { run, isGoal, down, isUndecided } = miss;
   const { continuation, moment, clocks } = run;
   const isStuckForGood = !isUndecided && prospectOf(run, isGoal) === "stuck for good";
@@ -44,10 +44,9 @@ export function explain<State>(miss: Miss<State>): Explained {
   const unfair = own.filter((each) => !isFair(each)).map(({ move }) => textOf(move));
   const postponed = clocks!.postponed.filter((move) => clocks!.isRunning(move)).map(textOf);
   const notes = [
-    ["down", down],
     ["lost", continuation.starts.includes("empty") ? ["all earlier messages, as a set network allows"] : []],
     ["always reset in time", postponed.sort()],
-    ["in flight, but ignored", run.isQuiescent ? messageTypesIn(moment) : []],
+    ["in flight, but ignored", run.isQuiescent ? messageTypesIn(run) : []],
     ["enabled, but not fair", unfair],
   ] as const;
   const isDead = isStuckForGood && run.isQuiescent && !own.some(isFair);
@@ -57,10 +56,11 @@ export function explain<State>(miss: Miss<State>): Explained {
   const title = isDead
     ? "no fair step is enabled"
     : `without further faults, these steps ${isStuckForGood ? "repeat forever" : "come last"}:`;
+  const problem = isStuckForGood ? "stuck for good, although the faults are over" : problemOf(miss);
   return {
-    problem: isStuckForGood ? "stuck for good, although the faults are over" : problemOf(miss),
+    problem: down.length === 0 ? problem : `with ${down.join(" and ")} down, ${problem}`,
     isStuckForGood,
-    wayIn: wayInto(momentsBetween(continuation.start, loopStart), loop, textOf),
+    stem: stemOf(momentsBetween(continuation.start, loopStart), loop, textOf),
     sections: [
       ...(isUndecided && last.length === 0 ? [] : [{ title, lines: last }]),
       ...notes.flatMap(([note, all]) => (all.length === 0 ? [] : [{ title: `${note}: ${all.join(", ")}`, lines: [] }])),
@@ -69,7 +69,7 @@ export function explain<State>(miss: Miss<State>): Explained {
   };
 }
 
-function problemOf<State>({ run, within, isUndecided }: Miss<State>): string {
+function problemOf<State>({ run, within, isUndecided }: MissedRun<State>): string {
   if (isUndecided) return "the fault-free run from here is cut off before it reaches the goal";
   const periods = run.cutOff === undefined ? within : Math.floor(run.completePeriods);
   const unit = run.discountsBackoff ? "the longest timeout before its backoff" : "the longest timeout";
@@ -77,7 +77,8 @@ function problemOf<State>({ run, within, isUndecided }: Miss<State>): string {
   return `no recovery within ${count(periods)} times ${unit} (${remedy})`;
 }
 
-function messageTypesIn({ cells }: Moment): string[] {
+function messageTypesIn<State>({ moment, continuation }: SynchronousRun<State>): string[] {
+  const cells = moment.cells.filter((_, component) => continuation.survivors.isUp[component]);
   const types = cells.flatMap((cell) => (cell instanceof Mailbox ? cell.deliverable.map(({ sort }) => sort) : []));
   return [...new Set(types)].sort();
 }

@@ -3,13 +3,12 @@
  * from a seed that depends only on the first state, so the outcome is a function of that state.
  */
 import { count } from "../../base/numbers.ts";
-import type { Zone } from "../../define/clocks.ts";
 import { Random, SEEDS, seedOfRun } from "../random.ts";
 import { Mailbox } from "../walk/mailbox.ts";
 import { drawnFrom, fingerprintOf, outcomesOf } from "../walk/step.ts";
 import { thinned } from "./backlog.ts";
 import { BURST, Bursts } from "./bursts.ts";
-import { Clocks } from "./clocks.ts";
+import { Clocks, type Timing } from "./clocks.ts";
 import { type Continuation, cutOffBy } from "./continuation.ts";
 import { IdleCycles, PATIENCE } from "./idle-cycles.ts";
 import type { Enabled, Moment } from "./moment.ts";
@@ -23,14 +22,12 @@ const ORDERLY = 3;
 const MOST_STEPS = { perPeriod: 100_000, inAll: 1_000_000 };
 const MOST_MESSAGES = 3_000;
 /** Backoff prolongs the periods only while they take fewer steps than this on average. */
-const STEPS_OF_BACKOFF = 5_000;
+const STEPS_OF_BACKOFF = 250;
 
-export interface RunOptions {
+export interface RunOptions extends Timing {
   readonly actions?: "fair" | "all";
   /** Each attempt draws other random numbers. */
   readonly attempt?: number;
-  /** The remaining times of the timers in the first state. Without it, they start afresh. */
-  readonly zone?: Zone | undefined;
   /** Whether to keep all ignored messages (backlog.ts). */
   readonly keepsIgnored?: boolean;
 }
@@ -83,7 +80,7 @@ export class SynchronousRun<State> {
   /** Starts the timers, and returns whether the goal is true after some burst before the deadline. */
   reaches(isGoal: (moment: Moment) => boolean, within: number): boolean {
     const { continuation, bursts } = this;
-    const clocks = new Clocks(continuation, this.random, this.moment, this.options.zone);
+    const clocks = new Clocks(continuation, this.random, this.moment, this.options);
     const cycles = new IdleCycles(clocks);
     this.clocks = clocks;
     this.settle();
@@ -101,11 +98,7 @@ export class SynchronousRun<State> {
     return true;
   }
 
-  /** Whether another run from the end of this one could not wait for its timers. */
-  get isTooSlowToContinue(): boolean {
-    return this.isAtLimit || this.discountsBackoff;
-  }
-
+  /** Whether the deadline comes before the timers that back off have had all their turns. */
   get discountsBackoff(): boolean {
     return this.periods > this.clocks!.periods;
   }
@@ -114,7 +107,7 @@ export class SynchronousRun<State> {
     return Math.max(this.timeouts, this.moment.depth - this.first.depth);
   }
 
-  /** If heartbeats count or log something, they form no cycle, and no run could wait for twenty doubled timeouts. */
+  /** If terms rise or heartbeats count something, there is no cycle to skip, and no run could wait for backoff. */
   private get periods(): number {
     const { periods, periodsWithoutBackoff } = this.clocks!;
     return Math.max(periods, Math.min(periodsWithoutBackoff, this.steps / STEPS_OF_BACKOFF));

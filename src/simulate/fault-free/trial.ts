@@ -11,10 +11,12 @@ import { type RunOptions, SynchronousRun, WITHIN } from "./synchronous-run.ts";
 
 /** How often a run is repeated if it has drawn durations, or choices, or choices that are known to lead to the goal. */
 const REPEATS = { durations: 3, choices: 10, promising: 200 };
+/** With capped backoff, no timeout is more than this many times as long as the longest first one. */
+const CAP = 4;
 
 export interface Outcome {
-  /** `through a stopped node` means that the goal was true only thanks to the initial state of a node that is down. */
-  readonly result: "reached" | "through a stopped node" | "missed" | "undecided";
+  /** `through a down node` means that the goal was true only thanks to the initial state of a node that is down. */
+  readonly result: "reached" | "through a down node" | "missed" | "undecided";
   readonly cutOff?: string | undefined;
   /** The steps of the first run. */
   readonly steps: number;
@@ -44,7 +46,7 @@ export class Trial<State> {
         : { result: "undecided", cutOff, steps: 0 };
     const steps = settled.depth + afresh.steps;
     if (afresh.result === "reached" || passes(settling, goal.isMet)) return { result: "reached", steps };
-    if (passes(settling, goal.seemsMet)) return { result: "through a stopped node", steps };
+    if (passes(settling, goal.seemsMet)) return { result: "through a down node", steps };
     // Hardly any two states have the same clocks, so these are consulted only now.
     const zone = continuation.readZone();
     return zone === undefined ? { ...afresh, steps } : { ...this.outcomeFrom(continuation.start, { zone }), steps };
@@ -65,7 +67,17 @@ export class Trial<State> {
       : { result: this.resultOfMiss(run, options), cutOff: run.cutOff, steps };
   }
 
+  /** Makes a run. If it has dropped ignored messages, one that keeps them overrules it, unless that is cut short. */
   private runFrom(first: Moment, options: RunOptions) {
+    const quick = this.singleRunFrom(first, options);
+    const isFailedRepeat = options.attempt !== undefined && !quick.isReached;
+    if (!quick.run.hasThinned || isFailedRepeat) return quick;
+    const exact = this.singleRunFrom(first, { ...options, keepsIgnored: true });
+    const isConclusive = exact.isReached || !(exact.run.isAtLimit || exact.run.discountsBackoff);
+    return isConclusive && exact.isReached !== quick.isReached ? exact : quick;
+  }
+
+  private singleRunFrom(first: Moment, options: RunOptions) {
     const { isMet } = this.goal;
     const run = new SynchronousRun(this.continuation, first, options);
     // Most goals stay true, so a run looks for them only between bursts until it has failed.
@@ -74,9 +86,8 @@ export class Trial<State> {
 
   private resultOfMiss(run: SynchronousRun<State>, options: RunOptions): Outcome["result"] {
     const { goal } = this;
-    if (run.hasThinned && this.runFrom(run.first, { ...options, keepsIgnored: true }).isReached) return "reached";
     if (this.wasUnlucky(run, options)) return "reached";
-    if (passes(run, goal.seemsMet)) return "through a stopped node";
+    if (passes(run, goal.seemsMet)) return "through a down node";
     // What the default deadline reports must not become undecided with a longer one.
     if (run.cutOff === undefined || run.completePeriods >= WITHIN) return "missed";
     // A proof needs no deadline.
@@ -85,23 +96,24 @@ export class Trial<State> {
 
   /** Returns whether other random numbers meet the deadline, and those of the run have done no lasting harm. */
   private wasUnlucky(run: SynchronousRun<State>, options: RunOptions): boolean {
-    const repeats = this.repeatsOf(run);
+    // A run that could not wait for its backoff may only have needed more retries.
+    const cap = run.discountsBackoff || run.clocks!.isNearOverflow ? CAP * run.clocks!.longestAtFirst : undefined;
+    const repeats = Math.max(this.repeatsOf(run), cap === undefined ? 0 : 1);
     const recoversFrom = (first: Moment, given: RunOptions) => {
       for (let attempt = 1; attempt <= repeats; attempt++)
-        if (this.runFrom(first, { ...given, attempt }).isReached) return true;
+        if (this.runFrom(first, { ...given, attempt, cap }).isReached) return true;
       return false;
     };
-    if (!recoversFrom(run.first, options)) return false;
-    return run.isTooSlowToContinue || recoversFrom(run.moment, {});
+    return recoversFrom(run.first, options) && recoversFrom(run.moment, {});
   }
 
   private repeatsOf(run: SynchronousRun<State>): number {
     // Luck hardly matters to a run that has not even lasted one timeout.
     if (run.isAtLimit && run.completePeriods < 1) return 0;
-    if (run.choices === 0) return run.clocks!.hasDrawn ? REPEATS.durations : 0;
+    if (run.choices === 0) return run.clocks!.hasDrawn || run.clocks!.nearMisses > 0 ? REPEATS.durations : 0;
     const prospect = prospectOf(run, this.goal.isMet);
     if (prospect === "stuck for good") return 0;
-    return prospect === "may recover" && !run.isTooSlowToContinue ? REPEATS.promising : REPEATS.choices;
+    return prospect === "may recover" && !run.isAtLimit ? REPEATS.promising : REPEATS.choices;
   }
 }
 

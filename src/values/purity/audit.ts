@@ -4,6 +4,7 @@
  */
 
 import { performance } from "node:perf_hooks";
+import { pollingWith } from "../../base/long-work.ts";
 import { SynodError } from "../../errors.ts";
 import { sameValue, type Value } from "../value.ts";
 import { largestCollectionIn, ordersFor, reordered } from "./orders.ts";
@@ -125,7 +126,8 @@ export function elsewhere<T>(run: () => T): T {
   process.hrtime = laterHrtime;
   temporal.Now = laterNow;
   try {
-    return run();
+    // By the shifted clocks, every time limit has passed.
+    return pollingWith(undefined, run);
   } finally {
     globalThis.Date = date;
     globalThis.console = printer;

@@ -11,7 +11,7 @@ const MOST_STEPS = 2000;
 const SUMMARY = { steps: 3, kinds: 6 };
 
 /** Returns undefined if the moments before the loop show nothing else than those in it. */
-export function wayInto(
+export function stemOf(
   before: readonly Moment[],
   loop: readonly Moment[],
   textOf: (step: { readonly event: Event }) => string,
