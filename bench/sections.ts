@@ -77,6 +77,26 @@ const BUGS: readonly Section[] = [
   },
 ];
 
+const JOB: readonly Section[] = [
+  {
+    title: "Without a bug",
+    about: "The CPU time of each command of `npm run verify` in a new project, with one worker and in one run.",
+    command: "node --import tsx bench/job/main.ts cost",
+  },
+  {
+    title: "Known bugs",
+    about:
+      "The job was designed with these [model-labelled bugs](../test/e2e/commands/paxos-bugs.ts). Each row has the first\n" +
+      "command that fails, the steps of its shrunk trace, and the CPU time until that command ends.",
+    command: "node --import tsx bench/job/main.ts known --runs 3",
+  },
+  {
+    title: "Bugs written blind",
+    about: "The same for model-labelled bugs that were written afterwards, from the reducers alone.",
+    command: "node --import tsx bench/job/main.ts blind --runs 1",
+  },
+];
+
 const NEAR: readonly Section[] = [
   {
     title: "Repaired models",
@@ -189,6 +209,7 @@ const LOG: readonly Section[] = [
 export const ALL_REPORTS: readonly Report[] = [
   { name: "bench", title: "The speed of a search", sections: SEARCH },
   { name: "bugs", title: "The time to find a bug", sections: BUGS },
+  { name: "job", title: "What the Paxos job catches", sections: JOB },
   { name: "near", title: "Confirming a fix", sections: NEAR },
   { name: "conformance", title: "Testing an implementation", sections: CONFORMANCE },
   { name: "guarantees", title: "What the five guarantees catch alone", sections: GUARANTEES },

@@ -9,8 +9,8 @@
 import { performance } from "node:perf_hooks";
 import type { Address } from "synod";
 import type { Admission, Gate, Letter } from "synod/host";
+import { type Message, NOOP, type Slot } from "../../models/paxos/messages.ts";
 import type { Snapshotting } from "../../models/replicated-log/extensions/snapshots.ts";
-import { type Message, NOOP, type Slot } from "../../models/replicated-log/messages.ts";
 import type { Following } from "../../models/replicated-log/served/leadership.ts";
 import { lengthInFlight, type Refused } from "../../models/replicated-log/served/refusals.ts";
 import { type Server, slotOf } from "../../models/replicated-log/server.ts";

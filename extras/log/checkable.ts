@@ -13,8 +13,8 @@ import {
   violation,
 } from "synod";
 import { pairsOf } from "synod/properties";
+import { NOOP } from "../../models/paxos/messages.ts";
 import { client } from "../../models/replicated-log/client.ts";
-import { NOOP } from "../../models/replicated-log/messages.ts";
 import { onLearn, type Program, type Server, server, soundRules } from "../../models/replicated-log/server.ts";
 import { type Commands, commandText, errorIn, programOf, type ReplicatedLog, replyIn } from "./log.ts";
 import { unpacked } from "./sharing.ts";

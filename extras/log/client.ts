@@ -4,8 +4,8 @@ import { performance } from "node:perf_hooks";
 import { clearTimeout, setTimeout } from "node:timers";
 import { type Address, SynodError } from "synod";
 import { Caller, type Letter, type NetworkOptions } from "synod/host";
+import type { Message } from "../../models/paxos/messages.ts";
 import { CLOSE, type Closed, OPEN } from "../../models/replicated-log/extensions/sessions.ts";
-import type { Message } from "../../models/replicated-log/messages.ts";
 import type { Refused } from "../../models/replicated-log/served/refusals.ts";
 import {
   type Commands,

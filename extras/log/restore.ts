@@ -1,11 +1,11 @@
 /** Creates the first state of a new log from a backup, or from the folder of a single surviving server. */
 import { type Address, type Context, SynodError } from "synod";
 import { type HostedSystem, type HostOptions, type JournalLine, lastStateIn } from "synod/host";
+import { type Message, NOOP, type Slot, type Value } from "../../models/paxos/messages.ts";
 import type { ServerNode } from "../../models/replicated-log/extensions/assembly.ts";
 import type { Membered } from "../../models/replicated-log/extensions/members.ts";
 import { type Recovering, recoveryRules } from "../../models/replicated-log/extensions/recovery.ts";
 import type { Snapshotting } from "../../models/replicated-log/extensions/snapshots.ts";
-import { type Message, NOOP, type Slot, type Value } from "../../models/replicated-log/messages.ts";
 import type { Server } from "../../models/replicated-log/server.ts";
 import { isBlank } from "./first-state.ts";
 import { nameIn } from "./log.ts";

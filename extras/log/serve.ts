@@ -1,12 +1,12 @@
 /** Runs one server of a replicated log in this process. */
 import { SynodError } from "synod";
 import { type Host, type HostedSystem, type HostOptions, host, type Patience } from "synod/host";
+import { NOOP, type Slot } from "../../models/paxos/messages.ts";
 import type { Bug } from "../../models/replicated-log/bugs.ts";
 import { addressesOf } from "../../models/replicated-log/extensions/assembly.ts";
 import { type Membered, memberRules } from "../../models/replicated-log/extensions/members.ts";
 import type { Recovering } from "../../models/replicated-log/extensions/recovery.ts";
 import type { Snapshotting } from "../../models/replicated-log/extensions/snapshots.ts";
-import { NOOP, type Slot } from "../../models/replicated-log/messages.ts";
 import { lengthInFlight } from "../../models/replicated-log/served/refusals.ts";
 import { syncRules } from "../../models/replicated-log/served/syncing.ts";
 import type { Server } from "../../models/replicated-log/server.ts";

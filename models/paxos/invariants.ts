@@ -1,8 +1,8 @@
 /** Invariants of your own. Each must hold in every reachable state. */
 import { always, violation } from "synod";
-import type { Client } from "../replicated-log/client.ts";
-import type { Snapshotting } from "../replicated-log/extensions/snapshots.ts";
-import type { Server } from "../replicated-log/state.ts";
+import type { Client } from "./client.ts";
+import type { Snapshotting } from "./snapshots.ts";
+import type { Server } from "./state.ts";
 
 export type State = { nodes: { server: readonly (Server & Snapshotting)[]; client: readonly Client[] } };
 

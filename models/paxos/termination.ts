@@ -1,22 +1,26 @@
 /** Paxos terminates only if the elections come to an end. These are the assumptions under which that is checked. */
-import type { NodeExtension } from "synod";
-import { epochOf } from "../basic-paxos/epoch.ts";
-import type { Snapshotting } from "../replicated-log/extensions/snapshots.ts";
-import type { Message } from "../replicated-log/messages.ts";
-import type { Server, Voted } from "../replicated-log/state.ts";
+import type { AboutRecovery } from "synod";
+import type { Termination } from "synod/properties";
 import type { State } from "./invariants.ts";
 
-/**
- * A fair timer that the budget cuts off would exempt every run in which its server is stuck. For the same reason, a
- * step that progress depends on, such as sending a batch, should be an action with `fair: true` instead of a timer.
- */
-export function withUnfairTimers<Node extends { readonly timers?: object }>(node: Node): Node {
-  const timers = Object.entries(node.timers ?? {}).map(([name, timer]) => [name, { ...timer, fair: false }]);
-  return { ...node, timers: Object.fromEntries(timers) };
-}
+/** For random runs: once the faults are over, messages arrive before any timeout, and ignored ones are lost. */
+export const afterFaults = (requests: number, down: AboutRecovery<State>["down"] = []): Termination => ({
+  by: "recovers",
+  requests,
+  noop: "consume",
+  down,
+});
 
-/** Without message loss, every fair run answers all requests, unless it needs a timeout beyond the budget. */
-export function needsTimeout({ nodes }: State, mayCrash: boolean): boolean {
+/** For searches: if no message is lost, every fair run answers all requests, whenever its timeouts stop. */
+export const inFairRuns = (requests: number, mayCrash: boolean): Termination => ({
+  by: "eventually",
+  requests,
+  upTo: ["timeout budget"],
+  unless: (state: State) => needsTimeout(state, mayCrash),
+});
+
+/** The protocol relies on a timer in two cases: the latest leader has crashed, or a reply is in its snapshot. */
+function needsTimeout({ nodes }: State, mayCrash: boolean): boolean {
   const latest = Math.max(...nodes.server.map(({ promised }) => promised));
   const leader = nodes.server.find(({ promised, leadership }) => promised === latest && leadership !== null);
   if (leader === undefined) return mayCrash;
@@ -25,19 +29,3 @@ export function needsTimeout({ nodes }: State, mayCrash: boolean): boolean {
     [...waiting.keys()].some((number) => leader.snapshot.sessions.get(`client ${index}`)?.replies.has(number)),
   );
 }
-
-/** Later than every epoch that the budgets allow. */
-const LATE_EPOCH = epochOf(1000);
-
-/** Stands in for a failure detector once the faults are over: server 1 takes over, exactly once. */
-export const oneElection: NodeExtension<Server & Snapshotting, object, Message, Voted> = {
-  timers: {
-    timeout: {
-      enabled: ({ promised }, index) => index === 1 && promised < LATE_EPOCH,
-      run(self, _, plain) {
-        self.promised = LATE_EPOCH;
-        plain();
-      },
-    },
-  },
-};

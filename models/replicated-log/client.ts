@@ -1,70 +1,30 @@
-/**
- * The client numbers its requests, and sends each one to all servers because it does not know which of them leads. It
- * resends a request until the reply arrives. See replica.ts for why these handlers are pure.
- */
-import { type Context, defineNode } from "synod";
-import { acknowledgedBy, type Message } from "./messages.ts";
-import { commandOf as uniqueCommand } from "./program.ts";
+/** The client of ../paxos/, which here records each answer under its request's number, and nothing else. */
+import type { NodeDefinition } from "synod";
+import type { Fact } from "synod/properties";
+import { type Client, type ClientOptions, client as paxosClient } from "../paxos/client.ts";
+import type { Message } from "../paxos/messages.ts";
+import { withoutFacts } from "./without-facts.ts";
 
-export interface Client {
-  sent: number; // the number of its latest request
-  waiting: Map<number, string>; // outstanding commands, by request number
-}
-
-export interface ClientOptions {
-  readonly outstanding: number;
-  readonly commandOf: (client: number, number: number) => string | undefined; // undefined after the last one
-  readonly rules?: typeof clientRules;
-}
-
-/** The rule that a seeded bug can replace. */
-export const clientRules = { mustResend: ({ waiting }: Client): boolean => waiting.size > 0 };
+export { type Client, type ClientOptions, clientRules } from "../paxos/client.ts";
 
 /** Recorded for the checker only. */
 export type Answered = { readonly type: "answered"; readonly number: number; readonly reply: string };
 
 /** By default, it never runs out of commands. `outstanding` must not be larger than that of the servers. */
-export function client(options: Partial<ClientOptions> = {}) {
-  const { outstanding = 2, commandOf = uniqueCommand, rules = clientRules } = options;
-  /**
-   * Sends as many requests as the window of `outstanding` numbers allows (slide 14). The window starts at the oldest
-   * unanswered request, so that each request acknowledges the replies before its window (slide 19).
-   */
-  function requestMore(self: Client, { index, broadcast }: Context<Message, Answered>): void {
-    for (;;) {
-      const number = self.sent + 1;
-      const command = commandOf(index, number);
-      const oldest = Math.min(...self.waiting.keys()); // Infinity if nothing is outstanding
-      if (command === undefined || oldest <= acknowledgedBy(number, outstanding)) return;
-      self.sent = number;
-      self.waiting.set(number, command);
-      broadcast("server", { type: "request", number, command });
-    }
-  }
-
-  return defineNode<Client, Message, Answered>({
-    name: "client",
-    initial: () => ({ sent: 0, waiting: new Map() }),
-    // These fields survive a crash. Without `sent`, the client would reuse request numbers.
+export function client(options: Partial<ClientOptions> = {}): NodeDefinition<Client, Message, Answered> {
+  const node = paxosClient(options);
+  return {
+    ...(node as NodeDefinition<Client, Message>),
+    // The fields that extensions add do not survive a crash.
     durable: ["sent", "waiting"],
-    start: requestMore,
+    start: (self, context) => node.start?.(self, withoutFacts(context)),
     on: {
-      reply(self, { number, reply }, context) {
-        if (!self.waiting.delete(number)) return; // a duplicate
-        context.record({ type: "answered", number, reply });
-        requestMore(self, context);
+      reply(self, message, context) {
+        const record = ({ type }: Fact) => {
+          if (type === "answered") context.record({ type, number: message.number, reply: message.reply });
+        };
+        return node.on.reply?.(self, message, { ...context, record });
       },
     },
-    timers: {
-      // The request may be lost, the leader may have failed, or the reply may be lost or merely slow (slide 16). The
-      // client cannot tell which, so it resends the request with the same number.
-      resend: {
-        enabled: rules.mustResend,
-        run({ waiting }, { broadcast }) {
-          for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))
-            broadcast("server", { type: "request", number, command });
-        },
-      },
-    },
-  });
+  };
 }

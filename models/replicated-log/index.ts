@@ -1,8 +1,7 @@
 /**
- * A replicated log, implemented as a minimal Multi-Paxos. Read messages.ts, state.ts, replica.ts, leader.ts and
- * client.ts in that order, ideally alongside the lecture "Optimizing and Implementing Paxos", whose slides they cite.
- * server.ts joins the replica and the leader. Then read guarantees.ts and the seeded bugs in bugs.ts. Slides 1 to 3 are
- * in ../basic-paxos/. Synod's repository has a scenario for every slide in test/models/replicated-log/lecture.test.ts.
+ * A replicated log, which extends the Multi-Paxos of ../paxos/. Read that first, and then guarantees.ts and the seeded
+ * bugs in bugs.ts. Synod's repository has a scenario for every slide of the lecture "Optimizing and Implementing Paxos"
+ * in test/models/replicated-log/lecture.test.ts.
  * This file defines the model, and the rest is in three directories:
  *
  * - extensions/ adds to the protocol, for example snapshots, recovery and membership changes. Its assembly.ts lists
@@ -25,9 +24,9 @@ import { systemOf } from "./checking/system.ts";
 import { type LogState, type LogView, viewOf } from "./checking/view.ts";
 
 export { type Epoch, epochOf, NO_EPOCH } from "../basic-paxos/epoch.ts";
+export { type Message, NOOP, type Request, type Slot, type Value, type Vote } from "../paxos/messages.ts";
 export { type StateMachine, stateMachine } from "./checking/state-machine.ts";
 export { type Answered, type Client, type ClientOptions, client } from "./client.ts";
-export { type Message, NOOP, type Request, type Slot, type Value, type Vote } from "./messages.ts";
 export { type Program, type Server, type ServerOptions, server, soundRules, type Voted } from "./server.ts";
 export { type LogView as ReplicatedLogView, refinesStateMachine };
 

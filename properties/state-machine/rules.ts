@@ -27,6 +27,7 @@ import { slotsBetween } from "./sequential.ts";
 import { isInDoubt, lostIn, NO_STORAGE, storageAfter, storageAfterCrash, unstoredIn } from "./storage.ts";
 
 const ON_MISSING_SNAPSHOTS =
+  "a node must keep its votes and entries until a snapshot covers them. Only if it does, " +
   'record `restored` for one that it has installed, or `replaced` if it has lost its disk, or pass snapshots: "any" if it relies on others';
 
 export class Rules {

@@ -16,7 +16,7 @@ export interface Inventory {
 }
 
 /** The result has no source locations, so that it can be sent to another thread. */
-export function inventoryOf<State>({ properties, system, idle = [] }: Checkable<State>): Inventory {
+export function inventoryOf<State>({ properties, system, idle = [], exempted = [] }: Checkable<State>): Inventory {
   const all = [...properties.filter(isEvaluable), ...properties.filter(isRunProperty)].map((property) => {
     const { name, kind, about, source } = property;
     return { name, kind, about, source, ...recoveryFieldsOf(property) };
@@ -24,7 +24,9 @@ export function inventoryOf<State>({ properties, system, idle = [] }: Checkable<
   return {
     properties: all.filter(({ kind }) => kind !== "sometimes"),
     witnesses: all.filter(({ kind }) => kind === "sometimes"),
-    actions: system.actions.map((name) => ({ name, isIdle: isIdle(name, idle) })),
+    actions: system.actions
+      .filter((name) => !exempted.includes(name))
+      .map((name) => ({ name, isIdle: isIdle(name, idle) })),
   };
 }
 

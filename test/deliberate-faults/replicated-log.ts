@@ -11,7 +11,7 @@ export const replicatedLog: ModelSource = {
 export const logFaults: readonly CaughtByProperty[] = [
   {
     what: "adopts the earliest vote",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "vote.epoch > other.epoch",
     wrong: "vote.epoch < other.epoch",
     model: replicatedLog,
@@ -20,7 +20,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "adopts the first vote",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "vote.epoch > other.epoch",
     wrong: "false",
     model: replicatedLog,
@@ -29,7 +29,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "adopts the last vote",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "rules.isLater(vote, reported.get(slot))",
     wrong: "true",
     model: replicatedLog,
@@ -38,7 +38,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "reports no later slots",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "slot >= first",
     wrong: "slot <= first",
     model: replicatedLog,
@@ -47,7 +47,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "overrides a chosen value",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "rules.adopt(reported.get(slot))",
     wrong: "NOOP",
     model: replicatedLog,
@@ -56,7 +56,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "replaces a vote for a chosen value",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "latest?.value ?? NOOP",
     wrong: "NOOP",
     model: replicatedLog,
@@ -65,7 +65,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "keeps leading after it votes for another",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "self.leadership = null;\n  self.votes",
     wrong: ";\n  self.votes",
     model: replicatedLog,
@@ -74,7 +74,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "breaks its promise",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "=> epoch >= promised",
     wrong: "=> true",
     model: replicatedLog,
@@ -83,7 +83,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "loses its promise in a crash",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: '= ["promised", "votes"]',
     wrong: '= ["votes"]',
     model: replicatedLog,
@@ -92,7 +92,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "loses its votes in a crash",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: '= ["promised", "votes"]',
     wrong: '= ["promised"]',
     model: replicatedLog,
@@ -101,7 +101,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "reuses a slot",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "leading.next++",
     wrong: "leading.next",
     model: replicatedLog,
@@ -110,7 +110,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "chooses with one vote",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "rules.isQuorum(proposal.voters, rules.quorumSizes(servers).votes)",
     wrong: "true",
     model: replicatedLog,
@@ -120,7 +120,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "announces another value",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: '{ type: "learn", slot, value }',
     wrong: '{ type: "learn", slot, value: NOOP }',
     model: replicatedLog,
@@ -129,7 +129,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "adds up votes of two epochs",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: '!== "leading" || epoch !== self.promised',
     wrong: '!== "leading"',
     model: replicatedLog,
@@ -138,7 +138,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "ignores the window",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "self.leadership.next < self.executed + window",
     wrong: "true",
     model: replicatedLog,
@@ -147,7 +147,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "proposes a request again after evicting its reply",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "rules.isAcknowledged(self, request)",
     wrong: "false",
     model: replicatedLog,
@@ -156,7 +156,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "proposes a request that is in flight",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "slotOf(self, self.leadership, client, number) !== undefined",
     wrong: "false",
     model: replicatedLog,
@@ -165,7 +165,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "executes over a gap",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "=> chosen.has(executed)",
     wrong: "=> [...chosen.keys()].some((slot) => slot >= executed)",
     model: replicatedLog,
@@ -174,7 +174,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "executes over a gap, which no sequential machine does",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "=> chosen.has(executed)",
     wrong: "=> [...chosen.keys()].some((slot) => slot >= executed)",
     model: replicatedLog,
@@ -183,7 +183,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "decides without its own vote",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "=> voters.has(leader)",
     wrong: "=> true",
     model: replicatedLog,
@@ -192,7 +192,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "keeps a decided proposal open",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "self.leadership.open.delete(slot);",
     wrong: ";",
     model: replicatedLog,
@@ -201,7 +201,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "executes a request in two slots twice",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "!replies.has(number)",
     wrong: "true",
     model: replicatedLog,
@@ -210,7 +210,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "lowers the acknowledged number",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "Math.max(session.acknowledged, acknowledgedBy(number, outstanding))",
     wrong: "acknowledgedBy(number, outstanding)",
     model: replicatedLog,
@@ -219,7 +219,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never evicts a reply",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "each > acknowledged",
     wrong: "true",
     model: replicatedLog,
@@ -228,7 +228,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "evicts every reply",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "each > acknowledged",
     wrong: "false",
     model: replicatedLog,
@@ -237,7 +237,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "executes only while it leads",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: "self.state = state;",
     wrong: "if (self.leadership !== null) self.state = state;",
     model: replicatedLog,
@@ -246,7 +246,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "sends a wrong reply",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: '"leading") context.send(client, { type: "reply", number, reply })',
     wrong: '"leading") context.send(client, { type: "reply", number, reply: "" })',
     model: replicatedLog,
@@ -255,7 +255,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never resends a reply",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "return rules.replyAgain(request, reply, context);",
     wrong: "return;",
     model: replicatedLog,
@@ -264,7 +264,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never replies",
-    file: "models/replicated-log/replica.ts",
+    file: "models/paxos/replica.ts",
     right: 'if (self.leadership?.phase === "leading") context.send(client',
     wrong: "if (false) context.send(client",
     model: replicatedLog,
@@ -273,7 +273,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never proposes reported votes again",
-    file: "models/replicated-log/leader.ts",
+    file: "models/paxos/leader.ts",
     right: "let slot = self.executed; slot <= last; slot++",
     wrong: "; leading.next <= last; leading.next++)\n    for (const slot of [] as Slot[]",
     model: replicatedLog,
@@ -291,7 +291,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never resends",
-    file: "models/replicated-log/client.ts",
+    file: "models/paxos/client.ts",
     right: "waiting.size > 0",
     wrong: "false",
     model: replicatedLog,
@@ -300,7 +300,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never resends a proposal",
-    file: "models/replicated-log/extensions/catching-up.ts",
+    file: "models/paxos/catching-up.ts",
     right: 'else broadcast("server", { type: "accept"',
     wrong: 'else void ({ type: "accept"',
     model: replicatedLog,
@@ -309,7 +309,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never asks for a missed slot",
-    file: "models/replicated-log/extensions/catching-up.ts",
+    file: "models/paxos/catching-up.ts",
     right: "slot > executed",
     wrong: "false",
     model: replicatedLog,
@@ -318,7 +318,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "answers for discarded slots",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "epoch < self.promised",
     wrong: "epoch > self.promised",
     model: replicatedLog,
@@ -327,7 +327,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "loses the snapshot in a crash",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: 'durable: ["snapshot"]',
     wrong: "durable: []",
     model: replicatedLog,
@@ -336,8 +336,8 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "restarts without the snapshot",
-    file: "models/replicated-log/extensions/snapshots.ts",
-    right: "install(self, self.snapshot);",
+    file: "models/paxos/snapshots.ts",
+    right: "install(self, self.snapshot, context);",
     wrong: "",
     model: replicatedLog,
     configuration: "snapshots-restart",
@@ -345,7 +345,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "forgets later decisions",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "slot < self.snapshot.executed",
     wrong: "slot > self.snapshot.executed",
     model: replicatedLog,
@@ -354,7 +354,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "prefers an older snapshot",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "snapshot.executed > self.snapshot.executed",
     wrong: "snapshot.executed < self.snapshot.executed",
     model: replicatedLog,
@@ -363,7 +363,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "keeps any snapshot",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "snapshot.executed > self.snapshot.executed",
     wrong: "true",
     model: replicatedLog,
@@ -372,7 +372,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "installs any snapshot",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "snapshot.executed > self.executed",
     wrong: "true",
     model: replicatedLog,
@@ -381,7 +381,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never installs a snapshot",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "snapshot.executed > self.executed",
     wrong: "false",
     model: replicatedLog,
@@ -390,7 +390,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "installs a snapshot without its state",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "Object.assign(self, snapshotOf(snapshot));",
     wrong: "",
     model: replicatedLog,
@@ -399,7 +399,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never asks for the promise again",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: 'send(from, { type: "prepare", epoch: self.promised, slot: self.executed });',
     wrong: "",
     model: replicatedLog,
@@ -408,7 +408,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "leaves a ready slot unexecuted",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "const value = self.chosen.get(self.executed);",
     wrong: "const value = undefined;",
     model: replicatedLog,
@@ -417,7 +417,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "resends only while several requests are outstanding",
-    file: "models/replicated-log/client.ts",
+    file: "models/paxos/client.ts",
     right: "waiting.size > 0",
     wrong: "waiting.size > 1",
     model: replicatedLog,
@@ -426,7 +426,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "stops executing at a snapshot",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "rules.resume(self, context, inner);",
     wrong: "",
     model: replicatedLog,
@@ -435,7 +435,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never leads",
-    file: "models/replicated-log/server.ts",
+    file: "models/paxos/server.ts",
     right: "context.index === 0",
     wrong: "false",
     model: replicatedLog,
@@ -444,8 +444,8 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "ignores a later snapshot",
-    file: "models/replicated-log/extensions/snapshots.ts",
-    right: "install(self, snapshot);",
+    file: "models/paxos/snapshots.ts",
+    right: "install(self, snapshot, context);",
     wrong: ";",
     model: replicatedLog,
     configuration: "snapshots-loss",
@@ -453,7 +453,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never discards a slot",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "log.delete(slot)",
     wrong: "",
     model: replicatedLog,
@@ -462,7 +462,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   },
   {
     what: "never takes a snapshot",
-    file: "models/replicated-log/extensions/snapshots.ts",
+    file: "models/paxos/snapshots.ts",
     right: "executed >= snapshot.executed + every",
     wrong: "false",
     model: replicatedLog,

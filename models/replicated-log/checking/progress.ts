@@ -20,8 +20,8 @@ import {
 } from "synod";
 import type { Epoch } from "../../basic-paxos/epoch.ts";
 import { majority } from "../../basic-paxos/quorum.ts";
+import type { Message } from "../../paxos/messages.ts";
 import { addressesOf, type ServerNode } from "../extensions/assembly.ts";
-import type { Message } from "../messages.ts";
 import type { LeadershipMessage } from "../served/leadership.ts";
 import type { Server, Voted } from "../server.ts";
 import { calm } from "./liveness.ts";

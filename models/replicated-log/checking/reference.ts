@@ -4,8 +4,8 @@
  */
 import { type CastVote, chosenBy, type Decision } from "synod/properties";
 import { majority } from "../../basic-paxos/quorum.ts";
+import { NOOP, type Slot } from "../../paxos/messages.ts";
 import { CLOSE, OPEN } from "../extensions/sessions.ts";
-import { NOOP, type Slot } from "../messages.ts";
 import { CHANGE, has, losesVotes, nextMembersOf, type Options, sizesOf } from "./parameters.ts";
 import { type NamedRequest, requestIn } from "./values.ts";
 

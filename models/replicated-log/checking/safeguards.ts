@@ -12,8 +12,8 @@ import {
 } from "synod/properties";
 import { ownerOf } from "../../basic-paxos/epoch.ts";
 import { majority } from "../../basic-paxos/quorum.ts";
+import { NOOP } from "../../paxos/messages.ts";
 import type { Properties } from "../guarantees.ts";
-import { NOOP } from "../messages.ts";
 import { has, losesVotes, type Options } from "./parameters.ts";
 import { nameOf, requestIn } from "./values.ts";
 import type { LogView, ServerView } from "./view.ts";

@@ -1,11 +1,11 @@
 /** The nodes, the network and the faults of the model. */
 import { type Address, actorSystem, bag, extendNode, type NodeExtension } from "synod";
+import type { Message } from "../../paxos/messages.ts";
 import { type Bug, bugs } from "../bugs.ts";
 import { type Answered, type Client, client, clientRules } from "../client.ts";
 import { type Application, addressesOf, assemble, type ServerNode } from "../extensions/assembly.ts";
 import { withRetries } from "../extensions/retries.ts";
 import { CLOSE, type Closed, inSession } from "../extensions/sessions.ts";
-import type { Message } from "../messages.ts";
 import type { Refused } from "../served/refusals.ts";
 import { servedClient } from "../served/served-client.ts";
 import { syncRules, withSyncs } from "../served/syncing.ts";

@@ -1,9 +1,9 @@
 /** The commands that the model's clients send, and the names under which properties and traces see slot values. */
 import type { SeenRequest } from "synod/properties";
-import { NOOP, type Request } from "../messages.ts";
-import { commandOf } from "../program.ts";
+import { NOOP, type Request } from "../../paxos/messages.ts";
+import { commandOf } from "../../paxos/program.ts";
 
-export { commandOf, list, shown } from "../program.ts";
+export { commandOf, list, shown } from "../../paxos/program.ts";
 
 /** A command that only newer servers would know. */
 export const UNKNOWN = "new";

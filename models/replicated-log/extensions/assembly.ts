@@ -3,8 +3,9 @@
  * checker runs the same extensions in the same order as a real server does.
  */
 import { type Address, extendNode, type NodeDefinition } from "synod";
+import { catchingUp } from "../../paxos/catching-up.ts";
+import { type Message, NOOP } from "../../paxos/messages.ts";
 import type { Bug } from "../bugs.ts";
-import { type Message, NOOP } from "../messages.ts";
 import { acknowledgementRules, withAcknowledgements } from "../served/acknowledgements.ts";
 import { withForwarding } from "../served/forwarding.ts";
 import { type Following, stableLeadership } from "../served/leadership.ts";
@@ -12,7 +13,6 @@ import { leaving } from "../served/leaving.ts";
 import { refusals } from "../served/refusals.ts";
 import { rejoining } from "../served/rejoining.ts";
 import { type Program, type Server, server, soundRules, type Voted } from "../server.ts";
-import { catchingUp } from "./catching-up.ts";
 import { changingMembers, type Joining, memberRules, serverWithMembers } from "./members.ts";
 import { type Recovering, recovery, recoveryRules, votesApart } from "./recovery.ts";
 import { isAcknowledgedInSession, nextForSessions, sessionRules, sessions } from "./sessions.ts";

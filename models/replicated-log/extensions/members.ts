@@ -6,7 +6,8 @@
  */
 import { type Address, type Delivery, type Draft, type NodeDefinition, type NodeExtension, sameValue } from "synod";
 import { ownerOf } from "../../basic-paxos/epoch.ts";
-import type { Message, Slot } from "../messages.ts";
+import type { Missing } from "../../paxos/catching-up.ts";
+import type { Message, Slot } from "../../paxos/messages.ts";
 import {
   isWaiting,
   onAccepted,
@@ -20,7 +21,6 @@ import {
   takeOver,
   type Voted,
 } from "../server.ts";
-import type { Missing } from "./catching-up.ts";
 import type { Recovering } from "./recovery.ts";
 import { type Snapshotting, takeSnapshot } from "./snapshots.ts";
 

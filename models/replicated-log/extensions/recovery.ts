@@ -9,7 +9,7 @@
  */
 import type { Address, Context, NodeExtension } from "synod";
 import type { Epoch } from "../../basic-paxos/epoch.ts";
-import type { Message, Slot, Vote } from "../messages.ts";
+import type { Message, Slot, Vote } from "../../paxos/messages.ts";
 import type { Rules, Server, Voted } from "../server.ts";
 
 /** Sent by the replacement to all servers to request their promise and their votes from this slot onwards. */

@@ -3,8 +3,8 @@
  * spent on one more election, which multiplies the states.
  */
 import { extendNode, type NodeExtension } from "synod";
+import type { Message } from "../../paxos/messages.ts";
 import type { Answered, Client, client } from "../client.ts";
-import type { Message } from "../messages.ts";
 
 export interface Retrying {
   retries: number;

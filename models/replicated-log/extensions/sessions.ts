@@ -9,8 +9,8 @@
  * determines the answer.
  */
 import type { Address, Draft, NodeExtension } from "synod";
+import { type Message, NOOP, type Request, type Slot } from "../../paxos/messages.ts";
 import type { Answered, Client } from "../client.ts";
-import { type Message, NOOP, type Request, type Slot } from "../messages.ts";
 import { type Rules, type Server, type Session, soundRules, type Voted } from "../server.ts";
 
 /** The command of request 0, which opens a session. The client numbers its next request one higher than the reply. */

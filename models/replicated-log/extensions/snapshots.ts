@@ -1,128 +1,33 @@
-/**
- * Garbage collection. A server periodically persists a snapshot of its executed state, including the replies that
- * clients may request again, and discards its votes and its log up to that point. It answers a request for a
- * discarded slot, such as a current leader's prepare or accept, with the snapshot.
- *
- * In an extension's handler, `plain()` runs the handler that it wraps.
- */
-import type { Delivery, Draft, NodeDefinition, NodeExtension } from "synod";
-import type { Epoch } from "../../basic-paxos/epoch.ts";
-import type { Message, Slot } from "../messages.ts";
+/** The garbage collection of ../../paxos/, without its facts. A snapshot also answers a server that is recovering. */
+import type { NodeExtension } from "synod";
+import type { Slot } from "../../paxos/messages.ts";
+import * as paxos from "../../paxos/snapshots.ts";
 import type { Server, Voted } from "../server.ts";
-import type { Missing } from "./catching-up.ts";
+import { withoutFacts } from "../without-facts.ts";
 
-type Snapshot = Pick<Server, "executed" | "state" | "sessions">;
-export type SnapshotMessage = { readonly type: "snapshot"; readonly snapshot: Snapshot };
+export type { SnapshotMessage, Snapshotting } from "../../paxos/snapshots.ts";
+
 /** Only servers with recovery.ts send this message. */
 type Recover = { readonly type: "recover"; readonly slot: Slot };
-export type Said = Message | Missing | Recover | SnapshotMessage;
-type Self = Draft<Server & Snapshotting>;
-type Handlers = Pick<NodeDefinition<Server, Message, Voted>["on"], "learn">;
+export type Said = paxos.AnyMessage | Recover;
+type Extension = NodeExtension<Server, paxos.Snapshotting, Said, Voted>;
 
-export interface Snapshotting {
-  snapshot: Snapshot;
-}
+export const takeSnapshot = (self: Server & paxos.Snapshotting): void => paxos.takeSnapshot(self, withoutFacts({}));
 
-export const snapshotRules = {
-  /** Otherwise a server that has discarded its votes would report none, which implies that nothing was chosen. */
-  mayAnswer: ({ snapshot }: Snapshotting, slot: Slot): boolean => slot >= snapshot.executed,
-  /** Keeps the votes in later slots, which may be the only evidence of a decision. */
-  takeSnapshot,
-  /** Otherwise a server that needs a discarded slot would wait forever. */
-  sendSnapshot({ snapshot }: Snapshotting, { from, send }: Delivery<Said, Voted>): void {
-    send(from, { type: "snapshot", snapshot });
-  },
-  /**
-   * A snapshot may close the gap before a chosen slot. The server then executes it as if it had just learned it;
-   * otherwise the slot would wait for another decision, which may never come.
-   */
-  resume(self: Self, context: Delivery<Said, Voted>, { learn }: Handlers): void {
-    const value = self.chosen.get(self.executed);
-    if (value !== undefined) learn?.(self, { type: "learn", slot: self.executed, value }, context);
-  },
-  /** Otherwise the leader might wait forever for the promise of the server that sent a snapshot instead. */
-  prepareAgain(self: Server, { from, send }: Delivery<Said, Voted>): void {
-    send(from, { type: "prepare", epoch: self.promised, slot: self.executed });
-  },
-};
+export const snapshotRules = { ...paxos.snapshotRules, takeSnapshot };
 
 /** Makes a server take a snapshot after `every` slots. `inner` has the handlers of the server that is extended. */
-export const snapshots = (
-  every: number,
-  rules: typeof snapshotRules,
-  inner: Handlers,
-): NodeExtension<Server, Snapshotting, Said, Voted> => {
-  /** Wraps the handlers of messages that refer to a slot. */
-  function unlessForgotten(
-    self: Self,
-    { slot, epoch = self.promised }: { readonly slot: Slot; readonly epoch?: Epoch },
-    context: Delivery<Said, Voted>,
-    plain: () => void,
-  ): void {
-    // See `mayAnswer`.
-    // Without the epoch check, every delayed message from a former leader would be answered with a full snapshot.
-    if (rules.mayAnswer(self, slot) || epoch < self.promised) plain();
-    // Otherwise a leader whose own vote is delayed would send itself a snapshot that it already has.
-    else if (context.from !== context.self) rules.sendSnapshot(self, context);
-  }
-
+export function snapshots(every: number, rules: typeof snapshotRules, inner: paxos.Handlers): Extension {
+  const base = paxos.snapshots(every, rules, inner) as Extension;
+  const { learn, snapshot, ...requests } = base.on as Required<NonNullable<Extension["on"]>>;
   return {
-    initial: (_, plain) => ({ snapshot: snapshotOf(plain()) }),
-    // Otherwise a crash would lose the votes that the snapshot replaces.
-    durable: ["snapshot"],
-    restart(self, _, plain) {
-      // Otherwise the learner would restart at slot 0, which other servers may have discarded.
-      install(self, self.snapshot);
-      plain();
-    },
-    actions: {
-      "take a snapshot": {
-        enabled: ({ executed, snapshot }) => executed >= snapshot.executed + every,
-        run: rules.takeSnapshot,
-      },
-    },
+    ...base,
+    restart: (self, context, plain) => base.restart?.(self, withoutFacts(context), plain),
     on: {
-      prepare: unlessForgotten,
-      accept: unlessForgotten,
-      missing: unlessForgotten,
-      recover: unlessForgotten,
-      learn(self, { slot }, _, plain) {
-        plain();
-        // Otherwise a delayed message would bring back a discarded slot.
-        if (slot < self.snapshot.executed) self.chosen.delete(slot);
-      },
-      snapshot(self, { snapshot }, context) {
-        // Otherwise a learner might revert to an older snapshot, or never catch up.
-        if (snapshot.executed > self.executed) install(self, snapshot);
-        // Otherwise a recovering server would keep asking for slots that the others have discarded.
-        else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot);
-        rules.resume(self, context, inner);
-        if (self.leadership?.phase === "preparing") rules.prepareAgain(self, context);
-      },
+      ...requests,
+      recover: (self, { slot }, context, plain) => requests.missing(self, { type: "missing", slot }, context, plain),
+      learn,
+      snapshot: (self, message, context, plain) => snapshot(self, message, withoutFacts(context), plain),
     },
   };
-};
-
-function install(self: Self, snapshot: Snapshot): void {
-  // Otherwise the server would discard its log with nothing to replace it.
-  Object.assign(self, snapshotOf(snapshot));
-  forget(self, snapshot);
-}
-
-export function takeSnapshot(self: Self): void {
-  forget(self, snapshotOf(self));
-}
-
-function forget(self: Self, snapshot: Snapshot): void {
-  self.snapshot = snapshot;
-  // Otherwise the server would keep proposals that it no longer needs.
-  const open = self.leadership?.phase === "leading" ? [self.leadership.open] : [];
-  for (const log of [self.votes, self.chosen, ...open]) {
-    for (const slot of [...log.keys()]) if (slot < snapshot.executed) log.delete(slot);
-  }
-}
-
-/** Copies the session map, because the server keeps modifying it. */
-function snapshotOf({ executed, state, sessions }: Snapshot): Snapshot {
-  return { executed, state, sessions: new Map(sessions) };
 }

@@ -4,7 +4,7 @@
  * the log, so every server evicts the same replies.
  */
 import type { NodeDefinition } from "synod";
-import type { Message, Request } from "../messages.ts";
+import type { Message, Request } from "../../paxos/messages.ts";
 import { onRequest, type Rules, type Server, type ServerOptions, soundRules, type Voted } from "../server.ts";
 
 interface Acknowledging {

@@ -4,8 +4,8 @@
  * first request, and the leader would otherwise get a copy from every follower.
  */
 import type { Address, Delivery, Draft, NodeDefinition } from "synod";
+import type { Message } from "../../paxos/messages.ts";
 import type { SnapshotMessage } from "../extensions/snapshots.ts";
-import type { Message } from "../messages.ts";
 import type { Server, Voted } from "../server.ts";
 import type { Following } from "./leadership.ts";
 

@@ -5,10 +5,10 @@
  */
 import type { Address, Context, Draft, NodeExtension } from "synod";
 import type { Epoch } from "../../basic-paxos/epoch.ts";
+import type { Message, Slot } from "../../paxos/messages.ts";
 import { type Joining, type Membered, memberRules } from "../extensions/members.ts";
 import { type Recovering, recoveryRules } from "../extensions/recovery.ts";
 import type { Snapshotting } from "../extensions/snapshots.ts";
-import type { Message, Slot } from "../messages.ts";
 import { type Server, type ServerOptions, takeOver, type Voted } from "../server.ts";
 
 export type LeadershipMessage =

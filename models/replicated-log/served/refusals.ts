@@ -3,7 +3,7 @@
  * that was sent only once has no slot, so it will never be executed.
  */
 import type { NodeExtension } from "synod";
-import { type Message, NOOP } from "../messages.ts";
+import { type Message, NOOP } from "../../paxos/messages.ts";
 import type { Server, Voted } from "../server.ts";
 
 export interface Refused {

@@ -4,6 +4,7 @@
  * the votes that it still has. They are enough for a replacement that has executed the slots before them.
  */
 import type { NodeExtension } from "synod";
+import type { Message, Slot } from "../../paxos/messages.ts";
 import {
   adoptReport,
   owesVote,
@@ -13,7 +14,6 @@ import {
   type recoveryRules,
 } from "../extensions/recovery.ts";
 import { type Snapshotting, takeSnapshot } from "../extensions/snapshots.ts";
-import type { Message, Slot } from "../messages.ts";
 import type { Rules, Server, Voted } from "../server.ts";
 
 interface Remaining extends Report {

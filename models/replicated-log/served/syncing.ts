@@ -16,8 +16,8 @@ import {
   type Environment,
   type NodeDefinition,
 } from "synod";
+import type { Message } from "../../paxos/messages.ts";
 import { votesApart } from "../extensions/recovery.ts";
-import type { Message } from "../messages.ts";
 import type { Server, Voted } from "../server.ts";
 
 export const syncRules: { readonly leaves: Readonly<Record<string, "at once" | "later">> } = {

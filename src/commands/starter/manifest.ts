@@ -47,6 +47,8 @@ export function rangeIn(manifest: Manifest, name: string): string | undefined {
 interface Additions {
   readonly isModule: boolean;
   readonly test: string;
+  /** Runs every step of the workflow. Only a starter with random runs has it. */
+  readonly verify?: string | undefined;
   readonly models: string;
   readonly tools: Readonly<Record<string, string>>;
 }
@@ -62,7 +64,7 @@ interface CompleteManifest {
 
 /** Adds the missing scripts, models and tools to a package.json. */
 export function completeManifest(text: string, manifest: Manifest, additions: Additions): CompleteManifest {
-  const { isModule, test, models, tools } = additions;
+  const { isModule, test, verify, models, tools } = additions;
   const next: Record<string, unknown> = { ...manifest };
   const added: string[] = [];
   const kept: string[] = [];
@@ -81,6 +83,7 @@ export function completeManifest(text: string, manifest: Manifest, additions: Ad
   }
   add("scripts", "check", "synod check");
   add("scripts", "test", test);
+  if (verify !== undefined) add("scripts", "verify", verify);
   add("synod", "models", models);
   const missing = Object.entries(tools).filter(
     ([name]) => manifest.name !== name && rangeIn(manifest, name) === undefined,

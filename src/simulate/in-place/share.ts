@@ -11,7 +11,7 @@ import type { Walk } from "../walk/walk.ts";
 /** The base-2 logarithm of the number of hashes that are remembered. */
 const REMEMBERED = 15;
 /** A new local state earns this many microseconds for each of its parts within this range. */
-const PARTS = { earning: 10, from: 28, to: 72 };
+const PARTS = { earning: 14, from: 28, to: 72 };
 /** That applies if this share of the steps has a new local state. Below it, the earnings fall quadratically. */
 const NOVELTY = 0.4;
 /** So many steps of fault-free runs cost as much as one step of the walk, and raise the earnings accordingly. */

@@ -43,8 +43,9 @@ const vitestWith = (test: string) => ({
 });
 
 describe("the package manager", () => {
-  test("an empty npm project gets the workflow unchanged", async () => {
-    expect((await initIn({ "package-lock.json": {} })).read(WORKFLOW)).toBe(starterWorkflow);
+  test("an empty npm project gets the workflow, without random runs if its starter has none", async () => {
+    const expected = starterWorkflow.replace(/ +# Random runs.*\n.*\n.*\n/, "");
+    expect((await initIn({ "package-lock.json": {} })).read(WORKFLOW)).toBe(expected);
   });
 
   test("the workflow keeps nothing between runs, so that a commit can always make it pass", async () => {

@@ -1,4 +1,22 @@
 /** One-line edits to the project of `synod init --paxos`, and the property that each violates. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+export interface Edit {
+  readonly file: string;
+  readonly right: string;
+  readonly wrong: string;
+}
+
+export function applyEdits(project: string, changes: readonly Edit[]): void {
+  for (const { file, right, wrong } of changes) {
+    const path = join(project, "paxos", file);
+    const parts = readFileSync(path, "utf8").split(right);
+    if (parts.length !== 2) throw new Error(`${file} does not contain this exactly once: ${right}`);
+    writeFileSync(path, parts.join(wrong));
+  }
+}
+
 const SIZES = "promises: majority(servers), votes: majority(servers)";
 
 export const withQuorums = (sizes: string) => ({ file: "leader.ts", right: SIZES, wrong: sizes });
@@ -7,7 +25,7 @@ export const edits = [
   { violates: "agreement", at: "paxos/", ...withQuorums("promises: majority(servers), votes: 1") },
   { violates: "agreement", at: "paxos/", ...withQuorums("promises: 1, votes: majority(servers)") },
   {
-    violates: "agreement",
+    violates: "votes-are-kept",
     at: "paxos/crash",
     file: "replica.ts",
     right: '["promised", "votes"]',

@@ -2,13 +2,21 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { blindBugs, knownBugs } from "./paxos-bugs.ts";
+import { applyEdits } from "./paxos-edits.ts";
 import { paxosProject } from "./paxos-project.ts";
 
-test("it writes at most 1,000 lines, and changes only the import paths", async () => {
+test("it writes at most 1,150 lines of code, and changes only the import paths", async () => {
   const { folder } = await paxosProject();
   const read = (name: string) => readFileSync(join(folder, "paxos", name), "utf8");
-  expect(readdirSync(join(folder, "paxos")).map(read).join("").match(/\n/g)?.length).toBeLessThanOrEqual(1000);
-  const original = readFileSync(new URL("../../../models/replicated-log/leader.ts", import.meta.url), "utf8");
+  expect(
+    readdirSync(join(folder, "paxos"))
+      .filter((name) => name.endsWith(".ts"))
+      .map(read)
+      .join("")
+      .match(/\n/g)?.length,
+  ).toBeLessThanOrEqual(1150);
+  const original = readFileSync(new URL("../../../models/paxos/leader.ts", import.meta.url), "utf8");
   expect(read("leader.ts")).toBe(original.replaceAll("../basic-paxos/", "./").replaceAll('.ts";', '.js";'));
   expect(JSON.parse(read("../package.json")).devDependencies).toHaveProperty("fast-check");
 });
@@ -19,4 +27,30 @@ test("the project passes a small search, and fails with quorums of one", async (
   const { status, stdout } = synod("check", "--set", "quorum=1");
   expect(stdout).toContain("✗ agreement");
   expect(status).toBe(1);
+});
+
+test("it mentions no file that it lacks, and its script runs the commands of its workflow", async () => {
+  const { folder } = await paxosProject();
+  const read = (path: string) => readFileSync(join(folder, path), "utf8");
+  const files = readdirSync(join(folder, "paxos"));
+  const mentioned = files.flatMap((name) => read(`paxos/${name}`).match(/[\w./-]+\.ts\b|\.\.\/\S+/g) ?? []);
+  expect(files).toEqual(expect.arrayContaining(mentioned));
+  const commands = JSON.parse(read("package.json")).scripts.verify.split(" && ");
+  expect(commands).toHaveLength(4);
+  for (const command of commands)
+    expect(read(".github/workflows/synod.yml").replace(" --time 10m", "")).toContain(command);
+});
+
+test("the bugs of the benchmark still apply", async () => {
+  for (const { changes } of [...knownBugs, ...blindBugs]) {
+    const { folder } = await paxosProject();
+    expect(() => applyEdits(folder, changes)).not.toThrow();
+  }
+});
+
+test("a search says what it leaves out, and a lemma says what it is", async () => {
+  const { folder, synod } = await paxosProject();
+  expect(synod("check", "paxos/burst").stdout).toContain("leaves out: a third server, takeovers, crashes");
+  applyEdits(folder, [{ file: "replica.ts", right: '["promised", "votes"]', wrong: '["votes"]' }]);
+  expect(synod("check", "paxos/crash").stdout).toMatch(/✗ promises-are-kept.*\s+a lemma broke/);
 });

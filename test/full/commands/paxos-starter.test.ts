@@ -1,24 +1,17 @@
 // The project of `synod init --paxos` tells unsafe changes of its protocol from safe ones.
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
-import { edits, withQuorums } from "../../e2e/commands/paxos-edits.ts";
+import { applyEdits, edits, withQuorums } from "../../e2e/commands/paxos-edits.ts";
 import { paxosProject } from "../../e2e/commands/paxos-project.ts";
 import { holdsForMostSeeds, seedWhere } from "../../seeds.ts";
 
 async function editedProject(...changes: ReturnType<typeof withQuorums>[]) {
   const project = await paxosProject();
-  for (const { file, right, wrong } of changes) {
-    const path = join(project.folder, "paxos", file);
-    const parts = readFileSync(path, "utf8").split(right);
-    expect(parts).toHaveLength(2);
-    writeFileSync(path, parts.join(wrong));
-  }
+  applyEdits(project.folder, changes);
   return project;
 }
 
 test.each(edits)("$wrong violates $violates", async (edit) => {
-  const { status, stdout } = (await editedProject(edit)).synod("check", edit.at, "--strict");
+  const { status, stdout } = (await editedProject(edit)).synod("check", edit.at, "--property", edit.violates);
   expect(stdout).toContain(`✗ ${edit.violates} `);
   expect(status).toBe(1);
 });
@@ -59,8 +52,9 @@ test("an added timer does not hide a stall", async () => {
 });
 
 test("a server may take a snapshot in the step in which it learns", async () => {
-  const right = "// Otherwise a delayed message";
-  const wrong = `if (self.executed >= self.snapshot.executed + 2) takeSnapshot(self); ${right}`;
+  const right = "_, plain) {\n        plain();";
+  const wrong =
+    "context, plain) { plain(); if (self.executed >= self.snapshot.executed + 2) takeSnapshot(self, context);";
   const { synod } = await editedProject({ file: "snapshots.ts", right, wrong });
   expect(synod("check", "paxos/pipelining", "--strict")).toMatchObject({ status: 0 });
 });

@@ -1,8 +1,8 @@
 // Rules that the default check cannot test, such as those for two lost disks, a faulty client or different code.
 import { expect, test } from "vitest";
+import { NOOP } from "../../../models/paxos/messages.ts";
 import { addressesOf } from "../../../models/replicated-log/extensions/assembly.ts";
 import { OPEN } from "../../../models/replicated-log/extensions/sessions.ts";
-import { NOOP } from "../../../models/replicated-log/messages.ts";
 import { serverWith } from "./one-server.ts";
 
 test("a server answers a replacement only if it has recovered itself", () => {

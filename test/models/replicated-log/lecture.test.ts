@@ -8,9 +8,9 @@ import { scenario } from "synod";
 import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { leaderElection } from "../../../models/leader-election/index.ts";
+import { NOOP } from "../../../models/paxos/messages.ts";
 import { primaryBackup } from "../../../models/primary-backup/index.ts";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
-import { NOOP } from "../../../models/replicated-log/messages.ts";
 import { choose, logWithFirstSlot, logWithLeader, prepare, takeOver } from "./phases.ts";
 import { Run } from "./run.ts";
 

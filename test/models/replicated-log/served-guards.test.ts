@@ -1,9 +1,9 @@
 // Rules of leadership, forwarding and rejoining that need more timeouts or faults than a default search has.
 import type { Message } from "synod";
 import { describe, expect, test } from "vitest";
+import { NOOP } from "../../../models/paxos/messages.ts";
 import { ALL_FEATURES } from "../../../models/replicated-log/extensions/assembly.ts";
 import { OPEN } from "../../../models/replicated-log/extensions/sessions.ts";
-import { NOOP } from "../../../models/replicated-log/messages.ts";
 import { serverWith } from "./one-server.ts";
 
 const served = (fields: object = {}) => serverWith(ALL_FEATURES, fields);

@@ -4,11 +4,11 @@ import { actorSystem, bag, check, extendNode, type NodeExtension, sometimes } fr
 import type { ObservedMachine } from "synod/properties";
 import { expect, test } from "vitest";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
+import type { Message } from "../../../models/paxos/messages.ts";
 import { bugs } from "../../../models/replicated-log/bugs.ts";
 import { commandOf, list } from "../../../models/replicated-log/checking/values.ts";
 import { client } from "../../../models/replicated-log/client.ts";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
-import type { Message } from "../../../models/replicated-log/messages.ts";
 import { type Server, server, soundRules, type Voted } from "../../../models/replicated-log/server.ts";
 import { testSmallOnes } from "../pinned.ts";
 import { searches } from "./five-guarantees.ts";

@@ -9,8 +9,8 @@ import { HostedNode } from "../../../../extras/log/host/hosted-node.ts";
 import { fromJson, lastStateIn } from "../../../../extras/log/host/index.ts";
 import { journalsOf } from "../../../../extras/log/index.ts";
 import { SIZES, serverOf } from "../../../../extras/log/log.ts";
+import { type Message, NOOP } from "../../../../models/paxos/messages.ts";
 import { addressesOf } from "../../../../models/replicated-log/extensions/assembly.ts";
-import { type Message, NOOP } from "../../../../models/replicated-log/messages.ts";
 import type { Server } from "../../../../models/replicated-log/server.ts";
 import { dataOf, store } from "./cluster.ts";
 

@@ -1,8 +1,8 @@
 // The built-in replicated log, set up to run on hosts.
 import { extendNode } from "synod";
+import { catchingUp } from "../../../../../models/paxos/catching-up.ts";
 import { list } from "../../../../../models/replicated-log/checking/values.ts";
 import { client } from "../../../../../models/replicated-log/client.ts";
-import { catchingUp } from "../../../../../models/replicated-log/extensions/catching-up.ts";
 import { server, soundRules } from "../../../../../models/replicated-log/server.ts";
 
 export const REQUESTS = 40;

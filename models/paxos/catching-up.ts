@@ -3,13 +3,14 @@
  * the other servers, since a chosen value can be learned from any of them.
  */
 import type { NodeExtension } from "synod";
-import type { Message, Slot, Value } from "../messages.ts";
-import { type Server, slotOf, type Voted } from "../server.ts";
+import { slotOf } from "./leader.ts";
+import type { Message, Slot, Value } from "./messages.ts";
+import type { Recorded, Server } from "./state.ts";
 
 /** Requests the chosen values for this slot and all later ones. */
 export type Missing = { readonly type: "missing"; readonly slot: Slot };
 
-export const catchingUp: NodeExtension<Server, object, Message | Missing, Voted> = {
+export const catchingUp: NodeExtension<Server, object, Message | Missing, Recorded> = {
   timers: {
     ask: {
       // Ask only when a later slot is known to be chosen.

@@ -2,7 +2,9 @@
  * The state of a server, and the types of its handlers. Every server is an acceptor, a learner and a possible leader
  * (slide 4). The three roles share one state, so a step that involves several of them is atomic.
  */
+
 import type { Address, Context, Delivery } from "synod";
+import type { Fact } from "synod/properties";
 import type { Epoch } from "../basic-paxos/epoch.ts";
 import type { Message, Slot, Value, Vote } from "./messages.ts";
 
@@ -37,15 +39,17 @@ export interface Leading {
   open: Map<Slot, { readonly value: Value; voters: Set<Address> }>; // proposals that are not chosen yet
 }
 
-/** Recorded for the checker only. */
+/** Handlers record these for the lemmas, and a `Fact` for the guarantees. Only the checker sees either. */
 export type Voted = Vote & { readonly type: "voted"; readonly slot: Slot };
 
-export type ServerContext = Context<Message, Voted>;
+export type Recorded = Voted | Fact;
+
+export type ServerContext = Context<Message, Recorded>;
 
 /** A message handler. Its context includes the sender, `from`. */
 export type On<Type, Options> = (
   self: Server,
   message: Extract<Message, { type: Type }>,
-  context: Delivery<Message, Voted>,
+  context: Delivery<Message, Recorded>,
   options: Options,
 ) => void;

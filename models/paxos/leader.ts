@@ -29,7 +29,6 @@ function toAll(message: Message, context: ServerContext): void {
 }
 
 // ---- Election: a server that times out takes over (slides 5 to 7)
-// For taking turns and backoff, see ../leader-election/. For two leaders without epochs, see ../primary-backup/.
 
 /** Any waiting server may time out, even spuriously. Two concurrent leaders delay progress but are safe. */
 export function isWaiting({ leadership }: Server): boolean {
@@ -67,12 +66,6 @@ const isLater = (vote: Vote, other: Vote | undefined): boolean =>
   // Votes in the same slot and epoch have the same value, so a tie may go either way.
   other === undefined || vote.epoch > other.epoch;
 
-/**
- * A leader considers its own votes even if the others' promises arrive first. Those may answer a destroyed server that
- * prepared the same epoch from a later slot, and then omit the earlier slots (recovery.ts).
- */
-const unreportedVotes = ({ votes }: Server): Iterable<readonly [Slot, Vote]> => votes;
-
 /** If no vote was reported, nothing was chosen in the slot, and a noop fills the gap. */
 const adopt = (latest: Vote | undefined): Value => latest?.value ?? NOOP;
 
@@ -80,14 +73,10 @@ const adopt = (latest: Vote | undefined): Value => latest?.value ?? NOOP;
 export const onPromise: On<"promise", LeaderOptions> = (self, { epoch, votes }, context, { servers, rules }) => {
   if (self.leadership?.phase !== "preparing" || epoch !== self.promised) return;
   const { promisers, reported } = self.leadership;
-  // Keep the latest vote in each slot; otherwise an outdated one might be adopted.
-  const consider = (some: Iterable<readonly [Slot, Vote]>) => {
-    for (const [slot, vote] of some) if (rules.isLater(vote, reported.get(slot))) reported.set(slot, vote);
-  };
   promisers.add(context.from);
-  consider(votes);
+  // Keep the latest vote in each slot; otherwise an outdated one might be adopted.
+  for (const [slot, vote] of votes) if (rules.isLater(vote, reported.get(slot))) reported.set(slot, vote);
   if (!rules.isQuorum(promisers, rules.quorumSizes(servers).promises)) return;
-  if (!promisers.has(context.self)) consider(rules.unreportedVotes(self));
   const leading: Leading = { phase: "leading", next: self.executed, open: new Map() };
   self.leadership = leading;
   const last = Math.max(-1, ...reported.keys());
@@ -104,10 +93,7 @@ function propose(leading: Leading, epoch: Epoch, value: Value, context: ServerCo
   toAll({ type: "accept", epoch, slot, value }, context);
 }
 
-/**
- * The leader waits for its own vote, from which a replaced server recovers any vote that was counted (recovery.ts).
- * This matters only if that vote can be late, as with the parameter `ownVotes`.
- */
+/** The leader waits for its own vote, so that a server that loses its disk could recover each counted vote from it. */
 const mayDecide = (voters: ReadonlySet<Address>, leader: Address): boolean => voters.has(leader);
 
 /** A quorum of votes in one epoch chooses the value. */
@@ -167,14 +153,13 @@ export function onRequest(self: Server, request: Request, context: ServerContext
   if (self.leadership.next < self.executed + window) rules.propose(self.leadership, self.promised, request, context);
 }
 
-// ---- The rules that a seeded bug can replace
+// ---- The rules that a variant can replace
 
 export const leaderRules = {
   nextEpoch,
   quorumSizes,
   isQuorum,
   isLater,
-  unreportedVotes,
   adopt,
   propose,
   mayDecide,

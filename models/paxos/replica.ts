@@ -5,14 +5,14 @@
  * Every handler here, in leader.ts and in client.ts is a pure reducer: it maps a state and an event to the next state
  * and the messages to send. It only appears to mutate `self`, which is an Immer draft. The draft records the changes,
  * from which Synod builds a new state, and the old state stays as it was. Likewise, `context.send` only adds a message
- * to the result. The checker can therefore try every event on the same state. A real server needs no old states, so it
- * runs the same handlers directly on its state.
+ * to the result. The checker can therefore try every event on the same state.
  *
  * Small functions such as `mayVote` are the rules. Handlers call them through `rules`, as in `rules.mayVote`,
- * so that a seeded bug can replace one.
+ * so that a variant of the protocol can replace one.
  */
+import { sameValue } from "synod";
 import type { Epoch } from "../basic-paxos/epoch.ts";
-import { acknowledgedBy, NOOP, type Request, type Slot, type Vote } from "./messages.ts";
+import { acknowledgedBy, contentOf, NOOP, type Request, type Slot, type Vote } from "./messages.ts";
 import type { On, Server, ServerContext, Session } from "./state.ts";
 
 /** The replicated state machine. `apply` must be deterministic and must not mutate the old state. */
@@ -63,7 +63,7 @@ export const onAccept: On<"accept", ReplicaOptions> = (self, { epoch, slot, valu
   context.send(context.from, { type: "accepted", epoch, slot, value });
 };
 
-// ---- Acceptor: crashes (for the destroyed server of slide 12, see extensions/recovery.ts)
+// ---- Acceptor: crashes
 
 /** Only these fields survive a crash. The server relearns the log when it takes over, or sooner with catching-up.ts. */
 const onDisk: readonly (keyof Server)[] = ["promised", "votes"];
@@ -77,22 +77,22 @@ const canExecute = ({ chosen, executed }: Server): boolean => chosen.has(execute
 export const onLearn: On<"learn", ReplicaOptions> = (self, { slot, value }, context, options) => {
   // Close the proposal; otherwise the leader would keep waiting for votes.
   if (self.leadership?.phase === "leading") self.leadership.open.delete(slot);
+  const isNews = self.chosen.has(slot) ? !sameValue(self.chosen.get(slot), value) : slot >= self.executed;
+  if (isNews) context.record({ type: "decided", slot, id: contentOf(value) });
   self.chosen.set(slot, value);
   while (options.rules.canExecute(self)) {
-    const next = self.chosen.get(self.executed++) ?? NOOP; // absent only with a seeded bug
+    const next = self.chosen.get(self.executed++) ?? NOOP;
     if (next !== NOOP) execute(self, next, context, options);
+    context.record({ type: "executed", slot: self.executed - 1, id: contentOf(next), state: self.state });
   }
 };
 
-// ---- Learner: the reply cache (slides 18 and 19; for slides 13 and 20, see extensions/snapshots.ts)
+// ---- Learner: the reply cache (slides 18 and 19; for slides 13 and 20, see snapshots.ts)
 
 /** Two leaders can get a request chosen in two slots. Only the first counts; otherwise it would run twice. */
 const isNew = ({ acknowledged, replies }: Session, number: number) => number > acknowledged && !replies.has(number);
 
-/**
- * Caches a reply and evicts the replies that the request acknowledges, which bounds the cache. For acknowledgements
- * that a request carries itself, see served/acknowledgements.ts.
- */
+/** Caches a reply and evicts the replies that the request acknowledges, which bounds the cache. */
 function remember(session: Session, { number }: Request, reply: string, outstanding: number): Session {
   // This must never decrease; otherwise old duplicates would look new again.
   const acknowledged = Math.max(session.acknowledged, acknowledgedBy(number, outstanding));
@@ -116,6 +116,6 @@ function execute(self: Server, request: Request, context: ServerContext, options
   if (self.leadership?.phase === "leading") context.send(client, { type: "reply", number, reply });
 }
 
-// ---- The rules that a seeded bug can replace
+// ---- The rules that a variant can replace
 
 export const replicaRules = { promise, report, mayVote, onDisk, canExecute, isNew, remember };

@@ -1,0 +1,91 @@
+/** The sizes and faults with which the protocol is checked: small ones for searches, and large ones for random runs. */
+import { type Configuration, flag, integer, type Values } from "synod";
+
+export const parameters = {
+  servers: integer({ default: 3, min: 2, max: 7, about: "the number of servers" }),
+  quorum: integer({ default: 0, max: 7, about: "the size of every quorum, or 0 for `quorumSizes` in leader.ts" }),
+  clients: integer({ default: 1, min: 1, max: 5, about: "the number of clients" }),
+  requests: integer({ default: 2, min: 1, max: 9, about: "the number of requests of each client" }),
+  outstanding: integer({ default: 1, min: 1, max: 9, about: "how many requests a client pipelines" }),
+  timeouts: integer({ default: 1, max: 99, about: "how often a timer of server 1 may fire" }),
+  retries: flag({ default: false, about: "client 0 may spend the timeouts too, to resend its requests" }),
+  restarts: integer({ default: 0, max: 99, about: "how often a server may crash" }),
+  snapshots: flag({ default: false, about: "servers take snapshots and discard their logs" }),
+  lossy: flag({ default: false, about: "messages are lost and duplicated, and any node may time out" }),
+  losses: integer({ default: 2, max: 99, about: "with `lossy`, how many messages may be lost" }),
+  outage: flag({ default: false, about: "with `lossy`, any servers that the quorums can spare may stay down" }),
+  window: integer({ default: 100, min: 1, max: 100, about: "how many slots a leader has in flight" }),
+  rivals: flag({ default: false, about: "every server may spend the timeouts" }),
+  slots: integer({ default: 0, max: 9, about: "if not 0, only so many slots get requests, and only leaders learn" }),
+  lemmas: flag({ default: false, about: "check all of lemmas.ts, which is too slow for a search" }),
+};
+
+export type Bounds = Values<typeof parameters>;
+
+/** Every step of the protocol must happen in every configuration, unless some of them list it under `exercises`. */
+export const configurations: Configuration<typeof parameters>[] = [
+  {
+    name: "",
+    about: "Three servers, two sequential requests and a takeover.",
+    exercises: ["server: timeout", "server: ask", "server: missing"],
+  },
+  {
+    name: "pipelining",
+    about: "Two servers with snapshots, two pipelined requests and a takeover.",
+    set: { servers: 2, outstanding: 2, snapshots: true },
+    exercises: ["server: timeout", "server: take a snapshot", "server: snapshot"],
+  },
+  {
+    name: "crash",
+    about: "Two servers with snapshots, two sequential requests, two crashes, and a takeover or a retry.",
+    set: { servers: 2, retries: true, restarts: 2, snapshots: true },
+    exercises: ["server: timeout", "client: resend"],
+  },
+  {
+    name: "burst",
+    about: "Two servers and three pipelined requests, without a takeover.",
+    set: { servers: 2, requests: 3, outstanding: 3, timeouts: 0 },
+  },
+  {
+    name: "three-epochs",
+    about: "Three servers, two clients that compete for one slot, and two takeovers by any server.",
+    set: { clients: 2, requests: 1, timeouts: 2, rivals: true, slots: 1 },
+    exercises: ["server: timeout"],
+  },
+  {
+    name: "three-snapshots",
+    about: "Three servers with snapshots, two pipelined requests, a crash and a takeover.",
+    set: { outstanding: 2, snapshots: true, restarts: 1, slots: 2 },
+    exercises: ["server: timeout", "server: snapshot"],
+  },
+  { name: "gap", about: "With three servers and pipelining, noops fill gaps.", set: { outstanding: 2 }, full: true },
+  {
+    name: "duel",
+    about: "Three servers take over from each other again and again, for random runs.",
+    set: { clients: 2, outstanding: 2, timeouts: 6, lossy: true },
+    simulateOnly: true,
+  },
+  {
+    name: "large",
+    about: "Five servers, two clients and every fault, for random runs.",
+    set: { servers: 5, clients: 2, outstanding: 2, timeouts: 6, restarts: 2, snapshots: true, lossy: true },
+    simulateOnly: true,
+  },
+  {
+    name: "drawn",
+    about: "Random runs draw the sizes and generous faults, and check the lemmas and outages too.",
+    set: { lossy: true, lemmas: true, outage: true },
+    draw: {
+      servers: [3, 3, 3, 4, 5, 5],
+      clients: { min: 1, max: 3 },
+      requests: { min: 1, max: 4 },
+      outstanding: { min: 1, max: 3 },
+      window: [2, 100, 100],
+      timeouts: { min: 1, max: 16 },
+      restarts: { min: 0, max: 5 },
+      losses: [0, 2, 4, 8],
+      snapshots: [false, true],
+    },
+    where: ({ clients, requests }) => clients * requests <= 6,
+  },
+];

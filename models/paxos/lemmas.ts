@@ -1,0 +1,115 @@
+/**
+ * The steps of the proof of Paxos. A bug breaks one of them a takeover or two before it breaks a guarantee, so it is
+ * found far sooner. Unlike the guarantees, they depend on why the protocol is safe.
+ */
+import { type Address, always, alwaysEach, type Observer, sameValue, step, stepEach, violation } from "synod";
+import type { State } from "./invariants.ts";
+import { contentOf, type Slot, type Vote } from "./messages.ts";
+import type { Voted } from "./state.ts";
+
+type Cast = Vote & { readonly by: Address };
+type History = ReadonlyMap<Slot, readonly Cast[]>;
+type StateWithVotes = State & { observed: { cast: History } };
+
+/** Every vote ever cast, by slot and with the latest first. It would multiply the states of a search. */
+export const cast: Observer<History, Voted> = {
+  initial: new Map(),
+  hidden: true,
+  observe(history, { type, slot, epoch, value }, by) {
+    if (type !== "voted") return history;
+    const earlier = history.get(slot) ?? [];
+    if (votersOf({ epoch, value }, earlier).includes(by)) return history;
+    return new Map(history).set(slot, [{ epoch, value, by }, ...earlier]);
+  },
+};
+
+const broken = (problem: string) =>
+  violation(`a lemma broke: ${problem}. This is a bug, unless a deliberate redesign calls for a change to lemmas.ts`);
+
+const serversIn = ({ nodes }: State) => nodes.server;
+const isSame = (one: Vote, other: Vote | undefined) => one.epoch === other?.epoch && sameValue(one.value, other.value);
+const votersOf = (vote: Vote, all: readonly Cast[] = []) =>
+  all.filter((each) => isSame(each, vote)).map(({ by }) => by);
+const textOf = ({ epoch, value }: Vote) => `${contentOf(value) ?? "a noop"} of epoch ${epoch}`;
+
+/** Returns the servers that may still vote in an epoch. */
+const openTo = (epoch: number, state: State) =>
+  serversIn(state).flatMap(({ promised }, index): Address[] => (promised <= epoch ? [`server ${index}`] : []));
+
+/** What one server must never forget. These are cheap enough for every search. */
+export const localLemmas = [
+  stepEach("promises-are-kept", serversIn, (before, after) =>
+    after.promised < before.promised ? broken(`the promise of epoch ${before.promised} is taken back`) : undefined,
+  ),
+  stepEach("votes-are-kept", serversIn, (before, { votes, snapshot }) => {
+    const lost = [...before.votes.keys()].filter((slot) => slot >= snapshot.executed && !votes.has(slot));
+    return lost.length > 0 ? broken(`a vote in slot ${Math.min(...lost)} is gone without a snapshot`) : undefined;
+  }),
+  stepEach("executed-requests-stay-known", serversIn, (before, after) => {
+    if (after.executed < before.executed) return undefined; // a crash
+    for (const [client, { acknowledged, replies }] of before.sessions) {
+      const session = after.sessions.get(client);
+      for (const number of [acknowledged, ...replies.keys()])
+        if (number > (session?.acknowledged ?? 0) && !session?.replies.has(number))
+          return broken(`request ${number} of ${client} is forgotten, and could run again`);
+    }
+    return undefined;
+  }),
+];
+
+/** How the servers relate to each other. `enough` votes are too many for any quorum of promises to miss. */
+export const clusterLemmas = (enough: number) => [
+  always<StateWithVotes>("latest-votes-are-stored", ({ nodes, observed }) => {
+    for (const [index, { votes, snapshot }] of nodes.server.entries())
+      for (const [slot, all] of observed.cast) {
+        const latest = all.find(({ by }) => by === `server ${index}`);
+        if (latest !== undefined && slot >= snapshot.executed && !isSame(latest, votes.get(slot)))
+          return broken(`${latest.by} has voted for ${textOf(latest)} in slot ${slot}, but does not hold that vote`);
+      }
+    return undefined;
+  }),
+  alwaysEach("counted-promises-were-made", serversIn, ({ leadership, promised: epoch }, state) => {
+    if (leadership?.phase !== "preparing") return undefined;
+    const wrong = openTo(epoch - 1, state).find((server) => leadership.promisers.has(server));
+    return wrong && broken(`${wrong} is counted, but has not promised epoch ${epoch}`);
+  }),
+  alwaysEach("counted-votes-were-cast", serversIn, ({ leadership, promised: epoch }, { observed }: StateWithVotes) => {
+    for (const [slot, { value, voters }] of leadership?.phase === "leading" ? leadership.open : []) {
+      const real = votersOf({ epoch, value }, observed.cast.get(slot));
+      const wrong = [...voters].find((voter) => !real.includes(voter));
+      if (wrong !== undefined) return broken(`${wrong} is counted in slot ${slot}, but has no vote in epoch ${epoch}`);
+    }
+    return undefined;
+  }),
+  alwaysEach("decisions-have-a-quorum", serversIn, ({ chosen }, { observed }: StateWithVotes) => {
+    for (const [slot, value] of chosen) {
+      const all = observed.cast.get(slot) ?? [];
+      if (!all.some(({ epoch }) => votersOf({ epoch, value }, all).length >= enough))
+        return broken(`slot ${slot} is decided, but its value has ${enough} votes in no single epoch`);
+    }
+    return undefined;
+  }),
+  // The heart of the proof: a value is proposed only if no other can be chosen in an earlier epoch.
+  step<StateWithVotes>("proposals-are-safe", (before, after) => {
+    for (const [slot, all] of after.observed.cast) {
+      const [vote] = all;
+      if (vote === undefined || all.length === before.observed.cast.get(slot)?.length) continue;
+      const proposal = `${textOf(vote)} is proposed in slot ${slot}`;
+      if (vote.epoch > 0 && openTo(vote.epoch - 1, after).length >= enough)
+        return broken(`${proposal}, but no quorum has promised that epoch`);
+      for (const rival of all.filter(({ epoch, value }) => epoch <= vote.epoch && !sameValue(value, vote.value))) {
+        const possibleVoters = new Set([...votersOf(rival, all), ...openTo(rival.epoch, after)]);
+        if (rival.epoch === vote.epoch || possibleVoters.size >= enough)
+          return broken(`${proposal}, but ${textOf(rival)} may be chosen`);
+      }
+    }
+    return undefined;
+  }),
+  always<State>("reply-caches-agree", ({ nodes }) => {
+    const copies = nodes.server.flatMap((server) => [server, server.snapshot]);
+    for (const { executed, sessions } of copies)
+      if (!sameValue(sessions, copies.find((first) => first.executed === executed)?.sessions))
+        return broken(`two servers or snapshots have different sessions after ${executed} slots`);
+    return undefined;
+  }),
+];

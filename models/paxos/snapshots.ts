@@ -1,0 +1,130 @@
+/**
+ * Garbage collection. A server periodically persists a snapshot of its executed state, including the replies that
+ * clients may request again, and discards its votes and its log up to that point. It answers a request for a
+ * discarded slot, such as a current leader's prepare or accept, with the snapshot.
+ *
+ * In an extension's handler, `plain()` runs the handler that it wraps.
+ */
+import type { Delivery, Draft, NodeDefinition, NodeExtension } from "synod";
+import type { Epoch } from "../basic-paxos/epoch.ts";
+import type { Missing } from "./catching-up.ts";
+import type { Message, Slot } from "./messages.ts";
+import type { Recorded, Server, ServerContext } from "./state.ts";
+
+type Snapshot = Pick<Server, "executed" | "state" | "sessions">;
+export type SnapshotMessage = { readonly type: "snapshot"; readonly snapshot: Snapshot };
+export type AnyMessage = Message | Missing | SnapshotMessage;
+type Self = Draft<Server & Snapshotting>;
+type Recorder = Pick<ServerContext, "record">;
+export type Handlers = Pick<NodeDefinition<Server, Message, Recorded>["on"], "learn">;
+
+export interface Snapshotting {
+  snapshot: Snapshot;
+}
+
+export const snapshotRules = {
+  /** Otherwise a server that has discarded its votes would report none, which implies that nothing was chosen. */
+  mayAnswer: ({ snapshot }: Snapshotting, slot: Slot): boolean => slot >= snapshot.executed,
+  /** Keeps the votes in later slots, which may be the only evidence of a decision. */
+  takeSnapshot,
+  /** Otherwise a server that needs a discarded slot would wait forever. */
+  sendSnapshot({ snapshot }: Snapshotting, { from, send }: Delivery<AnyMessage, Recorded>): void {
+    send(from, { type: "snapshot", snapshot });
+  },
+  /**
+   * A snapshot may close the gap before a chosen slot. The server then executes it as if it had just learned it;
+   * otherwise the slot would wait for another decision, which may never come.
+   */
+  resume(self: Self, context: Delivery<AnyMessage, Recorded>, { learn }: Handlers): void {
+    const value = self.chosen.get(self.executed);
+    if (value !== undefined) learn?.(self, { type: "learn", slot: self.executed, value }, context);
+  },
+  /** Otherwise the leader might wait forever for the promise of the server that sent a snapshot instead. */
+  prepareAgain(self: Server, { from, send }: Delivery<AnyMessage, Recorded>): void {
+    send(from, { type: "prepare", epoch: self.promised, slot: self.executed });
+  },
+};
+
+/** Makes a server take a snapshot after `every` slots. `inner` has the handlers of the server that is extended. */
+export const snapshots = (
+  every: number,
+  rules: typeof snapshotRules,
+  inner: Handlers,
+): NodeExtension<Server, Snapshotting, AnyMessage, Recorded> => {
+  /** Wraps the handlers of messages that refer to a slot. */
+  function unlessForgotten(
+    self: Self,
+    { slot, epoch = self.promised }: { readonly slot: Slot; readonly epoch?: Epoch },
+    context: Delivery<AnyMessage, Recorded>,
+    plain: () => void,
+  ): void {
+    // See `mayAnswer`.
+    // Without the epoch check, every delayed message from a former leader would be answered with a full snapshot.
+    if (rules.mayAnswer(self, slot) || epoch < self.promised) plain();
+    // Otherwise a leader whose own vote is delayed would send itself a snapshot that it already has.
+    else if (context.from !== context.self) rules.sendSnapshot(self, context);
+  }
+
+  return {
+    initial: (_, plain) => ({ snapshot: snapshotOf(plain()) }),
+    // Otherwise a crash would lose the votes that the snapshot replaces.
+    durable: ["snapshot"],
+    restart(self, context, plain) {
+      // Otherwise the learner would restart at slot 0, which other servers may have discarded.
+      install(self, self.snapshot, context);
+      plain();
+    },
+    actions: {
+      "take a snapshot": {
+        enabled: ({ executed, snapshot }) => executed >= snapshot.executed + every,
+        run: rules.takeSnapshot,
+      },
+    },
+    on: {
+      prepare: unlessForgotten,
+      accept: unlessForgotten,
+      missing: unlessForgotten,
+      learn(self, { slot }, _, plain) {
+        plain();
+        // Otherwise a delayed message would bring back a discarded slot.
+        if (slot < self.snapshot.executed) self.chosen.delete(slot);
+      },
+      snapshot(self, { snapshot }, context) {
+        // Otherwise a learner might revert to an older snapshot, or never catch up.
+        if (snapshot.executed > self.executed) install(self, snapshot, context);
+        // A server that is already past it can still use it to discard those slots.
+        else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot, context);
+        rules.resume(self, context, inner);
+        if (self.leadership?.phase === "preparing") rules.prepareAgain(self, context);
+      },
+    },
+  };
+};
+
+function install(self: Self, snapshot: Snapshot, context: Recorder): void {
+  // Otherwise the server would discard its log with nothing to replace it.
+  Object.assign(self, snapshotOf(snapshot));
+  context.record({ type: "restored", next: self.executed, state: self.state });
+  forget(self, snapshot, context);
+}
+
+export function takeSnapshot(self: Self, context: Recorder): void {
+  forget(self, snapshotOf(self), context);
+}
+
+function forget(self: Self, snapshot: Snapshot, { record }: Recorder): void {
+  self.snapshot = snapshot;
+  record({ type: "snapshotted", next: snapshot.executed, state: snapshot.state });
+  const isCovered = (slot: Slot) => slot < snapshot.executed;
+  const last = [...self.votes.keys(), ...self.chosen.keys()].filter(isCovered).reduce((a, b) => Math.max(a, b), -1);
+  if (last >= 0) record({ type: "discarded", before: last + 1 });
+  // Otherwise the server would keep proposals that it no longer needs.
+  const open = self.leadership?.phase === "leading" ? [self.leadership.open] : [];
+  for (const log of [self.votes, self.chosen, ...open])
+    for (const slot of [...log.keys()].filter(isCovered)) log.delete(slot);
+}
+
+/** Copies the session map, because the server keeps modifying it. */
+function snapshotOf({ executed, state, sessions }: Snapshot): Snapshot {
+  return { executed, state, sessions: new Map(sessions) };
+}
