@@ -15,6 +15,8 @@ export interface Tally {
   hasWaited: boolean;
   /** Why the first inconclusive one was cut off. */
   undecided: string | undefined;
+  /** If set, picks the only set of down nodes to try. That is for a random sample, which may miss a violation. */
+  pick?: number | undefined;
   readonly warnings: Set<string>;
   /** Whether anybody reads the evidence of a violation, which takes far longer than the verdict. */
   readonly needsEvidence: boolean;

@@ -89,8 +89,8 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "random runs tried no recovery from their last state",
     file: "src/simulate/runner.ts",
-    right: "this.checked.sample();",
-    wrong: "",
+    right: "this.checked.sample(",
+    wrong: "void (",
     test: METHODS,
     name: "always try their last state",
   },

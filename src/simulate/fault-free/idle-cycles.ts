@@ -7,7 +7,7 @@ import type { Clocks, Reading } from "./clocks.ts";
 import { StateMap } from "./moment.ts";
 
 /** A cycle counts once it has been repeated for this many timeouts, so that short runs pay nothing. */
-export const PATIENCE = 32;
+export const PATIENCE = 16;
 
 interface Visit extends Reading {
   readonly timeouts: number;

@@ -80,6 +80,7 @@ export function recovers<View>(
     down: typeof down === "function" ? down : () => down,
     missing: options.missing ?? (() => undefined),
     downText: downText(given),
+    hasSeveralSets: anyNodes !== undefined,
     checkOf: (ofState) => checkOf(settings, ofState),
   };
   const described = {
@@ -161,7 +162,8 @@ function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: 
     const sets = setsIn(state);
     if (anyNodes !== undefined && "minorityOf" in anyNodes && sets.length === 1)
       currentTally().warnings.add(onEmptyMinority(name));
-    for (const down of sets) {
+    const { pick } = currentTally();
+    for (const down of pick === undefined ? sets : [sets[pick % sets.length]!]) {
       // The checked state tracks its reads, which lets states share this answer, and exposes a misspelt field.
       if (down.length === 0 && asBoolean(name, recovery.goal(state, down))) continue;
       const miss = continueFrom(state, down, (each) => missFrom(each, settings, recovery, down));

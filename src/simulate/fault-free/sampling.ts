@@ -2,6 +2,7 @@
  * Picks the states of a random run in which `recovers` is evaluated. A fault-free run delivers the messages anyway, so
  * nearly every fatal step is a fault, a timeout or an action, and the next such step often undoes the damage.
  */
+import { combined } from "../../base/hash.ts";
 import type { Move } from "../walk/moves.ts";
 
 /** Among deliveries, one state in this many is picked. */
@@ -13,10 +14,18 @@ const ALLOWANCE = 12;
 export class RecoverySampler {
   private credit = 0;
   private skipped: number;
+  private lastPick: number;
 
   /** Runs with different `offset`s pick different states, including the initial one. */
   constructor(offset: number) {
     this.skipped = offset % INTERVAL;
+    this.lastPick = offset;
+  }
+
+  /** Picks one set of down nodes. Many states with one set each show more than a few with all. */
+  nextPick(): number {
+    this.lastPick = combined(this.lastPick, 1) >>> 0;
+    return this.lastPick;
   }
 
   /** Returns whether to evaluate the state after a move. */

@@ -2,8 +2,7 @@
 import { count, plural } from "../../base/numbers.ts";
 import type { Event } from "../../define/event.ts";
 import type { Section } from "../../define/evidence.ts";
-import type { Move } from "../walk/moves.ts";
-import type { Moment } from "./moment.ts";
+import type { Enabled, Moment } from "./moment.ts";
 
 /** The limit on the listed steps, since a trace file stores them. */
 const MOST_STEPS = 2000;
@@ -16,7 +15,8 @@ export function stemOf(
   loop: readonly Moment[],
   textOf: (step: { readonly event: Event }) => string,
 ): Section | undefined {
-  const effectOf = (moment: Moment) => `${kindOf(moment.taken!.move)} ${changesItsNode(moment)}`;
+  const nameOf = ({ move }: Enabled) => (move.event.kind === "deliver" ? move.sort : textOf(move));
+  const effectOf = (moment: Moment) => `${nameOf(moment.taken!)} ${changesItsNode(moment)}`;
   const repeating = new Set(loop.map(effectOf));
   const isNotable = (moment: Moment) => !repeating.has(effectOf(moment));
   const way = before.slice(0, before.findLastIndex(isNotable) + 1);
@@ -26,14 +26,9 @@ export function stemOf(
   const lines = [...way.slice(0, MOST_STEPS).map(lineOf), ...omitted];
   const title = `then ${plural(way.length, "step")} without faults:`;
   if (way.length <= SUMMARY.steps) return { title, lines };
-  const names = way
-    .filter(isNotable)
-    .map(({ taken }) => (taken!.move.event.kind === "deliver" ? taken!.move.sort : textOf(taken!.move)));
+  const names = way.filter(isNotable).map(({ taken }) => nameOf(taken!));
   return { title, lines, summary: `${countedText(names)} (--verbose lists all)` };
 }
-
-/** Tells apart the timers, the actions, and the types of message on each link. */
-export const kindOf = ({ sort, sender, actor }: Move) => `${sort} ${sender} ${actor}`;
 
 function changesItsNode({ cells, before, taken }: Moment): boolean {
   const { actor } = taken!.move;

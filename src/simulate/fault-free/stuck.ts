@@ -11,7 +11,7 @@ import { Mailbox } from "../walk/mailbox.ts";
 import type { Continuation } from "./continuation.ts";
 import { type Enabled, type Moment, momentsBetween } from "./moment.ts";
 import { isFair, prospectOf } from "./prospect.ts";
-import { kindOf, stemOf } from "./stem.ts";
+import { stemOf } from "./stem.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
 
 /** The steps of this many last periods are shown. Every timer that is not reset fires within them. */
@@ -83,8 +83,9 @@ function messageTypesIn<State>({ moment, continuation }: SynchronousRun<State>):
   return [...new Set(types)].sort();
 }
 
-/** Returns one step of each kind. */
+/** Returns one step for each timer, action, and type of message on a link. */
 function distinctSteps(moments: readonly Moment[]): Enabled[] {
+  const kindOf = ({ sort, sender, actor }: Enabled["move"]) => `${sort} ${sender} ${actor}`;
   const distinct = new Map<string, Enabled>();
   for (const { taken } of moments) memoised(distinct, kindOf(taken!.move), () => taken!);
   return [...distinct.values()];

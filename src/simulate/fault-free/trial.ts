@@ -11,6 +11,8 @@ import { type RunOptions, SynchronousRun, WITHIN } from "./synchronous-run.ts";
 
 /** How often a run is repeated if it has drawn durations, or choices, or choices that are known to lead to the goal. */
 const REPEATS = { durations: 3, choices: 10, promising: 200 };
+/** A long run is repeated less often, for about this many steps in all. */
+const STEPS_OF_REPEATS = 40_000;
 /** With capped backoff, no timeout is more than this many times as long as the longest first one. */
 const CAP = 4;
 
@@ -98,7 +100,8 @@ export class Trial<State> {
   private wasUnlucky(run: SynchronousRun<State>, options: RunOptions): boolean {
     // A run that could not wait for its backoff may only have needed more retries.
     const cap = run.discountsBackoff || run.clocks!.isNearOverflow ? CAP * run.clocks!.longestAtFirst : undefined;
-    const repeats = Math.max(this.repeatsOf(run), cap === undefined ? 0 : 1);
+    const affordable = Math.ceil(STEPS_OF_REPEATS / (1 + run.moment.depth - run.first.depth));
+    const repeats = Math.max(Math.min(this.repeatsOf(run), affordable), cap === undefined ? 0 : 1);
     const recoversFrom = (first: Moment, given: RunOptions) => {
       for (let attempt = 1; attempt <= repeats; attempt++)
         if (this.runFrom(first, { ...given, attempt, cap }).isReached) return true;

@@ -5,11 +5,11 @@
 import { plural } from "../../base/numbers.ts";
 import { warning } from "../../base/warning.ts";
 import { newTally, tallying } from "../../define/continuations.ts";
-import type { Evaluable } from "../../define/property.ts";
+import { type Evaluable, hasSeveralSets } from "../../define/property.ts";
 import { reasonOf } from "../../errors.ts";
 import type { CheckedWalk } from "../checked-walk.ts";
 import type { Heuristics } from "../heuristics.ts";
-import type { Random } from "../random.ts";
+import { type Random, SEEDS } from "../random.ts";
 import { Deliveries } from "./deliveries.ts";
 import { Episodes } from "./episodes.ts";
 import { InPlaceRun, type RunOptions } from "./run.ts";
@@ -31,6 +31,9 @@ export interface InPlaceTotals {
   /** A warning for each run that seemed to fail, but did not on the walk. A round has one per subject. */
   readonly warnings: string[];
 }
+
+/** A batch pays for this share of its fault-free runs. At their full price, it could afford hardly any. */
+const SHARE_OF_RECOVERIES = 0.1;
 
 export interface InPlaceOptions<State> extends RunOptions {
   readonly properties: readonly Evaluable<State>[];
@@ -88,12 +91,15 @@ export class Batches<State> {
     const { run, totals, checked, continuations } = this;
     const workBefore = run.work + continuations.work;
     const suspicion = this.suspicionAboutNext(random);
+    const ofRun = run.work + continuations.work - workBefore;
+    const isComplete = suspicion === undefined && !run.isAbandoned;
+    const isStuck = isComplete && this.seemsStuck(random);
     const work = run.work + continuations.work - workBefore;
     totals.work += work;
-    this.credit -= work;
+    this.credit -= ofRun + SHARE_OF_RECOVERIES * (work - ofRun);
     if (suspicion !== undefined) this.confirm(suspicion);
     else if (run.isAbandoned) checked.end = "left";
-    else if (repeats === "always" || continuations.undecided !== undefined) this.repeat();
+    else if (repeats === "always" || isStuck || continuations.undecided !== undefined) this.repeat();
     else {
       totals.runs++;
       totals.steps += run.events.length;
@@ -113,6 +119,24 @@ export class Batches<State> {
     } catch (thrown) {
       return `throws (${reasonOf(thrown)})`;
     }
+  }
+
+  /**
+   * Tries to recover from the end of the run with one set of nodes down. Only then do the diverged replicas that these
+   * runs leave behind have to work together.
+   */
+  private seemsStuck(random: Random): boolean {
+    const { checked, continuations, run } = this;
+    return checked.evaluator.recoveries.some(({ property }) => {
+      if (!hasSeveralSets(property)) return false;
+      continuations.pick = random.below(SEEDS);
+      try {
+        return checked.withinLimits(() => tallying(continuations, () => run.monitor.violates(property)));
+      } catch {
+        // The walk meets the same exception or limit, and reports it.
+        return true;
+      }
+    });
   }
 
   private confirm(suspicion: string): void {

@@ -4,7 +4,7 @@
  * state as a stuttering step, which shows what it reads there.
  */
 import { memoised } from "../../base/memo.ts";
-import { decides, type Span, spansOf, type Views } from "../../define/evaluate.ts";
+import { decides, type Span, spansOf, type Views, WHOLE } from "../../define/evaluate.ts";
 import type { Evaluable } from "../../define/property.ts";
 import type { Projection, Read, System } from "../../define/system.ts";
 import { frozen } from "../../define/views.ts";
@@ -33,6 +33,7 @@ export class Monitor<State> {
   private readonly readersOfWhole: readonly Part<State>[][];
   private readonly readersOfKey: readonly Map<string, Part<State>[]>[];
   private readonly readAt: ReadAt;
+  private readonly state: State;
   private readonly views: Views<State>;
   private current!: Part<State>;
   private isStuttering = false;
@@ -47,6 +48,11 @@ export class Monitor<State> {
     this.readersOfWhole = system.components.map(() => []);
     this.readersOfKey = system.components.map(() => new Map());
     this.readAt = readAt;
+    this.state = frozen(
+      system.state((component, projection) =>
+        projection?.isDerived ? undefined : readAt("after", component, projection),
+      ),
+    );
     this.views = {
       before: frozen(system.state(this.reader("before"))),
       after: frozen(system.state(this.reader("after"))),
@@ -86,6 +92,11 @@ export class Monitor<State> {
       if (this.fails(part)) return part.property;
     }
     return undefined;
+  }
+
+  /** Evaluates an invariant that is not monitored, in the current state only. */
+  violates(property: Evaluable<State>): boolean {
+    return decides(property, WHOLE, { ...this.views, before: this.state, after: this.state });
   }
 
   private fails({ property, span }: Part<State>): boolean {
