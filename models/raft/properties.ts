@@ -179,9 +179,10 @@ const aMemberIsRemoved = sometimes<Cluster>(
 const changesOneByOne = alwaysEach<Cluster, Seen>(
   "changes-one-by-one",
   ({ servers }) => servers,
-  ({ name, log, commitIndex, role }) => {
+  ({ name, log, commitIndex, role, currentTerm }) => {
     const open = log.filter(({ members }, at) => members !== undefined && at >= commitIndex);
-    return role === "leader" && open.length > 1
+    // After a crash, a leader may not know that the changes of earlier terms were committed.
+    return role === "leader" && open.length > 1 && open.at(-1)?.term === currentTerm
       ? violation(`${name} starts a membership change before the previous one is committed`)
       : undefined;
   },
