@@ -17,13 +17,9 @@ export interface ServerOptions extends ReplicaOptions, LeaderOptions {
 }
 
 /** By default, it is one of three servers that replicate a list, for clients with up to two outstanding requests. */
-export function withDefaults(given: Partial<ServerOptions>): ServerOptions {
-  const { servers = 3, window = 100, outstanding = 2, program = list, rules = soundRules } = given;
-  return { servers, window, outstanding, program, rules };
-}
-
 export function server(given: Partial<ServerOptions> = {}) {
-  const options = withDefaults(given);
+  const { servers = 3, window = 100, outstanding = 2, program = list, rules = soundRules } = given;
+  const options = { servers, window, outstanding, program, rules };
   return defineNode<Server, Message, Recorded>({
     name: "server",
     initial: () => ({

@@ -12,9 +12,6 @@ const INTERVAL = 100;
 /** Ends a long loop. It passes through user code, such as a property that makes a run, without being blamed on it. */
 export class Abandoned extends Error {}
 
-/** An audit replaces `performance.now` with a shifted clock. */
-const realTime = performance.now.bind(performance);
-
 let poll: (() => void) | undefined;
 
 /** Runs some work, during which long loops regularly call `mayThrow`. It ends them by throwing `Abandoned`. */
@@ -31,13 +28,14 @@ export function pollingWith<T>(mayThrow: (() => void) | undefined, work: () => T
 /** Returns the function that one finite loop must call in each iteration. The first call does not read the clock. */
 export function pacer(): () => void {
   let calls = 0;
-  let due: number | undefined;
+  let last: number | undefined;
   return () => {
     if (calls++ === 0) return;
-    const now = realTime();
-    due ??= now + INTERVAL;
-    if (now < due) return;
-    due = now + INTERVAL;
+    const now = performance.now();
+    last ??= now;
+    // The clock jumps back after an audit, which shifts it.
+    if (Math.abs(now - last) < INTERVAL) return;
+    last = now;
     if (!isAskedToEnd()) heartbeat();
     poll?.();
   };

@@ -132,7 +132,7 @@ describe("a violation names its guarantee", () => {
       [...EXECUTED, [1, snapshotted(1, "a"), discarded(2)]],
     ],
     [
-      "gc-safety: node 2 has discarded slot 1, but has no snapshot; record `restored`",
+      "gc-safety: node 2 has discarded slot 1, but has no snapshot; a node must keep its votes",
       [...COMPLETE, [2, discarded(2)]],
     ],
     [
@@ -151,7 +151,7 @@ describe("a violation names its guarantee", () => {
       { snapshots: "majority", replicas: 2 },
     ],
     [
-      "gc-safety: node 1 has discarded slot 1, but has no snapshot (see step 6); record",
+      "gc-safety: node 1 has discarded slot 1, but has no snapshot (see step 6); a node",
       [...COMPLETE, [1, restored(0, "")]],
     ],
     [
