@@ -93,7 +93,7 @@ function propose(leading: Leading, epoch: Epoch, value: Value, context: ServerCo
   toAll({ type: "accept", epoch, slot, value }, context);
 }
 
-/** The leader waits for its own vote, so that a server that loses its disk could recover each counted vote from it. */
+/** The leader waits for its own vote. Safety needs that only in a variant whose servers can lose their disks. */
 const mayDecide = (voters: ReadonlySet<Address>, leader: Address): boolean => voters.has(leader);
 
 /** A quorum of votes in one epoch chooses the value. */

@@ -11,10 +11,10 @@ type Cast = Vote & { readonly by: Address };
 type History = ReadonlyMap<Slot, readonly Cast[]>;
 type StateWithVotes = State & { observed: { cast: History } };
 
-/** Every vote ever cast, by slot and with the latest first. It would multiply the states of a search. */
+/** Every vote ever cast, by slot and with the latest first. Searches omit it, since it multiplies their states. */
 export const cast: Observer<History, Voted> = {
   initial: new Map(),
-  hidden: true,
+  hidden: true, // from traces
   observe(history, { type, slot, epoch, value }, by) {
     if (type !== "voted") return history;
     const earlier = history.get(slot) ?? [];
@@ -77,7 +77,8 @@ export const clusterLemmas = (enough: number) => [
     for (const [slot, { value, voters }] of leadership?.phase === "leading" ? leadership.open : []) {
       const real = votersOf({ epoch, value }, observed.cast.get(slot));
       const wrong = [...voters].find((voter) => !real.includes(voter));
-      if (wrong !== undefined) return broken(`${wrong} is counted in slot ${slot}, but has no vote in epoch ${epoch}`);
+      if (wrong !== undefined)
+        return broken(`${wrong} is counted in slot ${slot}, but has recorded no vote in epoch ${epoch}`);
     }
     return undefined;
   }),
@@ -85,7 +86,7 @@ export const clusterLemmas = (enough: number) => [
     for (const [slot, value] of chosen) {
       const all = observed.cast.get(slot) ?? [];
       if (!all.some(({ epoch }) => votersOf({ epoch, value }, all).length >= enough))
-        return broken(`slot ${slot} is decided, but its value has ${enough} votes in no single epoch`);
+        return broken(`slot ${slot} is decided, but no epoch has ${enough} votes for its value`);
     }
     return undefined;
   }),

@@ -1,6 +1,8 @@
 /** A model of Multi-Paxos. First read its protocol: messages.ts, state.ts, replica.ts, leader.ts and client.ts. */
+
 import { type Address, actorSystem, bag, defineModel, extendNode, type Faults } from "synod";
 import { replicatedStateMachine } from "synod/properties";
+import { majority } from "../basic-paxos/quorum.ts";
 import { type Bounds, configurations, parameters } from "./bounds.ts";
 import { catchingUp } from "./catching-up.ts";
 import { client } from "./client.ts";
@@ -84,13 +86,15 @@ function terminationOf(bounds: Bounds) {
   const largest = Math.max(...Object.values(quorumsOf(bounds)));
   // Flexible quorums may spare fewer servers than a minority, but must spare one.
   const spare = { atMost: Math.max(1, servers - largest), of: "server" };
-  return afterFaults(clients * requests, 2 * (largest - 1) <= servers ? { minorityOf: "server" } : spare);
+  return afterFaults(clients * requests, largest <= majority(servers) ? { minorityOf: "server" } : spare);
 }
 
-function omissionsOf({ servers, timeouts, restarts, snapshots, lossy, slots }: Bounds): string[] {
+function omissionsOf({ servers, clients, timeouts, retries, restarts, snapshots, lossy, slots }: Bounds): string[] {
   return [
     servers < 3 && "a third server",
+    clients < 2 && "a second client",
     timeouts < 2 && (timeouts === 0 ? "takeovers" : "a third epoch"),
+    !retries && !lossy && "retries",
     restarts === 0 && "crashes",
     !snapshots && "snapshots",
     !lossy && "lost and duplicated messages",

@@ -113,15 +113,16 @@ export function takeSnapshot(self: Self, context: Recorder): void {
 }
 
 function forget(self: Self, snapshot: Snapshot, { record }: Recorder): void {
+  const held = [...self.votes.keys(), ...self.chosen.keys()];
   self.snapshot = snapshot;
   record({ type: "snapshotted", next: snapshot.executed, state: snapshot.state });
-  const isCovered = (slot: Slot) => slot < snapshot.executed;
-  const last = [...self.votes.keys(), ...self.chosen.keys()].filter(isCovered).reduce((a, b) => Math.max(a, b), -1);
-  if (last >= 0) record({ type: "discarded", before: last + 1 });
   // Otherwise the server would keep proposals that it no longer needs.
   const open = self.leadership?.phase === "leading" ? [self.leadership.open] : [];
-  for (const log of [self.votes, self.chosen, ...open])
-    for (const slot of [...log.keys()].filter(isCovered)) log.delete(slot);
+  for (const log of [self.votes, self.chosen, ...open]) {
+    for (const slot of [...log.keys()]) if (slot < snapshot.executed) log.delete(slot);
+  }
+  const gone = held.filter((slot) => !self.votes.has(slot) && !self.chosen.has(slot));
+  if (gone.length > 0) record({ type: "discarded", before: gone.reduce((a, b) => Math.max(a, b)) + 1 });
 }
 
 /** Copies the session map, because the server keeps modifying it. */

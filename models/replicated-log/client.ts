@@ -3,7 +3,7 @@ import type { NodeDefinition } from "synod";
 import type { Fact } from "synod/properties";
 import { type Client, type ClientOptions, client as paxosClient } from "../paxos/client.ts";
 import type { Message } from "../paxos/messages.ts";
-import { withoutFacts } from "./without-facts.ts";
+import { withoutRecords } from "./without-records.ts";
 
 export { type Client, type ClientOptions, clientRules } from "../paxos/client.ts";
 
@@ -17,7 +17,7 @@ export function client(options: Partial<ClientOptions> = {}): NodeDefinition<Cli
     ...(node as NodeDefinition<Client, Message>),
     // The fields that extensions add do not survive a crash.
     durable: ["sent", "waiting"],
-    start: (self, context) => node.start?.(self, withoutFacts(context)),
+    start: (self, context) => node.start?.(self, withoutRecords(context)),
     on: {
       reply(self, message, context) {
         const record = ({ type }: Fact) => {

@@ -49,8 +49,13 @@ export function locatedIn<State>(model: Checkable<State>, { properties, witnesse
 export function unionOf(all: readonly Inventory[]): Inventory {
   const actions = all.flatMap((each) => each.actions);
   const required = new Set(actions.filter((action) => !action.isIdle).map(({ name }) => name));
+  const properties = all.flatMap((each) => each.properties);
+  const downIn = (name: string) => {
+    const texts = properties.flatMap((each) => (each.name === name ? (each.down?.split(" or ") ?? "no nodes") : []));
+    return texts.every((text) => text === "no nodes") ? {} : { down: [...new Set(texts)].join(" or ") };
+  };
   return {
-    properties: distinct(all.flatMap((each) => each.properties)),
+    properties: distinct(properties).map((each) => ({ ...each, ...downIn(each.name) })),
     witnesses: distinct(all.flatMap((each) => each.witnesses)),
     actions: distinct(actions).map(({ name }) => ({ name, isIdle: !required.has(name) })),
   };

@@ -24,7 +24,7 @@ const withoutTimeouts = (...configurations: Pick<Configuration, "name" | "exerci
 test("an action is required where it is listed, or else everywhere", async () => {
   const model = withoutTimeouts({ name: "" }, { name: "waking", exercises: ["sleeper: wake"] });
   const missedIn = async (name: string) => (await check(model.configured(name))).inconclusive;
-  expect(await missedIn("")).toMatchObject({ actions: ["sleeper: work"] });
+  expect(await missedIn("")).toMatchObject({ actions: ["sleeper: work"], usesExercises: true });
   expect(await missedIn("waking")).toMatchObject({ actions: ["sleeper: work", "sleeper: wake"] });
 });
 

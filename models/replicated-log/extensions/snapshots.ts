@@ -3,7 +3,7 @@ import type { NodeExtension } from "synod";
 import type { Slot } from "../../paxos/messages.ts";
 import * as paxos from "../../paxos/snapshots.ts";
 import type { Server, Voted } from "../server.ts";
-import { withoutFacts } from "../without-facts.ts";
+import { withoutRecords } from "../without-records.ts";
 
 export type { SnapshotMessage, Snapshotting } from "../../paxos/snapshots.ts";
 
@@ -12,7 +12,7 @@ type Recover = { readonly type: "recover"; readonly slot: Slot };
 export type Said = paxos.AnyMessage | Recover;
 type Extension = NodeExtension<Server, paxos.Snapshotting, Said, Voted>;
 
-export const takeSnapshot = (self: Server & paxos.Snapshotting): void => paxos.takeSnapshot(self, withoutFacts({}));
+export const takeSnapshot = (self: Server & paxos.Snapshotting): void => paxos.takeSnapshot(self, withoutRecords({}));
 
 export const snapshotRules = { ...paxos.snapshotRules, takeSnapshot };
 
@@ -22,12 +22,12 @@ export function snapshots(every: number, rules: typeof snapshotRules, inner: pax
   const { learn, snapshot, ...requests } = base.on as Required<NonNullable<Extension["on"]>>;
   return {
     ...base,
-    restart: (self, context, plain) => base.restart?.(self, withoutFacts(context), plain),
+    restart: (self, context, plain) => base.restart?.(self, withoutRecords(context), plain),
     on: {
       ...requests,
       recover: (self, { slot }, context, plain) => requests.missing(self, { type: "missing", slot }, context, plain),
       learn,
-      snapshot: (self, message, context, plain) => snapshot(self, message, withoutFacts(context), plain),
+      snapshot: (self, message, context, plain) => snapshot(self, message, withoutRecords(context), plain),
     },
   };
 }

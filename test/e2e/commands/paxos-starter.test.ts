@@ -50,7 +50,7 @@ test("the bugs of the benchmark still apply", async () => {
 
 test("a search says what it leaves out, and a lemma says what it is", async () => {
   const { folder, synod } = await paxosProject();
-  expect(synod("check", "paxos/burst").stdout).toContain("leaves out: a third server, takeovers, crashes");
+  expect(synod("check", "paxos/burst").stdout).toContain("leaves out: a third server, a second client, takeovers");
   applyEdits(folder, [{ file: "replica.ts", right: '["promised", "votes"]', wrong: '["votes"]' }]);
   expect(synod("check", "paxos/crash").stdout).toMatch(/✗ promises-are-kept.*\s+a lemma broke/);
 });

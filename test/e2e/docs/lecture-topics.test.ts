@@ -95,7 +95,8 @@ describe("the page on Paxos", () => {
 
   test.each(rows)("$topic: the files belong to the configuration's model", ({ files, configuration }) => {
     const [modelName] = configuration.split("/");
-    for (const { url } of files) expect(url.href).toContain(`/models/${modelName}/`);
+    const directories = modelName === "replicated-log" ? "replicated-log|paxos" : modelName;
+    for (const { url } of files) expect(url.href).toMatch(new RegExp(`/models/(?:${directories})/`));
   });
 });
 
