@@ -25,7 +25,7 @@ export const acknowledgedBy = (number: number, outstanding: number): number => n
 export type Value = Request | typeof NOOP;
 
 /** How the checker's facts name a value. Commands are unique. For a batch, return the array of its commands. */
-export const contentOf = (value: Value): SlotContent => (value === NOOP ? null : value.command);
+export const contentOf = (value: Value = NOOP): SlotContent => (value === NOOP ? null : value.command);
 
 export interface Vote {
   readonly epoch: Epoch;
