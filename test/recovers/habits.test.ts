@@ -1,4 +1,5 @@
 // Backoff, random retries, bounded clients and outages give `recovers` neither false alarms nor false passes.
+
 import {
   type AboutRecovery,
   actorSystem,
@@ -12,6 +13,8 @@ import {
 } from "synod";
 import { describe, expect, test } from "vitest";
 import { assumptionsText } from "../../src/report/account.ts";
+import { PAGE } from "../../src/report/parts/layout.ts";
+import { traceText } from "../../src/report/parts/trace-text.ts";
 import { modelOf } from "../model-of.ts";
 import { countIn, isDone, service, ticker } from "./clusters.ts";
 
@@ -256,4 +259,16 @@ test("the evidence has the way into the loop", async () => {
     summary: "node 0 elect ×2 (--verbose lists all)",
     lines: ["node 1 beat", "node 0 elect", "node 1 beat", "node 1 beat", "node 0 elect"],
   });
+});
+
+test("a long failure is abridged to one screen, unless the report is verbose", async () => {
+  const nodes = Array.from({ length: 12 }, (_, at) => ({
+    ...heartbeat(countUp),
+    initial: () => ({ count: at, isDone: false, padding: `${at} `.repeat(60) }),
+  }));
+  const { counterexample } = (await resultOf(cluster(nodes), someIsDone)) ?? {};
+  const view = { steps: [], property: "", ...counterexample, mark: "✗", model: "", ending: "" } as const;
+  const heightOf = (verbose: boolean) => traceText(view, { ...PAGE, width: 80, verbose }).split("\n").length;
+  expect(heightOf(false)).toBeLessThanOrEqual(40);
+  expect(heightOf(true)).toBeGreaterThan(40);
 });

@@ -51,6 +51,21 @@ export interface Screen extends Layout {
   readonly shown?: ShownRuns;
 }
 
+/** How many of the last steps keep their changes, and how many lines each section after the trace keeps. */
+interface Abridgement {
+  readonly detailedSteps?: number;
+  readonly lines: number;
+}
+
+/** A failure of `recovers` has a trace, a loop and a state. These are tried in turn until it fits on a screen. */
+const ABRIDGEMENTS: readonly Abridgement[] = [
+  { lines: 8 },
+  { detailedSteps: 1, lines: 6 },
+  { detailedSteps: 1, lines: 4 },
+  { detailedSteps: 0, lines: 4 },
+  { detailedSteps: 0, lines: 3 },
+];
+
 export function traceText(view: TraceView, options: Screen): string {
   const { style, width, verbose = false } = options;
   const { mark, property, model, ending, evidence, explanation, start, thrownAt } = view;
@@ -60,11 +75,11 @@ export function traceText(view: TraceView, options: Screen): string {
   const breaks = cause?.isSufficient && !verbose ? [] : (explanation?.breaks ?? []);
   const marked = [...breaks, ...(cause ? [cause] : []), { step: (loop ?? 0) + 1 }].flatMap(({ step }) => step ?? []);
   const title = flowed([`${mark} ${printable(property, 60)}`, printable(model), printable(ending)], " ", width - 2);
-  const run = [
-    ...stepLines(steps, options, verbose ? undefined : marked),
+  const runWith = (abridgement?: Abridgement) => [
+    ...stepLines(steps, options, verbose ? undefined : marked, abridgement?.detailedSteps),
     ...(loop === undefined || steps.length === 0 ? [] : [repetitionText(steps.length, loop)]),
     ...abstractStepLines(evidence?.details, steps.length, options),
-    ...afterwardsLines(afterwardsIn(evidence?.details), options),
+    ...afterwardsLines(afterwardsIn(evidence?.details), options, abridgement),
   ];
   const beginning = indented([start === undefined ? "" : printable(startText(start))], width);
   const timers = hanging(printable(initialTimersText(steps), 240), width);
@@ -77,16 +92,22 @@ export function traceText(view: TraceView, options: Screen): string {
     ...(cause === undefined || breaks.length < 2 ? [] : [""]),
     ...(cause === undefined ? [] : causeTexts(cause).flatMap((text) => hanging(text, width))),
   ];
-  const body = [...reason, "", ...run];
-  const reference = options.shown?.referenceFor(view, { reason, run: [...beginning, ...timers, ...run] }, width);
-  return [
-    ...title.map((line, index) => `${index === 0 ? "" : "  "}${inColour(mark, line, style)}`),
-    ...(reference ?? [...body, ...(steps.length > 0 ? [""] : [])]),
+  const footer = [
     // Keep the location on one line so that terminals can turn it into a link.
     ...(thrownAt === undefined ? [] : [`    thrown at ${printable(thrownAt)}`]),
     ...indented([retimed === undefined ? "" : printable(retimedText(retimed), 600)], width, style.yellow),
     ...noteLines(notes, style, width),
     ...Object.entries(commands).flatMap(([purpose, command]) => commandLines(purpose, command, width)),
+  ];
+  const room = SCREEN - [...title, ...reason, "", "", ...footer].length;
+  const mayAbridge = !verbose && evidence?.details?.continuation !== undefined;
+  let run = runWith();
+  for (const abridgement of mayAbridge ? ABRIDGEMENTS : []) if (run.length > room) run = runWith(abridgement);
+  const reference = options.shown?.referenceFor(view, { reason, run: [...beginning, ...timers, ...run] }, width);
+  return [
+    ...title.map((line, index) => `${index === 0 ? "" : "  "}${inColour(mark, line, style)}`),
+    ...(reference ?? [...reason, "", ...run, ...(steps.length > 0 ? [""] : [])]),
+    ...footer,
   ]
     .join("\n")
     .trimEnd();
@@ -163,8 +184,16 @@ export function commandLines(purpose: string, command: string | undefined, width
 const AFTERWARDS = 12;
 const LONGEST_AFTERWARDS = 210;
 
-function afterwardsLines(sections: readonly Section[], layout: Layout): string[] {
-  return sections.length === 0 ? [] : ["", ...sections.flatMap((section) => sectionLines(section, layout))];
+function afterwardsLines(sections: readonly Section[], layout: Layout, abridgement?: Abridgement): string[] {
+  if (sections.length === 0) return [];
+  if (abridgement === undefined) return ["", ...sections.flatMap((section) => sectionLines(section, layout))];
+  const abridged = sections.flatMap(({ title, lines, summary }) => {
+    if (summary !== undefined) return [`${title} ${summary}`];
+    const left = lines.length - abridgement.lines + 1;
+    return [title, ...(left > 1 ? lines.toSpliced(1, left, `… ${left} more`) : lines).map((line) => `  ${line}`)];
+  });
+  const note = layout.style.dim("      (abridged; --verbose shows more)");
+  return [note, ...abridged.map((line) => `    ${fitted(printable(line), layout.width - 4)}`)];
 }
 
 /** A long section loses its middle, since its end shows where the run gets stuck. */
@@ -214,7 +243,12 @@ const LASTING = ["pause", "resume", "partition", "heal"];
 const FEWEST = 4;
 
 /** Formats steps as a table of number, time, actor, event and changes. */
-function stepLines(steps: readonly ReplayedStep[], layout: Layout, marked?: readonly number[]): string[] {
+function stepLines(
+  steps: readonly ReplayedStep[],
+  layout: Layout,
+  marked?: readonly number[],
+  detailed = steps.length,
+): string[] {
   const isWhole = marked === undefined || steps.length <= SCREEN;
   const faults = steps.filter(({ event }) => LASTING.includes(event.kind) || "lost" in event).slice(0, FAULTS);
   const isShown = steps.map(
@@ -225,7 +259,12 @@ function stepLines(steps: readonly ReplayedStep[], layout: Layout, marked?: read
       at >= steps.length - LAST ||
       marked.some((step) => Math.abs(step - 1 - at) <= 1),
   );
-  const rowOf = rowMakerFor(steps, layout);
+  const wholeRowOf = rowMakerFor(steps, layout);
+  const rowOf = (step: ReplayedStep, at: number): Row => {
+    const row = wholeRowOf(step, at);
+    if (at >= steps.length - detailed) return row;
+    return { ...row, what: fitted(row.what, layout.width - columnsOf(row.start)), changes: [] };
+  };
   /** The rows to print, and the lengths of the gaps between them. */
   const entries: (Row | number)[] = [];
   for (let at = 0; at < steps.length; ) {
