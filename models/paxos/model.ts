@@ -11,7 +11,7 @@ import { cast, clusterLemmas, localLemmas } from "./lemmas.ts";
 import { commandOf, list, shown } from "./program.ts";
 import { server, soundRules } from "./server.ts";
 import { snapshotRules, snapshots } from "./snapshots.ts";
-import { afterFaults, inFairRuns } from "./termination.ts";
+import { afterFaults, afterOutage, inFairRuns } from "./termination.ts";
 
 export const paxos = defineModel({
   name: "paxos",
@@ -86,7 +86,7 @@ function terminationOf(bounds: Bounds) {
   const largest = Math.max(...Object.values(quorumsOf(bounds)));
   // Flexible quorums may spare fewer servers than a minority, but must spare one.
   const spare = { atMost: Math.max(1, servers - largest), of: "server" };
-  return afterFaults(clients * requests, largest <= majority(servers) ? { minorityOf: "server" } : spare);
+  return afterOutage(clients * requests, largest <= majority(servers) ? { minorityOf: "server" } : spare);
 }
 
 function omissionsOf({ servers, clients, timeouts, retries, restarts, snapshots, lossy, slots }: Bounds): string[] {

@@ -4,10 +4,12 @@ import type { Termination } from "synod/properties";
 import type { State } from "./invariants.ts";
 
 /** For random runs: once the faults are over, messages arrive before any timeout, and ignored ones are lost. */
-export const afterFaults = (requests: number, down: AboutRecovery<State>["down"] = []): Termination => ({
-  by: "recovers",
-  requests,
-  noop: "consume",
+export const afterFaults = (requests: number) => ({ by: "recovers", requests, noop: "consume" }) as const;
+
+/** The same if some servers never come back, and the outage has taken all messages with it. */
+export const afterOutage = (requests: number, down: NonNullable<AboutRecovery<State>["down"]>): Termination => ({
+  ...afterFaults(requests),
+  inFlight: "lost",
   down,
 });
 

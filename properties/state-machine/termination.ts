@@ -24,7 +24,7 @@ interface Workload {
 }
 
 /** The requests of a node that stays `down` need no reply. */
-interface ByRecovery extends Workload, Pick<AboutRecovery<never>, "within" | "down" | "noop"> {
+interface ByRecovery extends Workload, Pick<AboutRecovery<never>, "within" | "down" | "noop" | "inFlight"> {
   readonly by: "recovers";
   /** Builds the system with larger bounds, which needs these observers too. */
   readonly system?: (observers: MachineObservers) => System<unknown>;
@@ -43,7 +43,7 @@ type Options = ByRecovery | ByLiveness;
 export type Termination = Options["by"] | Options;
 
 const FIELDS: Readonly<Record<Options["by"], readonly string[]>> = {
-  recovers: ["requests", "catchUp", "within", "down", "system", "noop"],
+  recovers: ["requests", "catchUp", "within", "down", "system", "noop", "inFlight"],
   eventually: ["requests", "catchUp", "upTo", "unless"],
 };
 

@@ -169,6 +169,12 @@ describe("beside heartbeats", () => {
   });
 });
 
+test("losing the messages in flight exposes a missing retry without a loss budget", async () => {
+  expect(await resultOf(service({ faults: {} }), isDone)).toMatchObject(HELD);
+  expect(await resultOf(service({ faults: {} }), isDone, { inFlight: "lost" })).toMatchObject(STUCK);
+  expect(await resultOf(service({ resends: "on a timer" }), isDone, { inFlight: "lost" })).toMatchObject(HELD);
+});
+
 test("a longer deadline that runs into a bound keeps the violation", async () => {
   const system = service({ resends: "on a timer", attempts: 50 });
   const result = await resultOf(system, isDone, { down: ["server 0"], within: 100 });

@@ -92,9 +92,13 @@ export class Continuation<State, Outcome extends object = object> {
 
   private readonly read = (component: number, projection?: Projection): Value => {
     if (this.starts[component] === "empty")
-      throw new SynodError("badDefinition", "the goal of `recovers` cannot read the messages of a set network", {
-        hint: "Once the faults are over, the network keeps no old messages. Read the nodes or an observer instead.",
-      });
+      throw new SynodError(
+        "badDefinition",
+        "the goal of `recovers` cannot read messages with `inFlight` or a set network",
+        {
+          hint: "Once the faults are over, the network keeps no old messages. Read the nodes or an observer instead.",
+        },
+      );
     const isOfNode = this.cluster.nodes[component] !== undefined;
     this.hasReadDownNode ||= isOfNode && !this.survivors.isUp[component];
     const { value } = isOfNode ? this.viewed.cells[component]! : this.observerAt(this.viewed, component);

@@ -40,6 +40,8 @@ export interface AboutRecovery<View> extends About {
   readonly down?: AnyNodes | readonly Address[] | ((view: View) => readonly Address[]);
   /** Loses the messages that a node ignores. A network that keeps them can hide a missing retransmission. */
   readonly noop?: "consume";
+  /** Loses the messages that are in flight when the faults stop, so that a missing retry needs no unlucky loss. */
+  readonly inFlight?: "lost";
   /** Explains a state that lacks the goal, such as which node is waiting and for what. */
   readonly missing?: (view: View, down: readonly Address[]) => Finding;
 }
@@ -71,10 +73,17 @@ export function recovers<View>(
 ): Always<View> {
   requireForm("recovers(name, (state) => boolean)", [name, goal], ["a string", "a function"]);
   const warnings = validateOptions(name, options);
-  const { about = "", source = "", mayBeEmpty, noop } = options;
+  const { about = "", source = "", mayBeEmpty, noop, inFlight } = options;
   const given = options.down || [];
   const [anyNodes, down] = isAnyNodes(given) ? [given, []] : [undefined, given];
-  const settings = { name, within: options.within ?? WITHIN, system: options.system || undefined, noop, anyNodes };
+  const settings = {
+    name,
+    within: options.within ?? WITHIN,
+    system: options.system || undefined,
+    noop,
+    inFlight,
+    anyNodes,
+  };
   const recovery: Recovery<View> = {
     goal,
     down: typeof down === "function" ? down : () => down,
@@ -108,6 +117,7 @@ function validateOptions<View>(name: string, options: AboutRecovery<View>): stri
       within: "a number",
       system: "an object",
       noop: "a string",
+      inFlight: "a string",
       down: "a value",
       missing: "a function",
       mayBeEmpty: "a list",
@@ -125,6 +135,7 @@ function validateOptions<View>(name: string, options: AboutRecovery<View>): stri
   if (isAnyNodes(down)) requireAnyNodes(`${what}: down`, down);
   else if (down !== undefined && typeof down !== "function") requireKind(`${what}: down`, down, "a list");
   if (options.noop) requireKnown(`${what}: noop is`, options.noop, ["consume"]);
+  if (options.inFlight) requireKnown(`${what}: inFlight is`, options.inFlight, ["lost"]);
   return warnings;
 }
 
@@ -133,6 +144,7 @@ interface Settings {
   readonly within: number;
   readonly system: System<unknown> | undefined;
   readonly noop: "consume" | undefined;
+  readonly inFlight: "lost" | undefined;
   readonly anyNodes: AnyNodes | undefined;
 }
 
@@ -236,7 +248,7 @@ const onDownNode = (name: string) =>
     `the goal of ${name} is met only through the initial state of a node that is down; skip the nodes in its second argument`,
   );
 
-function setupFor<State>({ name, system: larger, noop }: Settings, source: System<unknown>): Setup<State> {
+function setupFor<State>({ name, system: larger, noop, inFlight }: Settings, source: System<unknown>): Setup<State> {
   const links = source.components.some(({ isPermanent }) => isPermanent) ? "stay cut" : "heal";
   const base = larger ?? source;
   const system = (noop ? base.fresh("uncached", noop) : base).synchronous!(links) as System<State>;
@@ -247,7 +259,8 @@ function setupFor<State>({ name, system: larger, noop }: Settings, source: Syste
   const startOf = (component: Component): Start => {
     const own = source.components.findIndex((each) => each.name === component.name);
     if (component.isBudget) return "initial";
-    return source.components[own]!.isSet ? "empty" : own;
+    const { isSet, inboxOf } = source.components[own]!;
+    return isSet || (inFlight && inboxOf !== undefined) ? "empty" : own;
   };
   const zone = zoneComponentOf(source);
   return {

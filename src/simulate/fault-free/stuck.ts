@@ -44,7 +44,10 @@ export function explain<State>(miss: MissedRun<State>): Explained {
   const unfair = own.filter((each) => !isFair(each)).map(({ move }) => textOf(move));
   const postponed = clocks!.postponed.filter((move) => clocks!.isRunning(move)).map(textOf);
   const notes = [
-    ["lost", continuation.starts.includes("empty") ? ["all earlier messages, as a set network allows"] : []],
+    [
+      "lost",
+      continuation.starts.includes("empty") ? ["all earlier messages, as `inFlight` or a set network allows"] : [],
+    ],
     ["always reset in time", postponed.sort()],
     ["in flight, but ignored", run.isQuiescent ? messageTypesIn(run) : []],
     ["enabled, but not fair", unfair],
