@@ -7,8 +7,8 @@ export const inPlaceFaults: readonly CaughtByTest[] = [
   {
     what: "in place, two fields of a state shared an array",
     file: "src/simulate/in-place/image.ts",
-    right: "isImage(old) && old.live === value ? refreshed(old) : imageOfCopy(value)",
-    wrong: "isImage(old) && sameValue(old.value, value) ? old : imageOfCopy(value)",
+    right: "imageOfItems([...(value as Value[])], NOTHING)",
+    wrong: "imageOfItems(Object.isFrozen(value) ? [...value] : value, NOTHING)",
     test,
     name: "every step agrees with the walk",
   },

@@ -103,7 +103,8 @@ test("a running timer keeps its remaining time, and a pass admits that it ignore
 test("a fair action at its bound matters only if the goal is missed", async () => {
   const bounded: Parts = { actions: { submit: { fair: true, run: (_, { reached }) => reached("requests") } } };
   expect(await resultOf(cluster([bounded, heartbeat(finish)]), someIsDone)).toMatchObject(HELD);
-  expect((await resultOf(cluster([bounded]), someIsDone))?.undecided).toMatch(/bound requests.*`enabled`/);
+  const undecided = expect.stringMatching(/bound requests.*`enabled`/);
+  expect(await resultOf(cluster([bounded]), someIsDone)).toMatchObject({ undecided });
 });
 
 describe("beside heartbeats", () => {

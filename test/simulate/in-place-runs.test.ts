@@ -82,7 +82,10 @@ test.each([
   const quiet = always<ReturnType<typeof system.state>>("quiet", (state) =>
     state.network.ofType("log").length > 4 ? violation("busy") : undefined,
   );
-  const seen = compareInPlace(modelOf(system, shorterThan(3), remembers, quiet), 1, { runs: 60 });
+  const few = always<ReturnType<typeof system.state>>("few", ({ observed }) =>
+    observed.lengths.size > 2 ? violation("many lengths") : undefined,
+  );
+  const seen = compareInPlace(modelOf(system, shorterThan(3), remembers, quiet, few), 1, { runs: 60 });
   expect([...seen]).toEqual(expect.arrayContaining([kind, "restart", "short", "remembers", "quiet"]));
 });
 
