@@ -2,9 +2,11 @@
  * The steps of the proof of Paxos. A bug breaks one of them a takeover or two before it breaks a guarantee, so it is
  * found far sooner. Unlike the guarantees, they depend on why the protocol is safe.
  */
+
 import { type Address, always, alwaysEach, type Observer, sameValue, step, stepEach, violation } from "synod";
+import { contentOf } from "./facts.ts";
 import type { State } from "./invariants.ts";
-import { contentOf, type Slot, type Vote } from "./messages.ts";
+import type { Slot, Vote } from "./messages.ts";
 import type { Voted } from "./state.ts";
 
 type Cast = Vote & { readonly by: Address };

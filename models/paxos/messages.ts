@@ -1,7 +1,6 @@
 /** In Multi-Paxos each log slot is an instance of basic Paxos, and a leader prepares all slots at once. */
 
 import type { Address } from "synod";
-import type { SlotContent } from "synod/properties";
 import type { Epoch } from "../basic-paxos/epoch.ts";
 
 export type Slot = number;
@@ -23,9 +22,6 @@ export interface Request {
 export const acknowledgedBy = (number: number, outstanding: number): number => number - outstanding;
 
 export type Value = Request | typeof NOOP;
-
-/** How the checker's facts name a value. Commands are unique. For a batch, return the array of its commands. */
-export const contentOf = (value: Value = NOOP): SlotContent => (value === NOOP ? null : value.command);
 
 export interface Vote {
   readonly epoch: Epoch;

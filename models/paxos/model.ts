@@ -24,7 +24,7 @@ export const paxos = defineModel({
     const { observers, properties } = replicatedStateMachine({
       program: list,
       without: bounds.snapshots ? [] : ["gc-safety"],
-      termination: slots === 0 && terminationOf(bounds),
+      termination: terminationOf(bounds),
     });
     const commands = (index: number, number: number) => (number <= requests ? commandOf(index, number) : undefined);
     const withVotes = { ...observers, cast };
@@ -39,7 +39,8 @@ export const paxos = defineModel({
       show: shown,
     });
     const hasTwoSlots = clients * requests > 1 && slots !== 1;
-    const guarantees = properties.filter(({ name }) => hasTwoSlots || name !== "two-slots-are-executed");
+    const outOfReach = [!hasTwoSlots && "two-slots-are-executed", slots > 0 && "termination"];
+    const guarantees = properties.filter(({ name }) => !outOfReach.includes(name));
     const ofCluster = lemmas ? clusterLemmas(servers - quorumsOf(bounds).promises + 1) : [];
     return {
       system,

@@ -10,9 +10,11 @@
  * Small functions such as `mayVote` are the rules. Handlers call them through `rules`, as in `rules.mayVote`,
  * so that a variant of the protocol can replace one.
  */
+
 import { sameValue } from "synod";
 import type { Epoch } from "../basic-paxos/epoch.ts";
-import { acknowledgedBy, contentOf, NOOP, type Request, type Slot, type Vote } from "./messages.ts";
+import { contentOf } from "./facts.ts";
+import { acknowledgedBy, NOOP, type Request, type Slot, type Vote } from "./messages.ts";
 import type { On, Server, ServerContext, Session } from "./state.ts";
 
 /** The replicated state machine. `apply` must be deterministic and must not mutate the old state. */
@@ -81,9 +83,10 @@ export const onLearn: On<"learn", ReplicaOptions> = (self, { slot, value }, cont
   if (isNews) context.record({ type: "decided", slot, id: contentOf(value) });
   self.chosen.set(slot, value);
   while (options.rules.canExecute(self)) {
+    const first = self.executed;
     const next = self.chosen.get(self.executed++) ?? NOOP;
     if (next !== NOOP) execute(self, next, context, options);
-    context.record({ type: "executed", slot: self.executed - 1, id: contentOf(next), state: self.state });
+    context.record({ type: "executed", first, slot: first, id: contentOf(next), state: self.state });
   }
 };
 

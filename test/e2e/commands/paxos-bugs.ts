@@ -288,3 +288,15 @@ export const blindBugs: readonly Bug[] = [
     ],
   },
 ];
+
+/** For each lemma, a bug that breaks it. */
+export const breakingLemmas = {
+  "promises-are-kept": "promise-rebuilt-from-votes",
+  "executed-requests-stay-known": "acknowledged-decreases",
+  "latest-votes-are-stored": "same-value-keeps-old-epoch",
+  "counted-promises-were-made": "retry-keeps-promises",
+  "counted-votes-were-cast": "counts-old-votes",
+  "decisions-have-a-quorum": "follower-learns-on-accept",
+  "proposals-are-safe": "last-vote-wins",
+  "reply-caches-agree": "install-keeps-local-sessions",
+};

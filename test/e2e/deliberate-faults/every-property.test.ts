@@ -1,5 +1,6 @@
 // A property that has never failed could be `true`. Every shipped property must therefore be the expected violation of
 // a configuration, be violated by a seeded bug in also-violated.ts, or catch an edit in one of the tables.
+
 import type { Model } from "synod";
 import * as library from "synod/properties";
 import { expect, test } from "vitest";
@@ -9,6 +10,7 @@ import { lock } from "../../../starter/protocols/lock.ts";
 import { protocolFaults } from "../../deliberate-faults/protocols.ts";
 import { logFaults } from "../../deliberate-faults/replicated-log.ts";
 import { logExtensionFaults } from "../../deliberate-faults/replicated-log-extensions.ts";
+import { breakingLemmas } from "../commands/paxos-bugs.ts";
 import { edits } from "../commands/paxos-edits.ts";
 import { alsoViolated } from "./also-violated.ts";
 
@@ -27,6 +29,7 @@ test("every shipped property has a case in which it fails", () => {
     ...alsoViolated.map(([property]) => property),
     ...protocolFaults.map(({ property }) => property),
     ...GUARANTEES,
+    ...Object.keys(breakingLemmas),
     ...edits.map(({ violates }) => violates),
   ]);
   expect(names).toEqual(expect.arrayContaining(["log-matching", "validity", "mutual-exclusion"]));

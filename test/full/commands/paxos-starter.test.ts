@@ -1,5 +1,7 @@
 // The project of `synod init --paxos` tells unsafe changes of its protocol from safe ones.
+
 import { expect, test } from "vitest";
+import { blindBugs, breakingLemmas, knownBugs } from "../../e2e/commands/paxos-bugs.ts";
 import { applyEdits, edits, withQuorums } from "../../e2e/commands/paxos-edits.ts";
 import { paxosProject } from "../../e2e/commands/paxos-project.ts";
 import { holdsForMostSeeds, seedWhere } from "../../seeds.ts";
@@ -69,4 +71,11 @@ test("flexible quorums that intersect pass the check and the tests", async () =>
   const { synod, node } = await editedProject(withQuorums("promises: servers, votes: 1"));
   expect(synod("check", "--strict")).toMatchObject({ status: 0 });
   expect(node("vitest/vitest.mjs", "run")).toMatchObject({ status: 0 });
+});
+
+test.each(Object.entries(breakingLemmas))("the lemma %s fails for %s", async (lemma, bug) => {
+  const { changes = [] } = [...knownBugs, ...blindBugs].find(({ name }) => name === bug) ?? {};
+  const { synod } = await editedProject(...changes);
+  const { stdout } = synod("simulate", "paxos/drawn", "--seed", "1", "--shrink-time", "0", "--property", lemma);
+  expect(stdout).toContain(`✗ ${lemma} `);
 });
