@@ -5,20 +5,30 @@ import { paxosProject } from "../e2e/commands/paxos-project.ts";
 import { typeErrorsIn } from "../e2e/installed.ts";
 import { root } from "../started.ts";
 
-const RELEASE = "8647db45";
-
-test.each([RELEASE, "106f809a"])("that of %s has no type errors", async (release) => {
+test.each(["8647db45", "106f809a"])("that of %s has no type errors", async (release) => {
   const { folder } = await paxosProject(release);
   const options = { module: "nodenext", typeRoots: [join(root, "node_modules/@types")] };
   expect(typeErrorsIn(folder, options, ["paxos"])).toBe("");
 });
 
-test("passes a strict check", async () => {
-  const { synod } = await paxosProject(RELEASE);
-  expect(synod("check", "--strict")).toMatchObject({ status: 0, stdout: expect.stringContaining("4 held") });
+test.each([
+  ["8647db45", "4 held"],
+  ["106f809a", "6 held"],
+])("that of %s passes a strict check", async (release, summary) => {
+  const { synod } = await paxosProject(release);
+  expect(synod("check", "--strict")).toMatchObject({ status: 0, stdout: expect.stringContaining(summary) });
 });
 
-test("passes its own tests", async () => {
-  const { node } = await paxosProject(RELEASE);
-  expect(node("vitest/vitest.mjs", "run")).toMatchObject({ status: 0, stdout: expect.stringContaining("4 passed") });
+test("that of 106f809a passes the random runs of its job", async () => {
+  const { synod } = await paxosProject("106f809a");
+  const ran = synod("simulate", "paxos/drawn", "--seed", "1", "--runs", "128", "--strict");
+  expect(ran).toMatchObject({ status: 0, stdout: expect.stringContaining("no failure in 128 runs") });
+});
+
+test.each([
+  ["8647db45", "4 passed"],
+  ["106f809a", "5 passed"],
+])("that of %s passes its own tests", async (release, summary) => {
+  const { node } = await paxosProject(release);
+  expect(node("vitest/vitest.mjs", "run")).toMatchObject({ status: 0, stdout: expect.stringContaining(summary) });
 });
