@@ -17,9 +17,11 @@ import { PORTFOLIO } from "../simulate/strategies.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import { type CheckContext, type Goal, type Method, meets, SLICE } from "./context.ts";
 
+export const SEED = 1;
+
 const PLAN: Omit<Plan, "until"> = {
   purpose: "check",
-  seed: 1,
+  seed: SEED,
   strategy: PORTFOLIO,
   depth: DEFAULT_DEPTH,
   shard: { part: 1, of: 1 },
@@ -68,8 +70,8 @@ export class RandomRuns<State> implements Method {
   private readonly context: CheckContext;
   private readonly maxMemory: number;
 
-  constructor({ system, properties }: Subject<State>, goal: Goal, context: CheckContext, workers?: WorkerOptions) {
-    const subject = { system, properties: goal.isPart ? properties.filter(isEvaluable) : properties };
+  constructor(whole: Subject<State>, goal: Goal, context: CheckContext, workers?: WorkerOptions) {
+    const subject = goal.isPart ? { system: whole.system, properties: whole.properties.filter(isEvaluable) } : whole;
     this.driver = new Driver(subject, { ...PLAN, until: goal.until }, () => this.isOver());
     this.goal = goal;
     // A worker can build the model, but does not know the state in which its last stage begins.

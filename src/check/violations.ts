@@ -2,11 +2,14 @@
  * The violations that random runs or diagrams have found, whose traces need not be shortest. Each is announced as soon
  * as it has lost its needless events. The costly passes of the shrinker run only if they can still make a difference.
  */
+
 import { reproduced } from "../analysis/counterexample.ts";
 import type { Findings } from "../analysis/findings.ts";
 import type { Counterexample, PropertyResult } from "../analysis/result.ts";
 import { revised } from "../analysis/revised.ts";
+import { setToIn } from "../define/instances.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
+import { shrinkWithParameters } from "../shrink/drawn.ts";
 import { shrinkException } from "../shrink/exception.ts";
 import {
   counterexampleIn,
@@ -26,6 +29,9 @@ import type { CheckOptions } from "./options.ts";
 const FULL_EFFORT: Effort = { maxStates: 1000, maxSteps: 1_000_000 };
 /** Shrinking gets this many seconds even if the check has reached its time limit or was interrupted. */
 const GRACE = 1;
+
+/** An error in the shrinker must not replace a violation. */
+const ignore = () => undefined;
 
 /** A counterexample, and how much effort has gone into shrinking it. */
 interface Shortened {
@@ -144,8 +150,6 @@ export class Violations<State> {
 
   private async tryShrink(failure: Failure, effort: Effort): Promise<Shortened | undefined> {
     const options = { ...effort, ...limitsIn(this.context) };
-    // An error in the shrinker must not replace a violation.
-    const ignore = () => undefined;
     const found = await shrinkWith(this.model, failure, options, ignore).catch(ignore);
     return found && { counterexample: counterexampleIn(found), isShortest: found.isShortest, effort };
   }
@@ -159,6 +163,36 @@ export async function withShortTrace<State>(
 ): Promise<unknown> {
   const error = withTrace(model, thrown);
   if (!(error instanceof ModelError && thrown instanceof ThrownAfter && thrown.mayHaveDetours)) return error;
+  return await shrinkException(model, error, { ...FULL_EFFORT, ...limitsIn(context) });
+}
+
+/** Confirms and shrinks a failure in an instance of a model with draws. The result has its own parameters. */
+export async function shrunkInDraws(
+  model: Checkable,
+  instance: Checkable,
+  { property, schedule, loop }: MetFailure,
+  context: CheckContext,
+): Promise<Counterexample> {
+  const events = { ...resolved(instance.system.fresh(), schedule), loop };
+  const found = {
+    ...reproduced(instance.system.fresh(), propertyNamed(instance, property), events),
+    ...setToIn(instance),
+  };
+  const shrunk = await shrinkWithParameters(model, found, { ...FULL_EFFORT, ...limitsIn(context) }, ignore).catch(
+    ignore,
+  );
+  return shrunk === undefined ? found : counterexampleIn(shrunk);
+}
+
+/** Like `withShortTrace`, for an exception in a random run of such an instance. */
+export async function withShortTraceInDraws(
+  model: Checkable,
+  instance: Checkable,
+  thrown: unknown,
+  context: CheckContext,
+) {
+  const error = withTrace(instance, thrown);
+  if (!(error instanceof ModelError)) return error;
   return await shrinkException(model, error, { ...FULL_EFFORT, ...limitsIn(context) });
 }
 

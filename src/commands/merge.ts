@@ -115,11 +115,21 @@ function answerIn(outcomes: readonly ShardOutcome[]): Answer {
     if (retried.get(each.path)?.outcome !== "fails") retried.set(each.path, each);
   const result = merged(runs.map((run) => run.result) as [SimulationResult, ...SimulationResult[]]);
   const all = withSavedRuns(result, [...retried.values()]);
-  const explanations = all.failures.flatMap(({ run, counterexample: { property } }) => {
-    const isIn = ({ failures }: SimulationResult) =>
-      failures.some((each) => each.run === run && each.counterexample.property === property);
-    const known = runs.find((each) => isIn(each.result))?.explanations?.get(property);
-    return known === undefined ? [] : [[property, known] as const];
-  });
-  return { result: all, retried: [...retried.values()], explanations: new Map(explanations) };
+  /** Takes a detail of each failure from the shard that found it. */
+  function fromFinders<Detail>(detailsOf: (answer: Answer) => ReadonlyMap<string, Detail> | undefined) {
+    const details = all.failures.flatMap(({ run, counterexample: { property } }) => {
+      const finder = runs.find(({ result: { failures } }) =>
+        failures.some((each) => each.run === run && each.counterexample.property === property),
+      );
+      const detail = finder && detailsOf(finder)?.get(property);
+      return detail === undefined ? [] : [[property, detail] as const];
+    });
+    return new Map(details);
+  }
+  return {
+    result: all,
+    retried: [...retried.values()],
+    explanations: fromFinders(({ explanations }) => explanations),
+    pictures: fromFinders(({ pictures }) => pictures),
+  };
 }

@@ -116,7 +116,7 @@ export async function traceNamed(command: string, folder: string, options: Optio
   const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with));
   const whole: Checkable = { ...model({ ...trace.parameters, ...options.set }), name: trace.model };
   requireAdded(whole, trace, options);
-  return { path, file, with: options.with, trace, whole, subject: subjectOf(whole, trace) };
+  return { path, file, with: options.with, trace, model, whole, subject: subjectOf(whole, trace) };
 }
 
 /** Throws SYN002 if the trace needs a property that was added with `--with`, and that is now missing. */

@@ -2,10 +2,12 @@
  * `synod shrink`: searches for a shorter trace with the same failure and saves it in `--out`. The original trace is not
  * modified.
  */
+
 import { basename, join, resolve } from "node:path";
 import { count, plural, seconds } from "../base/numbers.ts";
 import { lookingAt } from "../base/running.ts";
 import { check } from "../check/check.ts";
+import { instanceOf } from "../define/instances.ts";
 import { withFinalProperties } from "../define/property-list.ts";
 import { reasonOf } from "../errors.ts";
 import { replayJson } from "../report/json.ts";
@@ -13,23 +15,29 @@ import { shrinkingErrorText, wordsOf } from "../report/parts/failure.ts";
 import { printable } from "../report/parts/layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
 import { replayLine, traceOf } from "../report/trace/trace-of.ts";
+import { shrinkWithParameters } from "../shrink/drawn.ts";
 import { shrinkThrowing } from "../shrink/exception.ts";
-import { type ShrinkOptions, type Shrunk, shrinkWith, TIME } from "../shrink/shrink.ts";
+import { type ShrinkOptions, type Shrunk, TIME } from "../shrink/shrink.ts";
+import { digestOf } from "../trace/encoding.ts";
 import { reevaluate } from "../trace/exception.ts";
 import { textOfEvents } from "../trace/retrace.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
+import { sameValue } from "../values/value.ts";
 import { awaitSignal, EXIT, exitBy } from "./cli/exit.ts";
 import type { Options } from "./cli/options.ts";
 import { layoutOf, type Terminal } from "./cli/terminal.ts";
+import { drawingOfTrace } from "./loading/drawn-traces.ts";
 import { compared, type NamedTrace, traceNamed } from "./replay.ts";
+import { hasBetterTrace } from "./session/better-trace.ts";
 import { pictureOfTrace, savePage } from "./session/traces.ts";
 
 export async function shrinkCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, signal, stdout, stderr } = terminal;
   const named = await traceNamed("shrink", folder, options);
-  const { trace, whole, subject } = named;
+  const { trace } = named;
   const { model, property, verdict } = trace;
-  const { parameters, changed } = subject.model;
+  const failure = { ...trace, parameters: named.whole.parameters };
+  const configured = { ...(drawingOfTrace(named.model, failure, options.set) ?? named.whole), name: model };
   lookingAt(model, options.limits.time ?? TIME);
   const limits: ShrinkOptions = {
     ...options.limits,
@@ -43,8 +51,10 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   };
   const shrunk =
     verdict === "violated"
-      ? await shrinkWith(withFinalProperties(whole), trace, limits, note)
-      : await shrinkThrowing(whole, trace, limits);
+      ? await shrinkWithParameters(configured, failure, { ...limits, subjectOf: withFinalProperties }, note)
+      : await shrinkThrowing(configured, failure, limits);
+  const whole = instanceOf(configured, shrunk?.parameters ?? failure.parameters);
+  const { parameters, changed } = whole;
   const layout = layoutOf(terminal, options);
   if (shrunk === undefined) {
     await requireGone(named, signal, options);
@@ -55,15 +65,19 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
     return EXIT.held;
   }
   const shorter = shorterTrace(named, shrunk);
-  const path = join(options.out, "traces", basename(named.path).replace(/(\.shrunk)?(\.json)?$/, ".shrunk.json"));
-  const isNew = textOfEvents(shrunk) !== textOfEvents(trace);
+  const usual = join(options.out, "traces", basename(named.path).replace(/(\.shrunk)?(\.json)?$/, ".shrunk.json"));
+  const isNew = textOfEvents(shrunk) !== textOfEvents(trace) || !sameValue(parameters, failure.parameters);
+  const isTaken = isNew && hasBetterTrace(resolve(folder, usual), configured, shorter);
+  const path = isTaken ? usual.replace(/shrunk\.json$/, `${digestOf(textOfEvents(shrunk))}.shrunk.json`) : usual;
+  const remark = isTaken ? `${usual} has fewer steps or lower bounds, and was not replaced` : "";
   if (isNew) writeTrace(resolve(folder, path), shorter);
   await awaitSignal(signal);
   const failed = verdict === "violated" ? EXIT.violated : EXIT.error;
   const exitCode = shrunk.stoppedBy === "interrupted" ? exitBy(signal.reason) : failed;
   const replay = isNew ? replayLine(terminal.invocationOf("replay"), path, named) : undefined;
   const plain = pictureOfTrace(() => whole, shorter, shrunk.steps);
-  const drawn = plain && (await compared(plain, terminal, options, named, { initial: shrunk.initial, run: shrunk }));
+  const drawn =
+    plain && (await compared(plain, terminal, options, { ...named, whole }, { initial: shrunk.initial, run: shrunk }));
   const picture = drawn && isNew ? savePage(folder, path, { ...drawn, replay }) : undefined;
   if (!options.isText) {
     if (error !== undefined) stderr.write(`warning: ${printable(shrinkingErrorText(error))}\n`);
@@ -72,7 +86,6 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
     return exitCode;
   }
   const { subject: about, verb } = wordsOf(verdict, shrunk.property);
-  const before = shrunk.steps.length < shrunk.before ? `down from ${count(shrunk.before)}` : "same length as before";
   const effort = `${plural(shrunk.tries, "schedule")} tried in ${seconds(shrunk.seconds)}`;
   const view: TraceView = {
     ...shrunk,
@@ -80,12 +93,17 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
     mark: "✗",
     property: about,
     model,
-    ending: `${verb}${lengthText(shrunk)}, ${before}`,
-    notes: [effort, certaintyOf(shrunk), shrinkingErrorText(error), briefSettings({ parameters, changed })],
+    ending: `${verb}${lengthText(shrunk)}, ${changeText(shrunk)}`,
+    notes: [effort, certaintyOf(shrunk), shrinkingErrorText(error), briefSettings({ parameters, changed }), remark],
     commands: { replay, page: picture },
   };
   stdout.write(`${traceText(view, layout)}\n`);
   return exitCode;
+}
+
+function changeText({ steps, before }: Shrunk): string {
+  if (steps.length === before) return "same length as before";
+  return steps.length < before ? `down from ${count(before)}` : `up from ${count(before)}, but with fewer nodes`;
 }
 
 /** The limits, in states and seconds, of the search that confirms that a failure is gone. */

@@ -31,12 +31,25 @@ export interface Draws<Built> extends Domain {
   build(combination: Settings): Built;
 }
 
+/** The combinations of parameter values that a simulation has drawn. */
+export interface DrawsResult {
+  /** The number of draws. A combination may be drawn more than once. */
+  readonly count: number;
+  /** For each drawn parameter, the number of runs with each of its values, which may be 0. */
+  readonly parameters: readonly {
+    readonly name: string;
+    readonly values: readonly { readonly value: ParameterValue; readonly runs: number }[];
+  }[];
+}
+
 /** The fields of a configuration that determine its values. */
 interface Drawing {
   readonly set?: Partial<Settings>;
   readonly draw?: Draw;
   where?(values: Settings): boolean;
 }
+
+export const HOW_TO_DRAW = "With --draw, write name=3,5 or name=3..5, and repeat the option for each parameter.";
 
 /** The limit on the values of one parameter. */
 const MOST_VALUES = 1000;
@@ -76,18 +89,19 @@ export function drawing<Built extends object>(
 export function valuesToDraw(model: string, parameters: Parameters, draw: Draw): Domain["values"] {
   requireKind(`${model}: draw`, draw, "an object");
   const entries = Object.entries(draw).map(([name, given]) => {
-    const parse = (value: ParameterValue) => resolveParameters(model, parameters, { [name]: value })[name];
-    const values = listed(`${model}: ${name}`, given).map(parse) as ParameterValue[];
+    const parse = (value: ParameterValue) => resolveParameters(model, parameters, { [name]: value }, HOW_TO_DRAW)[name];
+    const values = listedValues(`${model}: ${name}`, given).map(parse) as ParameterValue[];
     // Strings have no size, so the author's order decides.
     return [name, values.some((value) => typeof value === "string") ? values : values.sort((a, b) => +a - +b)];
   });
   return Object.fromEntries(entries);
 }
 
-function listed(what: string, given: unknown): readonly ParameterValue[] {
+/** Returns the values of an array or a range. Throws SYN004 if there are none, or too many. */
+export function listedValues(what: string, given: unknown): readonly ParameterValue[] {
   const refusal = (problem: string) =>
     new SynodError("badParameter", `${what} cannot be drawn from ${problem}`, {
-      hint: "Give an array such as [3, 5], or a range such as { min: 3, max: 5 }. With --draw, write 3,5 or 3..5.",
+      hint: `Give an array such as [3, 5], or a range such as { min: 3, max: 5 }. ${HOW_TO_DRAW}`,
     });
   if (!Array.isArray(given) && !isRange(given)) throw refusal(whatIs(given));
   const length = Array.isArray(given) ? given.length : given.max - given.min + 1;

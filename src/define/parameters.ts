@@ -38,9 +38,14 @@ export interface SetTo {
 
 /**
  * Parses the given parameter values, which may be strings, and fills in the defaults. Throws SYN003 for an unknown name
- * and SYN004 for an invalid value.
+ * and SYN004 for an invalid value. `advice` is added to the hint of the latter.
  */
-export function resolveParameters<P extends Parameters>(model: string, parameters: P, given: Settings): Values<P> {
+export function resolveParameters<P extends Parameters>(
+  model: string,
+  parameters: P,
+  given: Settings,
+  advice?: string,
+): Values<P> {
   requireKind(`${model}: the parameters argument`, given, "an object");
   const defaults = Object.entries(parameters).map(([name, parameter]) => [name, parameter.default]);
   const values = Object.entries(given).map(([name, value]) => {
@@ -50,10 +55,16 @@ export function resolveParameters<P extends Parameters>(model: string, parameter
     const accepted = String(value) === String(parameter.default) ? parameter.default : parameter.parse(String(value));
     if (accepted !== undefined) return [name, value === undefined ? parameter.default : accepted];
     throw new SynodError("badParameter", `${model}: ${name} cannot be ${JSON.stringify(value)}`, {
-      hint: `${name} accepts ${parameter.accepts}.`,
+      hint: `${name} accepts ${parameter.accepts}. ${advice ?? adviceOnSeveral(name, value)}`.trim(),
     });
   });
   return Object.fromEntries([...defaults, ...values]) as Values<P>;
+}
+
+/** A range or a list is probably meant to be drawn. */
+function adviceOnSeveral(name: string, value: ParameterValue): string {
+  if (typeof value !== "string" || !/\d(?:\.{2,}|-)\d|,/.test(value)) return "";
+  return `To try several values, use synod simulate with --draw ${name}=3..5 or --draw ${name}=3,5.`;
 }
 
 /** Returns the values that differ from their defaults. */

@@ -1,7 +1,7 @@
 /** Describes the parameter values that a simulation has drawn. */
 import { plural } from "../base/numbers.ts";
+import type { DrawsResult } from "../define/draws.ts";
 import type { ParameterValue } from "../define/parameters.ts";
-import type { DrawsResult } from "../simulate/draws/tally.ts";
 import { printable } from "./parts/layout.ts";
 
 /** Returns an empty string if nothing was drawn. */

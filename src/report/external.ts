@@ -1,7 +1,10 @@
 /** Says what a search with limited external events has covered. */
+
 import { isSafety } from "../analysis/conclusion.ts";
 import type { CheckResult, ExternalResult } from "../analysis/result.ts";
 import { count, plural, sum } from "../base/numbers.ts";
+import { combinationText } from "../define/draws.ts";
+import { drawnText, neverDrawnText } from "./draws.ts";
 import { present, printable } from "./parts/layout.ts";
 
 const MEANING = "timeouts, actions, and faults of nodes or links";
@@ -18,11 +21,15 @@ export function scopeText(external: ExternalResult, level = external.level ?? ex
 
 /** Returns the words that follow those in a pass. */
 export function beyondText(result: CheckResult): string {
-  const { isWhole, runs } = result.external ?? {};
-  if (isWhole) return ", and in the whole model";
-  const sampled = runs === undefined ? "" : `, and in ${plural(runs.runs, "random run")}`;
+  const { isWhole, drawn } = result.external ?? {};
+  if (isWhole && drawn === undefined) return ", and in the whole model";
+  const runs = randomRunsIn(result);
+  const bounds = drawn === undefined ? "" : " with the bounds of the trace";
+  const sampled = bounds + (runs === 0 ? "" : `, and in ${plural(runs, "random run")}`);
   return skipsLiveness(result) ? `${sampled}; ${NO_LIVENESS}` : sampled;
 }
+
+const randomRunsIn = ({ external }: CheckResult) => (external?.runs?.runs ?? 0) + (external?.drawn?.runs ?? 0);
 
 const NO_LIVENESS = "liveness not checked";
 
@@ -32,7 +39,7 @@ export const skipsLiveness = ({ external, properties }: CheckResult) =>
 /** Returns the same for the line that counts the passes, which is all that `--quiet` shows of them. */
 export function beyondAllText(results: readonly CheckResult[]): string {
   const held = results.filter(({ verdict }) => verdict === "held");
-  const runs = sum(held.map(({ external }) => external?.runs?.runs ?? 0));
+  const runs = sum(held.map(randomRunsIn));
   const sampled = runs === 0 ? "" : ` and in ${plural(runs, "random run")}`;
   return held.some(skipsLiveness) ? `${sampled} (${NO_LIVENESS})` : sampled;
 }
@@ -43,7 +50,17 @@ export function coveredText(external: ExternalResult): string {
   if (level === null) return "";
   const except =
     sampled === undefined ? "" : `, for all safety properties except ${printable(sampled.join(", "), 600)}`;
-  return runsText(external, level) + except;
+  return runsText(external, level) + except + boundsText(external);
+}
+
+function boundsText({ drawn }: ExternalResult): string {
+  if (drawn === undefined) return "";
+  const { searched, runs, draws } = drawn;
+  return present(
+    `, but only with ${printable(combinationText(searched), 600)}`,
+    runs > 0 && `no failure in ${plural(runs, "random run")} of ${drawnText(draws)}`,
+    neverDrawnText(draws),
+  ).join("; ");
 }
 
 export const TOO_LARGE_TO_RECOVER =
@@ -56,8 +73,9 @@ export function sampledText({ runs }: ExternalResult): string {
     : `left to random runs: not violated in ${plural(runs.runs, "run")}`;
 }
 
-function runsText({ near, events, hasAllRuns, isWhole }: ExternalResult, level: number): string {
-  const more = hasAllRuns ? ", which includes every run" : isWhole ? ", and then the whole model" : "";
+function runsText({ near, events, hasAllRuns, isWhole, drawn }: ExternalResult, level: number): string {
+  const rest = drawn === undefined ? "the whole model" : "all other runs";
+  const more = hasAllRuns ? ", which includes every run" : isWhole ? `, and then ${rest}` : "";
   if (!near)
     return `searched every run with at most ${plural(level, "external event")} (${MEANING})${more || ", and no other"}`;
   const added = level === 0 ? "none added" : `up to ${count(level)} added anywhere`;

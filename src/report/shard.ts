@@ -2,6 +2,7 @@
  * The shard file format read by `synod merge`. A file contains complete results, so every report can be generated on
  * another machine without the models. Format version 2 must remain readable.
  */
+
 import { statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { PACKAGE } from "../base/site.ts";
@@ -9,6 +10,7 @@ import { textIn } from "../base/text-in.ts";
 import { errorFrom, SynodError } from "../errors.ts";
 import { decoded, parsed, replacer, sha256 } from "../trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../trace/exception.ts";
+import type { DrawnOrigin } from "../trace/trace-file.ts";
 import { isObject } from "../values/value.ts";
 import { writable } from "./json.ts";
 import type { MutantsRun } from "./mutants/run.ts";
@@ -33,6 +35,7 @@ export interface Whole {
     readonly name: string;
     readonly file: string | undefined;
     readonly with?: readonly string[] | undefined;
+    readonly drawn?: DrawnOrigin | undefined;
   }[];
   /** The options that affect the results. */
   readonly asked: object;
@@ -85,8 +88,8 @@ export function shardText(
 ): string {
   const found = outcomes.map((outcome): ShardOutcome => {
     if (isFound(outcome)) {
-      const { result, explanations } = outcome;
-      const retried = "gone" in outcome ? { gone: outcome.gone } : { retried: outcome.retried };
+      const { result, explanations, pictures } = outcome;
+      const retried = "gone" in outcome ? { gone: outcome.gone } : { retried: outcome.retried, pictures };
       return { result, explanations, ...retried } as Answer;
     }
     const { error, exception } = outcome;

@@ -125,7 +125,7 @@ class DrawnShrinker {
       if (lowest === undefined || nodesIn(lowest) >= nodesIn(best.instance)) continue;
       const values = { ...generous, [name]: lowest.parameters[name]! };
       const instance = (canDraw(model.draws!, values) && instanceOrNothing(model, values)) || lowest;
-      const found = await this.findFailure(instance, () => this.deadline.left.time <= reserve);
+      const found = await this.findFailure(instance, () => this.deadline.left.time < reserve);
       const other = found && (await this.shortened(found, QUICK_EFFORT));
       if (other === undefined || nodesIn(other.instance) >= nodesIn(best.instance)) continue;
       best = other;

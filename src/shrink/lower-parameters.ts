@@ -1,8 +1,8 @@
 /**
- * Moves a run of a model with drawn parameters to lower values. Only combinations that could have been drawn are tried,
+ * Moves a run of a model with drawn parameters to lower values. Only values that could have been drawn are tried,
  * because the model claims nothing about others.
  */
-import { canDraw } from "../define/draws.ts";
+import { combinationIn } from "../define/draws.ts";
 import { type Address, numberOf, roleOf } from "../define/event.ts";
 import { instanceOf } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
@@ -34,8 +34,11 @@ export function* lowerInstances<State>(model: Checkable<State>, from: Settings, 
   const { draws } = model;
   if (draws === undefined) return;
   const all = [...new Set(draws.values[name])];
-  const position = Math.max(0, all.indexOf(from[name]!));
-  const lower = all.slice(0, position).filter((value) => canDraw(draws, { ...from, [name]: value }));
+  const current = from[name]!;
+  // A saved run may have a value that is no longer drawn.
+  const lower = all
+    .filter((value, at) => (typeof value === "string" ? at < all.indexOf(current) : value < current))
+    .filter((value) => draws.allows(combinationIn(draws, { ...from, [name]: value })));
   for (let at = 0; at < lower.length; at += at < LOWEST ? 1 : Math.ceil((lower.length - at) / 2)) {
     const instance = instanceOrNothing(model, { ...from, [name]: lower[at]! });
     if (instance !== undefined) yield instance;

@@ -2,9 +2,9 @@
 
 import type { CommonResult, Counterexample, Inconclusive, PropertyResult, WitnessResult } from "../analysis/result.ts";
 import { sum } from "../base/numbers.ts";
+import type { DrawsResult } from "../define/draws.ts";
 import type { LimitKind } from "../engine/limits.ts";
 import type { CoverageResult } from "./coverage.ts";
-import type { DrawsResult } from "./draws/tally.ts";
 
 /**
  * - `violated`: some run violated a property.

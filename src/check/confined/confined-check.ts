@@ -1,7 +1,9 @@
 /**
- * The course of a check with `near` or `external`. It replays the trace and searches the first levels, and then goes
- * through `STAGES`. Whenever all runs have been searched, the verdict is that of an ordinary check.
+ * The course of a check with `near` or `external`. It replays the trace, tries other draws if the trace was drawn,
+ * searches the first levels, and then goes through `STAGES`. Whenever all runs have been searched, the verdict is that
+ * of an ordinary check.
  */
+
 import { hasLostTrace } from "../../analysis/conclusion.ts";
 import { type Findings, withReached } from "../../analysis/findings.ts";
 import type { ExternalResult } from "../../analysis/result.ts";
@@ -17,6 +19,7 @@ import {
   Levels,
   withoutPasses,
 } from "./levels.ts";
+import { type SampledDraws, sampleOtherDraws } from "./other-draws.ts";
 import { findingsOfReplay } from "./replay.ts";
 import { BRIEF, sample, searchBriefly, withSignsOfLife } from "./whole-model.ts";
 
@@ -49,6 +52,7 @@ interface Course<State> {
   readonly findings: ConfinedFindings;
   /** The random runs of the whole model, once they have ended without a violation. */
   readonly runs?: RandomRuns<State>;
+  readonly draws?: SampledDraws | undefined;
 }
 
 interface Stage {
@@ -74,10 +78,13 @@ const STAGES: readonly Stage[] = [
 export async function checkConfined<State>(check: ConfinedCheck<State>): Promise<Findings> {
   const replayed = findingsOfReplay(check);
   if (replayed !== undefined) return replayed;
-  let course = await searchFirstLevels(check);
+  // The draws come first, because a level may never finish.
+  const draws = check.scope.otherDraws && (await sampleOtherDraws(check, check.scope.otherDraws));
+  if (draws !== undefined && "external" in draws) return draws;
+  let course: Course<State> = { ...(await searchFirstLevels(check)), draws };
   for (const { after, when, run } of STAGES)
     if (after.includes(outcomeOf(course.findings)) && (when?.(course) ?? true)) course = await run(course);
-  const findings = withRuns(course);
+  const findings = withDraws(withRuns(course), course);
   const stoppedBy = check.scope.mustFinish ? check.context.deadline() : undefined;
   if (stoppedBy === undefined || outcomeOf(findings) === "settled") return findings;
   return { ...withoutPasses(findings), stoppedBy };
@@ -162,9 +169,10 @@ async function sampleWholeModel<State>(course: Course<State>): Promise<Course<St
 
 /** Looks for the witnesses and actions that neither the level nor the random runs have reached. */
 async function seekSignsOfLife<State>(course: Course<State>): Promise<Course<State>> {
-  const { check, findings, runs } = course;
+  const { check, runs, draws } = course;
+  const findings = draws === undefined ? course.findings : withReached(course.findings, draws);
   const found = await withSignsOfLife(check, runs === undefined ? findings : withReached(findings, runs));
-  return { ...course, findings: { ...found, external: findings.external } };
+  return { ...course, findings: { ...found, external: course.findings.external } };
 }
 
 function withRuns<State>({ check, findings, runs }: Course<State>): ConfinedFindings {
@@ -175,6 +183,16 @@ function withRuns<State>({ check, findings, runs }: Course<State>): ConfinedFind
     warnings: [...findings.warnings, ...warnings],
     external: { ...findings.external, ...(guided && { runs: guided }) },
   };
+}
+
+/** The bounds of the trace may be too small for a witness or an action, so it suffices that some draw reaches it. */
+function withDraws<State>(findings: ConfinedFindings, { draws }: Course<State>): ConfinedFindings {
+  if (draws === undefined) return findings;
+  const { drawn, warnings } = draws;
+  const external = { ...findings.external, drawn };
+  const all = { ...withReached(findings, draws), warnings: [...findings.warnings, ...warnings], external };
+  if (draws.stoppedBy === undefined || hasFailure(findings)) return all;
+  return { ...withoutPasses(all), external, stoppedBy: draws.stoppedBy };
 }
 
 function resultsOf<State>(runs: RandomRuns<State>, { scope }: ConfinedCheck<State>) {

@@ -11,13 +11,23 @@ import { withWaiting } from "./waiting.ts";
 
 /** If the trace itself still fails, returns that violation without searching. */
 export function findingsOfReplay<State>(check: ConfinedCheck<State>): ConfinedFindings | undefined {
-  const { model, scope, goal, context } = check;
+  const { scope, goal } = check;
   const { near } = scope;
   if (near === undefined || !meets(goal, [near.property])) return undefined;
   const same = failureOf(check, near);
   const saved = same && { ...same, ...(near.path !== undefined && { saved: near.path }) };
   const counterexample = saved ?? failureAfterWaiting(check, near);
   if (counterexample === undefined) return undefined;
+  const findings = findingsWithoutSearch(check, counterexample);
+  return { ...findings, external: { ...findings.external, isReplay: true } };
+}
+
+/** Returns the findings of a check that has a counterexample before its first level. */
+export function findingsWithoutSearch<State>(
+  check: ConfinedCheck<State>,
+  counterexample: Counterexample,
+): ConfinedFindings {
+  const { model, scope, goal, context } = check;
   const unstarted = new ExplicitRun(model, goal, context);
   unstarted.stop("interrupted");
   const findings = unstarted.findings();
@@ -26,7 +36,7 @@ export function findingsOfReplay<State>(check: ConfinedCheck<State>): ConfinedFi
       ? revised(each, { status: "violated", counterexample, isShortest: false })
       : each,
   );
-  const outcome = { level: null, searched: 0, neverEnabled: [], isReplay: true } as const;
+  const outcome = { level: null, searched: 0, neverEnabled: [] };
   return { ...findings, properties, covered: [], external: { ...describeScope(scope, model), ...outcome } };
 }
 

@@ -4,8 +4,10 @@ import { resolve } from "node:path";
 import type { ExternalResult } from "../../analysis/result.ts";
 import { withText } from "../../base/shell.ts";
 import { warning } from "../../base/warning.ts";
+import type { Domain } from "../../define/draws.ts";
 import type { Event } from "../../define/event.ts";
 import { externalEventsIn } from "../../define/external.ts";
+import { instanceOf } from "../../define/instances.ts";
 import type { Checkable } from "../../define/model.ts";
 import { needsNoContinuation, type Property } from "../../define/property.ts";
 import { SECOND } from "../../engine/costs.ts";
@@ -25,6 +27,7 @@ export interface NearRun extends Events, Pick<Trace, "property" | "verdict" | "w
   readonly path?: string;
   /** The name of the model that the run was found in, if it is known. */
   readonly model?: string;
+  readonly parameters?: Trace["parameters"];
 }
 
 export interface Scope {
@@ -36,6 +39,14 @@ export interface Scope {
   readonly allowances: Allowances;
   /** Set if the user has not chosen the time limit, so that a check which it cuts short must not pass. */
   readonly mustFinish?: boolean;
+  readonly otherDraws?: OtherDraws | undefined;
+}
+
+/** The configuration from which the parameters of the trace were drawn, and the work for its random runs. */
+export interface OtherDraws {
+  readonly model: Checkable;
+  readonly domain: Domain;
+  readonly work: number;
 }
 
 interface Allowances {
@@ -71,8 +82,18 @@ export function scopeFrom<State>(
   if (near === undefined && external === undefined) return undefined;
   if (external !== undefined && !(Number.isInteger(external) && external >= 0 && external <= MOST_EXTERNAL))
     throw new SynodError("badDefinition", `\`external\` must be a whole number from 0 to ${MOST_EXTERNAL}`);
-  const run = near === undefined ? undefined : withPresentProperty(runFrom(near, folder), whole);
+  const given = near === undefined ? undefined : runFrom(near, folder);
+  const run = given && withPresentProperty(given, instanceNear(given, whole));
   return scopeOf(run, external, allowancesFor(effort, time, external));
+}
+
+/** If a model draws parameters and the run has values for them, returns the instance with those. */
+export function instanceNear<State>({ parameters }: NearRun, model: Checkable<State>): Checkable<State> {
+  return parameters === undefined ? model : instanceOf(model, { ...model.parameters, ...parameters });
+}
+
+export function withOtherDraws(scope: Scope, model: Checkable | undefined, work = scope.allowances.runs ?? 0): Scope {
+  return model?.draws === undefined ? scope : { ...scope, otherDraws: { model, domain: model.draws, work } };
 }
 
 function allowancesFor(effort: Effort, time: number, level: number | undefined): Allowances {

@@ -51,7 +51,8 @@ export async function withSignsOfLife<State>(check: ConfinedCheck<State>, level:
   return withReached(searched, runs);
 }
 
-async function play<State>(check: ConfinedCheck<State>, runs: RandomRuns<State>, isEnough: () => boolean) {
+/** Makes runs until they are enough or have found a violation. Throws what the model throws in them. */
+export async function play<State>(check: ConfinedCheck<State>, runs: RandomRuns<State>, isEnough: () => boolean) {
   const { model, goal, context } = check;
   // Progress is reported as that of a search, which has no states here.
   const { search } = new ExplicitRun(model, goal, context);

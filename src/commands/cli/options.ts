@@ -3,12 +3,11 @@
 import { isDeepStrictEqual, parseArgs } from "node:util";
 import { warning } from "../../base/warning.ts";
 import { ENGINES, MOST_EXTERNAL } from "../../check/options.ts";
-import type { Draw } from "../../define/draws.ts";
 import { suggestion } from "../../define/names.ts";
-import type { SetTo } from "../../define/parameters.ts";
 import { SynodError } from "../../errors.ts";
 import { SEEDS } from "../../simulate/random.ts";
 import { COUNT, MEMORY, TIME, valueReader } from "./quantity.ts";
+import { drawIn, settingsIn } from "./settings.ts";
 
 export const COMMAND_NAMES = [
   "check",
@@ -81,8 +80,6 @@ function onlyTrace(given: Given, name: string): string | undefined {
   return last(given);
 }
 
-const settings = (given: Given): SetTo["parameters"] =>
-  Object.fromEntries(given.map((text) => assignment("--set", text)));
 const reporters = (given: Given): string[] => names(lastOr("text")(given).split(","));
 
 const EVERY = COMMAND_NAMES.join(" ");
@@ -156,8 +153,8 @@ const LIMITS = {
 
 /** All options, in the order in which the help lists them. */
 const OPTIONS = {
-  set: option("--set name=value", "override a parameter (repeatable)", BUILDING, settings),
-  draw: option("--draw name=values", "draw a parameter, as in servers=3..5 or 3,5 (repeatable)", "simulate", draws),
+  set: option("--set name=value", "override a parameter (repeatable)", BUILDING, settingsIn),
+  draw: option("--draw name=values", "draw a parameter, as in servers=3..5 or 3,5 (repeatable)", "simulate", drawIn),
   with: option("--with FILE", "add the properties that a file exports (repeatable)", ADDING, names),
   properties: option("--property NAME", "check only this property, plus witnesses (repeatable)", EVALUATING, names),
   from: option("--from WITNESS", "start counting at this witness", "costs", last, "the initial state"),
@@ -215,26 +212,6 @@ const OPTIONS = {
   verbose: option("--verbose", "print more detail, including stack traces", EVERY, isGiven),
   noColor: option("--no-color", "disable colours, like NO_COLOR", EVERY, isGiven),
 };
-
-function draws(given: Given): Draw {
-  const all = given.map((text) => assignment("--draw", text));
-  const repeated = all.find(([name], at) => all.findIndex(([other]) => other === name) < at);
-  if (repeated !== undefined) throw new SynodError("badParameter", `--draw is given twice for ${repeated[0]}`);
-  return Object.fromEntries(all.map(([name, values]) => [name, valuesIn(values)]));
-}
-
-/** Reads a range, or a comma-separated list. */
-function valuesIn(text: string): NonNullable<Draw[string]> {
-  const [, min, max] = /^(-?\d+)\.\.(-?\d+)$/.exec(text) ?? [];
-  if (min !== undefined) return { min: Number(min), max: Number(max) };
-  return text === "" ? [] : names(text.split(","));
-}
-
-function assignment(flag: string, text: string): [string, string] {
-  const at = text.indexOf("=");
-  if (at > 0) return [text.slice(0, at).trim(), text.slice(at + 1).trim()];
-  throw new SynodError("badParameter", `${flag} takes name=value, not ${JSON.stringify(text)}`);
-}
 
 /**
  * These options affect results, so a command that does not support one must reject it. Other unsupported options are

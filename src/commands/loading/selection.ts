@@ -6,6 +6,7 @@ import { drawing } from "../../define/draws.ts";
 import { instanceOf } from "../../define/instances.ts";
 import { addedTo, type Checkable, type Model, withWarnings } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
+import { resolveParameters, type Settings } from "../../define/parameters.ts";
 import { SynodError } from "../../errors.ts";
 import { Urn } from "../../simulate/draws/sequence.ts";
 import { Random } from "../../simulate/random.ts";
@@ -14,6 +15,7 @@ import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { partsOf, type Word } from "../cli/model-argument.ts";
 import type { Options } from "../cli/options.ts";
 import { additionsIn, leftOutOf, nothingAdded, withAdditions } from "./additions.ts";
+import { drawingOf, drawingOfTrace, drawnOriginOf, valuesOfOwnTrace } from "./drawn-traces.ts";
 import { loadModels, modelNamed } from "./models.ts";
 import { settingThatAdds } from "./other-settings.ts";
 
@@ -40,6 +42,14 @@ export interface Chosen {
   readonly settingFor?: (property: string) => Options["set"] | undefined;
   /** Set if this is not a configuration to search, but a saved failure to replay. */
   readonly replays?: SavedFailure;
+  /** What its traces record about its draws. */
+  readonly drawn?: Trace["drawn"];
+  /** Builds the model with the given values of all parameters, and with all of its properties. */
+  readonly buildWith?: (values: Settings) => Checkable;
+  /** If a trace was found in its draws, returns the function that builds the model in which to replay it. */
+  readonly builderOfOwn?: (trace: Trace) => (() => Checkable) | undefined;
+  /** If it has the parameters of a trace that was drawn, builds the model that makes such draws. */
+  readonly buildDraws?: () => Checkable | undefined;
 }
 
 /**
@@ -193,14 +203,25 @@ async function chosenNear(folder: string, options: Options, path: string): Promi
   const isAsked = (entry: Entry) => isOwn(entry) || named.length === words.length || !named.some(isOwn);
   const entries = named.filter(isAsked);
   const chosen = entries.map((entry) => {
-    const name = nameAmong(entries, entry, folder);
-    const drawn = Object.entries(trace.parameters).filter(([each]) => configurationOf(entry)?.draw?.[each]);
-    if (entry.configuration !== undefined)
-      return chosenFrom(entry, name, { ...options, set: { ...Object.fromEntries(drawn), ...options.set } });
-    const set = { ...changedIn(trace, entry.model), ...options.set };
-    return chosenFrom(entry, isOwn(entry) && entries.length === 1 ? trace.model : name, { ...options, set });
+    const hasNameOfTrace = entry.configuration === undefined && isOwn(entry) && entries.length === 1;
+    return chosenForTrace(entry, hasNameOfTrace ? trace.model : nameAmong(entries, entry, folder), trace, options);
   });
   return properties.length === 0 ? chosen : withOnly(chosen, properties);
+}
+
+/** A configuration that is named takes only the values that it draws from the trace. */
+function chosenForTrace(entry: Entry, name: string, trace: Trace, options: Options): Chosen {
+  const { model } = entry;
+  const own = configurationOf(entry);
+  const usual = resolveParameters(name, model.parameters, { ...own?.set } as Settings);
+  const drawn = Object.keys(own?.draw ?? {}).map((each) => [each, trace.parameters[each] ?? usual[each]]);
+  const values = own === undefined ? changedIn(trace, model) : Object.fromEntries(drawn);
+  const chosen = chosenFrom(entry, name, { ...options, set: { ...values, ...options.set } });
+  const draws = own === undefined ? drawingOfTrace(model, trace, options.set) : drawingOf(model, own, options.set);
+  if (draws === undefined) return chosen;
+  const overrides = own === undefined ? trace.drawn?.overrides : undefined;
+  const buildDraws = () => ({ ...draws, name });
+  return { ...chosen, buildDraws, drawn: drawnOriginOf(model, buildDraws(), overrides ?? {}) };
 }
 
 /** Throws SYN001 if a trace's model is in a file of its own, which is never loaded merely because a trace names it. */
@@ -277,6 +298,7 @@ function chosenFrom(entry: Entry, name: string, options: Options): Chosen {
   const added = options.with.length > 0 && { with: options.with };
   const settingFor = (property: string) =>
     settingThatAdds(property, model.parameters, (change) => build(entry, { ...set, ...change }));
+  const buildWith = (values: Settings) => ({ ...build(entry, values), name });
   const chosen = {
     name,
     file,
@@ -284,11 +306,18 @@ function chosenFrom(entry: Entry, name: string, options: Options): Chosen {
     about,
     words,
     settingFor,
+    buildWith,
+    builderOfOwn(trace: Trace) {
+      const values = valuesOfOwnTrace(model, configurationOf(entry), set, trace);
+      return values && (() => buildWith(values));
+    },
     build: () => ({ ...buildDrawing(entry, set, draw), name }),
   };
   try {
-    const { parameters, definedAt, addedAt, draws } = chosen.build();
-    return { ...chosen, outline: { name, parameters, definedAt, addedAt, ...(draws && { draws }) } };
+    const built = chosen.build();
+    const { parameters, definedAt, addedAt, draws } = built;
+    const outline = { name, parameters, definedAt, addedAt, ...(draws && { draws }) };
+    return { ...chosen, outline, drawn: drawnOriginOf(model, built, draw) };
   } catch (failure) {
     if (failure instanceof SynodError && (failure.kind === "badParameter" || failure.kind === "unknownOption"))
       throw failure;

@@ -8,7 +8,7 @@ import { uncoveredBy } from "../../analysis/stale-traces.ts";
 import { lookingAt } from "../../base/running.ts";
 import { Allowance } from "../../check/allowance.ts";
 import { checkWithin } from "../../check/check.ts";
-import { requireDecided, type Scope, scopeFrom, scopeOf } from "../../check/confined/scope.ts";
+import { requireDecided, type Scope, scopeFrom, scopeOf, withOtherDraws } from "../../check/confined/scope.ts";
 import type { CheckOptions } from "../../check/options.ts";
 import type { Checkable } from "../../define/model.ts";
 import { needsNoContinuation } from "../../define/property.ts";
@@ -16,14 +16,20 @@ import { SECOND } from "../../engine/costs.ts";
 import type { Checked } from "../../report/run.ts";
 import type { SavedFailure, Surroundings } from "../../trace/saved.ts";
 import type { Options } from "../cli/options.ts";
-import type { Chosen } from "../loading/selection.ts";
+import { type Chosen, narrowed } from "../loading/selection.ts";
 
 /** Resolves `--near` and `--external`. Throws SYN002 and SYN006 if the search could not answer what is asked. */
 export function requestedScope(options: Options, folder: string, model: Checkable, chosen: Chosen): Scope | undefined {
   const scope = scopeFrom({ ...options, ...options.limits }, chosen.whole?.() ?? model, folder);
   const named = model.properties.filter(({ name }) => options.properties.includes(name));
-  if (scope !== undefined) requireDecided(named, options);
-  return scope;
+  if (scope === undefined) return undefined;
+  requireDecided(named, options);
+  return withOtherDraws(scope, drawsOf(chosen, options.properties));
+}
+
+function drawsOf({ buildDraws }: Chosen, properties: readonly string[]): Checkable | undefined {
+  const model = buildDraws?.();
+  return model && properties.length > 0 ? narrowed(model, properties) : model;
 }
 
 /** The work for the surroundings of one saved failure, and for those of all saved failures of a configuration. */
@@ -39,7 +45,7 @@ type Answer = Pick<Checked, "result" | "gone">;
  */
 export async function withSurroundings(
   answer: Answer,
-  { name, build }: Chosen,
+  { name, build, buildDraws }: Chosen,
   saved: readonly SavedFailure[],
   options: CheckOptions,
 ): Promise<Answer> {
@@ -52,8 +58,10 @@ export async function withSurroundings(
   let { gone } = answer;
   for (const { path, trace } of guarded) {
     if (options.signal?.aborted) break;
-    const allowance = new Allowance(Math.min(FOR_ONE, FOR_ALL / guarded.length));
-    const scope = scopeOf({ ...trace, path }, undefined, { first: allowance, higher: allowance });
+    const work = Math.min(FOR_ONE, FOR_ALL / guarded.length);
+    const allowance = new Allowance(work);
+    const levels = scopeOf({ ...trace, path }, undefined, { first: allowance, higher: allowance });
+    const scope = withOtherDraws(levels, buildDraws?.(), work / 2);
     const time = Math.max(0, end - performance.now() / 1000);
     const result = await checkWithin(model, { ...options, time }, scope);
     const hasFailed = result.verdict === "violated" || knowsViolationWithoutTrace(result);

@@ -10,6 +10,7 @@ import { Abandoned, pollingWith } from "../../base/long-work.ts";
 import { isAskedToEnd } from "../../base/running.ts";
 import type { CheckOptions } from "../../check/options.ts";
 import { isEvaluating } from "../../define/evaluate.ts";
+import { setToIn } from "../../define/instances.ts";
 import type { Checkable, Model } from "../../define/model.ts";
 import { exceededSince, type Limits, limitsFrom } from "../../engine/limits.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
@@ -18,6 +19,7 @@ import { namesOnlyIn, renamedParameters } from "../../trace/renamed.ts";
 import { baseOf, isAbout, KEPT, type Retried, retriedOn, type SavedFailure, savedIn } from "../../trace/saved.ts";
 import { partsOf, type Word } from "../cli/model-argument.ts";
 import type { Options } from "../cli/options.ts";
+import { drawingOfTrace } from "../loading/drawn-traces.ts";
 import { type Chosen, type Entry, narrowed, placeOf } from "../loading/selection.ts";
 import { withSurroundings } from "./near.ts";
 import { savedOf } from "./traces.ts";
@@ -34,8 +36,37 @@ export function retriedFor(
   own: readonly SavedFailure[],
   options: Options,
 ): Retried[] {
+  return selectedAmong(own, options, () => retriedOn(model, own, chosen.whole?.()));
+}
+
+/** Like `retriedFor`, but also replays the failures of the configuration's earlier draws, which it may not make now. */
+export function retriedForRuns(chosen: Chosen, model: Checkable, own: readonly SavedFailure[], options: Options) {
+  const whole = chosen.whole?.();
+  const replay = (saved: SavedFailure) => {
+    const build = isAbout(saved.trace, model) ? undefined : chosen.builderOfOwn?.(saved.trace);
+    return build === undefined ? retriedOn(model, [saved], whole) : retriedWith(build, saved, options);
+  };
+  return selectedAmong(own, options, () => own.flatMap(replay));
+}
+
+function retriedWith(build: () => Checkable, saved: SavedFailure, { properties }: Options): Retried[] {
+  const { path, trace } = saved;
+  let whole: Checkable;
+  try {
+    whole = build();
+  } catch (thrown) {
+    return [{ path, property: trace.property, outcome: "lost", reason: reasonOf(thrown), missing: ACCEPTING_MODEL }];
+  }
+  const model = properties.length === 0 ? whole : narrowed(whole, properties);
+  const retried = retriedOn(model, [{ path, trace: { ...trace, parameters: whole.parameters } }], whole);
+  return retried.map((each) => (each.outcome === "fails" ? { ...each, ...setToIn(whole) } : each));
+}
+
+const ACCEPTING_MODEL = "a model that accepts its parameters";
+
+function selectedAmong(own: readonly SavedFailure[], options: Options, replay: () => Retried[]): Retried[] {
   const selected = own.filter((each) => isSelected(each, options)).map(({ path }) => path);
-  return withinLimits(options.limits, () => retriedOn(model, own, chosen.whole?.())).filter(
+  return withinLimits(options.limits, replay).filter(
     ({ outcome, path }) => outcome === "fails" || selected.includes(path),
   );
 }
@@ -109,11 +140,22 @@ export function replaysFor(
     const about = [model.about, "a saved failure"] as const;
     const added = options.with.length > 0 && { with: options.with };
     const build = () => ({ ...builtFor(model, isInDoubt ? completed : guessed), name });
-    const entry = { name, file, ...added, about, replays, build };
-    if (isSelected(saved, options)) return entry;
+    const entry = { name, file, ...added, about, replays, build, drawn: trace.drawn };
+    if (isSelected(saved, options)) return { ...entry, ...drawsBehind(model, trace, name) };
     const narrow = { ...entry, build: () => narrowed(build(), options.properties) };
     return failsUnderNewName(build, replays, options) ? narrow : [];
   });
+}
+
+/** Lets the search around a drawn failure go beyond the bounds of its trace. */
+function drawsBehind(model: Model, trace: SavedFailure["trace"], name: string): Partial<Chosen> {
+  return {
+    buildWith: (values) => ({ ...model(values), name }),
+    buildDraws() {
+      const draws = drawingOfTrace(model, trace, {});
+      return draws && { ...draws, name };
+    },
+  };
 }
 
 /** Returns whether the property of a saved failure is gone, and its run violates one that `--property` names. */
@@ -191,7 +233,7 @@ export async function replayed(chosen: Chosen, saved: SavedFailure, options: Che
   } catch (thrown) {
     if (!(thrown instanceof SynodError) || !["badParameter", "unknownModel"].includes(thrown.kind)) throw thrown;
     const model = `the model ${baseOf(trace.model)}${trace.file === undefined ? "" : ` in ${trace.file}`}`;
-    const missing = thrown.kind === "unknownModel" ? model : "a model that accepts its parameters";
+    const missing = thrown.kind === "unknownModel" ? model : ACCEPTING_MODEL;
     return warned(conclude({ parameters: trace.parameters }, lost(reasonOf(thrown), missing)));
   }
 }

@@ -101,6 +101,7 @@ class Session {
       options,
       // Use `all`, so that a shard with one configuration writes the same pages as an unsharded check.
       isSingle: all.length === 1,
+      shard: command === "simulate" && options.shard?.of !== 1 ? options.shard?.part : undefined,
       keepFailure: keep?.keepFailure,
       canWrite: () => !this.cannotWrite,
       warn: (line) => this.printer.warning(line),
@@ -289,6 +290,7 @@ function savedFailures({ terminal, options, all }: Job, fail: (thrown: unknown) 
   if ((shard?.part ?? 1) > 1) return saved;
   // A simulation leaves these to `synod check`, which gives each a result of its own.
   for (const { path, trace } of unreplayedAmong(saved, all, folder, options)) {
+    if (all.some(({ builderOfOwn }) => builderOfOwn?.(trace) !== undefined)) continue;
     const why = `${printable(path)} was not replayed: no configuration matches its model and parameters.`;
     note([why], `  replay: ${replayLine(terminal.invocationOf("replay"), path, trace)}`);
   }

@@ -24,7 +24,7 @@ export function shardReporter(
   if (shard === undefined) return [];
   const { part, of } = shard;
   const file = shardFileName(command, part, of);
-  const names = all.map((each) => ({ name: each.name, file: each.file, with: each.with }));
+  const names = all.map((each) => ({ name: each.name, file: each.file, with: each.with, drawn: each.drawn }));
   const share = chosen.map((each) => all.indexOf(each));
   const whole = { part, share, of, all: names, asked: { set, properties, near, external, ...limits } };
   const extent = command === "check" ? `: ${share.length} of ${plural(all.length, "configuration")}` : "";

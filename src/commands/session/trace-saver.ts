@@ -1,8 +1,8 @@
 /** Saves the trace and HTML page of each failure in the `--out` folder and, with `--save`, in `traces/`. */
 
+import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Counterexample } from "../../analysis/result.ts";
-import { instanceOf } from "../../define/instances.ts";
 import { accountOf, shortestText, undecidedRunsIn } from "../../report/account.ts";
 import type { Explanation, Picture } from "../../report/page/picture.ts";
 import { present } from "../../report/parts/layout.ts";
@@ -32,13 +32,15 @@ import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { Chosen } from "../loading/selection.ts";
 import type { Comparison } from "../revision/comparison.ts";
-import { originOf, pictureOfTrace, savePage } from "./traces.ts";
+import { modelOfTrace, originOf, pictureOfTrace, savePage } from "./traces.ts";
 
 interface SaverContext {
   readonly terminal: Terminal;
   readonly options: Options;
   /** Whether the command selected only one configuration, counting those of other shards. */
   readonly isSingle: boolean;
+  /** The number of this shard, if other shards run the same configurations. It becomes a part of the file names. */
+  readonly shard: number | undefined;
   /** Keeps a failure as a regression test. Undefined without `--save`. */
   readonly keepFailure: typeof keepFailure | undefined;
   /** Whether files can still be written. After one write error, no more are attempted. */
@@ -84,7 +86,7 @@ export class TraceSaver {
   }
 
   /** Saves the failures in a result, and returns their files keyed by property. */
-  async saveFailures(chosen: Chosen, { result, explanations }: Answer): Promise<FilesByProperty> {
+  async saveFailures(chosen: Chosen, { result, explanations, pictures }: Answer): Promise<FilesByProperty> {
     const { terminal, options } = this.context;
     // The HTML overview links to the page of every run.
     const hasPage = this.isShownInFull(result) || options.reporters.includes("html");
@@ -95,7 +97,7 @@ export class TraceSaver {
       const origin = { ...originOf(terminal.folder, chosen), random };
       const files = await this.save(chosen, traceOf(result, counterexample, origin), counterexample.steps, {
         isKept:
-          counterexample.parameters === undefined &&
+          (counterexample.parameters === undefined || random === undefined) &&
           counterexample.property !== result.expected &&
           (counterexample.saved === undefined || isOfNear),
         hasPage,
@@ -113,7 +115,7 @@ export class TraceSaver {
       traces: byProperty(saved, (files) => files.trace),
       replays: byProperty(saved, (files) => files.replay),
       kept: byProperty(saved, (files) => files.kept),
-      pictures: byProperty(saved, (files) => files.picture),
+      pictures: byProperty(saved, (files) => files.picture ?? this.ifPresent(pictures?.get(files.property))),
       explanations: explanations ?? byProperty(saved, (files) => files.explanation),
     };
   }
@@ -142,8 +144,9 @@ export class TraceSaver {
     const withFiles = async (failure: ShownFailure): Promise<ShownFailure> => {
       const { shrunk } = failure;
       if (shrunk === undefined) return failure;
-      // A merged result has no model, so it keeps the explanation from its shard.
-      const { trace, replay, picture, explanation = shrunk.explanation } = await filesOf(failure, shrunk);
+      // A merged result has no model, so it keeps the page and the explanation from its shard.
+      const files = await filesOf(failure, shrunk);
+      const { trace, replay, picture = this.ifPresent(shrunk.picture), explanation = shrunk.explanation } = files;
       return { ...failure, shrunk: { ...shrunk, trace, replay, picture, explanation } };
     };
     const failures: ShownFailure[] = [];
@@ -204,10 +207,20 @@ export class TraceSaver {
     await this.comparison?.end();
   }
 
+  /** The pages of the shards may not have been copied to the machine that merges them. */
+  private ifPresent(path: string | undefined): string | undefined {
+    return path !== undefined && existsSync(resolve(this.context.terminal.folder, path)) ? path : undefined;
+  }
+
+  private get shardSuffix(): string | undefined {
+    const { shard } = this.context;
+    return shard === undefined ? undefined : `shard-${shard}`;
+  }
+
   /** Returns the path of the regression test, or undefined without `--save`. */
-  private keep({ build }: Chosen, trace: Trace): string | undefined {
+  private keep(chosen: Chosen, trace: Trace): string | undefined {
     const { terminal, keepFailure } = this.context;
-    const kept = keepFailure?.(resolve(terminal.folder, KEPT), instanceOf(build(), trace.parameters), trace);
+    const kept = keepFailure?.(resolve(terminal.folder, KEPT), modelOfTrace(chosen, trace), trace, this.shardSuffix);
     return kept && join(KEPT, kept.name);
   }
 
@@ -225,19 +238,16 @@ export class TraceSaver {
     steps: readonly ReplayedStep[],
     { isKept, hasPage, isCompared, isShrunk, ...notes }: SaveOptions,
   ): Promise<SavedFiles> {
-    const { build, whole = build } = chosen;
     const { terminal, options, canWrite, onWriteError } = this.context;
     const { folder } = terminal;
-    const drawn = hasPage
-      ? pictureOfTrace(() => instanceOf(whole(), trace.parameters), trace, steps, notes)
-      : undefined;
+    const drawn = hasPage ? pictureOfTrace(() => modelOfTrace(chosen, trace), trace, steps, notes) : undefined;
     const picture = drawn && isCompared ? await this.addComparison(drawn, chosen, trace) : drawn;
     const files: SavedFiles = { property: trace.property, explanation: picture?.explanation };
     if (!canWrite()) return files;
     try {
       // The suffixes keep the traces of random runs from replacing those of a search, and protect that of `--near`.
       const near = options.near !== undefined && `near-${digestOf(textOfEvents(trace))}`;
-      const suffixes = present(trace.random && "random", isShrunk && "shrunk", near);
+      const suffixes = present(this.shardSuffix, trace.random && "random", isShrunk && "shrunk", near);
       const { replays } = chosen;
       const name = replays ? basename(replays.path) : traceFileName(trace.model, trace.property, ...suffixes);
       const path = join(options.out, "traces", name);

@@ -1,7 +1,9 @@
 /** Helpers for the trace files and HTML pages of failures in the `--out` folder. */
+
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { replayBehind } from "../../analysis/counterexample.ts";
+import { instanceOf } from "../../define/instances.ts";
 import type { Checkable } from "../../define/model.ts";
 import { pageOf } from "../../report/page/page.ts";
 import type { Picture } from "../../report/page/picture.ts";
@@ -11,13 +13,21 @@ import { type ReplayedStep, replay } from "../../trace/replay.ts";
 import type { SavedFailure } from "../../trace/saved.ts";
 import { withoutExceptions } from "../../trace/throwing.ts";
 import { type Files, type Trace, writeWhole } from "../../trace/trace-file.ts";
+import { sameValue } from "../../values/value.ts";
 import { type Chosen, placeOf } from "../loading/selection.ts";
 
-/** Returns the files of the model and of its added properties, in the form in which traces record them. */
-export const originOf = (folder: string, chosen: Files): Files => ({
+/** Returns the files of the model and of its added properties, and its draws, as traces record them. */
+export const originOf = (folder: string, chosen: Chosen): Files & Pick<Trace, "drawn"> => ({
   file: chosen.file && placeOf(folder, chosen.file),
   with: chosen.with?.map((file) => placeOf(folder, file)),
+  drawn: chosen.drawn,
 });
+
+/** Returns the model in which a trace of a configuration takes place, with all of its properties. */
+export function modelOfTrace({ build, whole = build, buildWith }: Chosen, { parameters }: Trace): Checkable {
+  const model = instanceOf(whole(), parameters);
+  return buildWith === undefined || sameValue(model.parameters, parameters) ? model : buildWith(parameters);
+}
 
 /**
  * Filters out the failures of models in other files, which may have the same name. A failure whose file no longer

@@ -90,6 +90,8 @@ function notesOn(result: Result, { counterexample, random, shrunk }: Failure): s
   if (result.replayOf !== undefined) return [`saved in ${saved}, and replayed with its parameters`];
   const { external } = result;
   if (external?.isReplay && saved === external.trace) return [foundText(external)];
+  if (external?.isBeyond && counterexample.parameters !== undefined)
+    return [`found in the draws of the configuration, by ${guidedText(result)}`, shortestText(result, counterexample)];
   const { isShortest } = result.properties.find(({ name }) => name === counterexample.property) ?? {};
   const isSampled = isShortest === false && result.guided !== undefined;
   const states = result.zones === undefined ? statesText(result) : `${statesText(result)} (${zonesText(result)})`;

@@ -8,7 +8,7 @@ import { type Files, fileName, savedSteps, type Trace, versionOf } from "../../t
 import { writable } from "../json.ts";
 import { type ErrorData, type Result, TOOL } from "../run.ts";
 
-type Origin = Files & Pick<Trace, "random">;
+type Origin = Files & Pick<Trace, "random" | "drawn">;
 
 export function traceOf(
   { name, parameters }: Pick<Result, "name" | "parameters">,

@@ -1,0 +1,76 @@
+/**
+ * Random runs of the configuration from which a trace was drawn. The levels have the bounds of the trace, which
+ * shrinking has lowered to the least that the old bug needs. What an incomplete fix leaves of it usually needs more.
+ */
+import type { DrawnRuns } from "../../analysis/result.ts";
+import { combinationIn, type Domain } from "../../define/draws.ts";
+import { instanceOf } from "../../define/instances.ts";
+import type { Checkable } from "../../define/model.ts";
+import { DrawSequence } from "../../simulate/draws/sequence.ts";
+import { addedTallies, tallyOf } from "../../simulate/draws/tally.ts";
+import { ROUND } from "../../simulate/runner.ts";
+import { RandomRuns, SEED } from "../random-runs.ts";
+import { shrunkInDraws, withShortTraceInDraws } from "../violations.ts";
+import type { ConfinedCheck, ConfinedFindings } from "./levels.ts";
+import { findingsWithoutSearch } from "./replay.ts";
+import type { OtherDraws } from "./scope.ts";
+import { play } from "./whole-model.ts";
+
+/** Building an instance is not counted as work, so a tiny model gets about as many runs as a default simulation. */
+const MOST_RUNS = 4 * ROUND;
+/** The share of a time limit that these runs may use. */
+const SHARE_OF_TIME = 1 / 3;
+
+/** What the runs have covered without a violation. */
+export interface SampledDraws extends Pick<RandomRuns<unknown>, "reached" | "exercised"> {
+  readonly drawn: DrawnRuns;
+  readonly warnings: readonly string[];
+  /** The limit that ended the runs before they had used their share. */
+  readonly stoppedBy: ConfinedFindings["stoppedBy"];
+}
+
+/** Returns either what the runs have covered, or the findings of the whole check if one of them fails. */
+export async function sampleOtherDraws<State>(
+  check: ConfinedCheck<State>,
+  { model, domain, work }: OtherDraws,
+): Promise<SampledDraws | ConfinedFindings> {
+  const { goal, context } = check;
+  const runs = new RandomRuns(model, { until: goal.until }, context);
+  const reserved = (1 - SHARE_OF_TIME) * context.limits().time;
+  const isSpent = () => Number.isFinite(work) && (runs.work >= work || runs.extent.runs >= MOST_RUNS);
+  const isEnough = () => isSpent() || context.limits().time < reserved;
+  const sequence = new DrawSequence(domain, SEED);
+  const instanceIn = (run: number): Checkable => instanceOf(model, sequence.combinationFor(run));
+  try {
+    await play(check, runs, isEnough);
+  } catch (thrown) {
+    if (runs.exception === undefined) throw thrown;
+    throw await withShortTraceInDraws(model, instanceIn(runs.extent.runs - 1), thrown, context);
+  }
+  const { failures, guided, warnings } = runs.outcome("abandoned");
+  const failure = failures.find(({ property }) => goal.until?.includes(property) ?? true);
+  if (failure !== undefined) {
+    const counterexample = await shrunkInDraws(model, instanceIn(failure.run), failure, context);
+    const instance = instanceOf(model, counterexample.parameters);
+    const findings = findingsWithoutSearch({ ...check, model: instance }, counterexample);
+    return { ...findings, ...(guided && { guided }), external: { ...findings.external, missing: [], isBeyond: true } };
+  }
+  const drawn = {
+    ...(guided ?? { seed: SEED, runs: 0, steps: 0 }),
+    searched: combinationIn(domain, check.model.parameters),
+    draws: tallyOfRuns(domain, sequence, guided?.runs ?? 0),
+  };
+  // Apart from a deadline, only a lack of memory ends the runs early.
+  const stoppedBy = context.deadline() ?? (isEnough() ? undefined : "memory");
+  return { drawn, warnings, stoppedBy, reached: runs.reached, exercised: runs.exercised };
+}
+
+function tallyOfRuns(domain: Domain, sequence: DrawSequence, runs: number) {
+  let tally = tallyOf(domain);
+  for (let first = 0, next = 0; first < runs; first = next) {
+    const combination = sequence.combinationFor(first);
+    while (next < runs && sequence.combinationFor(next) === combination) next++;
+    tally = addedTallies(tally, tallyOf(domain, combination, next - first));
+  }
+  return tally;
+}
