@@ -13,6 +13,7 @@ import type { SetTo } from "../define/parameters.ts";
 import { always, isEvaluable, isLiveness, type Property, step } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { reasonOf, SynodError } from "../errors.ts";
+import { hintOnFreezing } from "../values/frozen-drafts.ts";
 import { describeEvent } from "./describe.ts";
 import { withHistory } from "./history.ts";
 import { choicesIn } from "./interpret.ts";
@@ -115,7 +116,7 @@ function named(thrown: unknown, { steps, property }: ExceptionRun): SynodError {
   const step = last === undefined ? "the model" : describeEvent(last.shown);
   const who = property === undefined ? step : `property ${property}`;
   const kind = property === undefined ? "reducerThrew" : "propertyThrew";
-  return new SynodError(kind, `${who} threw: ${reasonOf(thrown)}`, { cause: thrown });
+  return new SynodError(kind, `${who} threw: ${reasonOf(thrown)}`, { ...hintOnFreezing(thrown), cause: thrown });
 }
 
 /**

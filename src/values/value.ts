@@ -3,8 +3,9 @@
  * and Sets of them. Two values are equal if and only if their canonical strings are equal. Anything else (functions,
  * NaN, class instances, dates, cycles) has no canonical string and causes an error that gives the path to it.
  */
-import { isDraftable } from "immer";
+import { isDraft, isDraftable } from "immer";
 import { SynodError } from "../errors.ts";
+import { FROZEN_DRAFT } from "./frozen-drafts.ts";
 
 /** TypeScript has no plain-data type that accepts interfaces, so values are validated at run time when first seen. */
 export type Value = unknown;
@@ -40,6 +41,7 @@ function shapeOfObject(value: object, path: Path): Shape {
   if (prototype === Map.prototype) return "map";
   if (prototype === Set.prototype) return "set";
   const name = value.constructor?.name ?? "a class";
+  if (isDraft(value)) throw notAValue(`an instance of ${name}`, path, FROZEN_DRAFT);
   const isBuiltIn = name in globalThis && Reflect.get(globalThis, name) === value.constructor;
   throw notAValue(`an instance of ${name}`, path, isBuiltIn ? PLAIN_DATA : `${PLAIN_DATA} ${FOR_CLASSES}`);
 }

@@ -82,6 +82,8 @@ export function imageOfCopy(value: object): Image {
 /** Returns the present image of an image's object, which is the same one if nothing was touched. Throws likewise. */
 export function refreshed(image: Image): Image {
   const { kind, live, parts } = image;
+  // A reducer may freeze an object, as a nested `produce` does, and then its parts cannot be replaced with copies.
+  if (!Object.isExtensible(live)) return imageOfCopy(live);
   if (kind === RECORD) return withRefreshedFields(image);
   if (isIntact(image)) return image;
   if (kind === ARRAY) return imageOfItems(live as Value[], parts);

@@ -4,6 +4,7 @@ import { types } from "node:util";
 import { Abandoned } from "../../base/long-work.ts";
 import { during } from "../../base/running.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
+import { hintOnFreezing } from "../frozen-drafts.ts";
 import { withPlainClones } from "./structured-clone.ts";
 
 /** Matches V8's messages for mutating a frozen object, and the message in freeze.ts for a frozen Map or Set. */
@@ -39,7 +40,7 @@ export function callUserCode<T>(
     // The message is the only way to tell that a TypeError came from mutating a frozen object.
     if (thrown instanceof TypeError && MUTATION.test(thrown.message))
       throw new SynodError("mutation", `${what} changes ${frozen}: ${plain(reason)}`, { hint, cause: thrown });
-    throw new SynodError(kind, `${what} threw: ${reason}`, { cause: thrown });
+    throw new SynodError(kind, `${what} threw: ${reason}`, { ...hintOnFreezing(thrown), cause: thrown });
   }
 }
 
