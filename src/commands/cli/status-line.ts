@@ -81,7 +81,9 @@ function figuresOf(covered: Covered, elapsed: number): string {
   if ("runs" in covered) {
     const { runs, of, steps, states } = covered;
     const goal = of === undefined ? "" : ` of ${rough(of)}`;
-    return `${rough(runs)}${goal} runs  ${rough(steps / elapsed)} steps/s  ${rough(states)} states  ${usage}`;
+    // States are counted only when a round ends.
+    const counted = states === 0 ? "" : `  ${rough(states)} states`;
+    return `${rough(runs)}${goal} runs  ${rough(steps / elapsed)} steps/s${counted}  ${usage}`;
   }
   const { distinct, zones, frontier, depth, guided } = covered;
   const states = `${count(distinct)} states${zones === undefined ? "" : `  ${rough(zones)} zones`}`;

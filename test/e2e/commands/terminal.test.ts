@@ -79,6 +79,13 @@ test("reports a budget without effect once, during the search", () => {
   ]);
 });
 
+test("the progress of random runs has no count of states until there is one", () => {
+  const { terminal, written } = terminalWith({}, true);
+  const status = new StatusLine(terminal, false);
+  for (const states of [0, 7]) status.cover("raft", { runs: 13, of: 128, steps: 460, states }, 1 + states);
+  expect(written.map((line) => /\d+ states/.exec(line)?.[0])).toEqual([undefined, "7 states"]);
+});
+
 test("CI=false does not count as CI", () => {
   expect(halfMinute({ CI: "false" }, true).length).toBeGreaterThan(100);
 });
