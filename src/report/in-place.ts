@@ -18,7 +18,9 @@ export function inPlaceText(result: Result): string {
   if (inPlace === undefined)
     return wasAsked ? "no in-place runs: the model has no invariants, or does not support them" : "";
   const steps = isOfRuns(result) ? ` (${count(inPlace.steps)} of the steps)` : "";
-  return `plus ${plural(inPlace.runs, "in-place run")}${steps}, checked for invariants only`;
+  const hasRecovery = result.properties.some(({ isRecovery }) => isRecovery);
+  const scope = hasRecovery ? "invariants, and at most sampled for recovery" : "invariants only";
+  return `plus ${plural(inPlace.runs, "in-place run")}${steps}, checked for ${scope}`;
 }
 
 export const stoppedTrialsText = (result: Result): string => (runsIn(result)?.hasStoppedTrials ? STOPPED_TRIALS : "");

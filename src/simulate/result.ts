@@ -106,7 +106,7 @@ export interface SimulationResult extends CommonResult {
   readonly runs: number;
   /** The number of steps, including those of in-place runs. */
   readonly steps: number;
-  /** The in-place runs, if any. They come on top of `runs`, and are checked only for invariants and step properties. */
+  /** The in-place runs, if any. They come on top of `runs`, and check no witnesses or liveness properties. */
   readonly inPlace?: Extent;
   /** Set if a handler did not return from a trial step. The same seed may then give other runs. */
   readonly hasStoppedTrials?: true;
