@@ -20,7 +20,7 @@ import { withoutExceptions } from "../trace/throwing.ts";
 import { EXIT } from "./cli/exit.ts";
 import type { Options } from "./cli/options.ts";
 import { exceptionTrace, layoutOf, type Terminal } from "./cli/terminal.ts";
-import { compared, type NamedTrace, replayedFrom, traceNamed } from "./replay.ts";
+import { compared, type NamedTrace, replayedFrom, showIfUndecided, traceNamed } from "./replay.ts";
 
 const FORMATS = ["text", "html", "mermaid", "shiviz", "itf"] as const;
 type Format = (typeof FORMATS)[number];
@@ -38,6 +38,7 @@ export async function explainCommand(terminal: Terminal, options: Options): Prom
   } catch (failure) {
     if (failure instanceof SynodError && failure.kind === "stepNotEnabled")
       terminal.stdout.write(savedText(terminal, all, named, format));
+    if (format === "text") showIfUndecided(failure, named, terminal, all);
     throw failure;
   }
   return EXIT.held;

@@ -4,13 +4,16 @@
  */
 import { resolve } from "node:path";
 import { withText } from "../base/shell.ts";
+import { cutOffIn } from "../define/continuations.ts";
 import type { Checkable } from "../define/model.ts";
 import { isEvaluable } from "../define/property.ts";
+import { ignoringCutOffs } from "../define/undecided.ts";
 import { SynodError } from "../errors.ts";
 import { explanationOf } from "../report/explanation.ts";
 import { replayJson } from "../report/json.ts";
-import { type Replayed, replayText } from "../report/parts/failure.ts";
+import { type Replayed, replayText, undecidedText } from "../report/parts/failure.ts";
 import { present } from "../report/parts/layout.ts";
+import { briefSettings } from "../report/parts/trace-text.ts";
 import { nearLine } from "../report/trace/trace-of.ts";
 import { type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
 import { isDeparture, KEPT } from "../trace/saved.ts";
@@ -26,7 +29,7 @@ import { Comparison } from "./revision/comparison.ts";
 export async function replayCommand(terminal: Terminal, options: Options): Promise<number> {
   const named = await traceNamed("replay", terminal.folder, options);
   const nearCommand = nearCommandFor(named, terminal, options);
-  const reevaluated = reevaluatedWithHint(named, options, nearCommand);
+  const reevaluated = reevaluatedWithHint(named, terminal, options, nearCommand);
   if (reevaluated.exception !== undefined) throw reevaluated.exception;
   const replayed = replayedFrom(named, reevaluated);
   const exitCode = replayed.evidence === undefined ? EXIT.held : EXIT.violated;
@@ -45,18 +48,25 @@ function nearCommandFor(named: NamedTrace, terminal: Terminal, { set }: Options)
 }
 
 /** A fix usually makes a step of the trace impossible, so that error names the command too. */
-function reevaluatedWithHint(
-  { whole, subject, trace }: NamedTrace,
-  { limits }: Options,
-  nearCommand: string | undefined,
-) {
+function reevaluatedWithHint(named: NamedTrace, terminal: Terminal, options: Options, nearCommand: string | undefined) {
   try {
-    return reevaluate(whole, subject, trace, limits.maxStates);
+    return reevaluate(named.whole, named.subject, named.trace, options.limits.maxStates);
   } catch (thrown) {
+    if (options.isText) showIfUndecided(thrown, named, terminal, options);
     if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled" || nearCommand === undefined) throw thrown;
     const hint = present(`If a fix is the reason, confirm it with \`${nearCommand}\`.`, thrown.hint).join(" ");
     throw new SynodError(thrown.kind, thrown.message, { hint });
   }
+}
+
+/** Prints the run if its replay has thrown because a fault-free run was cut off. The error remains the verdict. */
+export function showIfUndecided(thrown: unknown, named: NamedTrace, terminal: Terminal, options: Options): void {
+  if (!(thrown instanceof SynodError) || cutOffIn(thrown) === undefined) return;
+  const { whole, subject, trace } = named;
+  const property = ignoringCutOffs(subject.property);
+  const { run, evidence } = reevaluate(whole, { ...subject, property }, trace, options.limits.maxStates);
+  const view = { ...run, evidence, property: property.name, model: whole.name, notes: [briefSettings(whole)] };
+  terminal.stdout.write(`${undecidedText(view, layoutOf(terminal, options))}\n`);
 }
 
 export function replayedFrom({ whole, subject, trace }: NamedTrace, { run, evidence }: Reevaluated): Replayed {

@@ -60,11 +60,11 @@ export function undecidedRunText({ result, replays }: Saved, run: Counterexample
   const { property, parameters, changed } = run;
   const notes = parameters === undefined ? [] : [briefSettings({ parameters, changed })];
   const commands = { replay: replays.get(property) };
-  return traceText(
-    { ...run, mark: "?", model: result.name, ending: `undecided ${lengthText(run)}`, notes, commands },
-    options,
-  );
+  return undecidedText({ ...run, model: result.name, notes, commands }, options);
 }
+
+export const undecidedText = (view: Omit<TraceView, "mark" | "ending">, options: Screen): string =>
+  traceText({ ...view, mark: "?", ending: `undecided ${lengthText(view)}` }, options);
 
 function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure | Shrinking): string {
   if (isShortest) return "no shorter trace exists";
