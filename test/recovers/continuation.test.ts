@@ -32,7 +32,7 @@ describe("once the faults are over", () => {
     expect(counterexample?.steps.map(({ event }) => event.kind)).toEqual(["lose"]);
     expect(counterexample?.evidence.details.continuation).toEqual([
       { title: "no fair step is enabled", lines: [] },
-      { title: "the nodes in the end:", lines: ["client 0: isDone false, attempts 0"] },
+      { title: "the nodes in the end:", lines: ["client 0: isDone false, attempts 0"], shorter: [] },
     ]);
   });
 

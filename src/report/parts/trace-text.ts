@@ -18,6 +18,7 @@ import type { Explanation } from "../page/picture.ts";
 import { abstractStepLines } from "./abstract-steps.ts";
 import type { Layout, Paint, Style } from "./layout.ts";
 import { columnsOf, fitted, flowed, indented, PAGE, padded, present, printable, widest, wrapped } from "./layout.ts";
+import { foldAt, mostVaried } from "./repetitions.ts";
 import type { ShownRuns } from "./shown-runs.ts";
 import { type Listed, leastRoomFor, sourceTexts, withSources } from "./source-lines.ts";
 
@@ -51,19 +52,25 @@ export interface Screen extends Layout {
   readonly shown?: ShownRuns;
 }
 
-/** How many of the last steps keep their changes, and how many lines each section after the trace keeps. */
+/** Every abridgement also folds repeated steps. */
 interface Abridgement {
+  /** How many of the last steps keep their changes. */
   readonly detailedSteps?: number;
+  /** How many lines a section after the trace keeps, unless it has shorter versions. */
   readonly lines: number;
+  /** The index of the shorter version. */
+  readonly version: number;
 }
 
-/** A failure of `recovers` has a trace, a loop and a state. These are tried in turn until it fits on a screen. */
+/**
+ * A failure of `recovers` has a trace, a loop and a state. These are tried in turn until it fits on a screen. The state
+ * shows why the run is stuck, so it is shortened last, and may overflow the screen.
+ */
 const ABRIDGEMENTS: readonly Abridgement[] = [
-  { lines: 8 },
-  { detailedSteps: 1, lines: 6 },
-  { detailedSteps: 1, lines: 4 },
-  { detailedSteps: 0, lines: 4 },
-  { detailedSteps: 0, lines: 3 },
+  { lines: 8, version: 0 },
+  { detailedSteps: 1, lines: 6, version: 0 },
+  { detailedSteps: 1, lines: 6, version: 1 },
+  { detailedSteps: 0, lines: 4, version: 1 },
 ];
 
 export function traceText(view: TraceView, options: Screen): string {
@@ -76,7 +83,7 @@ export function traceText(view: TraceView, options: Screen): string {
   const marked = [...breaks, ...(cause ? [cause] : []), { step: (loop ?? 0) + 1 }].flatMap(({ step }) => step ?? []);
   const title = flowed([`${mark} ${printable(property, 60)}`, printable(model), printable(ending)], " ", width - 2);
   const runWith = (abridgement?: Abridgement) => [
-    ...stepLines(steps, options, verbose ? undefined : marked, abridgement?.detailedSteps),
+    ...stepLines(steps, options, verbose ? undefined : marked, abridgement),
     ...(loop === undefined || steps.length === 0 ? [] : [repetitionText(steps.length, loop)]),
     ...abstractStepLines(evidence?.details, steps.length, options),
     ...afterwardsLines(afterwardsIn(evidence?.details), options, abridgement),
@@ -180,32 +187,41 @@ export function commandLines(purpose: string, command: string | undefined, width
   return line.length <= width ? [line] : [`    ${purpose}:`, command];
 }
 
-/** The maximum number of steps or nodes to show in a section after the trace, and of characters for each. */
+/** The maximum number of steps to show in a section after the trace, and of characters for each. */
 const AFTERWARDS = 12;
 const LONGEST_AFTERWARDS = 210;
+const LONGEST_ABRIDGED = 120;
 
 function afterwardsLines(sections: readonly Section[], layout: Layout, abridgement?: Abridgement): string[] {
   if (sections.length === 0) return [];
   if (abridgement === undefined) return ["", ...sections.flatMap((section) => sectionLines(section, layout))];
-  const abridged = sections.flatMap(({ title, lines, summary }) => {
-    if (summary !== undefined) return [`${title} ${summary}`];
-    const left = lines.length - abridgement.lines + 1;
-    return [title, ...(left > 1 ? lines.toSpliced(1, left, `… ${left} more`) : lines).map((line) => `  ${line}`)];
+  const abridged = sections.flatMap((section) => {
+    const { title, lines, summary, shorter } = section;
+    if (shorter !== undefined) return sectionLines(section, layout, abridgement.version);
+    const heading = `    ${fitted(printable(present(title, summary).join(" ")), layout.width - 4)}`;
+    if (summary !== undefined) return [heading];
+    const kept = mostVaried(lines, abridgement.lines);
+    return [heading, ...kept.flatMap((text) => itemLines(printable(text, LONGEST_ABRIDGED), layout.width))];
   });
-  const note = layout.style.dim("      (abridged; --verbose shows more)");
-  return [note, ...abridged.map((line) => `    ${fitted(printable(line), layout.width - 4)}`)];
+  return [layout.style.dim("      (abridged; --verbose shows more)"), ...abridged];
 }
 
-/** A long section loses its middle, since its end shows where the run gets stuck. */
-function sectionLines({ title, lines: all, summary }: Section, { width, verbose }: Layout): string[] {
+function sectionLines(section: Section, { width, verbose }: Layout, version = 0): string[] {
+  const { title, summary, shorter } = section;
   if (summary !== undefined && !verbose) return hanging(`${title} ${summary}`, width);
-  const left = all.length - AFTERWARDS;
-  const shown = left > 1 && !verbose ? all.toSpliced(AFTERWARDS / 4, left, `… ${left} more`) : all;
-  const lines = shown.flatMap((text) => {
-    const [first = "", ...rest] = wrapped(printable(text, LONGEST_AFTERWARDS), width - 8);
-    return [`      ${first}`, ...rest.map((line) => `        ${line}`)];
-  });
-  return [...hanging(title, width), ...lines];
+  const longest = shorter === undefined ? LONGEST_AFTERWARDS : Number.POSITIVE_INFINITY;
+  const texts = verbose ? section.lines : briefLines(section, version);
+  return [...hanging(title, width), ...texts.flatMap((text) => itemLines(printable(text, longest), width))];
+}
+
+const itemLines = (text: string, width: number): string[] =>
+  wrapped(text, width - 8).map((line, at) => `${at === 0 ? "      " : "        "}${line}`);
+
+/** A long list of steps loses its middle, since its end shows where the run gets stuck. */
+function briefLines({ lines, shorter }: Section, version: number): readonly string[] {
+  if (shorter !== undefined) return shorter[version] ?? lines;
+  const left = lines.length - AFTERWARDS;
+  return left > 1 ? lines.toSpliced(AFTERWARDS / 4, left, `… ${left} more`) : lines;
 }
 
 function repetitionText(steps: number, loop: number): string {
@@ -247,8 +263,9 @@ function stepLines(
   steps: readonly ReplayedStep[],
   layout: Layout,
   marked?: readonly number[],
-  detailed = steps.length,
+  abridgement?: Abridgement,
 ): string[] {
+  const detailed = abridgement?.detailedSteps ?? steps.length;
   const isWhole = marked === undefined || steps.length <= SCREEN;
   const faults = steps.filter(({ event }) => LASTING.includes(event.kind) || "lost" in event).slice(0, FAULTS);
   const isShown = steps.map(
@@ -265,20 +282,25 @@ function stepLines(
     if (at >= steps.length - detailed) return row;
     return { ...row, what: fitted(row.what, layout.width - columnsOf(row.start)), changes: [] };
   };
-  /** The rows to print, and the lengths of the gaps between them. */
-  const entries: (Row | number)[] = [];
+  /** The rows to print, and the descriptions of the gaps between them. */
+  const entries: (Row | string)[] = [];
   for (let at = 0; at < steps.length; ) {
+    const fold = abridgement && isWhole ? foldAt(steps, at, marked ?? []) : undefined;
+    if (fold !== undefined) {
+      entries.push(fold.text);
+      at += fold.length;
+    }
     const next = isShown.indexOf(true, at);
     const isGap = next - at >= FEWEST;
-    if (isGap) entries.push(next - at);
+    if (isGap) entries.push(`${next - at} steps (replay --verbose shows them)`);
     else entries.push(...steps.slice(at, next + 1).map((step, offset) => rowOf(step, at + offset)));
     at = isGap ? next : next + 1;
   }
-  const printed = entries.filter((entry) => typeof entry !== "number");
+  const printed = entries.filter((entry) => typeof entry !== "string");
   const column = columnFor(printed, layout);
   const listed = entries.map((entry): Listed => {
-    if (typeof entry !== "number") return { lines: linesOf(entry, column, layout), source: entry.source };
-    return { lines: [`${"…".padStart(NUMBER)}${GAP}${entry} steps (replay --verbose shows them)`] };
+    if (typeof entry !== "string") return { lines: linesOf(entry, column, layout), source: entry.source };
+    return { lines: [`${"…".padStart(NUMBER)}${GAP}${entry}`] };
   });
   const printedSteps = printed.map(({ step }) => step);
   return [...legendLines(printedSteps, layout), ...withSources(listed, layout)];

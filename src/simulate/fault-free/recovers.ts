@@ -218,9 +218,10 @@ function missFrom<State>(
   if (!tally.needsEvidence) return { evidence: UNEXPLAINED, cutOff };
 
   const run = trial.missedRun();
-  const { problem, isStuckForGood, stem, sections } = explain({ run, isGoal: goal.isMet, within, down, isUndecided });
   const missing = (state: State) => recovery.missing(state, down);
   const reason = missingIn({ name, missing }, continuation.stateAt(run.moment));
+  const miss = { run, isGoal: goal.isMet, within, down, isUndecided };
+  const { problem, isStuckForGood, stem, sections } = explain(miss, reason?.message);
   const evidence = {
     message: reason === undefined ? problem : `${problem}: ${reason.message}`,
     details: {

@@ -1,14 +1,14 @@
 /** Explains a synchronous run that has missed its goal. */
 import { memoised } from "../../base/memo.ts";
 import { count } from "../../base/numbers.ts";
-import { type Address, type Event, roleOf } from "../../define/event.ts";
+import type { Address, Event } from "../../define/event.ts";
 import type { Section } from "../../define/evidence.ts";
 import { shownEvent, shownIfPossible } from "../../define/shown.ts";
-import { isRecord } from "../../define/views.ts";
-import { describeEvent, showValue } from "../../trace/describe.ts";
-import type { Value } from "../../values/value.ts";
+import { describeEvent } from "../../trace/describe.ts";
+import { canonicalText, type Value } from "../../values/value.ts";
 import { Mailbox } from "../walk/mailbox.ts";
 import type { Continuation } from "./continuation.ts";
+import { finalNodes } from "./final-nodes.ts";
 import { type Enabled, type Moment, momentsBetween } from "./moment.ts";
 import { isFair, prospectOf } from "./prospect.ts";
 import { stemOf } from "./stem.ts";
@@ -16,8 +16,6 @@ import type { SynchronousRun } from "./synchronous-run.ts";
 
 /** The steps of this many last periods are shown. Every timer that is not reset fires within them. */
 const SHOWN_PERIODS = 3;
-/** Fields of up to this many characters keep their order. */
-const SHORT_FIELD = 30;
 
 export interface MissedRun<State> {
   readonly run: SynchronousRun<State>;
@@ -34,7 +32,8 @@ export interface Explained {
   readonly sections: readonly Section[];
 }
 
-export function explain<State>(miss: MissedRun<State>): Explained {
+/** `reason` is the message of the option `missing`. */
+export function explain<State>(miss: MissedRun<State>, reason: string | undefined): Explained {
   const { run, isGoal, down, isUndecided } = miss;
   const { continuation, moment, clocks } = run;
   const isStuckForGood = !isUndecided && prospectOf(run, isGoal) === "stuck for good";
@@ -55,7 +54,7 @@ export function explain<State>(miss: MissedRun<State>): Explained {
   const isDead = isStuckForGood && run.isQuiescent && !own.some(isFair);
   const loopStart = isDead ? moment : (run.periodStarts.at(-SHOWN_PERIODS) ?? run.first);
   const loop = momentsBetween(loopStart, moment);
-  const last = withBroadcasts(distinctSteps(loop)).map(textOf);
+  const last = withJoinedSenders(withBroadcasts(distinctSteps(loop))).map(textOf);
   const title = isDead
     ? "no fair step is enabled"
     : `without further faults, these steps ${isStuckForGood ? "repeat forever" : "come last"}:`;
@@ -67,7 +66,7 @@ export function explain<State>(miss: MissedRun<State>): Explained {
     sections: [
       ...(isUndecided && last.length === 0 ? [] : [{ title, lines: last }]),
       ...notes.flatMap(([note, all]) => (all.length === 0 ? [] : [{ title: `${note}: ${all.join(", ")}`, lines: [] }])),
-      { title: "the nodes in the end:", lines: nodeTexts(continuation, moment) },
+      finalNodes(shownStates(continuation, moment), reason),
     ],
   };
 }
@@ -107,34 +106,20 @@ function withBroadcasts(steps: readonly Enabled[]): { readonly event: Event }[] 
   });
 }
 
-/** Describes the nodes that are up and have a state. One that resembles an earlier one lists only its differences. */
-function nodeTexts<State>({ cluster, survivors }: Continuation<State>, { cells }: Moment): string[] {
-  const nodes = cluster.system.components.flatMap(({ name, definition, show }, component) =>
-    definition !== undefined && survivors.isUp[component]
-      ? [{ name, fields: fieldTexts(shownIfPossible(cells[component]!.value, show)) }]
-      : [],
-  );
-  return nodes.flatMap(({ name, fields }, at) => {
-    if (fields.size === 0) return [];
-    const peers = nodes.slice(0, at).filter((each) => roleOf(each.name) === roleOf(name));
-    const comparisons = peers.map((peer) => {
-      const names = [...new Set([...fields.keys(), ...peer.fields.keys()])];
-      const others = names.filter((field) => fields.get(field) !== peer.fields.get(field));
-      return others.length === 0 ? `like ${peer.name}` : `like ${peer.name}, but ${listOf(others, fields)}`;
-    });
-    const [shortest] = [listOf([...fields.keys()], fields), ...comparisons].sort((a, b) => a.length - b.length);
-    return `${name}: ${shortest}`;
+/** Likewise joins equal messages from several senders, which makes a different one stand out. */
+function withJoinedSenders(steps: readonly { readonly event: Event }[]): { readonly event: Event }[] {
+  const alike = new Map<string, Event[]>();
+  for (const { event } of steps) memoised(alike, canonicalText({ ...event, from: "" }), () => []).push(event);
+  return [...alike.values()].map((events) => {
+    const senders = events.flatMap((event) => ("from" in event ? [event.from] : []));
+    return { event: { ...events[0], from: senders.sort().join(", ") } as Event };
   });
 }
 
-function fieldTexts(state: Value): ReadonlyMap<string, string> {
-  const fields = Object.entries(isRecord(state) ? state : { state });
-  return new Map(fields.map(([name, value]) => [name, showValue(value)]));
-}
-
-/** The long fields come last, because the terminal cuts off the end. */
-function listOf(names: readonly string[], fields: ReadonlyMap<string, string>): string {
-  const texts = names.map((name) => `${name} ${fields.get(name) ?? showValue(undefined)}`);
-  const weightOf = ({ length }: string) => Math.max(length, SHORT_FIELD);
-  return texts.sort((a, b) => weightOf(a) - weightOf(b)).join(", ");
+/** Returns the states of the nodes that are up. */
+function shownStates<State>({ cluster, survivors }: Continuation<State>, { cells }: Moment): Map<string, Value> {
+  const states = new Map<string, Value>();
+  for (const [at, { name, definition, show }] of cluster.system.components.entries())
+    if (definition !== undefined && survivors.isUp[at]) states.set(name, shownIfPossible(cells[at]!.value, show));
+  return states;
 }
