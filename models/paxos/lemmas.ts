@@ -51,8 +51,9 @@ export const localLemmas = [
     if (after.executed < before.executed) return undefined; // a crash
     for (const [client, { acknowledged, replies }] of before.sessions) {
       const session = after.sessions.get(client);
+      const covered = Math.max(session?.acknowledged ?? 0, 0); // requests start at 1
       for (const number of [acknowledged, ...replies.keys()])
-        if (number > (session?.acknowledged ?? 0) && !session?.replies.has(number))
+        if (number > covered && !session?.replies.has(number))
           return broken(`request ${number} of ${client} is forgotten, and could run again`);
     }
     return undefined;
