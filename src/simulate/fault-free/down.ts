@@ -1,4 +1,4 @@
-/** The option `down` of `recovers`: which nodes stay down, and how a goal could be misled by them. */
+/** The option `down` of `recovers`: which nodes stay down. */
 import { count } from "../../base/numbers.ts";
 import { type Address, numberOf, roleOf } from "../../define/event.ts";
 import { requireKnown } from "../../define/names.ts";
@@ -51,25 +51,4 @@ export function setsOf(property: string, nodes: AnyNodes, system: System<unknown
       );
   }
   return sets;
-}
-
-/** Returns a state in which the nodes that are down have no fields, and in which array methods skip them. */
-export function withBlankNodes<State>(state: State, down: readonly Address[]): State {
-  return withRoles(state, (role, members) => {
-    const isDown = (key: string | symbol) => down.includes(`${role} ${String(key)}` as Address);
-    return new Proxy([...members], {
-      has: (all, key) => !isDown(key) && Reflect.has(all, key),
-      get: (all, key) => (isDown(key) ? {} : Reflect.get(all, key)),
-    });
-  });
-}
-
-/** Returns a state without the nodes that are down. The others may have moved to lower indices. */
-export const withoutNodes = <State>(state: State, down: readonly Address[]): State =>
-  withRoles(state, (role, members) => members.filter((_, index) => !down.includes(`${role} ${index}`)));
-
-function withRoles<State>(state: State, change: (role: string, members: readonly unknown[]) => unknown[]): State {
-  const { nodes } = state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> };
-  const roles = Object.entries(nodes).map(([role, members]) => [role, change(role, members)]);
-  return { ...state, nodes: Object.fromEntries(roles) };
 }

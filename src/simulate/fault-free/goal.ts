@@ -5,8 +5,8 @@ import { SynodError } from "../../errors.ts";
 import { requireFinished } from "../../values/purity/call.ts";
 import { whatIs } from "../../values/value.ts";
 import type { Continuation } from "./continuation.ts";
-import { withBlankNodes, withoutNodes } from "./down.ts";
 import type { Moment } from "./moment.ts";
+import { reliesOnDownNode } from "./reliance.ts";
 
 export interface Goal {
   /** Whether the goal is true, and does not owe that to the initial state of a node that is down. */
@@ -25,16 +25,7 @@ export function goalIn<State>(
   function isMet(moment: Moment): boolean {
     if (!seemsMet(moment)) return false;
     if (!continuation.hasReadDownNode) return true;
-    const state = continuation.stateAt(moment);
-    return tried(withBlankNodes(state, down)) ?? tried(withoutNodes(state, down)) ?? false;
-  }
-  function tried(state: State): boolean | undefined {
-    try {
-      return Boolean(goal(state, down));
-    } catch {
-      // A goal is entitled to the fields of every node.
-      return undefined;
-    }
+    return !reliesOnDownNode(goal, continuation.stateAt(moment), down);
   }
   return { isMet, seemsMet };
 }

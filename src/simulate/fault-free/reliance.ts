@@ -1,0 +1,100 @@
+/**
+ * Decides whether a true goal relies on the initial state of a node that is down. It does not if it stays true when its
+ * loops skip such nodes. A goal that uses `length` or indices may be confused by that, so it is also cleared if other
+ * states in their places make no difference. That is always so for a goal that skips them itself.
+ */
+import type { Address } from "../../define/event.ts";
+import { type Counted, LOOKUP, liveView } from "./live-view.ts";
+
+/** A role with a node that is down. */
+interface Role {
+  readonly name: string;
+  readonly members: readonly unknown[];
+  readonly live: readonly unknown[];
+  isDown(index: number): boolean;
+}
+
+type Change = (role: Role) => readonly unknown[];
+type Read = "length" | "every index";
+type Answer = boolean | "looks up a down node" | "throws";
+
+export function reliesOnDownNode<State>(
+  goal: (state: State, down: readonly Address[]) => boolean,
+  state: State,
+  down: readonly Address[],
+): boolean {
+  const { nodes } = state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> };
+  const roles = Object.entries(nodes).flatMap(([name, members]): Role[] => {
+    const isDown = (index: number) => down.includes(`${name} ${index}`);
+    const live = members.filter((_, index) => !isDown(index));
+    return live.length < members.length ? [{ name, members, live, isDown }] : [];
+  });
+  function answerWith(change: Change, stillDown = down): Answer {
+    const changed = Object.fromEntries(roles.map((role) => [role.name, change(role)]));
+    try {
+      return Boolean(goal({ ...state, nodes: { ...nodes, ...changed } }, stillDown));
+    } catch (thrown) {
+      // A goal need not work in a state that cannot occur.
+      return thrown === LOOKUP ? "looks up a down node" : "throws";
+    }
+  }
+
+  const amongLive = answerWith(skipping("all"));
+  // The goal may subtract the number of down nodes from the length.
+  if (amongLive === true && [down, []].some((each) => answerWith(skipping("live"), each) === true)) return false;
+
+  const looksUp = amongLive === "looks up a down node";
+  const reads = new Set<Read>();
+  answerWith(({ members }) => noting(members, reads));
+  const isAboutAll = reads.has(looksUp ? "every index" : "length");
+  const turns = [...Array(Math.max(1, ...roles.map(({ live }) => live.length))).keys()];
+  const withCopies = turns.map((turn) => answerWith(copying(turn)));
+  const isTrueWithCopies = withCopies.every((answer) => answer === true);
+  // A goal that singles out a down node relies on it, even if all live nodes look the same.
+  if (!isAboutAll) return !isTrueWithCopies || answerWith(negating) === false;
+  if (isTrueWithCopies) return false;
+  if (!looksUp) return true;
+
+  // A loop over indices may count a copy twice, and can skip a node only in a shorter array.
+  const withFewer = turns.map((turn) => answerWith(removing(turn), []));
+  return withFewer.includes("throws") ? !withCopies.includes(true) : withFewer.includes(false);
+}
+
+function skipping(counted: Counted): Change {
+  return ({ members, isDown }) => {
+    const sparse = [...members];
+    for (const index of sparse.keys()) if (isDown(index)) delete sparse[index];
+    return liveView(sparse, counted);
+  };
+}
+
+/** Puts one of the live nodes in the place of those that are down. */
+function copying(turn: number): Change {
+  return ({ members, live, isDown }) =>
+    members.map((each, index) => (isDown(index) ? (live[turn % live.length] ?? negated(each)) : each));
+}
+
+/** Each turn begins with another node, so that none meets the goal merely by moving to a certain index. */
+function removing(turn: number): Change {
+  return ({ live }) => live.map((_, index) => live[(index + turn) % live.length]);
+}
+
+const negating: Change = ({ members, isDown }) => members.map((each, index) => (isDown(index) ? negated(each) : each));
+
+const negated = (node: unknown) =>
+  Object.fromEntries(Object.entries(node as object).map(([field, value]) => [field, value ? null : 1]));
+
+/** Notes what the goal itself, and not a method, reads of an array. */
+function noting(members: readonly unknown[], reads: Set<Read>): readonly unknown[] {
+  const copy = [...members];
+  const unread = new Set<string | symbol>(Object.keys(copy));
+  return new Proxy(copy, {
+    get(_, key) {
+      if (key === "length") reads.add("length");
+      if (copy.length > 1 && unread.delete(key) && unread.size === 0) reads.add("every index");
+      const value: unknown = Reflect.get(copy, key);
+      if (key === "map") return (to: () => unknown) => noting(copy.map(to), reads);
+      return typeof value === "function" ? value.bind(copy) : value;
+    },
+  });
+}
