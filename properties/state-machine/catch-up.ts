@@ -1,6 +1,13 @@
 /** The optional part of termination: every live replica executes the requests that another one has executed. */
-import { type Address, SynodError } from "synod";
+
+import { type Address, type Crash, SynodError } from "synod";
+import type { Claims } from "./claims.ts";
+import type { AnyFact } from "./facts.ts";
+import type { MachineHistory } from "./history.ts";
 import { historyIn, type ObservedMachine } from "./observed.ts";
+import type { Settings } from "./options.ts";
+import { slotsBetween } from "./sequential.ts";
+import { keepsState } from "./survival.ts";
 
 /**
  * Describes the replicas that lag behind. What only a stopped replica has executed does not count, since Raft may not
@@ -23,4 +30,28 @@ function replicasIn(state: ObservedMachine, role: string): Address[] {
   throw new SynodError("badDefinition", `\`catchUp\` names the role ${role}, which does not exist`, {
     hint: `The roles are ${Object.keys(nodes).join(", ")}.`,
   });
+}
+
+/** Marks a replica as unrestored, unless what it has executed has evidently survived its crash. */
+export function withCrash(
+  history: MachineHistory,
+  crash: Crash,
+  node: string,
+  claims: Claims,
+  { firstSlot }: Settings,
+): MachineHistory {
+  const next = history.next.get(node);
+  if (next === undefined) return history;
+  const slots = slotsBetween(firstSlot, next);
+  if (slots.every((slot) => history.decided.get(slot)?.length === 0)) return history;
+  const isKept = keepsState(crash, claims.stateAfter(history, slots), slots.length);
+  return isKept ? history : { ...history, unrestored: new Set(history.unrestored).add(node) };
+}
+
+/** Removes that mark once a fact says where the replica stands. */
+export function withFact(history: MachineHistory, { type }: AnyFact, node: string): MachineHistory {
+  if (!history.unrestored?.has(node) || !["restored", "replaced", "executed"].includes(type)) return history;
+  const { unrestored, ...rest } = history;
+  const others = [...unrestored].filter((each) => each !== node);
+  return others.length === 0 ? rest : { ...rest, unrestored: new Set(others) };
 }

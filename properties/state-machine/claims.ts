@@ -73,6 +73,12 @@ export class Claims {
     return guarantee === "exactly-once" && this.settings.lateDecisions ? divergenceIn(history) : undefined;
   }
 
+  /** Returns the state after some slots, if the log determines it. */
+  stateAfter(history: MachineHistory, slots: readonly number[]): unknown {
+    const isDetermined = !this.lacksCommand(history) && slots.every((slot) => isKnown(history, slot));
+    return isDetermined ? this.machine.runSlots(history, slots).state : undefined;
+  }
+
   /** Returns a reply that the log does not explain so far. It is a violation if the run ends here. */
   unexplainedReplyIn(history: MachineHistory): Breach | undefined {
     const reply = history.waiting.find(({ fact }) => fact.type === "answered");

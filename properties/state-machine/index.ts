@@ -1,5 +1,7 @@
 /** The five guarantees of any replicated state machine, checked on the facts that its nodes record. */
+import type { Crash } from "synod";
 import { always, endsOnlyWhen, type Property, type RecordedEvent, sometimes, violation } from "synod";
+import { withCrash, withFact } from "./catch-up.ts";
 import { type AnyFact, type Breach, factIn, needsQuorum } from "./facts.ts";
 import { gridOf } from "./grid.ts";
 import type { MachineHistory } from "./history.ts";
@@ -102,7 +104,7 @@ export function replicatedStateMachine<State, Command = string>(
   const observe = (history: MachineHistory, event: unknown, node: string) => {
     const fact = factIn(event, node, settings);
     if (fact === undefined && needsQuorum(event)) noticed.add(ON_IGNORED_STORAGE);
-    return fact === undefined ? history : rules.after(history, fact, node);
+    return fact === undefined ? history : rules.after(withFact(history, fact, node), fact, node);
   };
   const checked = GUARANTEES.filter((name) => !settings.without.includes(name));
   const hasLateReplies = settings.lateDecisions && checked.includes("exactly-once");
@@ -111,13 +113,19 @@ export function replicatedStateMachine<State, Command = string>(
     return gridOf(events, wrong, settings);
   };
   const { termination = false } = options;
+  const catchUp = typeof termination === "object" ? termination?.catchUp : undefined;
+  const observeCrash = (before: MachineHistory, crash: Crash, node: string) => {
+    const history = rules.afterCrash(before, crash, node);
+    const mustCatchUp = node.replace(/ \d+$/, "") === catchUp;
+    return mustCatchUp ? withCrash(history, crash, node, rules.claims, settings) : history;
+  };
   const observers = {
     stateMachine: {
       initial: rules.initial,
       observe,
       hidden: true,
       tabulate,
-      ...(settings.quorum > 0 && { observeCrash: rules.afterCrash.bind(rules) }),
+      ...((settings.quorum > 0 || catchUp !== undefined) && { observeCrash }),
     },
     ...(termination && { stateMachineRequests: requestObserver }),
   };

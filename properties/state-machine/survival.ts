@@ -1,14 +1,15 @@
 /**
- * Whether a log entry has survived a crash. The facts do not say where a node keeps its log, so the only evidence is
- * whether its state still mentions the ids of the entry.
+ * Whether a log entry or the state of a replica has survived a crash. The facts do not say where a node keeps these, so
+ * the only evidence is whether its state still mentions them.
  */
 import { type Crash, sameValue } from "synod";
 
-/** Counts the occurrences of an id in a value, as a string or as a key. */
-function mentionsOf(id: string, value: unknown): number {
-  if (typeof value !== "object" || value === null) return value === id ? 1 : 0;
+/** Counts the occurrences of something in a value, even as a key. */
+function mentionsOf(sought: unknown, value: unknown): number {
+  if (sameValue(value, sought)) return 1;
+  if (typeof value !== "object" || value === null) return 0;
   const parts = Symbol.iterator in value ? [...(value as Iterable<unknown>)] : Object.entries(value);
-  return parts.reduce((sum: number, part) => sum + mentionsOf(id, part), 0);
+  return parts.reduce((sum: number, part) => sum + mentionsOf(sought, part), 0);
 }
 
 /**
@@ -23,4 +24,16 @@ export function fateOf(ids: readonly string[], held: readonly unknown[], crash: 
   }));
   if (crash.isBlank) return counts.some(({ before, after }) => before > 0 && after === 0) ? "lost" : "unknown";
   return counts.length > 0 && counts.every(({ before, after }) => before > 0 && after >= before) ? "kept" : "unknown";
+}
+
+/** Returns whether a replica evidently still has its state after a crash, given the number of its executed slots. */
+export function keepsState({ before, after, isBlank }: Crash, state: unknown, executed: number): boolean {
+  if (before.every((each) => sameValue(each, after))) return true;
+  if (isBlank) return false;
+  const mentionsBefore = (sought: unknown) => Math.max(...before.map((each) => mentionsOf(sought, each)));
+  // A durable log may look like the state, although the replica has forgotten that it has executed it.
+  if (mentionsBefore(executed) > 0 && mentionsOf(executed, after) === 0) return false;
+  // A replica that stores its state in another form usually still counts its slots.
+  const sign = [state, executed].find((each) => each !== undefined && mentionsBefore(each) > 0);
+  return sign !== undefined && mentionsOf(sign, after) >= mentionsBefore(sign);
 }

@@ -47,6 +47,10 @@ const FIELDS: Readonly<Record<Options["by"], readonly string[]>> = {
   eventually: ["requests", "catchUp", "upTo", "unless"],
 };
 
+const ON_UNKNOWN_STATE =
+  "`catchUp` cannot tell whether the state of a replica has survived a crash; in `restart`, record `restored` " +
+  "with the next slot and the state that it has then [unrecorded-restart]";
+
 export function terminationFor(
   termination: Termination,
   { refusals, firstSlot }: Settings,
@@ -59,8 +63,12 @@ export function terminationFor(
     );
   const isAnswered = (state: ObservedMachine, down: readonly Address[]) =>
     unansweredIn(state, down).length === 0 && requestsIn(state).answered.size >= requests;
-  const lagging = (state: ObservedMachine, down: readonly Address[]) =>
-    catchUp === undefined ? [] : laggingIn(state, catchUp, down, firstSlot);
+  const noticed = new Set<string>();
+  const lagging = (state: ObservedMachine, down: readonly Address[]) => {
+    if (catchUp === undefined) return [];
+    if ("unrestored" in historyIn(state)) noticed.add(ON_UNKNOWN_STATE);
+    return laggingIn(state, catchUp, down, firstSlot);
+  };
   const isDone = (state: ObservedMachine, down: readonly Address[] = []) =>
     isAnswered(state, down) && lagging(state, down).length === 0;
   const missing = (state: ObservedMachine, down: readonly Address[] = []) => {
@@ -74,7 +82,7 @@ export function terminationFor(
   };
   const about = `Every submitted request is answered${catchUp ? ", and the live replicas catch up" : ""}.`;
   const shows = ["submitted", "answered", ...(catchUp ? ["executed"] : [])];
-  return { ...propertyFor(options, observers, isDone, { about, missing }), shows };
+  return { ...propertyFor(options, observers, isDone, { about, missing }), shows, noticed };
 }
 
 /** The casts are for `down` and `unless`, which get the model's state, whose type is not known here. */

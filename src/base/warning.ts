@@ -122,6 +122,8 @@ export const UNACCEPTABLE = [
   "uncompared-field",
   // A quorum depends on what a crash has left of a log. Record the log again in `restart`.
   "unrecorded-log",
+  // `catchUp` depends on what a crash has left of the state of a replica. Record `restored` in `restart`.
+  "unrecorded-restart",
   // `conforms` cannot replay a saved run.
   "unreplayable-departure",
   // The runs of `schedules`, or a recorded history, could not have violated a property.
