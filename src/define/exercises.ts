@@ -1,5 +1,8 @@
 /** Divides the actions that must be enabled among the configurations of a model. */
+import { combined } from "../base/hash.ts";
+import { combinationOf, combinationText, type Draws } from "./draws.ts";
 import { requireKnown } from "./names.ts";
+import type { System } from "./system.ts";
 
 interface Exercising {
   readonly exercises?: readonly string[];
@@ -11,14 +14,48 @@ interface Exercising {
 /** Only a configuration that a plain `synod check` searches to its end can relieve the others of an action. */
 const isRoutine = ({ full, simulateOnly, expect }: Exercising) => !full && !simulateOnly && !expect;
 
-/** Returns the actions that only other configurations must enable. Throws SYN006 if one of `own` does not exist. */
+/** Returns the actions that only other configurations must enable. */
 export function exercisedElsewhere(
-  label: string,
   actions: readonly string[],
   own: readonly string[],
   configurations: readonly Exercising[],
 ): string[] {
-  for (const action of own) requireKnown(`${label} exercises`, action, actions);
   const listed = configurations.filter(isRoutine).flatMap(({ exercises = [] }) => exercises);
   return actions.filter((action) => listed.includes(action) && !own.includes(action));
+}
+
+interface Instance {
+  readonly name: string;
+  readonly system: System<unknown>;
+  readonly draws?: Draws<Instance>;
+}
+
+/** The limits on the combinations that are sampled to find an action, and on those that are built. */
+const MOST = { sampled: 100_000, built: 1000 };
+
+/** Notes the actions that a configuration lists. Throws SYN006 if one exists neither in it nor in any of its draws. */
+export function exercising<Built extends Instance>(built: Built, { exercises }: Exercising): Built {
+  if (exercises === undefined) return built;
+  const known = new Set<string>();
+  for (const { system } of instancesOf(built)) {
+    for (const action of system.actions) known.add(action);
+    if (exercises.every((action) => known.has(action))) break;
+  }
+  for (const action of exercises) requireKnown(`${built.name} exercises`, action, [...known]);
+  return built.draws === undefined ? built : { ...built, exercises };
+}
+
+function* instancesOf(first: Instance): Generator<Instance> {
+  yield first;
+  const { draws } = first;
+  if (draws === undefined) return;
+  const built = new Set<string>();
+  let picks = 0;
+  for (let number = 0; number < MOST.sampled && built.size < MOST.built; number++) {
+    const combination = combinationOf(draws.values, (list) => list[(combined(number, ++picks) >>> 0) % list.length]);
+    const text = combinationText(combination);
+    if (built.has(text) || !draws.allows(combination)) continue;
+    built.add(text);
+    yield draws.build(combination);
+  }
 }

@@ -33,7 +33,8 @@ export function inventoryOf<State>({ properties, system, idle = [], exempted = [
 /** Returns what a simulation reports on, whichever parameters it draws. */
 export function initialInventoryOf<State>(model: Checkable<State>): Inventory {
   if (model.draws === undefined) return inventoryOf(model);
-  return unionOf([{ ...inventoryOf({ ...model, properties: model.draws.required ?? [] }), actions: [] }]);
+  const actions = (model.exercises ?? []).map((name) => ({ name, isIdle: false }));
+  return unionOf([{ ...inventoryOf({ ...model, properties: model.draws.required ?? [] }), actions }]);
 }
 
 /** Adds the source locations of those properties that a model has. */

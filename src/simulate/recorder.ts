@@ -25,8 +25,8 @@ export interface Statistics {
   /** The thread id, and that thread's findings over all its rounds so far. */
   readonly thread: number;
   readonly part: ThreadPart;
-  /** With drawn parameters: the draws of this round, and what their instances have. */
-  readonly drawn?: { readonly tally: DrawsResult; readonly inventory: Inventory };
+  /** With drawn parameters: the draws of this round, and what their instances have and refute. */
+  readonly drawn?: { readonly tally: DrawsResult; readonly inventory: Inventory; readonly refuted: readonly string[] };
 }
 
 /** The 0-based position of a round in its shard, and among the rounds of all shards. */

@@ -89,6 +89,8 @@ export interface RoundFigures {
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean; readonly round?: number }[];
   /** With drawn parameters, describes the model, since shards need not meet the same properties. */
   readonly definition?: string;
+  /** The labels of the warnings that these draws refute, even if another shard has them. */
+  readonly refuted?: readonly string[];
   /** The limit that stopped the simulation early. */
   readonly stoppedBy?: LimitKind;
 }

@@ -3,13 +3,11 @@
 import { relative, resolve } from "node:path";
 import { quoted, withText } from "../../base/shell.ts";
 import { drawing } from "../../define/draws.ts";
-import { instanceOf } from "../../define/instances.ts";
 import { addedTo, type Checkable, type Model, withWarnings } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
 import { resolveParameters, type Settings } from "../../define/parameters.ts";
 import { SynodError } from "../../errors.ts";
-import { Urn } from "../../simulate/draws/sequence.ts";
-import { Random } from "../../simulate/random.ts";
+import { sampledInstancesOf } from "../../simulate/draws/sequence.ts";
 import { baseOf, type SavedFailure } from "../../trace/saved.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { partsOf, type Word } from "../cli/model-argument.ts";
@@ -365,14 +363,10 @@ function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[]
     .map((each) => ({ ...each, build: () => narrowed(each.build(), names), whole: each.build }));
 }
 
-/** The number of draws in which properties are looked up. */
-const SAMPLED_DRAWS = 32;
-
 /** With drawn parameters, returns the properties of several instances, since they may differ. */
 function propertiesOf(model: Checkable): Checkable["properties"] {
   if (model.draws === undefined) return model.properties;
-  const urn = new Urn(model.draws, new Random(1));
-  return Array.from({ length: SAMPLED_DRAWS }, () => instanceOf(model, urn.draw()).properties).flat();
+  return sampledInstancesOf(model).flatMap(({ properties }) => properties);
 }
 
 /** Tries only the first configuration, because a model is built once for each value of each parameter. */

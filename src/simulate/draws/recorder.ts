@@ -1,4 +1,5 @@
 /** Records one thread's runs of a model with drawn parameters. It keeps only the instance of the current draw. */
+
 import { threadId } from "node:worker_threads";
 import { unknownIdle } from "../../analysis/idle.ts";
 import { DistinctWarnings } from "../../base/warning.ts";
@@ -11,6 +12,7 @@ import { inventoryOf, unionOf } from "../inventory.ts";
 import { joinedParts, type ThreadPart } from "../part.ts";
 import { Recorder, type Recording, type RoundPlace, type Statistics } from "../recorder.ts";
 import type { RunEnd, Runner, RunnerOptions } from "../runner.ts";
+import { refutedBy } from "./refuted.ts";
 import { DrawSequence } from "./sequence.ts";
 import { addedTallies, tallyOf } from "./tally.ts";
 
@@ -63,7 +65,7 @@ export class DrawRecorder<State> implements Recording<State> {
 
   endRound(place: RoundPlace): Statistics {
     this.endDraw(place);
-    const { coverages, warnings, tally, inventory } = this.round;
+    const { coverages, warnings, tally, inventory, refuted } = this.round;
     this.round = newRound(this.domain);
     const coverage = {
       runs: coverages.flatMap(({ runs }) => runs),
@@ -75,7 +77,7 @@ export class DrawRecorder<State> implements Recording<State> {
       warnings: [...warnings.values()],
       thread: threadId,
       part: this.part,
-      drawn: { tally, inventory },
+      drawn: { tally, inventory, refuted: [...refuted] },
     };
   }
 
@@ -90,6 +92,7 @@ export class DrawRecorder<State> implements Recording<State> {
     round.coverages.push(coverage);
     round.tally = addedTallies(round.tally, tallyOf(this.domain, combination, runs));
     round.inventory = unionOf([round.inventory, inventoryOf(instance)]);
+    for (const label of refutedBy(instance)) round.refuted.add(label);
     const ofIdle = unknownIdle(instance.idle ?? [], instance.system.actions);
     for (const each of [...(instance.warnings ?? []), ...warnings, ...ofIdle]) round.warnings.add(each);
   }
@@ -98,6 +101,7 @@ export class DrawRecorder<State> implements Recording<State> {
 const newRound = (domain: Domain) => ({
   coverages: [] as RoundCoverage[],
   warnings: new DistinctWarnings(),
+  refuted: new Set<string>(),
   tally: tallyOf(domain),
   inventory: unionOf([]),
 });

@@ -2,7 +2,10 @@
  * The combination of parameter values for each run. It depends only on the seed and the run's number. Within a round,
  * the values of each parameter are drawn without replacement, so a short job meets all of them.
  */
+
 import { combinationOf, type Domain } from "../../define/draws.ts";
+import { instanceOf } from "../../define/instances.ts";
+import type { Checkable } from "../../define/model.ts";
 import type { ParameterValue, Settings } from "../../define/parameters.ts";
 import { Random, seedOfRun } from "../random.ts";
 import { ROUND } from "../runner.ts";
@@ -75,4 +78,13 @@ export class Urn {
     }
     return { ...domain.first };
   }
+}
+
+const SAMPLED_DRAWS = 32;
+
+/** Returns the instances of some draws, which are always the same. There are none if the model draws nothing. */
+export function sampledInstancesOf<State>(model: Checkable<State>): Checkable<State>[] {
+  if (model.draws === undefined) return [];
+  const urn = new Urn(model.draws, new Random(1));
+  return Array.from({ length: SAMPLED_DRAWS }, () => instanceOf(model, urn.draw()));
 }

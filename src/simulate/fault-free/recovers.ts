@@ -90,6 +90,7 @@ export function recovers<View>(
     missing: options.missing ?? (() => undefined),
     downText: downText(given),
     hasSeveralSets: anyNodes !== undefined,
+    ...(anyNodes && "minorityOf" in anyNodes && { minorityOf: anyNodes.minorityOf }),
     checkOf: (ofState) => checkOf(settings, ofState),
   };
   const described = {

@@ -1,0 +1,40 @@
+/**
+ * Some warnings say that a name does not exist, or that an option has no effect. One draw to the contrary refutes them
+ * for the whole configuration. A draw that merely lacks the warning does not, since it may lack the faulty option too.
+ */
+import { labelOf, type NamedWarning, parseWarning } from "../../base/warning.ts";
+import { roleOf } from "../../define/event.ts";
+import type { Checkable } from "../../define/model.ts";
+import { type System, zoneComponentOf } from "../../define/system.ts";
+import { addressesIn } from "../walk/moves.ts";
+
+/** Returns the labels of the warnings that an instance refutes, or their first parts. */
+export function refutedBy<State>({ system, properties }: Checkable<State>): string[] {
+  const addresses = addressesIn(system);
+  const withMinority = properties.filter((property) => {
+    const role = property.kind === "always" && property.recovery?.minorityOf;
+    return addresses.filter((node) => roleOf(node) === role).length >= 3;
+  });
+  return [
+    ...(properties.some(({ kind }) => kind !== "sometimes") ? ["no-properties"] : []),
+    ...(addresses.length > 0 ? ["no-nodes"] : []),
+    ...addresses.map((node) => `unknown-address: ${node}`),
+    ...system.actions.map((action) => `unknown-action: ${action}`),
+    ...(system.handledTypes ?? []).map((type) => `unknown-message: ${type}`),
+    ...withMinority.map(({ name }) => `ineffective-option: down: ${name}`),
+    ...effectiveOptionsOf(system).map((option) => `ineffective-option: ${option}`),
+  ];
+}
+
+function effectiveOptionsOf(system: System<unknown>): string[] {
+  const budgets = system.components.filter(({ isBudget }, at) => isBudget && system.initial[0]?.[at] !== 0);
+  const options = budgets.map(({ name }) => name);
+  if (options.includes("restart budget")) options.push("unsynced");
+  if (zoneComponentOf(system) >= 0) options.push("time");
+  const doubted = (system.oversights ?? []).map((each) => parseWarning(each).subject);
+  return options.filter((option) => !doubted.some((subject) => subject?.includes(option)));
+}
+
+export function isRefuted(named: NamedWarning, refuted: readonly string[]): boolean {
+  return refuted.some((label) => `${labelOf(named)}: `.startsWith(`${label}: `));
+}
