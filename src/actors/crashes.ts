@@ -10,7 +10,7 @@ import type { Asked, Effect } from "../define/system.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
 import type { Crash } from "./actors.ts";
 import { ALL_SYNCED, leaving, remainsOf, type Unsynced, written } from "./disk.ts";
-import { type Sync, withChoices } from "./environment.ts";
+import { type Sync, type Way, withChoices } from "./environment.ts";
 import type { NodeSteps, Response } from "./node-steps.ts";
 import { MOST_OUTCOMES, tooMany } from "./options.ts";
 import { beginningOf } from "./reaction.ts";
@@ -43,11 +43,17 @@ export function nodeFaults(
     const isReplaced = kind === "destroy" && result.effect === undefined && result.bounds.length === 0;
     return isReplaced ? { ...result, alsoEnabled: [action, ...steps.handlersWithin(response)] } : result;
   };
-  const responses = () =>
-    kind === "restart"
-      ? steps.restarted(before)
-      : steps.responses(initial, beginningOf(identity.address, definition, "replace", before));
-  return steps.resultsOnce(before, event, () => responses().map(strike));
+  const prepare = () => {
+    const isCrash = kind === "restart";
+    const local = isCrash ? steps.survivorOf(before) : initial;
+    const stimulus = beginningOf(identity.address, definition, isCrash ? "restart" : "replace", before);
+    const run = (way: Way) => {
+      const response = steps.responseAtStart(local, stimulus, way);
+      return strike(isCrash ? steps.withCrashObserved(before, response) : response);
+    };
+    return { what: stimulus.what, run };
+  };
+  return steps.outcomes.of(before, event, prepare, asked?.selection);
 }
 
 /** Returns what a fault does to the node's disk and connections, before the node runs again. */

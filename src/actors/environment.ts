@@ -2,6 +2,7 @@
  * What a reducer can ask of its environment: a nondeterministic choice, a sync of its disk, and the state of its
  * timers. A reducer that chooses runs once for each sequence of choices.
  */
+import { mixed } from "../base/hash.ts";
 import { pacer } from "../base/long-work.ts";
 import type { Address, Event, Message } from "../define/event.ts";
 import { requireKnown } from "../define/names.ts";
@@ -11,7 +12,7 @@ import { freeze } from "../values/purity/freeze.ts";
 import { detached } from "../values/purity/returned.ts";
 import { asKept, type Value } from "../values/value.ts";
 import type { AnyNode } from "./actors.ts";
-import { MOST_OUTCOMES, optionAmong, type Ranking, tooMany } from "./options.ts";
+import { MOST_OUTCOMES, optionAmong, pickedAmong, type Ranking, tooMany } from "./options.ts";
 
 export interface Sent {
   readonly to: Address;
@@ -38,6 +39,11 @@ export interface Choice {
   /** The option that was taken, as the event records it. It is absent for `call.choose`, which events do not record. */
   readonly taken?: readonly [Value];
   readonly ranking?: Ranking | undefined;
+  /**
+   * For an option from `Answers.pick`, how often it was offered. Undefined if it has an equal that is another object,
+   * since a handler that changes that one has another outcome.
+   */
+  readonly copies?: number | undefined;
 }
 
 /** The requests of one run of a reducer. */
@@ -70,6 +76,8 @@ export interface Answers {
   readonly way: readonly number[];
   /** The same choices in an earlier run, which have sorted their options already. */
   readonly rankings?: readonly (Ranking | undefined)[] | undefined;
+  /** Takes the place of `way`: returns the index of the option to take in the nth choice. */
+  readonly pick?: ((nth: number, ranking: Ranking) => number) | undefined;
   /** Returns whether a timer has expired, or undefined if either answer is possible. */
   isExpired(timer: string): boolean | undefined;
 }
@@ -77,9 +85,12 @@ export interface Answers {
 /** Returns the answers for a reducer that runs in the same step as earlier ones, which have made these requests. */
 export function answersAfter(earlier: Requests | undefined, answers: Answers): Answers {
   if (earlier === undefined) return answers;
+  const { pick } = answers;
+  const { length } = earlier.choices;
   return {
-    way: answers.way.slice(earlier.choices.length),
-    rankings: answers.rankings?.slice(earlier.choices.length),
+    pick: pick && ((nth, ranking) => pick(length + nth, ranking)),
+    way: answers.way.slice(length),
+    rankings: answers.rankings?.slice(length),
     isExpired: (timer) => (earlier.resets.includes(timer) ? false : answers.isExpired(timer)),
   };
 }
@@ -152,10 +163,15 @@ export class Recorder implements Environment {
       throw new SynodError("badDefinition", `${this.what} makes more than ${MOST_CHOICES} choices in one step`, {
         hint: "Every option is explored, so a loop must end whatever is chosen.",
       });
-    const { way, rankings } = this.requireAnswers("choose");
+    const { way, rankings, pick } = this.requireAnswers("choose");
+    if (pick !== undefined) {
+      const { option, index, count, copies } = pickedAmong(this.what, given, (all) => pick(choices.length, all));
+      choices.push({ index, count, taken: asTaken(option), copies });
+      return option;
+    }
     const index = way[choices.length] ?? 0;
     const { option, count, ranking } = optionAmong(this.what, given, index, rankings?.[choices.length]);
-    choices.push({ index, count, taken: [freeze(asKept(detached(option)), true)], ranking });
+    choices.push({ index, count, taken: asTaken(option), ranking });
     return option;
   }
 
@@ -196,16 +212,29 @@ export class Recorder implements Environment {
   }
 }
 
-type Way = Pick<Answers, "way" | "rankings">;
+const asTaken = (option: unknown) => [freeze(asKept(detached(option)), true)] as const;
 
-/** Calls `run` once for each sequence of choices. It must return the choices that it has made. */
-export function forAllChoices(what: string, run: (way: Way) => readonly Choice[] | undefined): void {
+export type Way = Pick<Answers, "way" | "rankings" | "pick">;
+
+/**
+ * Calls `run` once for each sequence of choices. It must return the choices that it has made. With `isDone`, the calls
+ * end once that is true, and their order is scrambled, because neighbouring options tend to fail alike.
+ */
+export function forAllChoices(
+  what: string,
+  run: (way: Way) => readonly Choice[] | undefined,
+  isDone?: () => boolean,
+): void {
   const ways: Way[] = [{ way: [] }];
   const pace = pacer();
   // This is a worklist: the loop appends to the array as it iterates.
-  for (const each of ways) {
+  for (let done = 0; done < ways.length; done++) {
     pace();
+    const next = isDone === undefined ? done : done + ((mixed(done) >>> 0) % (ways.length - done));
+    const each = ways[next] as Way;
+    ways[next] = ways[done] as Way;
     const choices = run(each) ?? [];
+    if (isDone?.()) return;
     for (let at = each.way.length; at < choices.length; at++) {
       const { count, taken } = choices[at] as Choice;
       const before = choices.slice(0, at).map(({ index }) => index);

@@ -1,6 +1,6 @@
 /** Pauses, links and clocks are layers around the groups of the nodes. A system that has none of them has no layers. */
 import { type Event, withoutAlternative } from "../define/event.ts";
-import { type Asked, type Effect, eventFilter, type Group } from "../define/system.ts";
+import { type Asked, type Effect, eventFilter, type Group, selecting } from "../define/system.ts";
 import type { Value } from "../values/value.ts";
 import type { Node } from "./actors.ts";
 
@@ -35,7 +35,8 @@ export function withLayer(group: Group, { reads: more, inner = () => group, rena
       const name = rename?.(event, read);
       return name !== undefined && asked?.(withoutAlternative(name)) !== false;
     };
-    const innerAsked = rename === undefined ? asked : eventFilter({ wants, interrupts: asked?.within });
+    const innerAsked =
+      rename === undefined ? asked : selecting(eventFilter({ wants, interrupts: asked?.within }), asked?.selection);
     const nameOf = (event: Event) => rename?.(event, read) ?? event;
     return { read, nameOf, own: values.slice(0, group.reads.length), asked: innerAsked };
   };

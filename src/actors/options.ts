@@ -32,21 +32,36 @@ interface Chosen<T> {
 
 /** Returns the option that has an index in sorted order. Throws SYN006 or SYN015 if the options are invalid. */
 export function optionAmong<T>(what: string, given: Iterable<T>, index: number, known?: Ranking): Chosen<T> {
-  if (typeof given !== "object" || given === null || !(Symbol.iterator in given))
-    throw new SynodError("badDefinition", `${what} chooses from ${whatIs(given)}, not from an array or a Set`);
   const wanted = known?.[index];
   if (known !== undefined && wanted !== undefined && isSetWith(given, wanted, known.length))
     return { option: wanted.option as T, count: known.length, ranking: known };
   const options = arrayOf(what, given);
-  const path = pathFrom(`${what}: option`);
-  const textAt = (position: number) => canonicalText(detached(options[position]), path);
   const count = options.length;
   // An audit may reorder the options, and an impure handler may change them. Then they are sorted again.
-  const isKnown = wanted !== undefined && known?.length === count && textAt(wanted.position) === wanted.text;
+  const isKnown =
+    wanted !== undefined && known?.length === count && textOf(options[wanted.position], pathOf(what)) === wanted.text;
   if (isKnown) return { option: options[wanted.position] as T, count, ranking: known };
-  const ranking = Array.from(options, (option, position) => ({ option, text: textAt(position), position }));
-  ranking.sort((a, b) => (a.text < b.text ? -1 : Number(a.text > b.text)));
+  const ranking = rankingOf(what, options);
   return { option: ranking[index]?.option as T, count, ranking: count < MANY ? undefined : ranking };
+}
+
+/** Like `optionAmong`, but `pick` decides on the index. See `Choice` for `copies`. */
+export function pickedAmong<T>(what: string, given: Iterable<T>, pick: (ranking: Ranking) => number) {
+  const ranking = rankingOf(what, arrayOf(what, given));
+  const index = pick(ranking);
+  const { option, text } = ranking[index] as Ranked;
+  const equal = ranking.filter((each) => each.text === text);
+  const copies = equal.every((each) => Object.is(each.option, option)) ? equal.length : undefined;
+  return { option: option as T, index, count: ranking.length, copies };
+}
+
+const pathOf = (what: string) => pathFrom(`${what}: option`);
+const textOf = (option: unknown, path: ReturnType<typeof pathOf>) => canonicalText(detached(option), path);
+
+function rankingOf(what: string, options: readonly unknown[]): Ranking {
+  const path = pathOf(what);
+  const ranking = Array.from(options, (option, position) => ({ option, text: textOf(option, path), position }));
+  return ranking.sort((a, b) => (a.text < b.text ? -1 : Number(a.text > b.text)));
 }
 
 /** A Set has no positions, but it can be asked for the option itself, unless each run has its own draft of that. */
@@ -59,6 +74,8 @@ function isSetWith(given: object, { option, text }: Ranked, size: number): boole
 
 /** Does not copy an array, and stops reading an endless iterator. */
 function arrayOf<T>(what: string, given: Iterable<T>): readonly T[] {
+  if (typeof given !== "object" || given === null || !(Symbol.iterator in given))
+    throw new SynodError("badDefinition", `${what} chooses from ${whatIs(given)}, not from an array or a Set`);
   const options: T[] = Array.isArray(given) ? given : [];
   if (options !== given) for (const option of given) if (options.push(option) > MOST_OUTCOMES) break;
   if (options.length > MOST_OUTCOMES) throw tooMany(what);

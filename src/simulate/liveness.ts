@@ -47,7 +47,8 @@ interface Monitor<State> {
 /** A state of the current run. Its enabled fair events are computed only if the run ends or loops there. */
 interface Visited {
   readonly cells: Cells;
-  fair?: ReadonlyMap<Move, Fairness>;
+  all?: ReadonlyMap<Move, Fairness>;
+  cheap?: ReadonlyMap<Move, Fairness>;
 }
 
 export type Waits = readonly (number | undefined)[];
@@ -162,13 +163,16 @@ export class RunProgress<State> {
     if (!walk.canChange(isFair) && this.fairIn(states[depth]!).size === 0) return { property, loop: depth };
     const loop = memoised(visits, walk.fingerprint, () => depth);
     if (loop === depth || !isSameState(states[loop]!.cells, cells)) return undefined;
-    const enabled = states.slice(loop, depth).map((state) => this.fairIn(state));
-    return owedIn(enabled, new Set(this.taken.slice(loop, depth))) ? undefined : { property, loop };
+    const cycle = states.slice(loop, depth);
+    const taken = new Set(this.taken.slice(loop, depth));
+    const enabled = (among: "all" | "cheap") => cycle.map((state) => this.fairIn(state, among));
+    if (walk.tables.choosing.size > 0 && owedIn(enabled("cheap"), taken)) return undefined;
+    return owedIn(enabled("all"), taken) ? undefined : { property, loop };
   }
 
-  private fairIn(state: Visited): ReadonlyMap<Move, Fairness> {
-    state.fair ??= this.walk.fairMovesIn(state.cells);
-    return state.fair;
+  private fairIn(state: Visited, among: "all" | "cheap" = "all"): ReadonlyMap<Move, Fairness> {
+    state[among] ??= this.walk.fairMovesIn(state.cells, among);
+    return state[among];
   }
 }
 

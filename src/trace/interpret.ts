@@ -5,8 +5,16 @@
  */
 import { heartbeat } from "../base/running.ts";
 import type { Views } from "../define/evaluate.ts";
-import { type Address, askingFor, type Event, type Message, sameEvent } from "../define/event.ts";
-import { type Asked, type Effect, type Group, type Read, type System, zoneComponentOf } from "../define/system.ts";
+import { type Address, type Event, type Message, sameEvent } from "../define/event.ts";
+import {
+  type Asked,
+  askingForOutcome,
+  type Effect,
+  type Group,
+  type Read,
+  type System,
+  zoneComponentOf,
+} from "../define/system.ts";
 import { frozen } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
 import { freeze } from "../values/purity/freeze.ts";
@@ -41,7 +49,7 @@ export function enabledIn({ groups }: System<unknown>, values: Values, asked?: A
 export function effectsWith(system: System<unknown>, values: Values, event: Event): Effect[] {
   heartbeat();
   return inEitherTurn(system, event).flatMap((wanted) => {
-    const asked = askingFor(wanted);
+    const asked = askingForOutcome(wanted);
     const effects = system.groups.flatMap((group) => effectsOf(group, values, asked));
     return effects.filter((each) => sameEvent(each.event, wanted));
   });
@@ -92,7 +100,7 @@ export function choicesIn(system: System<unknown>, values: Values) {
 export function stepsWith(system: System<unknown>, values: Values, event: Event): Enabled[] {
   heartbeat();
   return inEitherTurn(system, event).flatMap((wanted) =>
-    enabledIn(system, values, askingFor(wanted)).filter((each) => sameEvent(each.event, wanted)),
+    enabledIn(system, values, askingForOutcome(wanted)).filter((each) => sameEvent(each.event, wanted)),
   );
 }
 

@@ -8,7 +8,7 @@ import { actorSystem, canonicalText, type System } from "synod";
 import { Runner, resolved } from "../../src/simulate/runner.ts";
 import { applied, outcomesOf, valuesOf } from "../../src/simulate/walk/step.ts";
 import type { Walk } from "../../src/simulate/walk/walk.ts";
-import { enabledIn } from "../../src/trace/interpret.ts";
+import { choicesIn, enabledIn, stepsWith } from "../../src/trace/interpret.ts";
 import { replay } from "../../src/trace/replay.ts";
 import { Cluster } from "../oracle/faults/cluster.ts";
 import { endsOf, graphOf } from "../oracle/faults/graph.ts";
@@ -28,6 +28,18 @@ function requireSameSteps(walk: Walk<unknown>, system: System<unknown>): void {
   });
   const enabled = enabledIn(system, valuesOf(walk.cells)).map(({ event, after }) => canonicalText([event, after]));
   assert.deepEqual(offered.sort(), enabled.sort());
+  requireSameSelections(walk, system);
+}
+
+/** A replay and a walk compute only the outcome that a trace names, which must be the one among all outcomes. */
+function requireSameSelections(walk: Walk<unknown>, system: System<unknown>): void {
+  const values = valuesOf(walk.cells);
+  for (const { event, choice, after } of choicesIn(system, values)) {
+    if (event.chose === undefined) continue;
+    const [, , outcome] = walk.placeOf({ event, choice }) ?? [];
+    assert.equal(canonicalText(stepsWith(system, values, event)[choice]?.after), canonicalText(after));
+    assert.equal(canonicalText(outcome && valuesOf(applied(outcome, walk.cells))), canonicalText(after));
+  }
 }
 
 export function faultyWalksAlike(plan: FaultyPlan): void {

@@ -53,6 +53,8 @@ export class Cluster<State = unknown> {
     this.system = system;
     this.messagesToStopped = messagesToStopped;
     this.tables = new Tables(system, new Set(), undefined);
+    // These runs must know whether a bound cuts off any option, and some of them always take the first.
+    this.tables.drawsChoices = false;
     this.groups = groupsOf(this.tables);
     this.initial = startOf(system, 0).map((value, component) => this.tables.cellOf(component, value));
     this.nodes = nodesByComponent(system);

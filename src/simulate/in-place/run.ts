@@ -5,10 +5,20 @@
 import type { Address, Event, Message } from "../../define/event.ts";
 import type { Inbox, Network } from "../../define/network.ts";
 import type { Evaluable } from "../../define/property.ts";
-import { type InPlace, type Projection, type System, type Update, type Wiring, wiringOf } from "../../define/system.ts";
+import type { Selection } from "../../define/selection.ts";
+import {
+  type InPlace,
+  type Projection,
+  type System,
+  selecting,
+  type Update,
+  type Wiring,
+  wiringOf,
+} from "../../define/system.ts";
 import { isRecord } from "../../define/views.ts";
 import { startOf } from "../../trace/interpret.ts";
 import { sameValue, type Value } from "../../values/value.ts";
+import { drawnOutcome } from "../drawn-outcome.ts";
 import type { Random } from "../random.ts";
 import { addressesIn } from "../walk/moves.ts";
 import type { Schedule } from "../walk/walk.ts";
@@ -271,11 +281,17 @@ export class InPlaceRun<State> {
     const values = reads.map((component, at) =>
       at === 1 && cause instanceof Packet ? inboxOf([cause], this.network) : this.valueAt("after", component),
     );
-    const effects = expand(values, (each) => each === event || each.kind === "deliver");
-    this.ownWork += COST.draft * Math.max(1, effects.length);
-    this.drafts++;
-    if (effects.length === 0) return false;
-    const effect = this.random.pick(effects);
+    const effectsOf = (selection?: Selection) => {
+      const asked = selecting((each) => each === event || each.kind === "deliver", selection);
+      const effects = expand(values, asked);
+      this.ownWork += COST.draft * Math.max(1, effects.length);
+      this.drafts++;
+      return effects;
+    };
+    const [example] = effectsOf({ wanted: "any" });
+    if (example === undefined) return false;
+    const effectsWith = (seed?: number) => effectsOf(seed === undefined ? undefined : { wanted: { seed } });
+    const effect = example.event.chose === undefined ? example : drawnOutcome(this.random, effectsWith);
     const node = this.nodes[actor]!;
     this.events[this.events.length - 1] = effect.event;
     if (effect.action !== null) this.options.exercised?.add(effect.action);

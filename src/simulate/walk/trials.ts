@@ -6,9 +6,10 @@
 import { forgetRunningLayers } from "../../actors/extension.ts";
 import type { Event } from "../../define/event.ts";
 import { isOnTrial, onTrial } from "../../values/purity/trial.ts";
+import { ChoosingStep } from "./choosing-step.ts";
 import { groupsOf } from "./groups.ts";
 import type { Move } from "./moves.ts";
-import { type Cell, type Cells, type Change, NOTHING, outcomesOf, type Step } from "./step.ts";
+import { type Cell, type Cells, type Change, NOTHING, type Step } from "./step.ts";
 import { type GroupSteps, Tables } from "./tables.ts";
 
 /** Interrupts a question whose answer is not memoised, so that it can be asked again under a timeout. */
@@ -51,14 +52,14 @@ export class Trials {
     return answers;
   }
 
-  /** Returns whether a node would react to a message. Throwing counts as a reaction. */
+  /** Returns whether a node would react to a message. Throwing and choosing count as reactions. */
   wouldReact(move: Move, cells: Cells): boolean {
     // A step that was not computed in place has changes even for what it leaves as it is.
     const isIdle = (change: Change) => change.applyTo(cells[change.component]!) === cells[change.component];
     return unlessThrown(true, () => {
       const step = this.stepOf(move, cells);
       // The first change only removes the message.
-      return step !== null && outcomesOf(step).some(({ changes }) => !changes.slice(1).every(isIdle));
+      return step !== null && (step instanceof ChoosingStep || !step.changes.slice(1).every(isIdle));
     });
   }
 

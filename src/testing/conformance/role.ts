@@ -1,11 +1,11 @@
 /** The role under test: its nodes, and what the model says that they do in each step. */
 import type { AnyNode } from "../../actors/actors.ts";
 import { memoised } from "../../base/memo.ts";
-import { type Address, askingFor, type Event, roleOf, sameEvent } from "../../define/event.ts";
+import { type Address, type Event, roleOf, sameEvent } from "../../define/event.ts";
 import type { Checkable } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
 import type { Inbox } from "../../define/network.ts";
-import type { System } from "../../define/system.ts";
+import { askingForOutcome, type System } from "../../define/system.ts";
 import { SynodError } from "../../errors.ts";
 import type { Cell, Cells } from "../../simulate/walk/step.ts";
 import { describeEvent } from "../../trace/describe.ts";
@@ -92,7 +92,7 @@ export class Role {
 
   private computed({ local }: RoleNode, event: Event, before: Cells): Expectation {
     const { groups, components } = this.unaudited;
-    const asked = askingFor(event);
+    const asked = askingForOutcome(event);
     for (const { reads, expand } of groups) {
       if (!reads.includes(local)) continue;
       const read = reads.map((component) => before[component]?.value);
