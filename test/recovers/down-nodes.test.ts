@@ -3,10 +3,15 @@ import { type Address, actorSystem, bag, check, defineNode, recovers } from "syn
 import { expect, test } from "vitest";
 import { modelOf } from "../model-of.ts";
 
-type Server = { readonly epoch: number | null; readonly version: number; readonly isReady: boolean };
+interface Server {
+  readonly epoch: number | null;
+  readonly version: number;
+  readonly isReady: boolean;
+  readonly work: { readonly queue: readonly number[]; readonly open: ReadonlySet<number> };
+}
 type Goal = (all: readonly Server[], down: readonly Address[]) => boolean;
 
-const LEADER: Server = { epoch: 1, version: 1, isReady: true };
+const LEADER: Server = { epoch: 1, version: 1, isReady: true, work: { queue: [], open: new Set() } };
 const FOLLOWER: Server = { ...LEADER, epoch: null };
 const STALE: Server = { ...FOLLOWER, version: 0 };
 
@@ -62,6 +67,9 @@ test.each(
     "a count over indices": (all) => byIndex(all).filter(leads).length >= 2,
     "a count of equal nodes": (all) => [...all].filter(({ isReady }) => isReady).length >= 3,
     "a look-up": (all) => all[0]?.isReady === true,
+    "a look-up by destructuring": ([first]) => first?.isReady === true,
+    "a look-up of an empty array": (all) => all[0]?.work.queue.length === 0,
+    "a look-up of an empty Set": (all) => all[0]?.work.open.size === 0,
     "a look-up by view number": (all) => all.at(3 % all.length)?.isReady === true,
   }),
 )("%s must not need a down node", async (_, goal) => {
@@ -77,6 +85,11 @@ test.each(
     "a maximum over indices": (all, down) => liveHave(Math.max(...byIndex(all, 3).map(versionOf)), all, down),
     "skipping after spreading": (all, down) =>
       [...all].some((each, at) => leads(each) && !down.includes(`server ${at}`)),
+    "a live node by destructuring": ([, second]) => second?.isReady === true,
+    "a loop that exits early, and one over all": (all) => {
+      for (const each of all) if (leads(each)) return [...all].every(({ work }) => work.queue.length === 0);
+      return false;
+    },
     "a count of all": (all) => all.filter(({ isReady }) => isReady).length === all.length,
     "a count of the live": (all, down) => all.filter(versionOf).length === all.length - down.length,
     "a count of the stale": (all, down) => all.filter(({ version }) => version === 0).length <= down.length,

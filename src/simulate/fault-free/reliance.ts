@@ -4,6 +4,7 @@
  * states in their places make no difference. That is always so for a goal that skips them itself.
  */
 import type { Address } from "../../define/event.ts";
+import { isRecord } from "../../define/views.ts";
 import { type Counted, LOOKUP, liveView } from "./live-view.ts";
 
 /** A role with a node that is down. */
@@ -15,7 +16,7 @@ interface Role {
 }
 
 type Change = (role: Role) => readonly unknown[];
-type Read = "length" | "every index";
+type Read = "length" | "every index" | "by destructuring";
 type Answer = boolean | "looks up a down node" | "throws";
 
 export function reliesOnDownNode<State>(
@@ -39,19 +40,21 @@ export function reliesOnDownNode<State>(
     }
   }
 
-  const amongLive = answerWith(skipping("all"));
+  const reads = new Set<Read>();
+  answerWith(({ members }) => noting(members, reads));
+  // Skipping a node would give its name to the next one.
+  const amongLive = reads.has("by destructuring") ? "looks up a down node" : answerWith(skipping("all"));
   // The goal may subtract the number of down nodes from the length.
   if (amongLive === true && [down, []].some((each) => answerWith(skipping("live"), each) === true)) return false;
 
   const looksUp = amongLive === "looks up a down node";
-  const reads = new Set<Read>();
-  answerWith(({ members }) => noting(members, reads));
   const isAboutAll = reads.has(looksUp ? "every index" : "length");
   const turns = [...Array(Math.max(1, ...roles.map(({ live }) => live.length))).keys()];
   const withCopies = turns.map((turn) => answerWith(copying(turn)));
   const isTrueWithCopies = withCopies.every((answer) => answer === true);
   // A goal that singles out a down node relies on it, even if all live nodes look the same.
-  if (!isAboutAll) return !isTrueWithCopies || answerWith(negating) === false;
+  if (!isAboutAll)
+    return !isTrueWithCopies || [negated, negatedWithin].some((to) => answerWith(changing(to)) === false);
   if (isTrueWithCopies) return false;
   if (!looksUp) return true;
 
@@ -79,10 +82,21 @@ function removing(turn: number): Change {
   return ({ live }) => live.map((_, index) => live[(index + turn) % live.length]);
 }
 
-const negating: Change = ({ members, isDown }) => members.map((each, index) => (isDown(index) ? negated(each) : each));
+function changing(to: (node: unknown) => unknown): Change {
+  return ({ members, isDown }) => members.map((each, index) => (isDown(index) ? to(each) : each));
+}
 
 const negated = (node: unknown) =>
   Object.fromEntries(Object.entries(node as object).map(([field, value]) => [field, value ? null : 1]));
+
+/** Keeps the shape of a value, so that a goal which looks into a field does not throw. */
+function negatedWithin(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value ? null : 1;
+  if (Array.isArray(value)) return value.length > 0 ? [] : [1];
+  if (value instanceof Set) return new Set(value.size > 0 ? [] : [1]);
+  if (value instanceof Map) return new Map(value.size > 0 ? [] : [[1, 1]]);
+  return Object.fromEntries(Object.entries(value).map(([field, part]) => [field, negatedWithin(part)]));
+}
 
 /** Notes what the goal itself, and not a method, reads of an array. */
 function noting(members: readonly unknown[], reads: Set<Read>): readonly unknown[] {
@@ -94,7 +108,25 @@ function noting(members: readonly unknown[], reads: Set<Read>): readonly unknown
       if (copy.length > 1 && unread.delete(key) && unread.size === 0) reads.add("every index");
       const value: unknown = Reflect.get(copy, key);
       if (key === "map") return (to: () => unknown) => noting(copy.map(to), reads);
+      if (key === Symbol.iterator) return () => notingDestructuring(copy, reads);
       return typeof value === "function" ? value.bind(copy) : value;
     },
   });
+}
+
+/** Destructuring stops before the end without a look at any node, whereas a loop stops because of what it has seen. */
+function* notingDestructuring(members: readonly unknown[], reads: Set<Read>): Generator<unknown> {
+  let mayBeLoop = false;
+  function get(node: object, key: string | symbol): unknown {
+    mayBeLoop = true;
+    return Reflect.get(node, key);
+  }
+  try {
+    for (const [index, each] of members.entries()) {
+      mayBeLoop ||= !isRecord(each) || index === members.length - 1;
+      yield isRecord(each) ? new Proxy(each, { get }) : each;
+    }
+  } finally {
+    if (!mayBeLoop) reads.add("by destructuring");
+  }
 }
