@@ -2,7 +2,7 @@
  * Relates a trace to the draws in which it was found. A shrunk trace has the lowest values that its bug needs, so its
  * parameters alone say little about the configuration that has failed.
  */
-import { type Draw, drawing } from "../../define/draws.ts";
+import { type Draw, drawing, listedValues } from "../../define/draws.ts";
 import type { Checkable, Configuration, Model } from "../../define/model.ts";
 import { resolveParameters, type Settings } from "../../define/parameters.ts";
 import { SynodError } from "../../errors.ts";
@@ -26,11 +26,23 @@ export function drawnOriginOf(model: Model, built: Checkable, draw: Draw): Drawn
 export function drawingOfTrace(model: Model, trace: Trace, set: Settings): Checkable | undefined {
   if (baseOf(trace.model) !== model.modelName) return undefined;
   const configuration = configurationOfTrace(model, trace);
-  const { pinned = [], overrides } = trace.drawn ?? {};
+  const pinned = trace.drawn?.pinned ?? [];
+  const overrides = stillAccepted(model, trace.drawn?.overrides ?? {});
   const isKnown = (name: string) => Object.hasOwn(model.parameters, name);
   const draw = only({ ...configuration?.draw, ...overrides }, (name) => isKnown(name) && !pinned.includes(name));
   const fixed = only(trace.parameters, (name) => isKnown(name) && !Object.hasOwn(draw, name));
   return drawingOf(model, { ...configuration, draw }, { ...fixed, ...set });
+}
+
+/** A parameter may have been narrowed since `--draw` was given, which must not cancel the remaining draws. */
+function stillAccepted({ parameters }: Model, draw: Draw): Draw {
+  const entries = Object.entries(parameters).flatMap(([name, parameter]) => {
+    const given = Object.hasOwn(draw, name) ? listedValues(name, draw[name]) : [];
+    const isAccepted = (text: string) => text === String(parameter.default) || parameter.parse(text) !== undefined;
+    const values = given.map(String).filter(isAccepted);
+    return values.length === 0 ? [] : [[name, values] as const];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** Returns the model with the draws of a configuration, or undefined if `set` leaves nothing to draw. */

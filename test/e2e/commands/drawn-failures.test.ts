@@ -142,6 +142,13 @@ test.each([
   expect((await synod("check MODEL --near trace.json --set repair=half", folder)).code).toBe(code);
 });
 
+test.for([{ min: 1, max: 12 }, ["12"]])("--near still draws if the model now refuses some of %j", async (requests) => {
+  const folder = newFolder();
+  const drawn = { parameters: ["requests", "timeouts"], overrides: { requests } };
+  writeFileSync(join(folder, "trace.json"), JSON.stringify({ ...jsonIn(SHRUNK), drawn }));
+  expect((await synod("check MODEL --near trace.json --set repair=half", folder)).code).toBe(1);
+});
+
 describe("a saved failure", () => {
   /** The runs are too short to find the bug again. */
   const BRIEFLY = "--seed 1 --runs 1 --depth 1 --strict";
