@@ -34,6 +34,7 @@ const byIndex = (all: readonly Server[], length = all.length) =>
 test.each(
   Object.entries<Goal>({
     some: (all) => all.some(leads),
+    "a misplaced exemption": (all, down) => all.some((each, at) => down.includes(`server ${at}`) || leads(each)),
     find: (all) => all.find(leads) !== undefined,
     findIndex: (all) => all.findIndex(leads) >= 0,
     "for…of": (all) => {

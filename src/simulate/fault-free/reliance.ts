@@ -47,6 +47,9 @@ export function reliesOnDownNode<State>(
   // The goal may subtract the number of down nodes from the length.
   if (amongLive === true && [down, []].some((each) => answerWith(skipping("live"), each) === true)) return false;
 
+  // In `some`, `isDown || isDone` is true of a down node in any state.
+  if (amongLive === false && answerWith(skippingInSome) === false) return true;
+
   const looksUp = amongLive === "looks up a down node";
   const isAboutAll = reads.has(looksUp ? "every index" : "length");
   const turns = [...Array(Math.max(1, ...roles.map(({ live }) => live.length))).keys()];
@@ -70,6 +73,8 @@ function skipping(counted: Counted): Change {
     return liveView(sparse, counted);
   };
 }
+
+const skippingInSome: Change = (role) => Object.assign([...role.members], { some: skipping("all")(role).some });
 
 /** Puts one of the live nodes in the place of those that are down. */
 function copying(turn: number): Change {
