@@ -27,11 +27,24 @@ export function drawingOfTrace(model: Model, trace: Trace, set: Settings): Check
   if (baseOf(trace.model) !== model.modelName) return undefined;
   const configuration = configurationOfTrace(model, trace);
   const pinned = trace.drawn?.pinned ?? [];
-  const overrides = stillAccepted(model, trace.drawn?.overrides ?? {});
   const isKnown = (name: string) => Object.hasOwn(model.parameters, name);
-  const draw = only({ ...configuration?.draw, ...overrides }, (name) => isKnown(name) && !pinned.includes(name));
+  const draw = only(drawFor(model, configuration, trace), (name) => isKnown(name) && !pinned.includes(name));
   const fixed = only(trace.parameters, (name) => isKnown(name) && !Object.hasOwn(draw, name));
   return drawingOf(model, { ...configuration, draw }, { ...fixed, ...set });
+}
+
+/**
+ * Returns what a configuration draws. If the trace is its own, that includes the trace's `--draw`, and the parameters
+ * that are no longer drawn. Those get their one present value, since the trace has only a shrunk one.
+ */
+export function drawFor(model: Model, configuration: Configuration | undefined, trace: Trace): Draw {
+  const { draw = {}, set = {} } = configuration ?? {};
+  if (baseOf(trace.model) !== model.modelName || configurationOfTrace(model, trace) !== configuration) return draw;
+  const { parameters = [], overrides = {} } = trace.drawn ?? {};
+  const usual = resolveParameters(model.modelName, model.parameters, set as Settings);
+  const onceDrawn = Object.entries(only(usual, (name) => parameters.includes(name)));
+  const present = Object.fromEntries(onceDrawn.map(([name, value]) => [name, [value]]));
+  return { ...present, ...draw, ...stillAccepted(model, overrides) };
 }
 
 /** A parameter may have been narrowed since `--draw` was given, which must not cancel the remaining draws. */

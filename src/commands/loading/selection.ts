@@ -13,7 +13,7 @@ import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { partsOf, type Word } from "../cli/model-argument.ts";
 import type { Options } from "../cli/options.ts";
 import { additionsIn, leftOutOf, nothingAdded, withAdditions } from "./additions.ts";
-import { drawingOf, drawingOfTrace, drawnOriginOf, valuesOfOwnTrace } from "./drawn-traces.ts";
+import { drawFor, drawingOf, drawingOfTrace, drawnOriginOf, valuesOfOwnTrace } from "./drawn-traces.ts";
 import { loadModels, modelNamed } from "./models.ts";
 import { settingThatAdds } from "./other-settings.ts";
 
@@ -212,14 +212,15 @@ function chosenForTrace(entry: Entry, name: string, trace: Trace, options: Optio
   const { model } = entry;
   const own = configurationOf(entry);
   const usual = resolveParameters(name, model.parameters, { ...own?.set } as Settings);
-  const drawn = Object.keys(own?.draw ?? {}).map((each) => [each, trace.parameters[each] ?? usual[each]]);
+  const draw = drawFor(model, own, trace);
+  const drawn = Object.keys(draw).map((each) => [each, trace.parameters[each] ?? usual[each]]);
   const values = own === undefined ? changedIn(trace, model) : Object.fromEntries(drawn);
   const chosen = chosenFrom(entry, name, { ...options, set: { ...values, ...options.set } });
-  const draws = own === undefined ? drawingOfTrace(model, trace, options.set) : drawingOf(model, own, options.set);
+  const draws =
+    own === undefined ? drawingOfTrace(model, trace, options.set) : drawingOf(model, { ...own, draw }, options.set);
   if (draws === undefined) return chosen;
-  const overrides = own === undefined ? trace.drawn?.overrides : undefined;
   const buildDraws = () => ({ ...draws, name });
-  return { ...chosen, buildDraws, drawn: drawnOriginOf(model, buildDraws(), overrides ?? {}) };
+  return { ...chosen, buildDraws, drawn: drawnOriginOf(model, buildDraws(), trace.drawn?.overrides ?? {}) };
 }
 
 /** Throws SYN001 if a trace's model is in a file of its own, which is never loaded merely because a trace names it. */

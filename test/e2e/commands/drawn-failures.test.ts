@@ -177,6 +177,13 @@ describe("a saved failure", () => {
     expect(code).toBe(1);
   });
 
+  test.each([
+    ["the value of the trace", "edited.ts/drawn", "{ set: { timeouts: 0 }, draw: { requests: [1, 2] } }"],
+    ["the present value", "edited.ts --set repair=half", "{ set: { requests: 3 }, draw: { timeouts: [1, 2] } }"],
+  ])("makes --near try %s for a parameter that is no longer drawn", async (_, model, definition) => {
+    expect((await synod(`check ${model} --near SHRUNK`, projectWith(definition))).code).toBe(1);
+  });
+
   test("does not belong to a configuration with another fixed value", async () => {
     const folder = projectWith('{ set: { repair: "full" }, draw: { requests: [2, 3] } }');
     expect((await synod("simulate edited.ts/drawn --runs 16 --seed 1 --strict", folder)).code).toBe(0);
