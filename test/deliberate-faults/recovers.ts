@@ -153,7 +153,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "a recovery relied on a node that is down",
     file: "src/simulate/fault-free/goal.ts",
-    right: "if (!continuation.hasReadDownNode)",
+    right: "if (down.length === 0)",
     wrong: "if (true)",
     test: HABITS,
     name: "unnoticed",

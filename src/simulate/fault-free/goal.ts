@@ -24,8 +24,9 @@ export function goalIn<State>(
   const seemsMet = (moment: Moment) => asBoolean(name, goal(continuation.stateAt(moment), down));
   function isMet(moment: Moment): boolean {
     if (!seemsMet(moment)) return false;
-    if (!continuation.hasReadDownNode) return true;
-    return !reliesOnDownNode(goal, continuation.stateAt(moment), down);
+    if (down.length === 0) return true;
+    const { hasReadDownNode } = continuation;
+    return !reliesOnDownNode(goal, continuation.stateAt(moment), down, hasReadDownNode);
   }
   return { isMet, seemsMet };
 }

@@ -23,6 +23,7 @@ export function reliesOnDownNode<State>(
   goal: (state: State, down: readonly Address[]) => boolean,
   state: State,
   down: readonly Address[],
+  hasReadDownNode: boolean,
 ): boolean {
   const { nodes } = state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> };
   const roles = Object.entries(nodes).flatMap(([name, members]): Role[] => {
@@ -40,15 +41,16 @@ export function reliesOnDownNode<State>(
     }
   }
 
+  // In `some`, `isDown || isDone` is true of a down node in any state.
+  if (answerWith(skippingInSome) === false) return true;
+  if (!hasReadDownNode) return false;
+
   const reads = new Set<Read>();
   answerWith(({ members }) => noting(members, reads));
   // Skipping a node would give its name to the next one.
   const amongLive = reads.has("by destructuring") ? "looks up a down node" : answerWith(skipping("all"));
   // The goal may subtract the number of down nodes from the length.
   if (amongLive === true && [down, []].some((each) => answerWith(skipping("live"), each) === true)) return false;
-
-  // In `some`, `isDown || isDone` is true of a down node in any state.
-  if (amongLive === false && answerWith(skippingInSome) === false) return true;
 
   const looksUp = amongLive === "looks up a down node";
   const isAboutAll = reads.has(looksUp ? "every index" : "length");
