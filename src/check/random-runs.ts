@@ -19,11 +19,10 @@ import { type CheckContext, type Goal, type Method, meets, SLICE } from "./conte
 
 export const SEED = 1;
 
-const PLAN: Omit<Plan, "until"> = {
+const PLAN: Omit<Plan, "until" | "depth"> = {
   purpose: "check",
   seed: SEED,
   strategy: PORTFOLIO,
-  depth: DEFAULT_DEPTH,
   shard: { part: 1, of: 1 },
   limit: Number.POSITIVE_INFINITY,
 };
@@ -70,9 +69,16 @@ export class RandomRuns<State> implements Method {
   private readonly context: CheckContext;
   private readonly maxMemory: number;
 
-  constructor(whole: Subject<State>, goal: Goal, context: CheckContext, workers?: WorkerOptions) {
+  constructor(
+    whole: Subject<State> & { readonly depth?: number },
+    goal: Goal,
+    context: CheckContext,
+    workers?: WorkerOptions,
+  ) {
     const subject = goal.isPart ? { system: whole.system, properties: whole.properties.filter(isEvaluable) } : whole;
-    this.driver = new Driver(subject, { ...PLAN, until: goal.until }, () => this.isOver());
+    this.driver = new Driver(subject, { ...PLAN, depth: whole.depth ?? DEFAULT_DEPTH, until: goal.until }, () =>
+      this.isOver(),
+    );
     this.goal = goal;
     // A worker can build the model, but does not know the state in which its last stage begins.
     this.workers = goal.isPart ? undefined : workers;

@@ -1,6 +1,6 @@
 /** `synod demo`: checks a protocol with a seeded bug, prints the shortest counterexample and writes its HTML page. */
 import { shippedFile } from "../base/site.ts";
-import { checkCommand } from "./check.ts";
+import { checkCommand } from "./check/check.ts";
 import type { Options } from "./cli/options.ts";
 import type { Terminal } from "./cli/terminal.ts";
 

@@ -3,7 +3,7 @@
 import { sum } from "../base/numbers.ts";
 import { errorFrom, SynodError } from "../errors.ts";
 import { present } from "../report/parts/layout.ts";
-import type { Answer } from "../report/run.ts";
+import { type Answer, statusOf } from "../report/run.ts";
 import { readShard, type ShardOutcome, thrownFrom } from "../report/shard.ts";
 import { merged, withSavedRuns } from "../simulate/conclusion.ts";
 import type { SimulationResult } from "../simulate/result.ts";
@@ -42,6 +42,8 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
   const stopped = shards.filter(({ interrupted }) => interrupted).toSorted((a, b) => a.part - b.part);
   const isPartial = options.partial && missing.length + stopped.length > 0;
   if (isPartial) terminal.stderr.write(`warning: ${unfinishedText(stopped, missing)}\n`);
+  // A shard that was not stopped leaves out configurations only because of `--bail`.
+  const hasBailed = stopped.length === 0 && shards.some(({ found }) => found.some(hasFailed));
   const outcomes = new Map<Chosen, readonly ShardOutcome[]>();
   const left: Chosen[] = [];
   for (const [at, each] of all.entries()) {
@@ -49,11 +51,12 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
     const owners = ownersOf(shards, at);
     requireSameModel(owners, at);
     const found = owners.flatMap((shard) => shard.found[shard.share.indexOf(at)] ?? []);
-    // Without `--partial`, a simulation has a result only if every shard has one.
-    if (isPartial ? found.length > 0 : found.length === owners.length) outcomes.set(chosen, found);
+    // Without `--partial`, a simulation has a result only if every shard has one, or if it failed before a `--bail`.
+    if (isPartial ? found.length > 0 : found.length === owners.length || (hasBailed && found.some(hasFailed)))
+      outcomes.set(chosen, found);
     else left.push(chosen);
   }
-  const isInterrupted = !isPartial && left.length + stopped.length > 0;
+  const isInterrupted = !isPartial && !hasBailed && left.length + stopped.length > 0;
   const find = async (chosen: Chosen) => {
     const found = outcomes.get(chosen) ?? [];
     return isPartial && found.length < first.of ? withoutPass(answerIn(found)) : answerIn(found);
@@ -71,6 +74,8 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
     sourceFor: () => ({ find }),
   });
 }
+
+const hasFailed = (outcome: ShardOutcome) => "error" in outcome || statusOf(outcome.result) === "failed";
 
 function unfinishedText(stopped: readonly ShardOf[], missing: readonly string[]): string {
   const groups = present(

@@ -49,6 +49,6 @@ export function requireFixed(caller: string, { name, draws }: Checkable): void {
   if (draws === undefined) return;
   const names = Object.keys(draws.values).join(", ");
   throw new SynodError("badParameter", `${caller} needs fixed parameters, but ${name} draws ${names}`, {
-    hint: "Simulate it instead, or set each of these parameters.",
+    hint: "Simulate it instead, or set each of these parameters. With `runs`, a plain `synod check` simulates it.",
   });
 }

@@ -15,12 +15,20 @@ import { Coverage } from "./covered.tsx";
 import { Copy } from "./head.tsx";
 import { Brief, Text } from "./value.tsx";
 
-const MARKS: Readonly<Record<Status, string>> = { held: "✓", partial: "✓", caught: "✓", failed: "✗", open: "?" };
+const MARKS: Readonly<Record<Status, string>> = {
+  held: "✓",
+  partial: "✓",
+  sampled: "✓",
+  caught: "✓",
+  failed: "✗",
+  open: "?",
+};
 const KINDS: readonly (readonly [status: Status, one: string, more?: string])[] = [
   ["failed", "failed"],
   ["open", "inconclusive or vacuous"],
   ["held", "held"],
   ["partial", `held ${RESTRICTED}`],
+  ["sampled", "without a failure"],
   ["caught", "bug caught", "bugs caught"],
 ];
 

@@ -46,18 +46,20 @@ function tallyOf(outcomes: readonly AnyOutcome[]) {
   const troubled = TROUBLES.map(([label, colour]) => ({ label, colour, names: namesOf(label) }));
   const held = namesOf("held").length;
   const partial = namesOf("partial").length;
+  const sampled = namesOf("sampled").length;
   const caught = namesOf("caught").length;
   const replayed = namesOf("replayed").length;
-  return { held, partial, caught, replayed, troubled: troubled.filter(({ names }) => names.length > 0) };
+  return { held, partial, sampled, caught, replayed, troubled: troubled.filter(({ names }) => names.length > 0) };
 }
 
 export function endingText(ending: Ending, { style, width }: Layout): string {
   const { command = "check", outcomes, left, simulateOnly = [] } = ending;
-  const { held, partial, caught, replayed, troubled } = tallyOf(outcomes);
+  const { held, partial, sampled, caught, replayed, troubled } = tallyOf(outcomes);
   const searches = resultsIn(outcomes).flatMap((result) => (isOfRuns(result) ? [] : [result]));
   const counts = present(
-    held > 0 && `${count(held)} ${command === "check" ? "held" : "without a failure"}`,
+    held > 0 && `${count(held)} held`,
     partial > 0 && `${count(partial)} held ${RESTRICTED}${beyondAllText(searches)}`,
+    sampled > 0 && `${count(sampled)} without a failure`,
     caught > 0 && `${plural(caught, "bug")} caught`,
     replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
     left > 0 && `${count(left)} not ${PAST[command]}`,
@@ -108,10 +110,11 @@ const INDENT = "    ";
  */
 export function modelLine(end: Omit<Ending, "seconds">, model: string, column: number, layout: Layout): string {
   const { style, width } = layout;
-  const { held, partial, caught, replayed, troubled } = tallyOf(end.outcomes);
+  const { held, partial, sampled, caught, replayed, troubled } = tallyOf(end.outcomes);
   const counts = present(
     held > 0 && `${count(held).padStart(3)} held`,
     partial > 0 && `${count(partial)} held ${RESTRICTED}`,
+    sampled > 0 && `${count(sampled)} without a failure`,
     caught > 0 && `${plural(caught, "bug")} caught`,
     replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
     ...troubled.map(({ label, names }) => `${count(names.length)} ${label}`),

@@ -2,19 +2,30 @@
  * The HTML overview of a check, intended for more configurations than fit on a screen. Those that need attention come
  * first.
  */
+
 import type { CheckResult } from "../analysis/result.ts";
 import { acceptedIn, warningsIn } from "../define/accepted-warnings.ts";
 import { accountOf, fromText } from "./account.ts";
 import { surveyPage } from "./page/page.ts";
 import { type CoveredPhases, modelIn, type Surveyed, type SurveyedModel } from "./page/survey.ts";
-import { type CheckRun, isFound, type Outcome, type Report, resultsIn, statusOf, verdictOn } from "./run.ts";
+import { shownOf } from "./parts/failure.ts";
+import {
+  type AnyOutcome,
+  type CommandRun,
+  isFound,
+  isOfRuns,
+  type Report,
+  resultsIn,
+  statusOf,
+  verdictOn,
+} from "./run.ts";
 import { troublesOf, troublesOfRun } from "./trouble.ts";
 
-export function htmlReporter(run: CheckRun): Report {
+export function htmlReporter(run: CommandRun): Report {
   const { tool, exitCode, seconds, outcomes, left, simulateOnly = [], error } = run;
   const survey = {
     tool,
-    verdict: verdictOn(exitCode),
+    verdict: verdictOn(exitCode, run),
     seconds,
     error: error ? `${error.code}: ${error.message}` : troublesOfRun(run)[0]?.messages[0],
     configurations: outcomes.map(surveyed),
@@ -25,7 +36,7 @@ export function htmlReporter(run: CheckRun): Report {
   return { files: { "check.html": surveyPage(survey) } };
 }
 
-function surveyed(outcome: Outcome): Surveyed {
+function surveyed(outcome: AnyOutcome): Surveyed {
   const { name, about: [, about] = ["", ""], command = `synod check ${name}` } = outcome;
   const troubles = troublesOf(outcome).flatMap(({ messages }) => messages);
   const subject = { name, about, command, troubles };
@@ -36,40 +47,42 @@ function surveyed(outcome: Outcome): Surveyed {
     const unknown = { changed: [], warnings: [], accepted: [], points: [] };
     return { ...subject, status: "failed", words: `error ${code}`, violations, ...unknown };
   }
-  const { result, pictures } = outcome;
-  const { distinct: states, zones, depth, seconds } = result;
+  const { result } = outcome;
   const { words, failures, points } = accountOf(result);
   return {
     ...subject,
     status: statusOf(result),
     words,
     extent: fromText(result),
-    states,
-    zones,
-    depth,
-    seconds,
+    ...(!isOfRuns(result) && figuresOf(result)),
+    seconds: result.seconds,
     changed: Object.entries(result.changed ?? {}).map(([parameter, value]) => `${parameter}=${value}`),
     warnings: warningsIn(result),
     accepted: acceptedIn(result),
-    isReduced: result.reduction !== undefined,
-    violations: failures.map(({ counterexample: { property, evidence, steps } }) => {
-      return { property, message: evidence.message, steps: steps.length, page: pageFrom(pictures?.get(property)) };
+    violations: failures.map((failure) => {
+      const { counterexample, picture } = shownOf(outcome, failure);
+      const { property, evidence, steps } = counterexample;
+      return { property, message: evidence.message, steps: steps.length, page: pageFrom(picture) };
     }),
     points: points.map(({ mark, name, remark }) => ({ mark, name, remark })),
   };
+}
+
+function figuresOf({ distinct, zones, depth, reduction }: CheckResult) {
+  return { states: distinct, zones, depth, isReduced: reduction !== undefined };
 }
 
 /** Trace pages are stored in a folder next to the overview page. */
 const pageFrom = (path: string | undefined): string | undefined =>
   path?.split(/[\\/]/).slice(-2).map(encodeURIComponent).join("/");
 
-function modelOf(name: string, all: readonly Outcome[]): SurveyedModel {
+function modelOf(name: string, all: readonly AnyOutcome[]): SurveyedModel {
   const outcomes = all.filter((outcome) => modelIn(outcome.name) === name);
   const results = resultsIn(outcomes);
   const checked = results.flatMap(({ properties, witnesses }) => [...properties, ...witnesses]);
   const about = outcomes[0]?.about?.[0] ?? "";
   const meanings = Object.fromEntries(checked.map((each) => [each.name, each.about]));
-  return { name, about, meanings, covered: coverageOf(results) };
+  return { name, about, meanings, covered: coverageOf(results.flatMap((each) => (isOfRuns(each) ? [] : [each]))) };
 }
 
 /** Combines the coverage of a model's correct configurations, since a single configuration rarely covers everything. */

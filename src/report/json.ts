@@ -9,21 +9,33 @@ import { decoded, replacer, withTypes } from "../trace/encoding.ts";
 import { coveredText } from "./external.ts";
 import type { Replayed } from "./parts/failure.ts";
 import type { AnyOutcome, CommandRun, Report, Setting, ShownResult, ShrunkFailure } from "./run.ts";
-import { goneIn, isFound, isOfRuns, placeIn, resultsIn, statusOf, TOOL, verdictOn } from "./run.ts";
+import {
+  goneIn,
+  isFound,
+  isOfRuns,
+  placeIn,
+  resultsIn,
+  statusOf,
+  TOOL,
+  verdictOn,
+  withSimulationsApart,
+} from "./run.ts";
 
 const REPORT_VERSION = 1;
 
 /** Prints the document if JSON is the only reporter, and writes it to a file otherwise. */
 export function jsonReporter(run: CommandRun, { isAlone }: Setting): Report {
-  const { command = "check", exitCode, seconds, outcomes, left, simulateOnly = [], error } = run;
+  const { command = "check", exitCode, seconds, left, simulateOnly = [], error } = run;
+  const { outcomes, simulations } = withSimulationsApart(run);
   const text = documentText({
     command,
-    verdict: verdictOn(exitCode, command),
+    verdict: verdictOn(exitCode, run),
     isRestricted: resultsIn(outcomes).some((result) => statusOf(result) === "partial") || undefined,
     exitCode,
     seconds,
     error,
     models: outcomes.map(resultData),
+    simulations: simulations?.map(resultData),
     [command === "check" ? "notChecked" : "notSimulated"]: left,
     simulateOnly: simulateOnly.length > 0 ? simulateOnly : undefined,
   });

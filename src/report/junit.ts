@@ -2,6 +2,7 @@
  * The JUnit XML reporter. Each configuration is a suite, with one test case per property and witness and one for the
  * search or simulation as a whole. CI servers identify test cases by name, so names are stable across runs.
  */
+
 import { ifKnown } from "../base/numbers.ts";
 import { acceptedIn, warningsIn } from "../define/accepted-warnings.ts";
 import { digestOf } from "../trace/encoding.ts";
@@ -15,6 +16,7 @@ import {
   type AnyOutcome,
   type CommandRun,
   isFound,
+  isInterrupted,
   isOfRuns,
   originOf,
   PAST,
@@ -50,7 +52,12 @@ export function junitReporter(run: CommandRun): Report {
   const { command = "check", seconds, outcomes, left, simulateOnly = [] } = run;
   const suites = [
     ...outcomes.map(suiteOf),
-    ...left.map((name) => skippedSuite(name, `not ${PAST[command]}: the run was interrupted`)),
+    ...left.map((name) =>
+      skippedSuite(
+        name,
+        `not ${PAST[command]}: the run ${isInterrupted(run.exitCode) ? "was interrupted" : "stopped early"}`,
+      ),
+    ),
     ...simulateOnly.map((name) => skippedSuite(name, `skipped: ${SIMULATE_ONLY}`)),
   ];
   const ofRun = troublesOfRun(run).map(({ messages }) => errorCase(messages[0]));

@@ -105,11 +105,11 @@ export function modelText(model: ModelData, layout: Layout): string {
 type Configuration = ModelData["configurations"][number];
 type Row = readonly [name: string, about: string];
 
-function configurationRow({ name, about, expect, full, simulateOnly }: Configuration): Row {
+function configurationRow({ name, about, expect, full, simulateOnly, runs }: Configuration): Row {
   const remarks = [
     ...(expect ? [`must violate ${expect.violates}`] : []),
     ...(full ? ["only with --full"] : []),
-    ...(simulateOnly ? [SIMULATE_ONLY] : []),
+    ...(simulateOnly ? [runs === undefined ? SIMULATE_ONLY : plural(runs, "random run")] : []),
   ];
   return [name, remarks.length === 0 ? about : `${about} (${remarks.join("; ")})`];
 }
@@ -122,8 +122,11 @@ function configurationsByUse({ name: model, configurations }: ModelData): Sectio
   const searched = sound.filter(({ simulateOnly }) => !simulateOnly);
   return {
     [`configurations (${model}/NAME)`]: rowsOf(searched.filter(({ full }) => !full)),
-    "only by name or with --full": rowsOf(searched.filter(({ full }) => full)),
-    [SIMULATE_ONLY]: rowsOf(sound.filter(({ simulateOnly }) => simulateOnly)),
+    "only by name or with --full": rowsOf(
+      sound.filter(({ full, simulateOnly, runs }) => full && (!simulateOnly || runs)),
+    ),
+    "checked by random runs": rowsOf(sound.filter(({ runs, full }) => runs !== undefined && !full)),
+    [SIMULATE_ONLY]: rowsOf(sound.filter(({ simulateOnly, runs }) => simulateOnly && runs === undefined)),
     "seeded bugs (must fail)": rowsOf(configurations.filter(isSeededBug)),
   };
 }

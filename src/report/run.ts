@@ -47,6 +47,8 @@ export interface Described {
   readonly about?: readonly [model: string, configuration: string] | undefined;
   /** The command that checks only this configuration. */
   readonly command?: string | undefined;
+  /** Set if `synod check` has made its declared runs instead of a search. */
+  readonly isSimulated?: boolean;
 }
 
 /** A result and the files saved for its failures. The maps are keyed by property name. */
@@ -138,7 +140,7 @@ export interface CommandRun<Done = Checked | Simulated> {
   readonly exitCode: number;
   readonly seconds: number;
   readonly outcomes: readonly (Done | Broken)[];
-  /** The configurations skipped because of an interruption. */
+  /** The configurations skipped because of an interruption or `--bail`. */
   readonly left: readonly string[];
   /** The configurations that `synod check` skipped because they are marked `simulateOnly`. */
   readonly simulateOnly?: readonly string[] | undefined;
@@ -149,7 +151,17 @@ export interface CommandRun<Done = Checked | Simulated> {
 /** The outcome of a search or simulation. */
 export type AnyOutcome = CommandRun["outcomes"][number];
 
-export interface CheckRun extends CommandRun<Checked> {}
+export interface CheckRun extends CommandRun<Checked> {
+  /** The outcomes of the configurations with declared runs, if there are any. They are not among `outcomes`. */
+  readonly simulations?: readonly (Simulated | Broken)[];
+}
+
+/** Separates the declared runs of a check from its searches, for the reports that programs read. */
+export function withSimulationsApart(run: CommandRun): CommandRun & { readonly simulations?: readonly AnyOutcome[] } {
+  const simulations = run.outcomes.filter(({ isSimulated }) => isSimulated);
+  if (simulations.length === 0) return run;
+  return { ...run, outcomes: run.outcomes.filter(({ isSimulated }) => !isSimulated), simulations };
+}
 
 export interface SimulationRun extends CommandRun<Simulated> {}
 
@@ -173,7 +185,8 @@ export const replayIn = (result: Result): string | undefined => (isOfRuns(result
 export function statusOf(result: Result): Status {
   if (!result.asExpected) return result.verdict === "inconclusive" ? "open" : "failed";
   if (result.expected !== undefined) return "caught";
-  return !isOfRuns(result) && isPartial(result) ? "partial" : "held";
+  if (isOfRuns(result)) return "sampled";
+  return isPartial(result) ? "partial" : "held";
 }
 
 /** Returns the saved failures that no longer fail or can no longer be replayed to the end. */
@@ -188,8 +201,10 @@ export const isInterrupted = (exitCode: number): boolean => exitCode > 128;
 const VERDICTS: Readonly<Record<number, string>> = { 0: "held", 1: "violated", 2: "error" };
 
 /** Returns the overall verdict. A simulation is never reported as `held`, because random runs prove nothing. */
-export function verdictOn(exitCode: number, command: CommandRun["command"] = "check"): string {
-  return exitCode === 0 && command === "simulate" ? "no-failure" : (VERDICTS[exitCode] ?? "inconclusive");
+export function verdictOn(exitCode: number, { command, outcomes = [] }: Partial<CommandRun> = {}): string {
+  const results = resultsIn(outcomes).filter((each) => replayIn(each) === undefined);
+  const hasOnlyRuns = command === "simulate" || (results.length > 0 && results.every(isOfRuns));
+  return exitCode === 0 && hasOnlyRuns ? "no-failure" : (VERDICTS[exitCode] ?? "inconclusive");
 }
 
 /** Converts an error to plain data, with source locations relative to `folder`. */

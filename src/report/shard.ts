@@ -35,6 +35,7 @@ export interface Whole {
     readonly name: string;
     readonly file: string | undefined;
     readonly with?: readonly string[] | undefined;
+    readonly runs?: number | undefined;
     readonly drawn?: DrawnOrigin | undefined;
   }[];
   /** The options that affect the results. */
@@ -54,7 +55,7 @@ export interface ShardFile extends Whole, Writer {
   readonly part: number;
   /** This shard's configurations, as indices into `all`. */
   readonly share: readonly number[];
-  /** The outcomes, in the same order as `share`. Some are missing if the shard was interrupted. */
+  /** The outcomes, in the same order as `share`. Some are missing after an interruption or `--bail`. */
   readonly found: readonly ShardOutcome[];
   readonly seconds: number;
   readonly interrupted: boolean;
@@ -135,7 +136,8 @@ export function readShard(path: string, folder: string): ShardFile | MutantsShar
   if (contents.command === "mutants") return contents as unknown as MutantsShardFile;
   const fromFolder = (file: string) => resolve(folder, file);
   const shard = decoded(JSON.parse(text, (key, value) => moved(key, value, fromFolder))) as ShardFile;
-  if (shard.found.some((each) => "result" in each && FIELDS[shard.command].some((name) => !(name in each.result))))
+  const fieldsOf = (answer: Answer) => FIELDS["retried" in answer ? "simulate" : shard.command];
+  if (shard.found.some((each) => "result" in each && fieldsOf(each).some((name) => !(name in each.result))))
     throw ofAnother(`${path} was written by an earlier version of Synod`);
   // Older simulation shards have no `share` field. Each of them contains every configuration.
   return { ...shard, share: shard.share ?? [...shard.all.keys()] };

@@ -44,7 +44,8 @@ export const log = defineModel({
     { name: "large", about: "for `synod simulate`", set: { replicas: 3, clients: 2, restarts: 2 }, simulateOnly: true },
     {
       name: "drawn",
-      about: "`synod simulate` draws these bounds",
+      about: "random runs draw these bounds",
+      runs: 64,
       draw: { replicas: { min: 1, max: 5 }, clients: [1, 2, 3], requests: [1, 2, 3], restarts: { min: 0, max: 7 } },
     },
   ],

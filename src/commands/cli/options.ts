@@ -59,6 +59,14 @@ const threads = wholeNumber(1, 64, "a number of threads from 1 to 64");
 
 const externalEvents = wholeNumber(0, MOST_EXTERNAL, `a number of events from 0 to ${MOST_EXTERNAL}`);
 
+const failures = wholeNumber(0, Number.MAX_SAFE_INTEGER, "a number of failures");
+/** As in Vitest, 0 means that there is no limit. */
+const failuresUntilBail = (given: Given, name: string) => failures(given, name) || Number.POSITIVE_INFINITY;
+
+/** `parseArgs` has no optional values. */
+const withValueOfBail = (args: readonly string[]) =>
+  args.map((arg, at) => (arg === "--bail" && !/^-?[\d.]*\d$/.test(args[at + 1] ?? "") ? "--bail=1" : arg));
+
 const engine = valueReader(ENGINES.join(" or "), (text) => ENGINES.find((name) => name === text.trim()));
 
 const MUTANT_KINDS = ["seeded", "source"] as const;
@@ -129,8 +137,13 @@ const LIMITS = {
     "check",
     (given) => (isGiven(given) ? false : undefined),
   ),
-  runs: option("--runs N", "number of runs per configuration", "simulate", COUNT, "1,000"),
-  seed: option("--seed N", "random seed, for reproducing an earlier run", "simulate torture", seed),
+  runs: option("--runs N", "number of runs per configuration", "check simulate", COUNT, {
+    check: "as declared",
+    simulate: "1,000",
+  }),
+  seed: option("--seed N", "random seed, for reproducing an earlier run", "check simulate torture", seed, {
+    check: "1",
+  }),
   strategy: option("--strategy NAME", STRATEGIES, "simulate", last),
   depth: option(
     "--depth N",
@@ -173,7 +186,13 @@ const OPTIONS = {
     externalEvents,
   ),
   ...LIMITS,
-  shrinkTime: option("--shrink-time T", "time for shrinking a failure, or 0 for none", "simulate", timeOrZero, "10s"),
+  shrinkTime: option(
+    "--shrink-time T",
+    "time for shrinking a failure, or 0 for none",
+    "check simulate",
+    timeOrZero,
+    "10s",
+  ),
   workers: option("--workers N", "number of threads", "check simulate mutants", threads, "one per core for long jobs"),
   shard: option(
     "--shard I/N",
@@ -182,6 +201,7 @@ const OPTIONS = {
     shard,
   ),
   weightsFile: option("--costs FILE", "balance shards using a file from --reporter costs", "check", last),
+  bail: option("--bail [N]", "stop after the first failure, or after N", "check simulate", failuresUntilBail),
   watch: option("--watch", "check again when a file changes", "check", isGiven),
   save: option("--save", "save failures in traces/ as regression tests", "check simulate", isGiven),
   strict: option("--strict", "fail on any warning", "check simulate merge", isGiven),
@@ -246,7 +266,12 @@ export function optionsOf(command: CommandName): readonly Option[] {
 /** Parses a command's arguments. Throws SYN003 or SYN004, and calls `warn` if any options are ignored. */
 export function readOptions(args: readonly string[], command: CommandName, warn = (_sentence: string) => {}): Options {
   // Strict mode would mistake negative numbers for options.
-  const { tokens, positionals } = parseArgs({ args: [...args], options: TYPES, strict: false, tokens: true });
+  const { tokens, positionals } = parseArgs({
+    args: withValueOfBail(args),
+    options: TYPES,
+    strict: false,
+    tokens: true,
+  });
   const written = tokens.filter((token) => token.kind === "option");
   for (const token of written) requireWellFormed(command, token);
   const known = optionsOf(command);

@@ -58,7 +58,7 @@ async function subjectOf(folder: string, options: Options) {
     const { whole, trace } = await traceNamed("explore", folder, options);
     return { model: whole, about: "", trace };
   }
-  const [chosen] = (await choose(folder, { ...options, full: true })) as [Chosen];
+  const [chosen] = (await choose(folder, { ...options, full: true }, "search")) as [Chosen];
   const model = chosen.build();
   requireFixed("explore", model);
   return { model, about: chosen.about?.findLast((text) => text !== "") ?? "", trace: undefined };

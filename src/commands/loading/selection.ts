@@ -40,6 +40,8 @@ export interface Chosen {
   readonly settingFor?: (property: string) => Options["set"] | undefined;
   /** Set if this is not a configuration to search, but a saved failure to replay. */
   readonly replays?: SavedFailure;
+  /** Set if `synod check` makes so many random runs instead of a search. */
+  readonly runs?: number | undefined;
   /** What its traces record about its draws. */
   readonly drawn?: Trace["drawn"];
   /** Builds the model with the given values of all parameters, and with all of its properties. */
@@ -143,15 +145,20 @@ function wholeName([first, other]: readonly Model[], part: string): string {
 }
 
 /**
- * Returns the selected configurations. Unless they are named explicitly, a search (`all`) skips the configurations that
- * are for simulation only, and a simulation (`sound`) skips seeded bugs. Throws SYN001 to SYN005.
+ * What configurations are selected for. Unless they are named explicitly, `search` skips those that are for simulation
+ * only, `check` does so unless they declare their runs, and `simulate` skips seeded bugs.
  */
-export async function choose(folder: string, options: Options, which: "all" | "sound" = "all") {
-  return (await selectionOf(folder, options, which)).chosen;
+export type Purpose = "search" | "check" | "simulate";
+
+export const hasRuns = ({ runs }: Chosen): boolean => runs !== undefined;
+
+/** Returns the selected configurations. Throws SYN001 to SYN005. */
+export async function choose(folder: string, options: Options, purpose: Purpose) {
+  return (await selectionOf(folder, options, purpose)).chosen;
 }
 
 /** Like `choose`, but also returns the models that are selected as a whole, and their `simulateOnly` configurations. */
-export async function selectionOf(folder: string, options: Options, which: "all" | "sound" = "all") {
+export async function selectionOf(folder: string, options: Options, purpose: Purpose) {
   const { words, set, draw, full, properties } = options;
   if (options.near !== undefined)
     return { chosen: await chosenNear(folder, options, options.near), simulateOnly: [], models: [] };
@@ -159,19 +166,25 @@ export async function selectionOf(folder: string, options: Options, which: "all"
   const named = await entriesFor(folder, options);
   if (words.length === 0 && hasSettings && named.length > 1) throw modelNeededFor(options, named);
   const isWholeModel = ({ configuration }: Entry) => configuration === undefined && !hasSettings;
+  const makesRuns = purpose === "check" && !asksForSearch(options);
   const all = named.flatMap((entry): Entry[] => {
     if (!isWholeModel(entry)) return [entry];
     const { modelName, configurations } = entry.model;
     const isNamed = (name: string) => words.includes(`${modelName}/${name}`) || (!name && words.includes(modelName));
     return configurations
       .filter((each) => full || !each.full)
-      .filter(({ name, expect, simulateOnly }) =>
-        which === "all" ? !simulateOnly : expect === undefined || isNamed(name),
+      .filter(({ name, expect, simulateOnly, runs }) =>
+        purpose === "simulate"
+          ? expect === undefined || isNamed(name)
+          : !simulateOnly || (makesRuns && runs !== undefined),
       )
       .map(({ name }) => ({ ...entry, configuration: name }));
   });
   const entries = all.filter((each, at) => all.findIndex((other) => isSameEntry(each, other)) === at);
-  const chosen = entries.map((each) => chosenFrom(each, nameAmong(entries, each, folder), options));
+  const chosen = entries.map((each) => ({
+    ...chosenFrom(each, nameAmong(entries, each, folder), options),
+    runs: makesRuns ? runsOf(each, options) : undefined,
+  }));
   const simulateOnly = simulateOnlyIn(named.filter(isWholeModel), entries, folder);
   if (options.with.length > 0 && chosen.length > 0 && chosen.every(addsNothing)) throw nothingAdded();
   if (chosen.length > 0)
@@ -181,10 +194,21 @@ export async function selectionOf(folder: string, options: Options, which: "all"
       models: named.filter(isWholeModel),
     };
   const problem =
-    which === "all"
+    purpose !== "simulate"
       ? "there is nothing to check: all configurations need --full or are for simulation only"
       : "there is nothing to simulate: all configurations need --full or have a seeded bug";
   throw new SynodError("noModels", problem, { hint: "Name a configuration; `synod list <model>` lists them all." });
+}
+
+/** Returns whether the options ask for a particular kind of search, which declared runs are not. */
+export const asksForSearch = ({ limits, external }: Options): boolean => (limits.engine ?? external) !== undefined;
+
+/** A configuration whose draws are all pinned with `--set` is searched. */
+function runsOf(entry: Entry, { set, limits }: Options): number | undefined {
+  const { runs, draw = {} } = configurationOf(entry) ?? {};
+  const drawn = Object.keys(draw);
+  const isPinned = drawn.length > 0 && drawn.every((name) => Object.hasOwn(set, name));
+  return runs === undefined || isPinned ? undefined : (limits.runs ?? runs);
 }
 
 /**
@@ -352,7 +376,11 @@ export function groupsOf(chosen: readonly Chosen[], folder: string) {
 
 /** Keeps the named properties and all witnesses, which guard against vacuity. Throws SYN002 for an unknown name. */
 function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
-  const all = chosen.map((each) => propertiesOf(each.build()).map(({ name }) => name));
+  const hasSearch = !chosen.every(hasRuns);
+  // Random runs cannot check a `possible` property, so it is left to the searches.
+  const checkedBy = (each: Chosen) =>
+    propertiesOf(each.build()).filter(({ kind }) => kind !== "possible" || !hasRuns(each) || !hasSearch);
+  const all = chosen.map((each) => checkedBy(each).map(({ name }) => name));
   const known = [...new Set(all.flat())];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)

@@ -49,6 +49,7 @@ export function printerFor(
   let warned: string | undefined;
   /** The last configuration that was said to wait for statistics. */
   let waiting: string | undefined;
+  const finished = new Set<Chosen>();
   let last: "line" | "block" | undefined;
   /** Whether an earlier thread already computed and printed this outcome. */
   const isRecalled = ({ name }: AnyOutcome) => terminal.previous?.found.has(name) === true;
@@ -143,8 +144,9 @@ export function printerFor(
      * configuration.
      */
     passed(passed: Chosen, outcomes: readonly AnyOutcome[]): void {
-      const group = isOverview ? groups.find(({ members }) => members.at(-1) === passed) : undefined;
-      if (group === undefined || quiet) return;
+      const group = isOverview ? groups.find(({ members }) => members.includes(passed)) : undefined;
+      finished.add(passed);
+      if (!group?.members.every((each) => finished.has(each)) || quiet) return;
       const ended = outcomes.filter(({ name }) => group.members.some((member) => member.name === name));
       // Skip the line if an earlier thread printed it, or if every outcome was printed as its own block.
       if (ended.every(isRecalled) || !ended.some((each) => isRecalled(each) || isFine(each))) return;

@@ -7,8 +7,8 @@ import { githubReporter } from "../../report/github.ts";
 import { htmlReporter } from "../../report/html.ts";
 import { jsonReporter } from "../../report/json.ts";
 import { junitReporter } from "../../report/junit.ts";
-import type { CheckRun, CommandRun, Report, Reporter, Setting } from "../../report/run.ts";
-import { errorData, isFound, isOfRuns, resultsIn, TOOL } from "../../report/run.ts";
+import type { CommandRun, Report, Reporter, Setting } from "../../report/run.ts";
+import { errorData, isOfRuns, resultsIn, TOOL, withSimulationsApart } from "../../report/run.ts";
 import { coverageSvg } from "../../report/runs-covered.ts";
 import { readShard, shardFileName } from "../../report/shard.ts";
 import { appendWhole, writeWhole } from "../../trace/trace-file.ts";
@@ -21,7 +21,7 @@ import { loadModule } from "../loading/modules.ts";
 import { withStdout } from "../threads/reserved-stdout.ts";
 
 interface Known {
-  readonly report: (run: CheckRun, setting: Setting) => Report;
+  readonly report: (run: CommandRun, setting: Setting) => Report;
   /** Set if the reporter supports only `check`. It is the hint shown when `simulate` is asked to use it. */
   readonly instead?: string;
 }
@@ -59,7 +59,7 @@ export async function reportersFor(command: "check" | "simulate", folder: string
   const found: NamedReporter[] = options.coverage ? [{ name: "coverage", report: coverageReporter }] : [];
   for (const name of new Set(options.reporters.filter((each) => each !== "text"))) {
     const report = KNOWN.get(name)?.report ?? (await reporterIn(folder, name));
-    found.push({ name, report: report as Reporter<CommandRun> });
+    found.push({ name, report });
   }
   // These show the exit code, which depends on whether the other reports could be written. Those that may print come
   // last, since that cannot be taken back.
@@ -88,7 +88,7 @@ export function requireKnown(command: string, { reporters }: Options): void {
   throw new SynodError("unknownOption", problem, { hint });
 }
 
-async function reporterIn(folder: string, name: string): Promise<Reporter> {
+async function reporterIn(folder: string, name: string): Promise<Reporter<CommandRun>> {
   const path = resolve(folder, name);
   if (!existsSync(path)) throw new SynodError("badReporter", `there is no reporter file ${path}`);
   const module = await loadModule(path).catch((failure: unknown) => {
@@ -96,7 +96,7 @@ async function reporterIn(folder: string, name: string): Promise<Reporter> {
   });
   const [only, ...others] = Object.values(module).filter((each) => typeof each === "function");
   const found = typeof module.default === "function" ? module.default : others.length === 0 ? only : undefined;
-  if (found !== undefined) return found as Reporter;
+  if (found !== undefined) return (run, setting) => found(withSimulationsApart(run), setting);
   const many = only === undefined ? "no function" : "several functions, but has no default export";
   throw new SynodError("badReporter", `${name} exports ${many}`, {
     hint: "A reporter is a function from a run to a report; make it the default export.",
@@ -146,14 +146,18 @@ function isReport(report: unknown): report is Report {
   return isTexts({ print, commands }) && isTexts(files) && isTexts(append);
 }
 
+/** A random step usually runs a handler and the properties, whereas a search looks most of its steps up. */
+const WEIGHT_OF_RANDOM_STEP = 500;
+
 /**
  * Writes the weight of each configuration, which `--shard` uses to balance shards. Weights are step counts, so they are
  * the same on every machine.
  */
-function weightsReporter({ outcomes }: CheckRun): Report {
-  const weights = outcomes.flatMap((outcome) =>
-    isFound(outcome) && !Number.isNaN(outcome.result.generated) ? [[outcome.name, outcome.result.generated]] : [],
-  );
+function weightsReporter({ outcomes }: CommandRun): Report {
+  const weights = resultsIn(outcomes).flatMap((result) => {
+    const weight = isOfRuns(result) ? WEIGHT_OF_RANDOM_STEP * result.steps : result.generated;
+    return Number.isNaN(weight) ? [] : [[result.name, weight]];
+  });
   return { files: { "costs.json": `${JSON.stringify(Object.fromEntries(weights), null, 2)}\n` } };
 }
 

@@ -16,10 +16,12 @@ import {
   type Broken,
   type Described,
   errorData,
+  isFound,
   resultsIn,
   type ShownFailure,
   type ShownResult,
   type Simulated,
+  statusOf,
   TOOL,
 } from "../../report/run.ts";
 import { replayLine } from "../../report/trace/trace-of.ts";
@@ -31,7 +33,7 @@ import type { Options } from "../cli/options.ts";
 import type { OnProgress } from "../cli/status-line.ts";
 import { isContinued, layoutOf, type Terminal } from "../cli/terminal.ts";
 import { hasModels } from "../loading/manifest.ts";
-import type { Chosen } from "../loading/selection.ts";
+import { type Chosen, hasRuns } from "../loading/selection.ts";
 import { printerFor } from "./output.ts";
 import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
@@ -42,12 +44,19 @@ import { TraceSaver } from "./trace-saver.ts";
 
 /** Where results come from: searches, random runs, or shard files. */
 export interface Source {
-  /** Called for each configuration in order. */
-  find(chosen: Chosen, onProgress: OnProgress): Promise<Answer>;
+  /** The configurations for which `findBriefly` is called before all else. It may leave them without an answer. */
+  readonly first?: readonly Chosen[];
+  findBriefly?(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined>;
+  /** The order in which `find` is called for the rest, unless it is that of the selection. */
+  readonly order?: readonly Chosen[];
+  /** Returns undefined if `--bail` has stopped the work. */
+  find(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined>;
   /** Returns the failures of a simulation, shrunk. */
   shrink?(chosen: Chosen, result: ShownResult, onProgress: (seconds: number) => void): Promise<readonly ShownFailure[]>;
   end?(): Promise<unknown>;
 }
+
+type Method = "findBriefly" | "find";
 
 export interface Job {
   readonly command: "check" | "simulate";
@@ -119,7 +128,7 @@ class Session {
     const saved = merged === undefined ? savedFailures(job, (thrown) => this.fail(thrown)) : [];
     for (const { thrown, where } of merged?.errors ?? []) this.fail(thrown, where);
     const source = job.sourceFor(saved, printer.previews);
-    for (const each of chosen) await this.collect(each, source);
+    await this.collectAll(source);
     await source.end?.();
     await this.saver.end();
     const late = terminal.late?.();
@@ -150,42 +159,69 @@ class Session {
     }
   }
 
+  /** Afterwards the outcomes are in the order of the selection, whatever the order in which they were found. */
+  private async collectAll(source: Source): Promise<void> {
+    const { chosen, outcomes, printer } = this;
+    const isSettled = ({ name }: Chosen) => outcomes.some((each) => each.name === name);
+    for (const each of source.first ?? []) {
+      await this.collect(each, source, "findBriefly");
+      if (isSettled(each)) printer.passed(each, outcomes);
+    }
+    for (const each of (source.order ?? chosen).filter((open) => !isSettled(open))) {
+      await this.collect(each, source, "find");
+      printer.passed(each, outcomes);
+    }
+    const names = chosen.map(({ name }) => name);
+    outcomes.sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
+  }
+
+  private get hasBailed(): boolean {
+    const failures = this.outcomes.filter((each) => !isFound(each) || statusOf(each.result) === "failed");
+    return failures.length >= this.job.options.bail;
+  }
+
   /** Records and prints the outcome of a configuration, reusing the one from an earlier thread if there is one. */
-  private async collect(chosen: Chosen, source: Source): Promise<void> {
+  private async collect(chosen: Chosen, source: Source, method: Method): Promise<void> {
     const { job, outcomes, printer } = this;
     const { previous, signal } = job.terminal;
     const known = previous?.found.get(chosen.name);
-    const isSkipped = signal.aborted || job.merged?.left.includes(chosen);
+    const isSkipped = signal.aborted || this.hasBailed || job.merged?.left.includes(chosen);
     if (known !== undefined) {
       outcomes.push(known);
       printer.recall();
       if ("error" in known) this.firstError ??= errorFrom(known.error);
     } else if (!isSkipped || previous?.lost.has(chosen.name)) {
-      const outcome = await this.outcomeOf(chosen, source);
+      const outcome = await this.outcomeOf(chosen, source, method);
+      if (outcome === undefined) return;
       outcomes.push(outcome);
       printer.outcome(outcome);
       previous?.keep("found", outcome);
     }
-    printer.passed(chosen, outcomes);
   }
 
-  private async outcomeOf(chosen: Chosen, source: Source): Promise<AnyOutcome> {
+  private async outcomeOf(chosen: Chosen, source: Source, method: Method): Promise<AnyOutcome | undefined> {
     const { terminal, options } = this.job;
     const { name, about, words } = chosen;
     const check = terminal.invocationOf("check");
-    const described = { name, about, command: words && `${check} ${words}${options.strict ? " --strict" : ""}` };
+    const described = {
+      name,
+      about,
+      ...(hasRuns(chosen) && { isSimulated: true }),
+      command: words && `${check} ${words}${options.strict ? " --strict" : ""}`,
+    };
     const startedAt = performance.now();
     try {
       const lost = terminal.previous?.lost.get(name);
       const unshrunk = terminal.previous?.unshrunk.get(name) as Simulated | Broken | undefined;
       if (lost !== undefined && unshrunk !== undefined) return await this.outcomeAsFound(chosen, unshrunk, lost);
       if (lost !== undefined) throw lost;
-      const answer = await source.find(chosen, (covered, seconds) => this.printer.cover(chosen, covered, seconds));
+      const answer = await source[method]?.(chosen, (covered, seconds) => this.printer.cover(chosen, covered, seconds));
       await awaitSignal(terminal.signal);
       // Yield to the event loop so that promises the model did not await have a chance to reject.
       await new Promise(setImmediate);
       const late = terminal.late?.();
       if (late !== undefined) throw late;
+      if (answer === undefined) return undefined;
       if (options.strict && answer.result.asExpected) requireNoWarnings(answer.result);
       // Save the originals first, so that they survive even if shrinking has to be killed.
       const files = await this.saver.saveFailures(chosen, answer);
@@ -218,7 +254,8 @@ class Session {
   /** Reports and saves an error. A simulation shrinks its run here, whereas a search or a shard has already done so. */
   private async errorOutcome(chosen: Chosen, described: Described, thrown: unknown, elapsed: number): Promise<Broken> {
     const { command, merged, options, terminal } = this.job;
-    if (!(thrown instanceof ModelError) || command !== "simulate" || merged !== undefined) {
+    const isOfRuns = command === "simulate" || hasRuns(chosen);
+    if (!(thrown instanceof ModelError) || !isOfRuns || merged !== undefined) {
       this.fail(thrown, chosen.name);
       return { ...described, ...(await this.saver.saveError(chosen, thrown)) };
     }

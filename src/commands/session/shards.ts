@@ -24,14 +24,22 @@ export function shardReporter(
   if (shard === undefined) return [];
   const { part, of } = shard;
   const file = shardFileName(command, part, of);
-  const names = all.map((each) => ({ name: each.name, file: each.file, with: each.with, drawn: each.drawn }));
-  const share = chosen.map((each) => all.indexOf(each));
-  const whole = { part, share, of, all: names, asked: { set, properties, near, external, ...limits } };
-  const extent = command === "check" ? `: ${share.length} of ${plural(all.length, "configuration")}` : "";
+  const names = all.map((each) => ({
+    name: each.name,
+    file: each.file,
+    with: each.with,
+    drawn: each.drawn,
+    runs: each.runs,
+  }));
+  // The file pairs outcomes with configurations by position, so those that were left out go last.
+  const shareIn = ({ left }: CommandRun) =>
+    chosen.toSorted((a, b) => +left.includes(a.name) - +left.includes(b.name)).map((each) => all.indexOf(each));
+  const whole = { part, of, all: names, asked: { set, properties, near, external, ...limits } };
+  const extent = command === "check" ? `: ${chosen.length} of ${plural(all.length, "configuration")}` : "";
   const print = `shard ${part} of ${of}${extent}, for synod merge in ${join(options.out, file)}\n`;
   const isPrinted = options.isText && !options.quiet;
   const report = (run: CommandRun) => ({
-    files: { [file]: shardText(run, whole, folder) },
+    files: { [file]: shardText(run, { ...whole, share: shareIn(run) }, folder) },
     ...(isPrinted && { print }),
   });
   return [{ name: "shard", report }];
@@ -102,7 +110,7 @@ export function requireRelated(shards: readonly [AnyShard, ...AnyShard[]]): void
     });
   const paths = new Map<number, string>();
   const questionOf = ({ of, all, asked }: AnyShard) =>
-    canonicalText([of, all.map((each) => [each.name, each.file, each.with]), asked]);
+    canonicalText([of, all.map((each) => [each.name, each.file, each.with, each.runs]), asked]);
   for (const shard of shards) {
     const { part, of, path } = shard;
     if (questionOf(shard) !== questionOf(first))

@@ -28,6 +28,8 @@ interface Work<Made> {
   readonly pieces: number;
   /** What a worker thread needs in order to reconstruct the same tasks. */
   readonly data: unknown;
+  /** Set if the first task, which this thread runs, is likely to be the longest. It then gets a core to itself. */
+  readonly isFirstLong?: boolean;
   /** Runs a task in this thread. `isAlone` is true if no other thread is working at the same time. */
   readonly make: (at: number, onProgress: OnProgress, isAlone: boolean) => Promise<Made>;
   /** Called when a worker reports a violation, and when it finishes a task before that is requested. */
@@ -38,16 +40,19 @@ interface Work<Made> {
 export function sideBySide<Made>(
   signal: AbortSignal,
   workers: number | undefined,
-  { pieces, data, make, onViolation, onEarlyEnd }: Work<Made>,
+  { pieces, data, isFirstLong, make, onViolation, onEarlyEnd }: Work<Made>,
   secondsAlone = SECONDS_WORTH_THREADS,
 ) {
   let pool: WorkerPool<Made, News> | undefined;
   // The task currently being awaited, and its progress listener.
   let awaited = 0;
   let listener: OnProgress = () => undefined;
+  // The number of cores that workers leave to this thread.
+  let reserved = 0;
   const start = (first: number) => {
-    const members = Math.min(workerCount(workers), pieces - first);
-    if (members < 2) return;
+    reserved = isFirstLong && awaited === 0 ? 1 : 0;
+    const members = Math.min(workerCount(workers) - reserved, pieces - Math.max(first, reserved));
+    if (members + reserved < 2) return;
     pool = new WorkerPool({ members, entry: threadFile("worker"), data }, pieces, {
       first,
       onNews(at, news) {
@@ -69,6 +74,7 @@ export function sideBySide<Made>(
     async piece(at: number, onProgress: OnProgress): Promise<Made> {
       awaited = at;
       listener = onProgress;
+      if (at === 1 && reserved > 0) pool?.addWorker();
       return (await pool?.piece(at)) ?? (await make(at, onProgress, pool === undefined && at === pieces - 1));
     },
     /** Stops the worker threads and returns whether there were any. Later tasks run in this thread. */

@@ -7,20 +7,20 @@ import { type Mutant, madeRow } from "../../mutants/seeded/seeded.ts";
 import { joinRounds, type RoundsInput } from "../../simulate/driver.ts";
 import { givenData } from "../../threads/thread.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
-import { type SearchInput, searchOne } from "../check.ts";
+import { checkOne } from "../check/configuration.ts";
+import type { CheckInput } from "../check/source.ts";
 import { choose, entriesFor, sameAmong } from "../loading/selection.ts";
 import { mutantsFor, type SeededInput } from "../mutants/seeded.ts";
 import type { SourceInput } from "../mutants/source.ts";
-import type { RunsInput } from "../simulate.ts";
+import type { RunsInput } from "../session/runs.ts";
 import type { News } from "./side-by-side.ts";
 
-type Input = SearchInput | SeededInput | SourceInput | RoundsInput;
+type Input = CheckInput | SeededInput | SourceInput | RoundsInput;
 
 async function join(input: Input): Promise<void> {
   if ("plan" in input) {
-    const { folder, options, ...wanted } = input.model as RunsInput;
-    const which = input.plan.purpose === "simulation" ? "sound" : "all";
-    await joinRounds(async () => sameAmong(await choose(folder, options, which), wanted).build());
+    const { folder, options, purpose, ...wanted } = input.model as RunsInput;
+    await joinRounds(async () => sameAmong(await choose(folder, options, purpose), wanted).build());
   } else if ("effort" in input) {
     const mutants = mutantsFor(await entriesFor(input.folder, input.options), input.options);
     joinPool<unknown, News>((at, send, signal) =>
@@ -33,9 +33,9 @@ async function join(input: Input): Promise<void> {
     // Imported lazily, because the parser and the bundler take long to load.
     await (await import("../mutants/source.ts")).joinAnalysis(input);
   } else {
-    const chosen = await choose(input.folder, input.options);
+    const chosen = await choose(input.folder, input.options, "check");
     joinPool<unknown, News>(async (at, send, signal) =>
-      searchOne(sameAmong(chosen, input.names[at]), input, {
+      checkOne(sameAmong(chosen, input.names[at]), input, {
         signal,
         onProgress: (...news) => send(news),
         onViolation: send,

@@ -46,11 +46,12 @@ export interface CoveredPhases {
  * - `held`: every property holds in the full state space.
  * - `partial`: every property holds in the runs that continue from a stage's witness or from a prepared state, or in
  *   those with limited external events.
+ * - `sampled`: no random run has failed.
  * - `caught`: the expected property caught a seeded bug.
  * - `failed`: a property was violated, an expected violation was not found, or an error occurred.
  * - `open`: the result is inconclusive or vacuous.
  */
-export type Status = "held" | "partial" | "caught" | "failed" | "open";
+export type Status = "held" | "partial" | "sampled" | "caught" | "failed" | "open";
 
 /** How every report labels the count of `partial` results, and explains why it skipped a configuration. */
 export const RESTRICTED = "in a restricted search";

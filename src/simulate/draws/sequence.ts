@@ -10,6 +10,9 @@ import type { ParameterValue, Settings } from "../../define/parameters.ts";
 import { Random, seedOfRun } from "../random.ts";
 import { ROUND } from "../runner.ts";
 
+/** The number of first runs that `synod check` makes before anything large. */
+export const OPENING = 8;
+
 /** The runs of each draw, by round in turn. Short draws try more combinations, and long ones let a campaign go deep. */
 const RUNS = [8, 16, 8, 64];
 /** The first round has draws of this length instead, if a parameter has more than so many values. */

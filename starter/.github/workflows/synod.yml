@@ -18,12 +18,9 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      # Check every state within the bounds. Failures appear as annotations on the violated property and in the job
-      # summary. The time limit leaves enough time to save the results.
+      # Make the searches and the declared random runs. Failures appear as annotations on the violated property and in
+      # the job summary. The time limit leaves enough time to save the results.
       - run: timeout 20m node_modules/.bin/synod check --time 10m --strict --no-statistics --reporter text,github,junit
-      # Random runs try larger bounds. With a fixed seed, only a change to the code can fail the job.
-      - run: npx --no-install synod simulate --strict --reporter text,github
-        if: ${{ !cancelled() }}
       - run: npx --no-install vitest run
         if: ${{ !cancelled() }}
       - run: npx --no-install tsc --noEmit

@@ -60,7 +60,7 @@ const ROWS: readonly (readonly [commands: string, code: number, output: string])
   ["check MODEL/drawn --near SHRUNK --set repair=half", 1, LARGER],
   [`${HALF} --external 0 --engine explicit --reduce`, 1, LARGER],
   [`${HALF} --max-states 1k --max-depth 99 --max-memory 20G --time 10m`, 1, LARGER],
-  [`${HALF} --property once --with ADDED --workers 2 --no-statistics`, 1, LARGER],
+  [`${HALF} --bail --property once --with ADDED --workers 2 --no-statistics`, 1, LARGER],
   [`${HALF} --reporter text,html,junit,github,costs`, 1, "page:"],
   [`${HALF} --save; check MODEL`, 1, LARGER],
   [`${HALF} --shard 1/1; merge reports/shard-1-of-1.json`, 1, LARGER],

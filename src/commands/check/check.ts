@@ -1,0 +1,55 @@
+/** `synod check`: searches the selected configurations and makes their declared runs, or does one shard of that. */
+
+import { warning } from "../../base/warning.ts";
+import { requireNoWarnings } from "../../define/accepted-warnings.ts";
+import type { SavedFailure } from "../../trace/saved.ts";
+import type { Options } from "../cli/options.ts";
+import { isContinued, type Terminal } from "../cli/terminal.ts";
+import { recordImports } from "../loading/imports.ts";
+import { hasRuns, selectionOf } from "../loading/selection.ts";
+import { watchedBy } from "../loading/watched.ts";
+import type { Previews } from "../session/previews.ts";
+import { tuneForRandomRuns } from "../session/runs.ts";
+import { replaysFor } from "../session/saved-failures.ts";
+import { runSession } from "../session/session.ts";
+import { shareOf, weightsIn } from "../session/shards.ts";
+import { CheckSource } from "./source.ts";
+
+export async function checkCommand(terminal: Terminal, options: Options): Promise<number> {
+  const { folder } = terminal;
+  const { shard, weightsFile } = options;
+  const importsSoFar = options.watch && terminal.watch ? recordImports() : undefined;
+  const { chosen: configurations, simulateOnly, models } = await selectionOf(folder, options, "check");
+  if (!configurations.some(hasRuns)) warnAboutOptionsOfRuns(terminal, options);
+  // A failure of random runs gets an entry of its own, because the runs near it are searched once it is gone.
+  const searches = configurations.filter((each) => !hasRuns(each));
+  const replays = replaysFor(models, searches, folder, options);
+  const all = [...configurations, ...replays];
+  const names = all.map(({ name }) => name);
+  const chosen = shard ? shareOf(names, weightsIn(folder, weightsFile), shard).flatMap((at) => all[at] ?? []) : all;
+  if (chosen.some(hasRuns)) tuneForRandomRuns();
+  function sourceFor(saved: readonly SavedFailure[], previews: Previews) {
+    const replayedApart = replays.flatMap((each) => each.replays?.path ?? []);
+    const request = {
+      folder,
+      options,
+      saved,
+      replayedApart,
+      configurations: chosen.filter((each) => !each.replays).length,
+    };
+    return new CheckSource(terminal, request, chosen, previews);
+  }
+  const exitCode = await runSession({ command: "check", terminal, options, all, chosen, simulateOnly, sourceFor });
+  if (importsSoFar) terminal.watch?.(await watchedBy(folder, chosen, importsSoFar()));
+  return exitCode;
+}
+
+/** Throws SYN007 instead with `--strict`. */
+function warnAboutOptionsOfRuns(terminal: Terminal, { limits, shrinkTime, strict }: Options): void {
+  const values = { "--runs": limits.runs, "--seed": limits.seed, "--shrink-time": shrinkTime };
+  const given = Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [flag]));
+  if (given.length === 0) return;
+  const sentence = warning("ignored-option", [], `synod check ignores ${given.join(", ")} without declared runs`);
+  if (!isContinued(terminal)) terminal.stderr.write(`warning: ${sentence}\n`);
+  if (strict) requireNoWarnings({ warnings: [sentence] });
+}

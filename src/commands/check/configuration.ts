@@ -1,0 +1,113 @@
+/** Checks one configuration, in any thread: by a search, or by the random runs that it declares. */
+
+import { withSaved } from "../../analysis/conclusion.ts";
+import { settledBy, uncoveredBy, withStaleTraces } from "../../analysis/stale-traces.ts";
+import { lookingAt } from "../../base/running.ts";
+import { Allowance } from "../../check/allowance.ts";
+import { checkWithin } from "../../check/check.ts";
+import type { CheckOptions } from "../../check/options.ts";
+import { SEED } from "../../check/random-runs.ts";
+import type { Answer } from "../../report/run.ts";
+import { OPENING } from "../../simulate/draws/sequence.ts";
+import { ROUND } from "../../simulate/runner.ts";
+import type { WorkerOptions } from "../../threads/worker-options.ts";
+import type { Options } from "../cli/options.ts";
+import type { OnProgress } from "../cli/status-line.ts";
+import type { Chosen } from "../loading/selection.ts";
+import { requestedScope, withoutSavedFailure, withSurroundings } from "../session/near.ts";
+import { isPreviewed } from "../session/previews.ts";
+import { needsStatistics } from "../session/reporters.ts";
+import { type Request, simulateOne } from "../session/runs.ts";
+import { replayed, retriedFor } from "../session/saved-failures.ts";
+import { savedOf } from "../session/traces.ts";
+
+export interface CheckRequest extends Request {
+  /** The paths of the saved failures that have results of their own. */
+  readonly replayedApart: readonly string[];
+}
+
+export interface Hooks extends Pick<CheckOptions, "onViolation"> {
+  readonly signal: AbortSignal;
+  readonly onProgress: OnProgress;
+  readonly workers?: WorkerOptions;
+}
+
+export async function checkOne(chosen: Chosen, request: CheckRequest, hooks: Hooks): Promise<Answer> {
+  const { replays, runs } = chosen;
+  const { signal, onProgress } = hooks;
+  if (replays !== undefined)
+    return await replayed(chosen, replays, { ...limitsOfSearch(request.options), signal, onProgress });
+  if (runs !== undefined) return await makeRuns(chosen, runs, request, hooks);
+  return await withGuards(await search(chosen, request, hooks), chosen, request);
+}
+
+/**
+ * Returns the answer of `checkOne` if that is cheap, or known to be a failure: after the opening runs, or after a
+ * search with so much work. Since both are counted, the same configurations get an answer on every machine.
+ */
+export async function checkBriefly(
+  chosen: Chosen,
+  request: CheckRequest,
+  hooks: Hooks,
+  work: number,
+): Promise<Answer | undefined> {
+  const { replays, runs } = chosen;
+  if (replays !== undefined) return await checkOne(chosen, request, hooks);
+  if (runs !== undefined) {
+    const answer = await makeRuns(chosen, Math.min(runs, OPENING), request, hooks);
+    const { verdict, inconclusive } = answer.result;
+    return runs <= OPENING || verdict === "violated" || inconclusive?.kind === "limit" ? answer : undefined;
+  }
+  const allowance = new Allowance(work);
+  const searched = await search(chosen, request, hooks, allowance);
+  if (!allowance.isSpent) return await withGuards(searched, chosen, request);
+  if (searched.found.verdict !== "violated") return undefined;
+  // The complete check may find a shorter trace.
+  const complete = await checkOne(chosen, request, hooks);
+  return complete.result.verdict === "violated" ? complete : searched.answer;
+}
+
+function makeRuns(chosen: Chosen, runs: number, request: CheckRequest, { workers, onViolation, ...hooks }: Hooks) {
+  const { seed = SEED, time, maxMemory } = request.options.limits;
+  const saved = request.saved.filter(({ path }) => !request.replayedApart.includes(path));
+  return simulateOne(
+    chosen,
+    { ...request, saved },
+    {
+      ...hooks,
+      ...(time !== undefined && { time }),
+      ...(maxMemory !== undefined && { maxMemory }),
+      // Workers take whole rounds.
+      ...(workers && runs > ROUND && { workers }),
+      runs,
+      seed,
+      onViolation: (found) => onViolation?.(found, true),
+    },
+  );
+}
+
+const limitsOfSearch = ({ limits: { runs, seed, ...limits } }: Options) => limits;
+
+/** Saved failures that still fail are added to the result, and the rest are returned as `gone`. */
+async function search(chosen: Chosen, request: Request, { onViolation, ...hooks }: Hooks, allowance?: Allowance) {
+  const { folder, options, saved, configurations } = request;
+  lookingAt(chosen.name, options.limits.time);
+  const model = chosen.build();
+  const own = savedOf(saved, folder, chosen);
+  const retried = retriedFor(chosen, model, own, options);
+  const scope = requestedScope(options, folder, model, chosen);
+  const statistics = scope === undefined && needsStatistics(options);
+  const isShown = isPreviewed(model, options, configurations);
+  const wanted = { ...limitsOfSearch(options), ...hooks, ...(isShown && { onViolation }) };
+  const found = await checkWithin(model, { statistics, ...wanted }, scope, allowance);
+  const gone = settledBy(found, model, retried, own).filter(({ outcome }) => outcome !== "fails");
+  return { model, own, wanted, found, answer: { result: withSaved(found, retried), gone } };
+}
+
+/** Searches the runs near the saved failures that are gone, if that is needed. */
+async function withGuards(searched: Awaited<ReturnType<typeof search>>, chosen: Chosen, { folder, options }: Request) {
+  const { model, own, wanted, found, answer } = searched;
+  if (options.near !== undefined) return withoutSavedFailure(answer, options.near, folder);
+  const guarded = await withSurroundings(answer, chosen, own, wanted);
+  return { ...guarded, result: withStaleTraces(guarded.result, model, uncoveredBy(found, guarded.gone), own) };
+}

@@ -1,0 +1,132 @@
+/**
+ * Decides in which order, and in which threads, `synod check` examines its configurations. A model with declared runs
+ * first gets a brief look at each of them, since most bugs show there. Threads then share what is left.
+ */
+
+import { SECOND } from "../../engine/costs.ts";
+import { accountOf } from "../../report/account.ts";
+import { type Answer, type ShownResult, statusOf } from "../../report/run.ts";
+import { baseOf } from "../../trace/saved.ts";
+import type { OnProgress } from "../cli/status-line.ts";
+import type { Terminal } from "../cli/terminal.ts";
+import { type Chosen, hasRuns } from "../loading/selection.ts";
+import type { Previews } from "../session/previews.ts";
+import { workersFor } from "../session/runs.ts";
+import type { Source } from "../session/session.ts";
+import { shrunkFailures } from "../session/shrink-failures.ts";
+import { sideBySide } from "../threads/side-by-side.ts";
+import { type CheckRequest, checkBriefly, checkOne, type Hooks } from "./configuration.ts";
+
+/** What a worker thread needs in order to select the same configurations. */
+export interface CheckInput extends CheckRequest {
+  readonly names: readonly Pick<Chosen, "name" | "file">[];
+}
+
+/** The work for the brief look at one search, and for that at all of them. It is lost if a search needs more. */
+const BRIEF = { one: SECOND / 2, all: 4 * SECOND };
+
+export class CheckSource implements Source {
+  readonly first: readonly Chosen[];
+  readonly order: readonly Chosen[];
+  private readonly terminal: Terminal;
+  private readonly request: CheckRequest;
+  private readonly previews: Previews;
+  /** The configurations that the threads share. It no longer changes once they have started. */
+  private open: readonly Chosen[];
+  private threads: ReturnType<typeof sideBySide<Answer>> | undefined;
+  /** The failures so far, including those that workers have found ahead of their turn. */
+  private readonly failures = new Map<Chosen, Answer>();
+  private readonly bail = new AbortController();
+  private readonly signal: AbortSignal;
+
+  constructor(terminal: Terminal, request: CheckRequest, chosen: readonly Chosen[], previews: Previews) {
+    const { previous } = terminal;
+    this.terminal = terminal;
+    this.request = request;
+    this.previews = previews;
+    this.signal = AbortSignal.any([terminal.signal, this.bail.signal]);
+    // Random runs find the most bugs, and take the longest.
+    this.order = [...chosen.filter(hasRuns), ...chosen.filter((each) => !hasRuns(each))];
+    const withRuns = chosen.filter(hasRuns).map(({ name }) => baseOf(name));
+    const first = this.order.filter(({ name }) => withRuns.includes(baseOf(name)));
+    this.first = [...first.filter(({ replays }) => replays), ...first.filter(({ replays }) => !replays)];
+    this.open = this.order.filter(
+      ({ name, replays }) => !replays && !previous?.found.has(name) && !previous?.lost.has(name),
+    );
+  }
+
+  async findBriefly(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined> {
+    const before = this.open;
+    // An error settles a configuration too.
+    this.open = before.filter((each) => each !== chosen);
+    const work = Math.min(BRIEF.one, BRIEF.all / this.first.length);
+    const answer = await checkBriefly(chosen, this.request, this.hooksFor(chosen, onProgress), work);
+    if (answer === undefined) this.open = before;
+    else this.note(chosen, answer);
+    return answer;
+  }
+
+  async find(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined> {
+    if (this.bail.signal.aborted) return this.failures.get(chosen);
+    const answer = await this.answerFor(chosen, onProgress);
+    this.note(chosen, answer);
+    return this.bail.signal.aborted ? this.failures.get(chosen) : answer;
+  }
+
+  shrink(chosen: Chosen, result: ShownResult, onProgress: (seconds: number) => void) {
+    return shrunkFailures(chosen, result, this.request.options, this.terminal.signal, onProgress);
+  }
+
+  async end(): Promise<void> {
+    await this.threads?.end();
+  }
+
+  private async answerFor(chosen: Chosen, onProgress: OnProgress): Promise<Answer> {
+    if (chosen.replays !== undefined) return await checkOne(chosen, this.request, this.hooksFor(chosen, onProgress));
+    this.threads ??= this.startThreads();
+    const at = this.open.indexOf(chosen);
+    const found = await this.threads.piece(at, onProgress);
+    const { inconclusive } = found.result;
+    const isOutOfMemory = inconclusive?.kind === "limit" && inconclusive.limit === "memory";
+    // Concurrent searches may have used some of the memory, so retry, and run the remaining searches one at a time.
+    return isOutOfMemory && (await this.threads.end()) ? await this.threads.piece(at, onProgress) : found;
+  }
+
+  private startThreads() {
+    const { open, request, previews } = this;
+    const { workers, limits } = request.options;
+    const data: CheckInput = { ...request, names: open.map(({ name, file }) => ({ name, file })) };
+    // The memory limit applies to the whole process, so concurrent searches would affect each other's results.
+    return sideBySide<Answer>(this.signal, limits.maxMemory === undefined ? workers : 1, {
+      pieces: open.length,
+      data,
+      isFirstLong: open.some(hasRuns),
+      make: (at, onProgress, isAlone) => {
+        const chosen = open[at] as Chosen;
+        const all = workersFor(chosen, request, "check");
+        // A search keeps this thread busy, whereas a simulation waits for its workers.
+        const members = hasRuns(chosen) ? all.members : all.members - 1;
+        const threads = (isAlone || hasRuns(chosen)) && members > 0 && { workers: { ...all, members } };
+        return checkOne(chosen, request, { ...this.hooksFor(chosen, onProgress), ...threads });
+      },
+      onViolation: (at, found) => previews.show(open[at] as Chosen, found),
+      onEarlyEnd: (at, answer) => {
+        const chosen = open[at] as Chosen;
+        this.note(chosen, answer);
+        const [failure] = this.failures.has(chosen) ? accountOf(answer.result).failures : [];
+        if (failure !== undefined) previews.queue(chosen, failure.counterexample);
+      },
+    });
+  }
+
+  private hooksFor(chosen: Chosen, onProgress: OnProgress): Hooks {
+    const { signal, previews } = this;
+    return { signal, onProgress, onViolation: (found, isAhead) => previews.show(chosen, found, isAhead) };
+  }
+
+  /** With `--bail`, enough failures stop all threads, without waiting for the configurations before them. */
+  private note(chosen: Chosen, answer: Answer): void {
+    if (statusOf(answer.result) === "failed") this.failures.set(chosen, answer);
+    if (this.failures.size >= this.request.options.bail) this.bail.abort();
+  }
+}
