@@ -46,7 +46,7 @@ test.each([
   ["/drawn --set nodes=2 --set most=3", { models: [{ verdict: "held" }] }],
   ["/drawn --set most=2", { exitCode: 3, simulations: [{ inconclusive: { kind: "vacuous" } }] }],
   ["/drawn --runs 900M --time 0.2 --workers 1", { exitCode: 3 }],
-  [" --max-memory 1M", { exitCode: 3, simulations: [{ inconclusive: { limit: "memory" } }] }],
+  [" --max-memory 1M --runs 900M", { exitCode: 3, simulations: [{ inconclusive: { limit: "memory" } }] }],
   [" --max-states 100 --max-depth 9 --reduce --strict", { exitCode: 0, simulations: [{ runs: 24 }] }],
   [" --engine explicit", { exitCode: 0, simulateOnly: ["tallies/drawn"] }],
   [" --engine explicit --seed 2 --strict", { exitCode: 2 }],
