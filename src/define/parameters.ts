@@ -61,10 +61,10 @@ export function resolveParameters<P extends Parameters>(
   return Object.fromEntries([...defaults, ...values]) as Values<P>;
 }
 
-/** A range or a list is probably meant to be drawn. */
+/** A range is probably meant to be drawn. */
 function adviceOnSeveral(name: string, value: ParameterValue): string {
-  if (typeof value !== "string" || !/\d(?:\.{2,}|-)\d|,/.test(value)) return "";
-  return `To try several values, use synod simulate with --draw ${name}=3..5 or --draw ${name}=3,5.`;
+  if (typeof value !== "string" || !/\d(?:\.{2,}|-)\d/.test(value)) return "";
+  return `To try several values, use synod simulate with --draw ${name}=3..5.`;
 }
 
 /** Returns the values that differ from their defaults. */
