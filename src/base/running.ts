@@ -172,8 +172,34 @@ export function isAskedToEnd(): boolean {
   return first?.[ENDING] === 1;
 }
 
+/** The counters that follow the slots: the writes in progress, and a flag that forbids further ones. */
+const WRITING = 0;
+const FORBIDDEN = 1;
+const COUNTERS = 2;
+const countersIn = (memory: SharedArrayBuffer) => new Int32Array(memory, BYTES * SLOTS, COUNTERS);
+
+/** Writes a file, unless the results of this thread have been discarded. */
+export function ifWritesAllowed(write: () => void): void {
+  const counters = given ? countersIn(given.memory) : new Int32Array(COUNTERS);
+  Atomics.add(counters, WRITING, 1);
+  try {
+    if (Atomics.load(counters, FORBIDDEN) === 0) write();
+  } finally {
+    Atomics.sub(counters, WRITING, 1);
+  }
+}
+
+/** Once `isWriting` has returned false after this, terminating the threads leaves no partial file. */
+export function forbidWrites(memory: SharedArrayBuffer): void {
+  Atomics.store(countersIn(memory), FORBIDDEN, 1);
+}
+
+export function isWriting(memory: SharedArrayBuffer): boolean {
+  return Atomics.load(countersIn(memory), WRITING) > 0;
+}
+
 export function newMemory(): SharedArrayBuffer {
-  return new SharedArrayBuffer(BYTES * SLOTS);
+  return new SharedArrayBuffer(BYTES * SLOTS + Int32Array.BYTES_PER_ELEMENT * COUNTERS);
 }
 
 /** Reserves a slot for another thread. */

@@ -5,9 +5,8 @@ import { requireNoWarnings } from "../../define/accepted-warnings.ts";
 import type { SavedFailure } from "../../trace/saved.ts";
 import type { Options } from "../cli/options.ts";
 import { isContinued, type Terminal } from "../cli/terminal.ts";
-import { recordImports } from "../loading/imports.ts";
 import { hasRuns, selectionOf } from "../loading/selection.ts";
-import { watchedBy } from "../loading/watched.ts";
+import { type OnChosen, watchingFiles } from "../loading/watched.ts";
 import type { Previews } from "../session/previews.ts";
 import { tuneForRandomRuns } from "../session/runs.ts";
 import { replaysFor } from "../session/saved-failures.ts";
@@ -15,10 +14,13 @@ import { runSession } from "../session/session.ts";
 import { shareOf, weightsIn } from "../session/shards.ts";
 import { CheckSource } from "./source.ts";
 
-export async function checkCommand(terminal: Terminal, options: Options): Promise<number> {
+export function checkCommand(terminal: Terminal, options: Options): Promise<number> {
+  return watchingFiles(terminal, options, (onChosen) => checkOnce(terminal, options, onChosen));
+}
+
+async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChosen): Promise<number> {
   const { folder } = terminal;
   const { shard, weightsFile } = options;
-  const importsSoFar = options.watch && terminal.watch ? recordImports() : undefined;
   const { chosen: configurations, simulateOnly, models } = await selectionOf(folder, options, "check");
   if (!configurations.some(hasRuns)) warnAboutOptionsOfRuns(terminal, options);
   // A failure of random runs gets an entry of its own, because the runs near it are searched once it is gone.
@@ -27,6 +29,7 @@ export async function checkCommand(terminal: Terminal, options: Options): Promis
   const all = [...configurations, ...replays];
   const names = all.map(({ name }) => name);
   const chosen = shard ? shareOf(names, weightsIn(folder, weightsFile), shard).flatMap((at) => all[at] ?? []) : all;
+  await onChosen(chosen);
   if (chosen.some(hasRuns)) tuneForRandomRuns();
   function sourceFor(saved: readonly SavedFailure[], previews: Previews) {
     const replayedApart = replays.flatMap((each) => each.replays?.path ?? []);
@@ -39,9 +42,7 @@ export async function checkCommand(terminal: Terminal, options: Options): Promis
     };
     return new CheckSource(terminal, request, chosen, previews);
   }
-  const exitCode = await runSession({ command: "check", terminal, options, all, chosen, simulateOnly, sourceFor });
-  if (importsSoFar) terminal.watch?.(await watchedBy(folder, chosen, importsSoFar()));
-  return exitCode;
+  return await runSession({ command: "check", terminal, options, all, chosen, simulateOnly, sourceFor });
 }
 
 /** Throws SYN007 instead with `--strict`. */

@@ -202,7 +202,7 @@ const OPTIONS = {
   ),
   weightsFile: option("--costs FILE", "balance shards using a file from --reporter costs", "check", last),
   bail: option("--bail [N]", "stop after the first failure, or after N", "check simulate", failuresUntilBail),
-  watch: option("--watch", "check again when a file changes", "check", isGiven),
+  watch: option("--watch", "start again when a file changes", "check simulate", isGiven),
   save: option("--save", "save failures in traces/ as regression tests", "check simulate", isGiven),
   strict: option("--strict", "fail on any warning", "check simulate merge", isGiven),
   against: option("--against REV", "git revision to compare a failure with", EXPLAINING, last, "HEAD"),

@@ -5,11 +5,21 @@ import { SynodError } from "../../errors.ts";
 import { exceptionText } from "../../report/parts/failure.ts";
 import { type Layout, printable, type Style, wrapped } from "../../report/parts/layout.ts";
 import type { ModelError } from "../../trace/exception.ts";
+import type { Trace } from "../../trace/trace-file.ts";
+import type { Watched } from "../threads/changes.ts";
 import type { PreviousResults } from "../threads/earlier-threads.ts";
-import type { Watched } from "../threads/overseer.ts";
 import type { Options } from "./options.ts";
 
 export type Stream = { write(text: string): unknown; readonly isTTY?: boolean; readonly columns?: number };
+
+/** Connects the rounds of `--watch`, each of which has a new thread. */
+interface Watcher {
+  /** The failures that earlier rounds have kept. Undefined until a round has registered files. */
+  readonly failures: readonly Trace[] | undefined;
+  /** Registers files to watch. When one changes, the next round rechecks the affected configurations. */
+  addFiles(watched: Watched): void;
+  keepFailures(failures: readonly Trace[]): void;
+}
 
 export interface Terminal {
   readonly stdout: Stream;
@@ -19,14 +29,13 @@ export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly folder: string;
   /** Returns what the user types to run a command, such as `npx synod replay`. */
-  readonly invocationOf: (command: "check" | "replay") => string;
+  readonly invocationOf: (command: "check" | "simulate" | "replay") => string;
   /** Aborted when the process receives a signal. The abort reason is the signal's name. */
   readonly signal: AbortSignal;
   /** Returns the first uncaught asynchronous error since the previous call (see command-thread.ts). */
   readonly late?: () => SynodError | undefined;
   readonly previous?: PreviousResults;
-  /** Registers files to watch. When one changes, a new thread rechecks the affected configurations. */
-  readonly watch?: (watched: Watched) => void;
+  readonly watch?: Watcher;
   /** Called once the models have loaded. */
   readonly onLoaded?: () => void;
   /** The lines that the user types. Absent if there is no interactive input. */

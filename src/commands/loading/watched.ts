@@ -5,14 +5,44 @@
 import { dirname, resolve } from "node:path";
 import { filesAbove } from "../../base/files-above.ts";
 import { isAuthored } from "../../base/site.ts";
-import type { Watched } from "../threads/overseer.ts";
-import type { Imports } from "./imports.ts";
+import type { Options } from "../cli/options.ts";
+import type { Terminal } from "../cli/terminal.ts";
+import type { Watched } from "../threads/changes.ts";
+import { type Imports, recordImports } from "./imports.ts";
 import { filesOfModels } from "./models.ts";
 import type { Chosen } from "./selection.ts";
 import { tsconfigOf } from "./tsconfig.ts";
 
+export type OnChosen = (chosen: readonly Chosen[]) => Promise<void>;
+
+/** Runs a command. With `--watch`, its files are watched from the moment that it calls `onChosen`. */
+export async function watchingFiles(
+  { folder, watch }: Terminal,
+  options: Options,
+  run: (onChosen: OnChosen) => Promise<number>,
+): Promise<number> {
+  if (!options.watch || watch === undefined) return await run(async () => {});
+  const importsSoFar = recordImports();
+  let selection: readonly Chosen[] | undefined;
+  const onChosen: OnChosen = async (chosen) => {
+    selection = chosen;
+    watch.addFiles(await watchedBy(folder, chosen, importsSoFar()));
+  };
+  try {
+    return await run(onChosen);
+  } finally {
+    // More files may have been imported since.
+    if (selection !== undefined) await onChosen(selection);
+    // The file that does not load may be a new one. In the first round, such an error ends the command.
+    else if (watch.failures !== undefined) {
+      const paths = [...importsSoFar().graph.keys()].filter(isAuthored);
+      watch.addFiles(Object.fromEntries(paths.map((path) => [path, undefined])));
+    }
+  }
+}
+
 /** Maps the watched files to the configurations they affect. A file that no definition imports affects all of them. */
-export async function watchedBy(folder: string, chosen: readonly Chosen[], imports: Imports): Promise<Watched> {
+async function watchedBy(folder: string, chosen: readonly Chosen[], imports: Imports): Promise<Watched> {
   const names = chosen.map(({ name }) => name);
   const sources = chosen.map((each) => sourcesOf(folder, each, imports));
   const concernedBy = (path: string) => {

@@ -20,6 +20,8 @@ const AHEAD = "finishing the earlier runs, which may give another trace; Ctrl-C 
 const QUEUED = "its trace follows the earlier configurations; check it alone to see it now";
 
 export class Previews {
+  /** Is called for every violation, even if it is not shown. */
+  onViolation: ((chosen: Chosen, counterexample: Counterexample) => void) | undefined;
   private readonly options: Options;
   private readonly status: StatusLine;
   private readonly width: number;
@@ -35,8 +37,9 @@ export class Previews {
   }
 
   /** Names a violation for which a shorter trace is being sought, or that a worker has found ahead of its turn. */
-  show({ name }: Chosen, counterexample: Counterexample, isAhead = false): void {
-    this.showViolation(name, counterexample, isAhead ? AHEAD : SHRINKING);
+  show(chosen: Chosen, counterexample: Counterexample, isAhead = false): void {
+    this.onViolation?.(chosen, counterexample);
+    this.showViolation(chosen.name, counterexample, isAhead ? AHEAD : SHRINKING);
   }
 
   /** Names an exception in a random run, while the search looks for an earlier failure. */
@@ -47,8 +50,9 @@ export class Previews {
   }
 
   /** Keeps the violation of a configuration that has finished before its turn, in case that turn is long in coming. */
-  queue({ name }: Chosen, counterexample: Counterexample): void {
-    this.queued.set(name, counterexample);
+  queue(chosen: Chosen, counterexample: Counterexample): void {
+    this.onViolation?.(chosen, counterexample);
+    this.queued.set(chosen.name, counterexample);
   }
 
   showQueued(): void {

@@ -34,6 +34,7 @@ import type { OnProgress } from "../cli/status-line.ts";
 import { isContinued, layoutOf, type Terminal } from "../cli/terminal.ts";
 import { hasModels } from "../loading/manifest.ts";
 import { type Chosen, hasRuns } from "../loading/selection.ts";
+import { LastFailures } from "./last-failures.ts";
 import { printerFor } from "./output.ts";
 import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
@@ -95,6 +96,7 @@ class Session {
   private readonly chosen: readonly Chosen[];
   private readonly printer: ReturnType<typeof printerFor>;
   private readonly saver: TraceSaver;
+  private readonly last: LastFailures | undefined;
   private readonly outcomes: AnyOutcome[] = [];
   private firstError: unknown;
   /** Set after the first write error, so that an unwritable folder is reported only once. */
@@ -105,6 +107,8 @@ class Session {
     this.job = job;
     this.chosen = chosen;
     this.printer = printerFor(terminal, options, chosen, command);
+    this.last = options.watch ? new LastFailures(terminal, options) : undefined;
+    this.printer.previews.onViolation = (each, found) => this.last?.noteViolation(each, found);
     this.saver = new TraceSaver({
       terminal,
       options,
@@ -127,6 +131,7 @@ class Session {
     const startedAt = performance.now();
     const saved = merged === undefined ? savedFailures(job, (thrown) => this.fail(thrown)) : [];
     for (const { thrown, where } of merged?.errors ?? []) this.fail(thrown, where);
+    this.last?.replay(chosen);
     const source = job.sourceFor(saved, printer.previews);
     await this.collectAll(source);
     await source.end?.();
@@ -215,22 +220,26 @@ class Session {
       const unshrunk = terminal.previous?.unshrunk.get(name) as Simulated | Broken | undefined;
       if (lost !== undefined && unshrunk !== undefined) return await this.outcomeAsFound(chosen, unshrunk, lost);
       if (lost !== undefined) throw lost;
-      const answer = await source[method]?.(chosen, (covered, seconds) => this.printer.cover(chosen, covered, seconds));
+      const found = await source[method]?.(chosen, (covered, seconds) => this.printer.cover(chosen, covered, seconds));
       await awaitSignal(terminal.signal);
       // Yield to the event loop so that promises the model did not await have a chance to reject.
       await new Promise(setImmediate);
       const late = terminal.late?.();
       if (late !== undefined) throw late;
-      if (answer === undefined) return undefined;
+      if (found === undefined) return undefined;
+      const answer = this.last?.addTo(found) ?? found;
+      this.last?.noteResult(chosen, answer.result);
       if (options.strict && answer.result.asExpected) requireNoWarnings(answer.result);
       // Save the originals first, so that they survive even if shrinking has to be killed.
       const files = await this.saver.saveFailures(chosen, answer);
       if ("gone" in answer || answer.result.failures.length === 0) return { ...described, ...answer, ...files };
       const original = { ...described, ...answer, ...files };
       const shrunk = await this.shrunk(chosen, original, source);
+      this.last?.noteResult(chosen, shrunk);
       const kept = this.saver.keepDrawn(chosen, shrunk, files);
       return { ...original, kept, result: await this.saver.saveShrunk(chosen, shrunk, files) };
     } catch (thrown) {
+      this.last?.noteError(chosen, thrown);
       const elapsed = (performance.now() - startedAt) / 1000;
       return await this.errorOutcome(chosen, described, thrown, elapsed);
     }
@@ -264,6 +273,7 @@ class Session {
     const onProgress = (seconds: number) => this.printer.shrinking(chosen, seconds);
     const shrunk = await shrunkError(chosen, { error: thrown, elapsed }, options, terminal.signal, onProgress);
     await awaitSignal(terminal.signal);
+    this.last?.noteError(chosen, shrunk);
     this.fail(shrunk, chosen.name);
     return { ...described, ...(await this.saver.saveShrunkError(chosen, shrunk, original)) };
   }

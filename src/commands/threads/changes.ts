@@ -1,22 +1,62 @@
-/** Polls files for changes, for `synod check --watch`. */
-import { statSync } from "node:fs";
+/** Detects changes to the files that `--watch` watches. */
+import { type Stats, statSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 
-/** The polling interval in milliseconds. Changes within one interval are reported together. */
-const POLL_INTERVAL = 200;
+/** The polling interval in milliseconds. An editor also gets this long to finish saving. */
+const POLL_INTERVAL = 50;
 
-/** Waits until files have changed after `since` and returns them. Returns undefined if `isOver` returns true first. */
-export async function changedAmong(paths: readonly string[], since: number, isOver: () => boolean) {
-  const stampOf = (path: string) => {
-    const { mtimeMs, size, ino } = statSync(path, { throwIfNoEntry: false }) ?? {};
-    return mtimeMs === undefined || mtimeMs <= since ? `${mtimeMs} ${size} ${ino}` : "changed";
-  };
-  const stamps = paths.map((path) => [path, stampOf(path)] as const);
-  const changed = () => stamps.filter(([path, stamp]) => stamp === "changed" || stampOf(path) !== stamp);
-  while (changed().length === 0) {
-    if (isOver()) return undefined;
-    await setTimeout(POLL_INTERVAL);
+/** Maps the path of each watched file to the configurations it affects, or to undefined if it may affect all. */
+export type Watched = Readonly<Record<string, readonly string[] | undefined>>;
+
+export class Changes {
+  /** The state of each file at the start of the round, or undefined if it had changed before it was known. */
+  private readonly stamps = new Map<string, string | undefined>();
+  private watched: Watched = {};
+  private since = Date.now();
+
+  get files(): number {
+    return this.stamps.size;
   }
-  await setTimeout(POLL_INTERVAL);
-  return changed().map(([path]) => path);
+
+  /** Earlier files stay watched, since a round that fails or is interrupted does not import all of them. */
+  watch(watched: Watched): void {
+    this.watched = watched;
+    for (const path of Object.keys(watched).filter((each) => !this.stamps.has(each))) {
+      const stats = statsOf(path);
+      this.stamps.set(path, stats === undefined || stats.ctimeMs > this.since ? undefined : stampOf(stats));
+    }
+  }
+
+  hasAny(): boolean {
+    return [...this.stamps].some(([path, stamp]) => stampOf(statsOf(path)) !== stamp);
+  }
+
+  affects(path: string, configuration: string): boolean {
+    return this.watched[path]?.includes(configuration) ?? true;
+  }
+
+  /** Waits until a file has changed, or until `isOver` returns true. */
+  async wait(isOver: () => boolean): Promise<void> {
+    while (!isOver() && !this.hasAny()) await setTimeout(POLL_INTERVAL);
+  }
+
+  /** Returns the files that have changed since the start of the previous round. */
+  async startRound(): Promise<string[]> {
+    await setTimeout(POLL_INTERVAL);
+    this.since = Date.now();
+    const before = new Map(this.stamps);
+    for (const path of before.keys()) this.stamps.set(path, stampOf(statsOf(path)));
+    return [...before.keys()].filter((path) => before.get(path) !== this.stamps.get(path));
+  }
+}
+
+const stampOf = (stats: Stats | undefined): string => `${stats?.mtimeMs} ${stats?.size} ${stats?.ino}`;
+
+function statsOf(path: string): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch {
+    // The next round reports a file that is missing or unreadable.
+    return undefined;
+  }
 }

@@ -100,7 +100,11 @@ const exitCode = await main(process.argv.slice(2), {
   invocationOf,
   signal: stop.signal,
   late: lateFailures(),
-  watch: (watched) => send({ kind: "watch", watched }),
+  watch: {
+    failures: input.failures,
+    addFiles: (watched) => send({ kind: "watch", watched }),
+    keepFailures: (failures) => send({ kind: "failures", failures }),
+  },
   reserveStdout,
   onLoaded: optimiseLater,
   stdin: () => process.stdin,

@@ -1,4 +1,4 @@
-// `synod check --watch` rechecks only the models that a change affects.
+// `--watch` starts again on a save, replays the last failure, and rechecks only the models that a change affects.
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -93,4 +93,67 @@ test("follows createRequire, and the imports of a required ES module, in plain J
   expect(await nextRound()).toContain("3 held");
   write("most.cjs", "exports.most = 5;");
   expect(await nextRound()).toContain("3 failed");
+});
+
+/** `up` is a statement for the action. */
+const counter = ({ up = "", most = 5, configuration = "", action = "up" }) => `
+import { writeSync } from "node:fs";
+import { always, defineModel, integer, transitionSystem, violation } from "synod";
+const hang = () => { writeSync(2, "hanging\\n"); for (;;); };
+const next = ({ n }) => { ${up}; return n < ${most} ? { n: n + 1 } : undefined; };
+export const counter = defineModel({
+  name: "counter",
+  about: "counts",
+  parameters: { size: integer({ default: 1, min: 1, max: 2, about: "unused" }) },
+  configurations: [{ name: "only", about: "counts", ${configuration} }],
+  build() {
+    const actions = [{ name: "${action}", reads: ["n"], next }];
+    const small = always("small", ({ n }) => (n > 3 ? violation("n is " + n) : undefined));
+    return { system: transitionSystem({ initial: { n: 0 }, actions }), properties: [small] };
+  },
+});`;
+
+function watchCounter(args: string[], first: Parameters<typeof counter>[0]) {
+  const project = watchProject("module", "js", { "models.js": counter(first) }, args);
+  return { ...project, save: (next: typeof first) => project.write("models.js", counter(next)) };
+}
+
+const DRAWN = "draw: { size: [1, 2] }, runs: 5";
+
+test.each(["check", "simulate"])("a save interrupts an endless handler in %s", async (command) => {
+  const { until, save, nextRound } = watchCounter([command], { up: "hang()" });
+  await until("hanging");
+  save({});
+  expect(await nextRound()).toMatch(/^\s*models.js changed\n.*violated after 4 steps/s);
+});
+
+test.each([
+  ["violation", "check", {}],
+  ["exception", "check", { up: 'if (n === 2) throw new Error("two")' }],
+  ["drawn violation", "check", { configuration: DRAWN }],
+  ["drawn exception", "simulate", { configuration: DRAWN, up: 'if (n === 2) throw new Error("two")' }],
+])("the last %s comes first in %s, and has no effect once it is gone", async (_, command, bug) => {
+  const { save, nextRound } = watchCounter([command, "--strict"], bug);
+  await nextRound();
+  save(bug);
+  expect(await nextRound()).toMatch(/changed\n\n✗ .*still fails/s);
+  save({ ...bug, up: "", most: 3, action: "renamed" });
+  const fixed = await nextRound();
+  expect(fixed).toContain("✓ counter/only");
+  expect(fixed).not.toMatch(/✗|warning|error|replay|still fails/);
+});
+
+test("runs that miss the last failure do not pass", async () => {
+  const { save, nextRound } = watchCounter(["check"], { configuration: DRAWN });
+  await nextRound();
+  save({ configuration: `${DRAWN}, depth: 1` });
+  expect(await nextRound()).toContain("1 failed");
+});
+
+test("a failure is replayed even if a save has interrupted its shrinking", async () => {
+  const saved = 'process.getBuiltinModule("node:fs").existsSync("reports/traces")';
+  const { until, save, nextRound } = watchCounter(["simulate"], { up: `if (${saved}) hang()` });
+  await until("hanging");
+  save({});
+  expect(await nextRound()).toContain("still fails");
 });

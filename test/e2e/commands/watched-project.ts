@@ -1,4 +1,4 @@
-// Runs `synod check --watch` in a temporary project.
+// Runs a command with `--watch` in a temporary project.
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
@@ -6,7 +6,8 @@ import { root, watching } from "../../started.ts";
 
 /** Returns a function that watches a project with the given files. `ending` is the extension of its model file. */
 export const projectsIn =
-  (projects: string) => (type: string, ending: string, files: Readonly<Record<string, string>>) => {
+  (projects: string) =>
+  (type: string, ending: string, files: Readonly<Record<string, string>>, args = ["check"]) => {
     const folder = mkdtempSync(join(projects, "project-"));
     const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
     const imports = { "#most": "./most.ts" };
@@ -14,7 +15,7 @@ export const projectsIn =
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(root, join(folder, "node_modules/synod"));
     for (const [name, text] of Object.entries(files)) write(name, text);
-    const { child, until } = watching(folder, ["check", "--watch"]);
+    const { child, until } = watching(folder, [...args, "--watch"]);
     onTestFinished(() => void child.kill("SIGKILL"));
-    return { write, nextRound: () => until("watching") };
+    return { write, until, nextRound: () => until("watching") };
   };
