@@ -11,7 +11,7 @@ import { ignoringCutOffs } from "../define/undecided.ts";
 import { SynodError } from "../errors.ts";
 import { explanationOf } from "../report/explanation.ts";
 import { replayJson } from "../report/json.ts";
-import { type Replayed, replayText, undecidedText } from "../report/parts/failure.ts";
+import { type Confirmation, type Replayed, replayText, undecidedText } from "../report/parts/failure.ts";
 import { present } from "../report/parts/layout.ts";
 import { briefSettings } from "../report/parts/trace-text.ts";
 import { nearLine } from "../report/trace/trace-of.ts";
@@ -23,38 +23,44 @@ import type { Options } from "./cli/options.ts";
 import { layoutOf, type Terminal } from "./cli/terminal.ts";
 import { additionsIn, withAdditions } from "./loading/additions.ts";
 import { loadModels, modelNamed } from "./loading/models.ts";
+import { recheckLine } from "./loading/recheck.ts";
 import { requireModelOf, settingsText } from "./loading/selection.ts";
 import { Comparison } from "./revision/comparison.ts";
 
 export async function replayCommand(terminal: Terminal, options: Options): Promise<number> {
   const named = await traceNamed("replay", terminal.folder, options);
-  const nearCommand = nearCommandFor(named, terminal, options);
-  const reevaluated = reevaluatedWithHint(named, terminal, options, nearCommand);
+  const confirmation = confirmationFor(named, terminal, options);
+  const reevaluated = reevaluatedWithHint(named, terminal, options, confirmation);
   if (reevaluated.exception !== undefined) throw reevaluated.exception;
   const replayed = replayedFrom(named, reevaluated);
   const exitCode = replayed.evidence === undefined ? EXIT.held : EXIT.violated;
   if (options.isText) {
     const shown = await compared(replayed, terminal, options, named, reevaluated);
-    terminal.stdout.write(`${replayText(shown, layoutOf(terminal, options), nearCommand)}\n`);
+    terminal.stdout.write(`${replayText(shown, layoutOf(terminal, options), confirmation)}\n`);
   } else terminal.stdout.write(replayJson("replay", exitCode, replayed, terminal.folder));
   return exitCode;
 }
 
-/** Returns the command that confirms the fix of a trace. There is none for liveness, which it cannot decide. */
-function nearCommandFor(named: NamedTrace, terminal: Terminal, { set }: Options): string | undefined {
+function confirmationFor(named: NamedTrace, terminal: Terminal, options: Options): Confirmation | undefined {
   const { path, trace, subject } = named;
-  if (trace.wasFine || !isEvaluable(subject.property)) return undefined;
-  return nearLine(terminal.invocationOf("check"), path, named, settingsText(set));
+  if (trace.wasFine) return undefined;
+  const near = nearLine(terminal.invocationOf("check"), path, named, settingsText(options.set));
+  return { again: recheckLine(named, terminal, options), near: isEvaluable(subject.property) ? near : undefined };
 }
 
-/** A fix usually makes a step of the trace impossible, so that error names the command too. */
-function reevaluatedWithHint(named: NamedTrace, terminal: Terminal, options: Options, nearCommand: string | undefined) {
+/** A fix usually makes a step of the trace impossible, so that error names the commands too. */
+function reevaluatedWithHint(named: NamedTrace, terminal: Terminal, options: Options, confirmation?: Confirmation) {
   try {
     return reevaluate(named.whole, named.subject, named.trace, options.limits.maxStates);
   } catch (thrown) {
     if (options.isText) showIfUndecided(thrown, named, terminal, options);
-    if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled" || nearCommand === undefined) throw thrown;
-    const hint = present(`If a fix is the reason, confirm it with \`${nearCommand}\`.`, thrown.hint).join(" ");
+    if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled" || confirmation === undefined) throw thrown;
+    const { again, near } = confirmation;
+    const hint = present(
+      `If a fix is the reason, check again with \`${again}\`.`,
+      near && `If that is not exhaustive, also try \`${near}\`.`,
+      thrown.hint,
+    ).join(" ");
     throw new SynodError(thrown.kind, thrown.message, { hint });
   }
 }

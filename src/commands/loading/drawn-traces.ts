@@ -92,7 +92,7 @@ const configurationNamed = ({ configurations }: Model, wholeName: string) =>
   configurations.find(({ name }) => name === (wholeName.split("/")[1] ?? ""));
 
 /** If the configuration has been renamed, it is recognised by what it draws and sets. */
-function configurationOfTrace(model: Model, trace: Trace): Configuration | undefined {
+export function configurationOfTrace(model: Model, trace: Trace): Configuration | undefined {
   const { parameters = [], overrides = {} } = trace.drawn ?? {};
   const declared = parameters.filter((name) => !Object.hasOwn(overrides, name));
   const fits = ({ draw = {}, set = {} }: Configuration) =>

@@ -273,7 +273,7 @@ function modelNeededFor({ set, draw }: Options, entries: readonly Entry[]): Syno
   });
 }
 
-const drawText = (draw: Options["draw"]): string =>
+export const drawText = (draw: Options["draw"]): string =>
   Object.entries(draw)
     .map(
       ([name, values = []]) =>

@@ -115,7 +115,11 @@ function waitText({ engine }: CheckResult): string {
 const chanceText = ({ run, seed, strategy }: Chance): string =>
   `run ${count(run)} with seed ${seed}, strategy ${strategy}`;
 
-const TO_CONFIRM = "to confirm the fix with other schedules";
+/** The commands that confirm a fix. There is no `near` for liveness, which that search cannot decide. */
+export interface Confirmation {
+  readonly again: string;
+  readonly near: string | undefined;
+}
 
 export interface Replayed extends SetTo, Pick<Replay, "start" | "steps" | "loop" | "retimed"> {
   readonly model: string;
@@ -126,14 +130,17 @@ export interface Replayed extends SetTo, Pick<Replay, "start" | "steps" | "loop"
   readonly wasFine?: boolean | undefined;
 }
 
-/** `nearCommand` searches the runs near the trace. It is shown if the trace no longer fails. */
-export function replayText(replayed: Replayed, options: Layout, nearCommand?: string): string {
+/** `confirmation` is shown if the trace no longer fails. */
+export function replayText(replayed: Replayed, options: Layout, confirmation?: Confirmation): string {
   const { evidence, steps, wasFine = false } = replayed;
   const view = { ...replayed, notes: [briefSettings(replayed)] };
   if (evidence !== undefined)
     return traceText({ ...view, mark: "✗", ending: `violated ${lengthText(replayed)}` }, options);
   const ending = `holds after ${plural(steps.length, "step")}${wasFine ? "" : ": this trace no longer fails"}`;
-  const next = wasFine ? [] : commandLines(TO_CONFIRM, nearCommand, options.width);
+  const next = [
+    ...commandLines("to confirm the fix, check again", confirmation?.again, options.width),
+    ...commandLines("if that is not exhaustive", confirmation?.near, options.width),
+  ];
   return [traceText({ ...view, mark: "✓", ending, loop: undefined }, options), ...next].join("\n");
 }
 

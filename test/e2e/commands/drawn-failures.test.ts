@@ -94,6 +94,13 @@ test.each(ROWS)("%s", async (commands, code, output) => {
   expect(last.code).toBe(code);
 });
 
+test("the command that a replay advises first exposes half a fix", async () => {
+  const { text } = await synod("replay SHRUNK MODEL --set repair=half");
+  const [, advised] = /check again:\s+synod (.*)/.exec(text) ?? [];
+  expect(advised).toBe(`simulate ${MODEL}/retries/drawn --set repair=half`);
+  expect((await synod(`${advised} --seed 1`)).code).toBe(1);
+});
+
 test("every command has a row, and so does every option of those that accept draws", () => {
   const withoutConfiguration = ["follow", "torture", "demo", "init"];
   const unrelated = ["costs", "watch", "against", "out", "quiet", "verbose", "no-color"];
