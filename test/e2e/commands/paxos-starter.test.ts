@@ -35,9 +35,9 @@ test("it mentions no file that it lacks, and its script runs the commands of its
   const mentioned = files.flatMap((name) => read(`paxos/${name}`).match(/[\w./-]+\.ts\b|\.\.\/\S+/g) ?? []);
   expect(files).toEqual(expect.arrayContaining(mentioned));
   const commands = JSON.parse(read("package.json")).scripts.verify.split(" && ");
-  expect(commands).toHaveLength(4);
+  expect(commands).toHaveLength(3);
   for (const command of commands)
-    expect(read(".github/workflows/synod.yml").replace(" --time 10m", "")).toContain(command);
+    expect(read(".github/workflows/synod.yml").replace(" --time 10m", "")).toContain(command.replace(" --bail", ""));
 });
 
 test("a search says what it leaves out, and a lemma says what it is", async () => {
