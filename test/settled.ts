@@ -36,6 +36,8 @@ export function settled(text: string, folder: string): string {
 const BY_SEED: readonly (readonly [RegExp, string])[] = [
   [/[\d,]+ steps? · [\d,]+ states? · [\d,]+ local states?/g, "N steps · N states · N local states"],
   [/[\d,]+ steps?(?= in 0\.00 s| · states are counted)/g, "N steps"],
+  [/(?<=no failure in .*\S) +[\d,]+ steps?(?= {2}0\.00 s)/g, "  N steps"],
+  [/(?<=violated.*\S) +[\d,]+ steps?(?= {2}0\.00 s\n(?:(?!\$ ).*\n)*.* runs? with seed)/g, "  N steps"],
   [/^ *plus [\d,]+ in-place runs?.*\n/gm, ""],
   [/[\d,]+ schedules tried/g, "N schedules tried"],
   [/(?<=\(run |reached in run )[\d,]+/g, "N"],

@@ -1,7 +1,10 @@
 /** Describes the parameter values that a simulation has drawn. */
+import type { CheckResult } from "../analysis/result.ts";
+import { memoised } from "../base/memo.ts";
 import { plural } from "../base/numbers.ts";
 import type { DrawsResult } from "../define/draws.ts";
 import type { ParameterValue } from "../define/parameters.ts";
+import type { SimulationResult } from "../simulate/result.ts";
 import { printable } from "./parts/layout.ts";
 
 /** Returns an empty string if nothing was drawn. */
@@ -14,6 +17,26 @@ export function drawnText(draws: DrawsResult | undefined): string {
 export function neverDrawnText(draws: DrawsResult | undefined): string {
   const values = valuesWith(draws, (runs) => runs === 0);
   return values && `never drawn: ${values}`;
+}
+
+/** Lists the values, drawn or fixed, that some run has had but no search. */
+export function unsearchedValues(simulations: readonly SimulationResult[], searches: readonly CheckResult[]): string {
+  const byName = new Map<string, Set<ParameterValue>>();
+  for (const [name, value] of simulations.flatMap(settingsOf))
+    if (searches.every(({ parameters }) => parameters[name] !== value))
+      memoised(byName, name, () => new Set()).add(value);
+  const inOrder = (values: Set<ParameterValue>) => [...values].sort((a, b) => (a < b ? -1 : 1));
+  return [...byName].map(([name, values]) => printable(`${name}=${withRanges(inOrder(values))}`, 200)).join(" ");
+}
+
+function settingsOf({ parameters, draws }: SimulationResult): (readonly [string, ParameterValue])[] {
+  const drawn = draws?.parameters ?? [];
+  return [
+    ...drawn.flatMap(({ name, values }) =>
+      values.flatMap(({ value, runs }) => (runs > 0 ? [[name, value] as const] : [])),
+    ),
+    ...Object.entries(parameters).filter(([name]) => !drawn.some((each) => each.name === name)),
+  ];
 }
 
 function valuesWith(draws: DrawsResult | undefined, passes: (runs: number) => boolean): string {

@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from "node:util";
 import { count, plural, seconds, sum, withSeparators } from "../base/numbers.ts";
 import { beyondAllText } from "./external.ts";
 import { RESTRICTED, SIMULATE_ONLY } from "./page/survey.ts";
-import { columnsOf, flowed, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
+import { columnsOf, flowed, indented, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import {
   type AnyOutcome,
   type CommandRun,
@@ -22,6 +22,8 @@ export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcom
   readonly left: number;
   /** Whether the output was an overview, with one line per model and only a count of its bugs. */
   readonly isOverview?: boolean;
+  /** What it takes to check the `simulateOnly` configurations too. A merge does not know that. */
+  readonly howToInclude?: string | undefined;
 }
 
 /** The groups of outcomes that need attention, with their colours. */
@@ -54,6 +56,7 @@ function tallyOf(outcomes: readonly AnyOutcome[]) {
 
 export function endingText(ending: Ending, { style, width }: Layout): string {
   const { command = "check", outcomes, left, simulateOnly = [] } = ending;
+  const { howToInclude = "declare `runs`, or leave out --engine" } = ending;
   const { held, partial, sampled, caught, replayed, troubled } = tallyOf(outcomes);
   const searches = resultsIn(outcomes).flatMap((result) => (isOfRuns(result) ? [] : [result]));
   const counts = present(
@@ -68,7 +71,8 @@ export function endingText(ending: Ending, { style, width }: Layout): string {
     wrapped(`${count(names.length)} ${label}: ${printable(names.join(", "), 2000)}`, width).map(style[colour]),
   );
   const skipped = `${count(simulateOnly.length)} skipped (${SIMULATE_ONLY}): ${printable(simulateOnly.join(", "), 2000)}`;
-  const skips = simulateOnly.length === 0 ? [] : wrapped(skipped, width).map(style.dim);
+  const hint = indented([`to include the random runs, ${howToInclude}`], width);
+  const skips = simulateOnly.length === 0 ? [] : [...wrapped(skipped, width), ...hint].map(style.dim);
   const [first = "", ...rest] = present(...flowed(counts, ",", width), ...troubles, ...skips);
   const figures = figuresOf(ending);
   const isBeside = columnsOf(stripVTControlCharacters(first)) + 3 + columnsOf(figures) <= width;
@@ -84,7 +88,9 @@ function figuresOf({ outcomes, seconds: elapsed, isOverview = false }: Ending): 
     const [seed, ...others] = new Set(ofRuns.map((result) => result.seed));
     const runs = plural(sum(ofRuns.map((result) => result.runs)), "run");
     const steps = plural(sum(ofRuns.map((result) => result.steps)), "step");
-    return `${runs}${others.length === 0 ? ` with seed ${seed}` : ""}, ${steps} in ${seconds(elapsed)}`;
+    const seeded = `${runs}${others.length === 0 ? ` with seed ${seed}` : ""}`;
+    const work = ofRuns.length < results.length ? `${statesIn(results)} and ${seeded}` : `${seeded}, ${steps}`;
+    return `${work} in ${seconds(elapsed)}`;
   }
   // Mention threads if the per-model times add up to more than the elapsed time.
   const isShared = isOverview && sum(results.map((result) => result.seconds)) > elapsed;

@@ -1,6 +1,7 @@
 /** Shrinks a failure of a model with drawn parameters: its run, and the values with which it happens. */
 import { performance } from "node:perf_hooks";
 import { reproduced } from "../analysis/counterexample.ts";
+import type { Counterexample } from "../analysis/result.ts";
 import { isAskedToEnd } from "../base/running.ts";
 import { canDraw } from "../define/draws.ts";
 import { instanceOf, setToIn } from "../define/instances.ts";
@@ -63,19 +64,24 @@ class DrawnShrinker {
     const instance = instanceOf(model, failure.parameters);
     const quick = await this.shortened({ ...failure, instance }, QUICK_EFFORT);
     if (quick === undefined) return undefined;
+    this.options.onDraft?.(this.confirmed(quick));
     const smaller = await this.withFewerNodes(quick, instance);
     const best = (await this.shortened(smaller, {})) ?? smaller;
-    const subject = this.subjectOf(best.instance);
-    const { initial, steps, loop, isShortest = false, stoppedBy } = best;
+    const { isShortest = false, stoppedBy } = best;
     return {
-      ...reproduced(subject.system.fresh(), propertyNamed(subject, failure.property), { initial, steps, loop }),
-      ...setToIn(best.instance),
+      ...this.confirmed(best),
       before: failure.steps.length,
       isShortest,
       ...(stoppedBy && { stoppedBy }),
       tries: this.tries,
       seconds: (performance.now() - startedAt) / 1000,
     };
+  }
+
+  private confirmed({ instance, initial, steps, loop }: Best): Counterexample {
+    const subject = this.subjectOf(instance);
+    const property = propertyNamed(subject, this.failure.property);
+    return { ...reproduced(subject.system.fresh(), property, { initial, steps, loop }), ...setToIn(instance) };
   }
 
   private subjectOf(instance: Checkable): Checkable {
@@ -97,7 +103,12 @@ class DrawnShrinker {
     // An equal run that was confirmed in another instance has other states.
     const options = { ...this.options, ...effort, time: SHARE.passes * deadline.left.time, confirmed: [] };
     const run = { ...from, property: failure.property };
-    const shrunk = await shrinkWith(this.subjectOf(instance), run, options, this.onException);
+    const shrunk = await shrinkWith(
+      this.subjectOf(instance),
+      run,
+      { ...options, onDraft: undefined },
+      this.onException,
+    );
     if (shrunk === undefined) return undefined;
     this.tries += shrunk.tries;
     const lower = withLowerParameters(

@@ -21,7 +21,7 @@ export function checkCommand(terminal: Terminal, options: Options): Promise<numb
 async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChosen): Promise<number> {
   const { folder } = terminal;
   const { shard, weightsFile } = options;
-  const { chosen: configurations, simulateOnly, models } = await selectionOf(folder, options, "check");
+  const { chosen: configurations, models, ...skipped } = await selectionOf(folder, options, "check");
   if (!configurations.some(hasRuns)) warnAboutOptionsOfRuns(terminal, options);
   // A failure of random runs gets an entry of its own, because the runs near it are searched once it is gone.
   const searches = configurations.filter((each) => !hasRuns(each));
@@ -42,7 +42,7 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
     };
     return new CheckSource(terminal, request, chosen, previews);
   }
-  return await runSession({ command: "check", terminal, options, all, chosen, simulateOnly, sourceFor });
+  return await runSession({ command: "check", terminal, options, all, chosen, ...skipped, sourceFor });
 }
 
 /** Throws SYN007 instead with `--strict`. */

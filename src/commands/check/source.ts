@@ -13,7 +13,7 @@ import { type Chosen, hasRuns } from "../loading/selection.ts";
 import type { Previews } from "../session/previews.ts";
 import { workersFor } from "../session/runs.ts";
 import type { Source } from "../session/session.ts";
-import { shrunkFailures } from "../session/shrink-failures.ts";
+import { type ShrinkHooks, shrunkFailures } from "../session/shrink-failures.ts";
 import { sideBySide } from "../threads/side-by-side.ts";
 import { type CheckRequest, checkBriefly, checkOne, type Hooks } from "./configuration.ts";
 
@@ -73,8 +73,8 @@ export class CheckSource implements Source {
     return this.bail.signal.aborted ? this.failures.get(chosen) : answer;
   }
 
-  shrink(chosen: Chosen, result: ShownResult, onProgress: (seconds: number) => void) {
-    return shrunkFailures(chosen, result, this.request.options, this.terminal.signal, onProgress);
+  shrink(chosen: Chosen, result: ShownResult, hooks: ShrinkHooks) {
+    return shrunkFailures(chosen, result, this.request.options, this.terminal.signal, hooks);
   }
 
   async end(): Promise<void> {
@@ -109,7 +109,7 @@ export class CheckSource implements Source {
         const threads = (isAlone || hasRuns(chosen)) && members > 0 && { workers: { ...all, members } };
         return checkOne(chosen, request, { ...this.hooksFor(chosen, onProgress), ...threads });
       },
-      onViolation: (at, found) => previews.show(open[at] as Chosen, found),
+      onViolation: (at, found) => previews.showOfCheck(open[at] as Chosen, found),
       onEarlyEnd: (at, answer) => {
         const chosen = open[at] as Chosen;
         this.note(chosen, answer);
@@ -121,7 +121,7 @@ export class CheckSource implements Source {
 
   private hooksFor(chosen: Chosen, onProgress: OnProgress): Hooks {
     const { signal, previews } = this;
-    return { signal, onProgress, onViolation: (found, isAhead) => previews.show(chosen, found, isAhead) };
+    return { signal, onProgress, onViolation: (found, isAhead) => previews.showOfCheck(chosen, found, isAhead) };
   }
 
   /** With `--bail`, enough failures stop all threads, without waiting for the configurations before them. */

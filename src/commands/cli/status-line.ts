@@ -21,7 +21,8 @@ export type OnProgress = (covered: Covered, seconds: number) => void;
 export class StatusLine {
   private readonly terminal: Terminal;
   private readonly quiet: boolean;
-  private readonly isLive: boolean;
+  /** Whether a person is watching. */
+  readonly isLive: boolean;
   private due = 0;
   private elapsed = Number.POSITIVE_INFINITY;
   private isDrawn = false;

@@ -185,12 +185,14 @@ export async function selectionOf(folder: string, options: Options, purpose: Pur
     ...chosenFrom(each, nameAmong(entries, each, folder), options),
     runs: makesRuns ? runsOf(each, options) : undefined,
   }));
-  const simulateOnly = simulateOnlyIn(named.filter(isWholeModel), entries, folder);
+  const skipped = simulateOnlyIn(named.filter(isWholeModel), entries);
+  const simulateOnly = [...new Set(skipped.map((each) => nameAmong(entries, each, folder)))];
   if (options.with.length > 0 && chosen.length > 0 && chosen.every(addsNothing)) throw nothingAdded();
   if (chosen.length > 0)
     return {
       chosen: properties.length === 0 ? chosen : withOnly(chosen, properties),
       simulateOnly,
+      howToInclude: howToInclude(skipped, options),
       models: named.filter(isWholeModel),
     };
   const problem =
@@ -291,15 +293,25 @@ const addsNothing = ({ outline, build }: Chosen): boolean => outline !== undefin
 
 const isSameEntry = (a: Entry, b: Entry): boolean => a.model === b.model && a.configuration === b.configuration;
 
-/** Returns the names of the models' `simulateOnly` configurations that are not among the selected ones. */
-function simulateOnlyIn(models: readonly Entry[], selected: readonly Entry[], folder: string): readonly string[] {
+/** Returns the models' `simulateOnly` configurations that are not among the selected ones. */
+function simulateOnlyIn(models: readonly Entry[], selected: readonly Entry[]): readonly Entry[] {
   const marked = models.flatMap((entry) =>
     entry.model.configurations
       .filter((each) => each.simulateOnly)
       .map(({ name }) => ({ ...entry, configuration: name })),
   );
-  const skipped = marked.filter((each) => !selected.some((other) => isSameEntry(each, other)));
-  return [...new Set(skipped.map((each) => nameAmong(selected, each, folder)))];
+  return marked.filter((each) => !selected.some((other) => isSameEntry(each, other)));
+}
+
+function howToInclude(skipped: readonly Entry[], { full, limits, external }: Options): string {
+  const configurations = skipped.map(configurationOf);
+  const changes = [
+    configurations.some((each) => each?.runs === undefined) && "declare `runs` in the configuration",
+    configurations.some((each) => each?.full) && !full && "add --full",
+    limits.engine !== undefined && "leave out --engine",
+    external !== undefined && "leave out --external",
+  ];
+  return changes.filter((each) => each !== false).join(" and ");
 }
 
 /** Finds the configuration that another thread selected. */

@@ -40,7 +40,7 @@ import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
 import { unreplayedAmong } from "./saved-failures.ts";
 import { shardReporter } from "./shards.ts";
-import { shrunkError, withShrinkingError } from "./shrink-failures.ts";
+import { type ShrinkHooks, shownRuns, shrunkError, withShrinkingError } from "./shrink-failures.ts";
 import { TraceSaver } from "./trace-saver.ts";
 
 /** Where results come from: searches, random runs, or shard files. */
@@ -53,7 +53,7 @@ export interface Source {
   /** Returns undefined if `--bail` has stopped the work. */
   find(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined>;
   /** Returns the failures of a simulation, shrunk. */
-  shrink?(chosen: Chosen, result: ShownResult, onProgress: (seconds: number) => void): Promise<readonly ShownFailure[]>;
+  shrink?(chosen: Chosen, result: ShownResult, hooks: ShrinkHooks): Promise<readonly ShownFailure[]>;
   end?(): Promise<unknown>;
 }
 
@@ -68,6 +68,7 @@ export interface Job {
   readonly chosen?: readonly Chosen[];
   /** The names of the configurations that a check skips because they are marked `simulateOnly`. */
   readonly simulateOnly?: readonly string[];
+  readonly howToInclude?: string | undefined;
   readonly sourceFor: (saved: readonly SavedFailure[], previews: Previews) => Source;
   /** Set when merging shards, which already replayed the saved failures. Configurations in `left` have no result. */
   readonly merged?: {
@@ -127,12 +128,13 @@ class Session {
 
   async run(reporters: readonly NamedReporter[]): Promise<number> {
     const { job, chosen, outcomes, printer } = this;
-    const { command, terminal, merged, simulateOnly } = job;
+    const { command, terminal, merged, simulateOnly, howToInclude } = job;
     const startedAt = performance.now();
     const saved = merged === undefined ? savedFailures(job, (thrown) => this.fail(thrown)) : [];
     for (const { thrown, where } of merged?.errors ?? []) this.fail(thrown, where);
     this.last?.replay(chosen);
     const source = job.sourceFor(saved, printer.previews);
+    if (merged === undefined) printer.start();
     await this.collectAll(source);
     await source.end?.();
     await this.saver.end();
@@ -141,7 +143,7 @@ class Session {
     if (job.options.strict) this.failOn(emittedWarnings());
     const seconds = merged?.seconds ?? (performance.now() - startedAt) / 1000;
     const left = chosen.map(({ name }) => name).filter((name) => !outcomes.some((outcome) => outcome.name === name));
-    printer.ending({ outcomes, left: left.length, simulateOnly, command, seconds });
+    printer.ending({ outcomes, left: left.length, simulateOnly, howToInclude, command, seconds });
     await this.deliverAll(reporters, seconds, left);
     return this.exitCode();
   }
@@ -231,7 +233,8 @@ class Session {
       this.last?.noteResult(chosen, answer.result);
       if (options.strict && answer.result.asExpected) requireNoWarnings(answer.result);
       // Save the originals first, so that they survive even if shrinking has to be killed.
-      const files = await this.saver.saveFailures(chosen, answer);
+      const willShrink = source.shrink && !("gone" in answer) && this.saver.isShownInFull(answer.result);
+      const files = await this.saver.saveFailures(chosen, answer, willShrink ? shownRuns(answer.result, options) : []);
       if ("gone" in answer || answer.result.failures.length === 0) return { ...described, ...answer, ...files };
       const original = { ...described, ...answer, ...files };
       const shrunk = await this.shrunk(chosen, original, source);
@@ -284,7 +287,10 @@ class Session {
     const { result } = original;
     if (source.shrink === undefined || !this.saver.isShownInFull(result)) return result;
     previous?.keep("unshrunk", original);
-    const failures = await source.shrink(chosen, result, (seconds) => this.printer.shrinking(chosen, seconds));
+    const failures = await source.shrink(chosen, result, {
+      onProgress: (seconds) => this.printer.shrinking(chosen, seconds),
+      onDraft: this.printer.previews.onDraftOf(chosen),
+    });
     await awaitSignal(signal);
     return { ...result, failures };
   }

@@ -15,7 +15,7 @@ import { accountOf } from "../../report/account.ts";
 import type { ShownFailure, ShownResult, ShrunkFailure } from "../../report/run.ts";
 import { shrinkWithParameters } from "../../shrink/drawn.ts";
 import { shrinkException } from "../../shrink/exception.ts";
-import { counterexampleIn, QUICK_EFFORT, type ShrinkOptions, TIME } from "../../shrink/shrink.ts";
+import { counterexampleIn, type InternalOptions, QUICK_EFFORT, type ShrinkOptions, TIME } from "../../shrink/shrink.ts";
 import { skip } from "../../shrink/stages.ts";
 import type { SimulationResult } from "../../simulate/result.ts";
 import { ModelError } from "../../trace/exception.ts";
@@ -23,11 +23,15 @@ import type { Options } from "../cli/options.ts";
 import type { Chosen } from "../loading/selection.ts";
 
 /** Returns the runs that are to be shrunk. A saved failure is shown as it is. */
-function shownRuns(result: SimulationResult, { verbose, shrinkTime }: Options): readonly Counterexample[] {
+export function shownRuns(result: SimulationResult, { verbose, shrinkTime }: Options): readonly Counterexample[] {
   if (shrinkTime === 0 || result.verdict !== "violated") return [];
   const { failures } = accountOf(result);
   const shown = verbose ? failures : failures.slice(0, 1);
   return shown.filter(({ random }) => random !== undefined).map(({ counterexample }) => counterexample);
+}
+
+export interface ShrinkHooks extends Pick<InternalOptions, "onDraft"> {
+  readonly onProgress: (seconds: number) => void;
 }
 
 /** Returns the result's failures, with a shrunk counterexample added to those that are shown. They share one budget. */
@@ -36,7 +40,7 @@ export async function shrunkFailures(
   result: SimulationResult,
   options: Options,
   signal: AbortSignal,
-  onProgress: (seconds: number) => void,
+  { onProgress, onDraft }: ShrinkHooks,
 ): Promise<readonly ShownFailure[]> {
   const shown = shownRuns(result, options);
   if (shown.length === 0) return result.failures;
@@ -52,7 +56,8 @@ export async function shrunkFailures(
     // A simulation does not audit the failures on the way to an expected one.
     const isAudited = result.expected === undefined || result.expected === original.property;
     const confirmed = isAudited ? [original] : [];
-    const shrunk = await shrinkWithParameters(build(), original, { ...budget.left, confirmed }, note).catch(note);
+    const settings = { ...budget.left, confirmed, onDraft };
+    const shrunk = await shrinkWithParameters(build(), original, settings, note).catch(note);
     if (shrunk === undefined) return { counterexample: original, isShortest: false, error };
     const { isShortest, stoppedBy } = shrunk;
     const counterexample = counterexampleIn(shrunk);

@@ -56,6 +56,8 @@ interface SaveOptions extends Partial<Pick<Picture, "notes" | "stages">> {
   /** Whether to look for the cause in a git revision. */
   readonly isCompared: boolean;
   readonly isShrunk?: boolean;
+  /** Another trace that gets a copy of the page, so that it has one, and not that of an earlier failure. */
+  readonly alias?: string | undefined;
 }
 
 /** What was saved for one failure. A path is absent if its file was not written. */
@@ -72,6 +74,9 @@ type FilesByProperty = Pick<Found, "traces" | "replays" | "kept" | "pictures" | 
 
 type SavedError = Pick<Broken, "error" | "exception">;
 
+/** The reporters that show no run but the shrunk ones. */
+const TERSE = ["text", "json", "costs"];
+
 export class TraceSaver {
   private readonly context: SaverContext;
   private comparison: Comparison | undefined;
@@ -85,11 +90,17 @@ export class TraceSaver {
     return !asExpected || this.context.isSingle || this.context.options.verbose;
   }
 
-  /** Saves the failures in a result, and returns their files keyed by property. */
-  async saveFailures(chosen: Chosen, { result, explanations, pictures }: Answer): Promise<FilesByProperty> {
+  /**
+   * Saves the failures in a result, and returns their files keyed by property. A page and a comparison take seconds for
+   * a long run, so the runs in `toShrink` get neither, and those beside them only if a report shows them.
+   */
+  async saveFailures(chosen: Chosen, answer: Answer, toShrink: readonly Counterexample[]): Promise<FilesByProperty> {
+    const { result, explanations, pictures } = answer;
     const { terminal, options } = this.context;
     // The HTML overview links to the page of every run.
     const hasPage = this.isShownInFull(result) || options.reporters.includes("html");
+    const showsOthers =
+      toShrink.length === 0 || options.shard !== undefined || options.reporters.some((name) => !TERSE.includes(name));
     // The trace of `--near` may be anywhere, whereas any other saved failure is kept already.
     const isOfNear = externalIn(result)?.isReplay === true;
     const saved: SavedFiles[] = [];
@@ -100,7 +111,7 @@ export class TraceSaver {
           (counterexample.parameters === undefined || random === undefined) &&
           counterexample.property !== result.expected &&
           (counterexample.saved === undefined || isOfNear),
-        hasPage,
+        hasPage: hasPage && !toShrink.includes(counterexample) && (showsOthers || random === undefined),
         isCompared: !result.asExpected,
         notes: [shortestText(result, counterexample)].filter((note) => note !== ""),
         stages: isOfRuns(result) ? [] : result.stages,
@@ -124,21 +135,13 @@ export class TraceSaver {
   async saveShrunk(chosen: Chosen, result: ShownResult, originals: FilesByProperty): Promise<ShownResult> {
     const filesOf = ({ counterexample: original, run, strategy }: ShownFailure, { counterexample }: ShrunkFailure) => {
       const { property, steps } = counterexample;
-      if (isSameRun(counterexample, original)) {
-        const { traces, replays, pictures, explanations } = originals;
-        const explanation = explanations?.get(property);
-        return {
-          trace: traces.get(property),
-          replay: replays.get(property),
-          picture: pictures?.get(property),
-          explanation,
-        };
-      }
       const origin = {
         ...originOf(this.context.terminal.folder, chosen),
         random: { seed: result.seed, run, strategy },
       };
-      const how = { isKept: false, hasPage: true, isCompared: !result.asExpected, isShrunk: true };
+      const isShrunk = !isSameRun(counterexample, original);
+      const alias = isShrunk ? originals.traces.get(property) : undefined;
+      const how = { isKept: false, hasPage: true, isCompared: !result.asExpected, isShrunk, alias };
       return this.save(chosen, traceOf(result, counterexample, origin), steps, how);
     };
     const withFiles = async (failure: ShownFailure): Promise<ShownFailure> => {
@@ -236,7 +239,7 @@ export class TraceSaver {
     chosen: Chosen,
     trace: Trace,
     steps: readonly ReplayedStep[],
-    { isKept, hasPage, isCompared, isShrunk, ...notes }: SaveOptions,
+    { isKept, hasPage, isCompared, isShrunk, alias, ...notes }: SaveOptions,
   ): Promise<SavedFiles> {
     const { terminal, options, canWrite, onWriteError } = this.context;
     const { folder } = terminal;
@@ -256,7 +259,9 @@ export class TraceSaver {
       files.replay = replayLine(terminal.invocationOf("replay"), path, chosen);
       if (isKept) files.kept = this.keep(chosen, trace);
       const overview = options.reporters.includes("html") && { check: "../check.html" };
-      files.picture = picture && savePage(folder, path, { ...picture, replay: files.replay, ...overview });
+      const page = picture && { ...picture, replay: files.replay, ...overview };
+      files.picture = page && savePage(folder, path, page);
+      if (page && alias) savePage(folder, alias, page);
     } catch (thrown) {
       onWriteError(thrown);
     }

@@ -55,6 +55,13 @@ export function failureText(saved: Saved, failure: Failure, options: Screen, mor
   return traceText(view, options);
 }
 
+/** Renders a run that is still being shrunk, and so has neither files nor an explanation. */
+export function draftText(model: string, draft: Counterexample, note: string, options: Screen): string {
+  const { parameters = {}, changed } = draft;
+  const notes = [briefSettings({ parameters, changed }), note];
+  return traceText({ ...draft, mark: "✗", model, ending: `violated ${lengthText(draft)}`, notes }, options);
+}
+
 /** Renders a run after which a fault-free run was cut off. */
 export function undecidedRunText({ result, replays }: Saved, run: Counterexample, options: Screen): string {
   const { property, parameters, changed } = run;

@@ -1,5 +1,4 @@
 /** Remembers the runs that an output has shown, so that configurations that fail in the same way print it once. */
-import { memoised } from "../../base/memo.ts";
 import { printable } from "../../base/printable.ts";
 import type { Replay } from "../../trace/replay.ts";
 import { textOfEvents } from "../../trace/retrace.ts";
@@ -21,16 +20,18 @@ export class ShownRuns {
   private readonly first = new Map<string, Pick<Failure, "model" | "property"> & Pick<Lines, "reason">>();
 
   /**
-   * Returns the lines that replace those of a failure, if another configuration has shown its run. Otherwise, the run
-   * counts as shown from now on. The reason is repeated only if it differs. An error refers only to the same error.
+   * Returns the lines that replace those of a failure, if a preview or another configuration has shown its run.
+   * Otherwise, the run counts as shown from now on. The reason is repeated only if it differs. An error refers only to
+   * the same error.
    */
   referenceFor(failure: Failure, { reason, run }: Lines, width: number): string[] | undefined {
     const { model, property, steps, loop, isError = false } = failure;
     if (steps.length === 0) return undefined;
     // The same events may have other effects with other parameters, and the lines omit the middle of a long run.
     const key = [textOfEvents({ initial: 0, steps, loop }), ...run, ...(isError ? reason : [])].join("\n");
-    const first = memoised(this.first, key, () => ({ model, property, reason }));
-    if (first.model === model) return undefined;
+    const first = this.first.get(key);
+    if (first === undefined) this.first.set(key, { model, property, reason });
+    if (first === undefined || (first.model === model && first.property !== property)) return undefined;
     const reference = isError
       ? `the same error and run as above, in ${printable(first.model)}`
       : `the same run as above, under ${printable(first.property, 60)} in ${printable(first.model)}`;

@@ -1,4 +1,4 @@
-// A violation is named when it is found, and only the report that follows shows its trace.
+// A violation is named when it is found, and a terminal also shows its trace while shrinking goes on.
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { RandomRuns } from "../../../src/check/random-runs.ts";
@@ -38,10 +38,10 @@ test("a failure that a worker has found ahead of its turn comes with no promise 
   expect(stderr).not.toContain("shorter");
 });
 
-test("a terminal names the violation at once, and then shows one trace", async () => {
-  const { text } = await ran(COMMANDS.check, true);
-  expect(stepsIn(text)).toBe(1);
-  expect(text).toMatch(/is violated: .*looking for a shorter trace.*25 +append.*synod replay/s);
+test.each(Object.entries(COMMANDS))("%s shows a terminal the trace early, and does not repeat it", async (_, args) => {
+  const { text, stderr } = await ran(args, true);
+  expect([stepsIn(stderr), stepsIn(text)]).toEqual([1, 1]);
+  expect(text).toMatch(/25 +append.*looking for a shorter trace.*the same run as above.*synod replay/s);
 });
 
 test("JSON stays one final report", async () => {

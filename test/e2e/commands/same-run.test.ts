@@ -8,8 +8,8 @@ import { run } from "../../run-cli.ts";
 const folder = temporaryFolder("same-run");
 const model = join(import.meta.dirname, "same-run.fixture.ts");
 
-test("a later configuration refers to the first one with its run, and keeps its replay command", async () => {
-  const { code, stdout } = await run(folder, ["check", model, "--reporter", "text,junit"]);
+test("with --verbose, a later configuration refers to the first one with its run, and keeps its command", async () => {
+  const { code, stdout } = await run(folder, ["check", model, "--verbose", "--reporter", "text,junit"]);
   const [, first, spare, reworded, faster] = stdout.split(/^✗ /m);
   const reference = "the same run as above, under small in twice\n";
   expect(code).toBe(1);

@@ -24,9 +24,9 @@ beforeAll(async () => {
 
 test("the text says where each pass begins, and the summary counts those passes separately", () => {
   expect(ran.code).toBe(0);
-  expect(ran.stdout).toContain("✓ fork/fixed  held\n");
-  expect(ran.stdout).toContain("✓ fork/staged  held from went-left\n");
-  expect(ran.stdout).toContain("✓ fork/prepared  held from the left branch\n");
+  expect(ran.stdout).toMatch(/✓ fork\/fixed +held +\d+ states/);
+  expect(ran.stdout).toMatch(/✓ fork\/staged +held from went-left +\d+ states/);
+  expect(ran.stdout).toMatch(/✓ fork\/prepared +held from the left branch +\d+ states/);
   expect(ran.stdout).toContain("\n1 held, 2 held in a restricted search   ");
   expect(ran.stdout).toContain("\n1 skipped (only for synod simulate): fork/large\n");
 });

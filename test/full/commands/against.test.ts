@@ -145,9 +145,10 @@ test("worker threads and shards keep the cause, and a new configuration has none
     "counter.js": modelWith(IMPORT, `configurations: ${JSON.stringify(names.map((name) => ({ name, about: name })))}`),
   });
   const { cause, synod } = broken(withAll("a", "b"), withAll("a", "b", "c"));
-  const { stdout, stderr } = await synod([...CHECK, "--workers", "2", "--shard", "1/1", "--against", "HEAD"]);
+  const options = ["--workers", "2", "--shard", "1/1", "--against", "HEAD", "--verbose"];
+  const { stdout, stderr } = await synod([...CHECK, ...options]);
   expect(stderr).toBe("warning: cannot compare with HEAD: it has no configuration counter/c\n");
-  for (const report of [stdout, (await synod(["merge", "reports/shard-*.json"])).stdout]) {
+  for (const report of [stdout, (await synod(["merge", "reports/shard-*.json", "--verbose"])).stdout]) {
     expect(report.split(cause)).toHaveLength(2);
     // A later failure with the same run repeats its explanation only if that differs, as it does without the cause.
     const sharing = report.matchAll(/ (counter\/\w) +violated .*\n +the same run as above/g);

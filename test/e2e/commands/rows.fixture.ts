@@ -1,0 +1,28 @@
+// A counter whose configurations differ in their properties, their omissions and the lengths of their traces.
+import { always, defineModel, integer, transitionSystem, violation } from "synod";
+
+type State = { count: number };
+
+const below = (name: string, limit: number) =>
+  always<State>(name, ({ count }) => (count < limit ? undefined : violation("too large")));
+
+export const stridesBelow = (limit: number) =>
+  defineModel({
+    name: "strides",
+    about: "a counter",
+    parameters: { stride: integer({ default: 1, min: 1, max: 6, about: "the size of a step" }) },
+    configurations: [
+      { name: "", about: "short steps" },
+      { name: "long", about: "long steps", set: { stride: 6 } },
+      { name: "drawn", about: "other steps", draw: { stride: [1, 2, 3] }, runs: 64 },
+      { name: "nightly", about: "no declared runs", simulateOnly: true },
+    ],
+    build: ({ stride }) => ({
+      system: transitionSystem<State>({
+        initial: { count: 0 },
+        actions: [{ name: "add", reads: ["count"], next: ({ count }) => ({ count: Math.min(12, count + stride) }) }],
+      }),
+      properties: [below("small", limit), ...(stride % 2 === 0 ? [below(`finite-${stride}`, 99)] : [])],
+      leavesOut: ["resets", ...(stride === 6 ? ["odd counts"] : [])],
+    }),
+  });
