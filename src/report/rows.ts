@@ -6,7 +6,7 @@ import { accountOf, assumptionsText, downTexts, reducedText, statesText } from "
 import { drawnText, neverDrawnText, unsearchedValues } from "./draws.ts";
 import { stoppedTrialsText } from "./in-place.ts";
 import { columnsOf, flowed, indented, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
-import { inColour } from "./parts/trace-text.ts";
+import { inColour, type Mark } from "./parts/trace-text.ts";
 import { isOfRuns, type Result, replayIn, statusOf } from "./run.ts";
 import { externalLines, warningLines } from "./text.ts";
 
@@ -64,43 +64,53 @@ export function passesText(results: readonly Result[], { style, width }: Layout,
     const heading = model === undefined ? label : `${label} of ${printable(model)}`;
     return first === undefined ? [] : hanging(flowed([`${heading}: ${first}`, ...rest], " ", width - 4));
   };
-  const notes = [...extentTexts(passes), ...conditionTexts(passes)];
+  const searches = sound.filter((each) => !isOfRuns(each)).length;
+  const properties = propertiesIn(passes, searches);
+  const sampled = searches === 0 ? [] : properties.filter(({ mark }) => mark === "·");
+  const marked = properties.filter((each) => !sampled.includes(each)).map(({ mark, text }) => `${mark} ${text}`);
+  const sampledNames = sampled.map(({ text }) => text);
+  const notes = [...extentTexts(passes, sampledNames), ...conditionTexts(passes)];
   return [
-    ...listed("properties", propertyTexts(passes, sound.filter((each) => !isOfRuns(each)).length)),
+    ...listed("properties", marked),
     ...listed("witnesses", witnessTexts(passes)),
     ...notes.flatMap((note) => hanging(wrapped(printable(note, 2000), width - 4))).map(style.dim),
   ].join("\n");
 }
 
 /** A property gets a check mark only from a search, and a count unless it has one from all of them. */
-function propertyTexts(passes: readonly Result[], searches: number): string[] {
+function propertiesIn(passes: readonly Result[], searches: number): { mark: Mark; text: string }[] {
   const points = passes.flatMap((each) => accountOf(each).points.slice(0, each.properties.length));
   return distinct(points.map(({ name }) => name)).map((name) => {
     const marks = points.filter((each) => each.name === name).map(({ mark }) => mark);
     const held = marks.filter((mark) => mark === "✓").length;
-    const shown = printable(name, 60);
-    if (held > 0) return `✓ ${shown}${held < searches ? ` (${count(held)} of ${count(searches)} searches)` : ""}`;
-    if (!marks.includes("·")) return `? ${shown}`;
-    return `· ${shown}${searches > 0 ? " (only random runs)" : ""}`;
+    const text = printable(name, 60);
+    if (held === 0) return { mark: marks.includes("·") ? "·" : "?", text };
+    return { mark: "✓", text: held < searches ? `${text} (${count(held)} of ${count(searches)} searches)` : text };
   });
 }
+
+/** More reached witnesses than this are only counted. */
+const FEW = 3;
 
 /** A witness that one configuration reaches and another misses is listed with both marks. */
 function witnessTexts(passes: readonly Result[]): string[] {
   const points = passes.flatMap((each) => accountOf(each).points.slice(each.properties.length));
-  return distinct(points.map(({ mark, name }) => `${mark} ${printable(name, 60)}`));
+  const textsOf = (wanted: Mark) =>
+    distinct(points.filter(({ mark }) => mark === wanted).map(({ name }) => `${wanted} ${printable(name, 60)}`));
+  const reached = textsOf("◆");
+  return [...(reached.length > FEW ? [`◆ ${count(reached.length)} reached`] : reached), ...textsOf("◇")];
 }
 
-/** Says what the searches leave out, and which parameter values the random runs add. */
-function extentTexts(passes: readonly Result[]): string[] {
+/** Says what the searches leave out, and which parameter values and properties the random runs add. */
+function extentTexts(passes: readonly Result[], sampledProperties: readonly string[]): string[] {
   const searches = passes.flatMap((each) => (isOfRuns(each) ? [] : [each]));
   const omissions = distinct(searches.flatMap(({ leavesOut = [] }) => leavesOut));
   const ofAll = omissions.filter((each) => searches.every(({ leavesOut }) => leavesOut?.includes(each)));
-  const ofSome = omissions.filter((each) => !ofAll.includes(each));
-  const sampled = searches.length > 0 && unsearchedValues(passes.filter(isOfRuns), searches);
+  const values = searches.length > 0 && unsearchedValues(passes.filter(isOfRuns), searches);
+  const sampled = present(values, sampledProperties.join(", ")).join("; ");
   return present(
     ofAll.length > 0 && `every search leaves out: ${ofAll.join(", ")}`,
-    ofSome.length > 0 && `some searches leave out (see --verbose): ${ofSome.join(", ")}`,
+    omissions.length > ofAll.length && "the searches differ in what they leave out, which --verbose lists",
     sampled && `only random runs cover: ${sampled}`,
   );
 }

@@ -32,9 +32,10 @@ export class ShownRuns {
     const first = this.first.get(key);
     if (first === undefined) this.first.set(key, { model, property, reason });
     if (first === undefined || (first.model === model && first.property !== property)) return undefined;
+    const place = first.model === model ? "" : `, under ${printable(first.property, 60)} in ${printable(first.model)}`;
     const reference = isError
       ? `the same error and run as above, in ${printable(first.model)}`
-      : `the same run as above, under ${printable(first.property, 60)} in ${printable(first.model)}`;
+      : `the same run as above${place}`;
     return [...(first.reason.join("\n") === reason.join("\n") ? [] : reason), ...indented([reference], width)];
   }
 }
