@@ -8,10 +8,7 @@ import { instanceOf } from "../../define/instances.ts";
 import type { Checkable } from "../../define/model.ts";
 import type { ParameterValue, Settings } from "../../define/parameters.ts";
 import { Random, seedOfRun } from "../random.ts";
-import { ROUND } from "../runner.ts";
-
-/** The number of first runs that `synod check` makes before anything large. */
-export const OPENING = 8;
+import { OPENING, ROUND } from "../runner.ts";
 
 /** The runs of each draw, by round in turn. Short draws try more combinations, and long ones let a campaign go deep. */
 const RUNS = [8, 16, 8, 64];
@@ -35,15 +32,21 @@ export class DrawSequence {
   /** The runs of one draw get the same object. The run's number is 0-based. */
   combinationFor(run: number): Settings {
     const round = Math.floor(run / ROUND);
-    const isShort = round === 0 && Object.values(this.domain.values).some(({ length }) => length > SHORT.values);
-    const runs = isShort ? SHORT.runs : RUNS[round % RUNS.length]!;
     if (round !== this.round) {
-      // No run has a negative number.
-      const urn = new Urn(this.domain, new Random(seedOfRun(this.seed, -1 - round)));
-      this.combinations = Array.from({ length: ROUND / runs }, () => urn.draw());
+      this.combinations = this.combinationsIn(round);
       this.round = round;
     }
-    return this.combinations[Math.floor((run % ROUND) / runs)]!;
+    return this.combinations[run % ROUND]!;
+  }
+
+  private combinationsIn(round: number): Settings[] {
+    const isShort = round === 0 && Object.values(this.domain.values).some(({ length }) => length > SHORT.values);
+    const runs = isShort ? SHORT.runs : RUNS[round % RUNS.length]!;
+    // No run has a negative number.
+    const urn = new Urn(this.domain, new Random(seedOfRun(this.seed, -1 - round)));
+    const combinations = Array.from({ length: round === 0 ? OPENING : 0 }, () => urn.draw());
+    while (combinations.length < ROUND) combinations.push(...new Array<Settings>(runs).fill(urn.draw()));
+    return combinations;
   }
 }
 

@@ -35,6 +35,23 @@ export interface InPlaceTotals {
 /** A batch pays for this share of its fault-free runs. At their full price, it could afford hardly any. */
 const SHARE_OF_RECOVERIES = 0.1;
 
+/** How a run differs from those of an ordinary batch. */
+interface Variation {
+  readonly depth?: number;
+  readonly skipsRecovery?: boolean;
+  readonly isAlwaysRepeated?: boolean;
+}
+
+/**
+ * Some runs of an opening batch are short, because later steps often undo what keeps a cluster from recovering. Most
+ * make no attempt to recover, which costs more than the run.
+ */
+const OPENING_BATCH: readonly Variation[] = [
+  ...[3, 6, 12, 24].map((depth) => ({ depth })),
+  {},
+  ...new Array<Variation>(10).fill({ skipsRecovery: true }),
+];
+
 export interface InPlaceOptions<State> extends RunOptions {
   readonly properties: readonly Evaluable<State>[];
   readonly heuristics: Heuristics;
@@ -79,27 +96,33 @@ export class Batches<State> {
   /** Plays runs for so many microseconds of counted work, or until the walk's `end` is set. */
   play(random: Random, work: number): void {
     this.credit += work;
-    while (this.credit > 0 && this.checked.end === undefined) this.playOne(random, "if it fails");
+    while (this.credit > 0 && this.checked.end === undefined) this.playOne(random);
+  }
+
+  /** Plays a few runs, for which later batches do not pay. */
+  playOpening(random: Random): void {
+    for (const variation of OPENING_BATCH) if (this.checked.end === undefined) this.playOne(random, variation);
+    this.credit = 0;
   }
 
   /** Plays one run, and repeats it on the walk in any case. */
   playChecked(random: Random): void {
-    this.playOne(random, "always");
+    this.playOne(random, { isAlwaysRepeated: true });
   }
 
-  private playOne(random: Random, repeats: "always" | "if it fails"): void {
+  private playOne(random: Random, { depth, skipsRecovery, isAlwaysRepeated }: Variation = {}): void {
     const { run, totals, checked, continuations } = this;
     const workBefore = run.work + continuations.work;
-    const suspicion = this.suspicionAboutNext(random);
+    const suspicion = this.suspicionAboutNext(random, depth);
     const ofRun = run.work + continuations.work - workBefore;
     const isComplete = suspicion === undefined && !run.isAbandoned;
-    const isStuck = isComplete && this.seemsStuck(random);
+    const isStuck = isComplete && !skipsRecovery && this.seemsStuck(random);
     const work = run.work + continuations.work - workBefore;
     totals.work += work;
     this.credit -= ofRun + SHARE_OF_RECOVERIES * (work - ofRun);
     if (suspicion !== undefined) this.confirm(suspicion);
     else if (run.isAbandoned) checked.end = "left";
-    else if (repeats === "always" || isStuck || continuations.undecided !== undefined) this.repeat();
+    else if (isAlwaysRepeated || isStuck || continuations.undecided !== undefined) this.repeat();
     else {
       totals.runs++;
       totals.steps += run.events.length;
@@ -107,12 +130,12 @@ export class Batches<State> {
   }
 
   /** Plays a run, and describes how it seems to fail, if it does. */
-  private suspicionAboutNext(random: Random): string | undefined {
+  private suspicionAboutNext(random: Random, depth: number | undefined): string | undefined {
     const { run, continuations } = this;
     continuations.undecided = undefined;
     try {
       tallying(continuations, () => {
-        run.start(random);
+        run.start(random, depth);
         random.pick(this.schedulers).play();
       });
       return run.violated && `violates ${run.violated.name}`;

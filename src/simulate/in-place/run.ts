@@ -88,6 +88,7 @@ export class InPlaceRun<State> {
   /** The number of steps in all runs that the system has had to compute. */
   drafts = 0;
   private initial = 0;
+  private depth = 0;
   private firstVersion = 0;
   private nodes: readonly LiveNode[] = [];
   /** By component: the image of a node, the packets of an inbox, or the value of anything else. */
@@ -128,7 +129,7 @@ export class InPlaceRun<State> {
 
   /** Whether the run may take another step. If not, all attempts to take one fail. */
   get isOpen(): boolean {
-    return this.violated === undefined && !this.isAbandoned && this.events.length < this.options.depth;
+    return this.violated === undefined && !this.isAbandoned && this.events.length < this.depth;
   }
 
   get schedule(): Schedule {
@@ -161,7 +162,9 @@ export class InPlaceRun<State> {
     return this.versions[actor] !== this.firstVersion;
   }
 
-  start(random: Random): void {
+  /** Begins a run. `depth` can lower the limit on its steps. */
+  start(random: Random, depth = this.options.depth): void {
+    this.depth = Math.min(depth, this.options.depth);
     this.random = random;
     this.initial = random.below(this.system.initial.length);
     this.starts[this.initial] ??= startOf(this.system, this.initial);
