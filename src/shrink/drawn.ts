@@ -19,8 +19,8 @@ import {
 } from "./lower-parameters.ts";
 import { Deadline, type Failure, type InternalOptions, QUICK_EFFORT, type Shrunk, shrinkWith, TIME } from "./shrink.ts";
 
-/** The work of the random runs that look for the same failure among fewer nodes. */
-const FOR_FEWER_NODES = 2 * SECOND;
+/** The work of the random runs that look for the same failure among fewer nodes. They find it soon or hardly ever. */
+const FOR_FEWER_NODES = SECOND / 2;
 /** The shares of the remaining time for those runs, and for the passes. The rest is for lowering the values again. */
 const SHARE = { fewerNodes: 0.5, passes: 0.8 };
 
@@ -41,6 +41,8 @@ export async function shrinkWithParameters(
 }
 
 type Best = InstanceRun<unknown> & Partial<Pick<Shrunk, "isShortest" | "stoppedBy">>;
+
+const nodesIn = ({ system }: Checkable) => addressesIn(system).length;
 
 class DrawnShrinker {
   private readonly model: Checkable;
@@ -127,22 +129,30 @@ class DrawnShrinker {
    */
   private async withFewerNodes(given: Best, drawn: Checkable): Promise<Best> {
     const { model } = this;
-    const nodesIn = ({ system }: Checkable) => addressesIn(system).length;
     const reserve = (1 - SHARE.fewerNodes) * this.deadline.left.time;
     let best = given;
-    let generous = drawn.parameters;
     for (const name of Object.keys(model.draws!.values)) {
       const [lowest] = lowerInstances(model, best.instance.parameters, name);
       if (lowest === undefined || nodesIn(lowest) >= nodesIn(best.instance)) continue;
-      const values = { ...generous, [name]: lowest.parameters[name]! };
-      const instance = (canDraw(model.draws!, values) && instanceOrNothing(model, values)) || lowest;
+      const instance = this.withGenerousValues(lowest, drawn);
       const found = await this.findFailure(instance, () => this.deadline.left.time < reserve);
       const other = found && (await this.shortened(found, QUICK_EFFORT));
-      if (other === undefined || nodesIn(other.instance) >= nodesIn(best.instance)) continue;
-      best = other;
-      generous = instance.parameters;
+      if (other !== undefined && nodesIn(other.instance) < nodesIn(best.instance)) best = other;
     }
     return best;
+  }
+
+  /** Restores each drawn value that brings back no node. */
+  private withGenerousValues(small: Checkable, drawn: Checkable): Checkable {
+    const { model } = this;
+    let generous = small;
+    for (const name of Object.keys(model.draws!.values)) {
+      const values = { ...generous.parameters, [name]: drawn.parameters[name]! };
+      if (values[name] === generous.parameters[name] || !canDraw(model.draws!, values)) continue;
+      const instance = instanceOrNothing(model, values);
+      if (instance !== undefined && nodesIn(instance) <= nodesIn(small)) generous = instance;
+    }
+    return generous;
   }
 
   private async findFailure(instance: Checkable, isOver: () => boolean): Promise<InstanceRun<unknown> | undefined> {
