@@ -86,8 +86,8 @@ const JOB: readonly Section[] = [
   {
     title: "Known bugs",
     about:
-      "The job was designed with these model-labelled bugs (`test/edits/paxos-bugs.ts`). Each row has the first\n" +
-      "command that fails, the steps of its shrunk trace, and the CPU time until that command ends.",
+      "The job was designed with these model-labelled bugs (`test/edits/paxos-bugs.ts`). Each row has the\n" +
+      "configuration or command that fails first, the steps of its shrunk trace, and the CPU time until the job ends.",
     command: "node --import tsx bench/job/main.ts known --runs 3",
   },
   {

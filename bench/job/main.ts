@@ -1,4 +1,5 @@
 /** Runs the job of `synod init --paxos` on projects with subtle bugs. See bench/README.md. */
+import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Bug, blindBugs, knownBugs } from "../../test/edits/paxos-bugs.ts";
@@ -16,6 +17,8 @@ const SCRIPTS: Readonly<Record<string, string>> = {
   tsc: join(ROOT, "node_modules/typescript/bin/tsc"),
 };
 
+const GIT_SETTINGS = ["-c", "user.name=bench", "-c", "user.email=bench@example.com", "-c", "commit.gpgSign=false"];
+
 function runIn(project: string, command: string) {
   const [name = "", ...args] = command.split(" ");
   const inProject = ["-C", project, process.execPath, SCRIPTS[name] ?? name, ...args];
@@ -24,10 +27,14 @@ function runIn(project: string, command: string) {
 
 async function projectWith(changes: Bug["changes"], folder: string): Promise<string> {
   const project = mkdtempSync(join(folder, "project-"));
+  const git = (...args: string[]) => execFileSync("git", [...GIT_SETTINGS, ...args], { cwd: project });
   // Without these, the project would adopt the settings of the surrounding repository.
-  mkdirSync(join(project, ".git"));
+  git("init", "--quiet");
   writeFileSync(join(project, "vitest.config.mjs"), "export default {};");
   await runIn(project, "synod init --paxos");
+  // A failure is compared with the last commit, and that takes time too.
+  git("add", "--all");
+  git("commit", "--quiet", "--message", "Start the project");
   mkdirSync(join(project, "node_modules"), { recursive: true });
   symlinkSync(ROOT, join(project, "node_modules/synod"));
   applyEdits(project, changes);
@@ -38,7 +45,7 @@ async function projectWith(changes: Bug["changes"], folder: string): Promise<str
 async function* stepsOfJob(project: string, seed: number) {
   const { verify } = JSON.parse(readFileSync(join(project, "package.json"), "utf8")).scripts;
   for (const written of String(verify).split(" && ")) {
-    const command = written.replace("--seed 1", `--seed ${seed}`).replace(/^synod .*/, "$& --workers 1");
+    const command = written.replace(/^synod .*/, `$& --seed ${seed} --workers 1`);
     const step = await runIn(project, command);
     yield { ...step, name: command.replace("synod ", "").split(" ")[0] ?? "" };
     if (step.end !== 0) return;
@@ -49,8 +56,9 @@ async function outcomeOf({ changes }: Bug, seed: number, folder: string): Promis
   let seconds = 0;
   for await (const { name, cost, printed, end } of stepsOfJob(await projectWith(changes, folder), seed)) {
     seconds += cost.cpu;
-    const [, property = `exit code ${end}`, steps = ""] = /✗ (\S+)\s+\S+\s+violated\s\D*(\d+)/.exec(printed) ?? [];
-    if (end !== 0) return [name, property, steps, `${digits(seconds)} s`];
+    const [, property = `exit code ${end}`, finder = name, steps = ""] =
+      /✗ (\S+)\s+(\S+)\s+violated\s\D*(\d+)/.exec(printed) ?? [];
+    if (end !== 0) return [finder, property, steps, `${digits(seconds)} s`];
   }
   return ["missed", "", "", `${digits(seconds)} s`];
 }

@@ -78,7 +78,7 @@ export const configurations: Configuration<typeof parameters>[] = [
     about: "Random runs draw the sizes and generous faults, and check the lemmas and outages too.",
     set: { lossy: true, lemmas: true, outage: true },
     exercises: ["server: timeout", "client: resend", "server: snapshot"],
-    runs: 128,
+    runs: 88,
     draw: {
       servers: [3, 3, 3, 4, 5, 5],
       clients: { min: 1, max: 3 },

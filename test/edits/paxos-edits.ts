@@ -89,8 +89,6 @@ export const edits = [
   },
 ];
 
-export const withSeed = (seed: number) => ({ file: "model.test.ts", right: "seed: 1, ", wrong: `seed: ${seed}, ` });
-
 const HEARTBEAT =
   'heartbeat: { run: (_, { broadcast }) => broadcast("client", { type: "reply", number: 0, reply: "" }) }';
 

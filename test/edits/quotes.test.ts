@@ -5,14 +5,14 @@ import { expect, test } from "vitest";
 import { temporaryFolder } from "../folder.ts";
 import { root } from "../started.ts";
 import { blindBugs, knownBugs } from "./paxos-bugs.ts";
-import { applyEdits, edits, named, withSeed } from "./paxos-edits.ts";
+import { applyEdits, edits, named } from "./paxos-edits.ts";
 import { EDITS, edited } from "./protocol-edits.ts";
 
 const parent = temporaryFolder("quotes");
 
 const ofPaxos = [
   ...[...knownBugs, ...blindBugs].map(({ changes }) => changes),
-  ...[...edits, ...Object.values(named), withSeed(2)].map((edit) => [edit]),
+  ...[...edits, ...Object.values(named)].map((edit) => [edit]),
 ];
 
 test("every edit of the Paxos project applies", () => {

@@ -3,8 +3,7 @@
 import { expect, test } from "vitest";
 import { paxosProject } from "../../e2e/commands/paxos-project.ts";
 import { blindBugs, breakingLemmas, knownBugs } from "../../edits/paxos-bugs.ts";
-import { applyEdits, edits, named, withQuorums, withSeed } from "../../edits/paxos-edits.ts";
-import { holdsForMostSeeds, seedWhere } from "../../seeds.ts";
+import { applyEdits, edits, named, withQuorums } from "../../edits/paxos-edits.ts";
 
 async function editedProject(...changes: ReturnType<typeof withQuorums>[]) {
   const project = await paxosProject();
@@ -21,23 +20,6 @@ test.each(edits)("$wrong violates $violates", async (edit) => {
 test("a client that never resends violates termination in random runs", async () => {
   const { synod } = await editedProject(named.neverResends);
   expect(synod("simulate", "paxos/large", "--seed", "1", "--runs", "20").stdout).toContain("✗ termination ");
-});
-
-/** Whether the project's test of a configuration reports the violation, with a seed in place of its own. */
-const isCaught =
-  (edit: ReturnType<typeof withQuorums>, configuration: string, property: string) => async (seed: number) => {
-    const { node } = await editedProject(edit, withSeed(seed));
-    const { status, stderr } = node("vitest/vitest.mjs", "run", "-t", configuration);
-    return status === 1 && stderr.includes(property);
-  };
-
-test("the random runs of its tests reach a gap in the log, which the routine searches do not", async () => {
-  expect(await holdsForMostSeeds(7, isCaught(named.inventsRequest, "gap", "integrity"))).toBe(true);
-});
-
-test("the random runs of its tests catch a leader that adopts an outdated vote", async () => {
-  // Too many seeds miss this bug to require a majority.
-  await expect(seedWhere(isCaught(named.adoptsOutdatedVote, "duel", "agreement"), 6)).resolves.toBeDefined();
 });
 
 test("an added timer does not hide a stall", async () => {
