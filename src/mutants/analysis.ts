@@ -7,43 +7,44 @@ import { relative, sep } from "node:path";
 import { isPartial } from "../analysis/conclusion.ts";
 import type { Counterexample } from "../analysis/result.ts";
 import { sum } from "../base/numbers.ts";
+import { SECOND } from "../engine/costs.ts";
 import { SynodError } from "../errors.ts";
 import { sha256 } from "../trace/encoding.ts";
 import type { ModelError } from "../trace/exception.ts";
 import { approachTo } from "./approach.ts";
-import { type Baselines, baselinesOf, type LeftOut, type Size } from "./baselines.ts";
+import { type Baselines, baselinesOf, type LeftOut, type Routine } from "./baselines.ts";
 import { Budget, type CommandLimits } from "./budget.ts";
+import type { DeclaredRuns } from "./declared-runs.ts";
 import { Facts } from "./facts.ts";
 import { protocolEdits } from "./handlers.ts";
-import { LargerConfigurations } from "./larger.ts";
+import { LargerConfigurations, type Revealed } from "./larger.ts";
 import { Mutant } from "./mutant.ts";
-import { type Baseline, built, nameOfTarget, Original, phasesOf, type Target } from "./original.ts";
+import { type Baseline, built, nameOfTarget, Original, type Probed, phasesOf } from "./original.ts";
 import type { Program } from "./program.ts";
 import { Proposer } from "./proposals.ts";
-import type { DismissalComment, MutantStatus, Mutation, Plan, Position, Proof } from "./result.ts";
-import { type Lead, routineCheck, type Survival } from "./routine.ts";
+import type { DismissalComment, Failure, MutantStatus, Mutation, Plan, Position, Proof } from "./result.ts";
+import { comparison, type Lead, routineCheck, type Survival, type Verdict } from "./routine.ts";
 import { dismissalsOf } from "./source/dismissals-file.ts";
 import type { Edit } from "./source/mutators.ts";
 import { ORDER, TRUTH } from "./source/outcomes.ts";
 import { type Source, textOf } from "./source/syntax.ts";
 
 /** What to mutate, as plain data, so that every thread can repeat the analysis. */
-export interface Job {
+export interface Job extends Routine {
   readonly folder: string;
   /** The absolute paths of the files that export the models. */
   readonly entries: readonly string[];
   /** The files of `--with`. */
   readonly with: readonly string[];
   readonly tsconfig: string | undefined;
-  /** The configurations of the routine check. */
-  readonly targets: readonly Target[];
+  /** See `Plan`. */
+  readonly notRun: readonly string[];
   /** Restricts the mutants to these files or directories, and lines. An empty array means all. */
   readonly places: readonly LineRange[];
   /** The CPU seconds for the check of each mutant, and again for larger configurations. */
   readonly budget: number | undefined;
   /** Whether the default budgets are ten times as large. */
   readonly isThorough: boolean;
-  readonly size: Size;
   readonly limits: Omit<CommandLimits, "signal">;
 }
 
@@ -68,15 +69,22 @@ export interface Examined {
   readonly trace: () => Promise<Counterexample | ModelError | undefined>;
 }
 
+/** The work of the few runs that a mutant gets first. Further runs rarely catch it, least of all a dismissed one. */
+const FEW_RUNS = { ordinary: SECOND / 2, dismissed: SECOND / 7 };
+
 export class Analysis {
   readonly plan: Plan;
   /** The CPU time of the check of the unchanged model. */
   readonly secondsOfCheck: number;
+  /** The job for other threads, which need not find out again which searches are too long. */
+  readonly sharedJob: Job;
   private readonly program: Program;
   private readonly original: Original;
   private readonly baselines: readonly Baseline[];
   private readonly sound: readonly Baseline[];
   private readonly tooLarge: readonly LeftOut[];
+  private readonly declared: readonly DeclaredRuns[];
+  private readonly samples: readonly Probed<unknown>[];
   private readonly changes: readonly Change[];
   private readonly seconds: ReturnType<typeof budgetsFor>;
   private readonly larger: LargerConfigurations;
@@ -92,7 +100,10 @@ export class Analysis {
   }
 
   private constructor(job: Job, program: Program, original: Original, baselines: Baselines, limits: CommandLimits) {
-    const { checked, tooLarge } = baselines;
+    const { checked, tooLarge, declared } = baselines;
+    this.sharedJob = { ...job, skipped: baselines.skipped };
+    this.declared = declared;
+    this.samples = declared.flatMap(({ samples }) => samples);
     this.program = program;
     this.original = original;
     this.limits = limits;
@@ -101,18 +112,17 @@ export class Analysis {
     this.baselines = checked.toSorted((a, b) => isSeeded(a) - isSeeded(b) || a.result.distinct - b.result.distinct);
     this.sound = checked.filter(({ model }) => model.expect === undefined);
     this.tooLarge = tooLarge;
-    this.changes = changesIn(protocolEdits(program, original, checked), original, job);
+    this.changes = changesIn(protocolEdits(program, original, [...checked, ...this.samples]), original, job);
     const digest = digestOf(program, job.folder);
-    const omitted = tooLarge.length > 0 && { tooLarge: tooLarge.map(({ name }) => name) };
-    const partial = checked.filter(({ result }) => isPartial(result)).map(({ result }) => result.name);
-    this.plan = { ...planOf(this.changes, checked, job), digest, ...omitted, ...(partial.length > 0 && { partial }) };
-    this.secondsOfCheck = sum(checked.map(({ seconds }) => seconds));
+    this.plan = { ...scopeOf(baselines, job), ...planOf(this.changes, job), digest };
+    this.secondsOfCheck = sum([...checked, ...declared].map(({ seconds }) => seconds));
     this.seconds = budgetsFor(this.secondsOfCheck, job);
     const facts = new Facts();
-    for (const { model, recording } of this.sound) facts.addAll(model, recording.calls);
+    for (const { model, recording } of [...this.sound, ...this.samples]) facts.addAll(model, recording.calls);
     const isComplete = facts.isComplete && this.sound.every(({ recording }) => recording.isComplete);
-    this.proposer = isComplete ? new Proposer(facts) : undefined;
-    this.larger = new LargerConfigurations(original, this.baselines, facts, this.seconds.shared, limits);
+    this.proposer = isComplete && this.plan.abridged === undefined ? new Proposer(facts) : undefined;
+    const bases = this.sound.length > 0 ? this.baselines : this.samples;
+    this.larger = new LargerConfigurations(original, bases, facts, this.seconds.shared, limits);
   }
 
   /** Returns how often the code of a mutant would evaluate differently. `index` refers to `plan.mutations`. */
@@ -125,20 +135,25 @@ export class Analysis {
   async examine(index: number, onSurvival = () => {}): Promise<Examined> {
     const mutant = this.mutantAt(index);
     const failing = (outcome: MutantStatus): Examined => ({ outcome, trace: async () => mutant.failingRun });
-    const verdict = await routineCheck(mutant, this.baselines, new Budget(this.seconds.routine, this.limits));
-    if (verdict.status === "caught") return failing(verdict);
+    const verdict = await this.verdictOn(mutant, index);
+    if (verdict.status === "caught") return { outcome: verdict, trace: () => this.traceOf(mutant, verdict.failure) };
     if (verdict.status === "survived") onSurvival();
-    const wantsLeads = verdict.status === "survived" && verdict.difference === undefined;
+    const difference =
+      verdict.status === "survived" ? (verdict.difference ?? (await this.leadInRuns(mutant, index))) : undefined;
+    const wantsLeads = verdict.status === "survived" && difference === undefined;
     const budget = new Budget(this.seconds.larger, this.limits);
-    const { proof, unconfirmed, leads } = await this.larger.revealedAbout(mutant, budget, { wantsLeads });
+    // A hole cannot be proved while the rest of the check might catch the mutant.
+    const { proof, unconfirmed, leads }: Revealed = this.plan.abridged
+      ? { leads: new Map() }
+      : await this.larger.revealedAbout(mutant, budget, { wantsLeads });
     if (proof !== undefined) return failing(this.withProof(verdict, proof));
     const traceless = (outcome: MutantStatus): Examined => ({ outcome, trace: async () => undefined });
     if (verdict.status === "undecided") return traceless(verdict);
     if (unconfirmed) return traceless({ status: "undecided", configuration: unconfirmed.configuration, unconfirmed });
 
     const written = [...leads].filter(([target]) => Object.keys(target.set).length === 0);
-    const lead = verdict.difference ?? written[0]?.[1];
-    if (lead === undefined) return traceless(this.explainNoCoverage(mutant));
+    const lead = difference ?? written[0]?.[1];
+    if (lead === undefined) return traceless(this.explainNoCoverage(mutant, index));
     const { source, edit } = this.changes[index] as Change;
     const words = new Set(`${textOf(source, edit.syntax)} ${lead.text}`.match(/\w+/g));
     const proposal = this.proposer?.proposalFor(verdict.facts, words);
@@ -157,6 +172,54 @@ export class Analysis {
       if (proof !== undefined) return this.withProof(outcome, proof);
     }
     return outcome;
+  }
+
+  /** Gives a mutant the parts of the check until one catches it. Searches have the better traces, but may take long. */
+  private async verdictOn(mutant: Mutant, index: number): Promise<Verdict> {
+    const { declared, seconds, limits } = this;
+    const isSpared = this.isSparedSearches(index);
+    const budgetFor = (unchanged: number) => new Budget(seconds.ofRuns(unchanged), limits);
+    const work = isSpared ? FEW_RUNS.dismissed : FEW_RUNS.ordinary;
+    const few = declared.map((each) => () => each.tryFew(mutant, work, budgetFor));
+    const all = declared.map((each) => () => each.tryAll(mutant, budgetFor));
+    const search = () => routineCheck(mutant, isSpared ? [] : this.baselines, new Budget(seconds.routine, limits));
+    const verdicts: Verdict[] = [];
+    for (const part of this.plan.abridged ? [...few, search] : [search, ...all]) {
+      const verdict = await part();
+      if (verdict?.status === "caught") return verdict;
+      if (verdict !== undefined) verdicts.push(verdict);
+    }
+    return verdicts.find(({ status }) => status === "undecided") ?? (verdicts[0] as Survival);
+  }
+
+  /** Dismissed mutants are expected to pass, so their searches would take most of the time of an abridged check. */
+  private isSparedSearches(index: number): boolean {
+    return this.plan.abridged !== undefined && this.plan.mutations[index]?.dismissed !== undefined;
+  }
+
+  private soundSearchesOf(index: number): readonly Baseline[] {
+    return this.isSparedSearches(index) ? [] : this.sound;
+  }
+
+  private async traceOf(mutant: Mutant, { configuration }: Failure): ReturnType<Examined["trace"]> {
+    const runs = this.declared.find(({ target }) => nameOfTarget(target) === configuration);
+    if (runs === undefined) return mutant.failingRun;
+    // The shrinker has a time limit of its own.
+    return await mutant.shrunkRun(runs.target, new Budget(Number.POSITIVE_INFINITY, this.limits));
+  }
+
+  /** Returns how a survivor differs in random runs, given that no step of its searches does. */
+  private async leadInRuns(mutant: Mutant, index: number): Promise<Lead | undefined> {
+    const budget = new Budget(this.seconds.routine, this.limits);
+    for (const sample of this.isSparedSearches(index) ? [] : this.samples) {
+      if (!mutant.mayDifferIn(...phasesOf(sample))) continue;
+      const { result } = await mutant.run(sample.target, budget, (model) => comparison(sample, model, budget));
+      if (result?.lead !== undefined) return result.lead;
+    }
+    // The searches have then shown that the change has no effect, which says more.
+    if (this.soundSearchesOf(index).some((each) => mutant.differences(each) > 0)) return undefined;
+    const runs = this.declared.find(({ tallies }) => mutant.mayDifferIn(...tallies));
+    return runs && { text: `random runs of ${nameOfTarget(runs.target)} reach the change, so their steps may differ` };
   }
 
   private withProof(outcome: MutantStatus | Survival, proof: Proof): MutantStatus {
@@ -181,12 +244,16 @@ export class Analysis {
     return await approachTo(at.call, model, new Budget(this.seconds.routine, this.limits));
   }
 
-  private explainNoCoverage({ probe, edit }: Mutant): MutantStatus {
-    const tallies = this.sound.flatMap(phasesOf);
+  private explainNoCoverage(mutant: Mutant, index: number): MutantStatus {
+    const { probe, edit } = mutant;
+    const searches = this.soundSearchesOf(index);
+    const runs = this.declared.filter(({ tallies }) => !mutant.mayDifferIn(...tallies));
+    const tallies = [...searches.flatMap(phasesOf), ...runs.flatMap((each) => each.tallies)];
+    const configurations = [...searches, ...runs].map(({ target }) => nameOfTarget(target));
     const occurs = (outcomes?: readonly number[]) => tallies.some((tally) => tally.count(probe, outcomes) > 0);
     const neverRuns = !occurs();
     const reason = neverRuns ? "this code never runs" : occurs(edit.differsOn) ? NO_EFFECT : missingOutcome(edit);
-    return { status: "unexercised", reason, neverRuns, configurations: this.sound.map(({ result }) => result.name) };
+    return { status: "unexercised", reason, neverRuns, configurations };
   }
 }
 
@@ -207,7 +274,9 @@ function budgetsFor(routine: number, { budget, isThorough, places }: Job) {
   const shared = 12 * each;
   // A named mutant cannot use the commands that other mutants find, so it gets the time to make every attempt.
   const larger = places.some(({ number }) => number !== undefined) ? shared : each;
-  return { routine: budget ?? effort * (1.5 * routine + 0.5), larger, shared };
+  // Runs have a bounded length, so this only stops a mutant whose steps get ever slower.
+  const ofRuns = (unchanged: number) => budget ?? effort * (3 * unchanged + 5);
+  return { routine: budget ?? effort * (1.5 * routine + 0.5), ofRuns, larger, shared };
 }
 
 function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, original: Original, { places, folder }: Job): Change[] {
@@ -250,11 +319,20 @@ function digestOf({ sources }: Program, folder: string): string {
   return sha256(files.sort().join("\0"));
 }
 
-function planOf(
-  changes: readonly Change[],
-  baselines: readonly Baseline[],
-  { folder, places }: Job,
-): Omit<Plan, "digest"> {
+/** Returns what the mutants are checked in, and what is left out. */
+function scopeOf({ checked, tooLarge, declared, skipped }: Baselines, { notRun }: Job) {
+  const runs = declared.map(({ target }) => nameOfTarget(target));
+  const partial = checked.filter(({ result }) => isPartial(result)).map(({ result }) => result.name);
+  return {
+    configurations: [...checked.map(({ result }) => result.name), ...runs],
+    ...(tooLarge.length > 0 && { tooLarge: tooLarge.map(({ name }) => name) }),
+    ...(partial.length > 0 && { partial }),
+    ...(skipped && { abridged: { searches: skipped.map(nameOfTarget), runs } }),
+    ...(notRun.length > 0 && { notRun }),
+  };
+}
+
+function planOf(changes: readonly Change[], { folder, places }: Job): Pick<Plan, "sources" | "mutations" | "comments"> {
   const sources = [...new Set(changes.map(({ source }) => source))];
   const reasons = new Map<number, string>();
   const comments = dismissalsOf(sources).flatMap((dismissal): DismissalComment[] => {
@@ -287,7 +365,6 @@ function planOf(
     };
   });
   return {
-    configurations: baselines.map(({ result }) => result.name),
     sources: Object.fromEntries(sources.map((source) => [fileOf(source, folder), source.text])),
     mutations,
     comments,

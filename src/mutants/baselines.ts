@@ -3,16 +3,24 @@
  *
  * A configuration beyond `--max-states` or the default size is left out, and the report names it. Survivors are still
  * tried there, and are caught if they fail.
+ *
+ * A long check with declared runs is *abridged*: mutants get a few of the runs, which catch most of them, and the small
+ * searches, which find vacuity and the stalls that a retry hides. Counted work decides this, never time.
  */
 
 import type { Progressing } from "../analysis/result.ts";
-import { plural } from "../base/numbers.ts";
-import { check } from "../check/check.ts";
+import { plural, sum } from "../base/numbers.ts";
+import { Allowance } from "../check/allowance.ts";
+import { checkWithin } from "../check/check.ts";
 import type { Checkable } from "../define/model.ts";
-import { reasonOf, SynodError } from "../errors.ts";
+import { SECOND } from "../engine/costs.ts";
+import { SynodError } from "../errors.ts";
+import { sameValue } from "../values/value.ts";
 import { type CommandLimits, isOver } from "./budget.ts";
+import { DeclaredRuns, type RunsTarget } from "./declared-runs.ts";
 import { type Baseline, nameOfTarget, type Original, type Target } from "./original.ts";
 import type { Recording } from "./recording.ts";
+import { failsUnchanged, requirePass, throwsUnchanged } from "./unchanged.ts";
 
 /**
  * The size above which a configuration is left out. Expansions run the model's code, and cost far more than states.
@@ -32,27 +40,63 @@ export interface LeftOut {
 export interface Baselines {
   readonly checked: readonly Baseline[];
   readonly tooLarge: readonly LeftOut[];
+  readonly declared: readonly DeclaredRuns[];
+  /** Defined if the check is abridged: the searches that it skips. */
+  readonly skipped: readonly Target[] | undefined;
 }
+
+/** The configurations of the routine check. */
+export interface Routine {
+  readonly targets: readonly Target[];
+  readonly declared: readonly RunsTarget[];
+  /** The searches that an abridged check may skip. Undefined if the check must not be abridged. */
+  readonly optional: readonly Target[] | undefined;
+  /** Those that it skips, if another thread has already abridged it. */
+  readonly skipped?: readonly Target[] | undefined;
+  readonly size: Size;
+}
+
+/** The work above which a check is abridged, and the most work of a search that it then keeps. */
+const WORK = { ofCheck: 15 * SECOND, ofSearch: SECOND };
 
 /** Throws SYN025 unless a sound configuration is small enough, and SYN005 if there is no sound configuration. */
 export async function baselinesOf(
   original: Original,
-  { targets, size }: { readonly targets: readonly Target[]; readonly size: Size },
+  routine: Routine,
   limits: CommandLimits,
   onProgress: (done: number) => void,
 ): Promise<Baselines> {
+  const { targets, optional, skipped, size } = routine;
+  const declared: DeclaredRuns[] = [];
+  for (const [done, target] of routine.declared.entries())
+    declared.push(await DeclaredRuns.of(original, target, limits, () => onProgress(done)));
+  const whole = optional !== undefined && declared.length > 0 ? new Allowance(WORK.ofCheck) : Allowance.unlimited();
+  whole.spend(skipped ? WORK.ofCheck : sum(declared.map(({ work }) => work)));
   const checked: Baseline[] = [];
+  const long = [...(skipped ?? [])];
   const tooLarge: LeftOut[] = [];
   for (const [done, target] of targets.entries()) {
     if (isOver(limits))
       throw new SynodError("undecided", "the command reached the time limit before the unchanged model was checked", {
         hint: "Raise --time.",
       });
-    const baseline = await baselineOf(original, target, size, limits, () => onProgress(done));
+    if (skipped?.some((each) => sameValue(each, target))) continue;
+    const mayBeSkipped = Number.isFinite(whole.left) && optional?.some((each) => sameValue(each, target));
+    const granted = Math.max(whole.left, WORK.ofSearch);
+    const allowance = mayBeSkipped ? new Allowance(granted) : undefined;
+    const tell = () => onProgress(declared.length + done);
+    const baseline = await baselineOf(original, target, allowance ?? size, limits, tell);
+    const work = allowance === undefined ? 0 : granted - allowance.left;
+    whole.spend(work);
+    if (work >= WORK.ofSearch) long.push(target);
     if ("result" in baseline) checked.push(baseline);
-    else tooLarge.push(baseline);
+    else if (allowance === undefined) tooLarge.push(baseline);
   }
-  if (checked.some(({ model }) => model.expect === undefined)) return { checked, tooLarge };
+  if (whole.isSpent)
+    return { checked: checked.filter(({ target }) => !long.includes(target)), tooLarge, declared, skipped: long };
+  for (const each of declared) await each.complete(() => onProgress(declared.length + targets.length - 1));
+  if (declared.length > 0 || checked.some(({ model }) => model.expect === undefined))
+    return { checked, tooLarge, declared, skipped: undefined };
   if (tooLarge.length === 0)
     throw new SynodError("noModels", "there is no configuration without a seeded bug in which to check mutants", {
       hint: "Name one; `synod list <model>` lists them all.",
@@ -67,45 +111,36 @@ export async function baselinesOf(
 async function baselineOf(
   original: Original,
   target: Target,
-  size: Size,
+  size: Size | Allowance,
   limits: CommandLimits,
   onProgress: () => void,
 ): Promise<Baseline | LeftOut> {
   const name = nameOfTarget(target);
-  const fails = (how: string) =>
-    new SynodError("undecided", `${name} ${how} without any change, so it cannot assess mutants`, {
-      hint: "Make `synod check` pass first.",
-    });
+  const allowance = size instanceof Allowance ? size : undefined;
   const run = (model: Checkable, recording: Recording) => {
     const { maxMemory } = limits;
     const stop = new AbortController();
     // The option `maxStates` would turn off the guided runs and the decision diagrams, which `synod check` uses.
     const watch = (coverage: Progressing) => {
       onProgress();
-      if (isOver(limits) || exceeds(size, coverage, recording)) stop.abort();
+      if (isOver(limits) || (allowance === undefined && exceeds(size, coverage, recording))) stop.abort();
     };
-    return check(model, { maxMemory, signal: stop.signal, onProgress: watch });
+    return checkWithin(model, { maxMemory, signal: stop.signal, onProgress: watch }, undefined, allowance);
   };
-  const baseline = await original.probed(target, run).catch((thrown: unknown) => {
-    throw thrown instanceof SynodError && thrown.kind === "noModels" ? thrown : fails(`throws (${reasonOf(thrown)})`);
-  });
+  const baseline = await original.probed(target, run).catch(throwsUnchanged(target));
   const { model, result, recording } = baseline;
-  if (result.verdict === "violated" && !result.asExpected) throw fails("fails");
+  if (result.verdict === "violated" && !result.asExpected) throw failsUnchanged(target, "fails");
   if (exceeds(size, result, recording)) return { name, isStaged: model.stages !== undefined };
-  if (result.asExpected) return baseline;
-  if (result.inconclusive?.kind !== "limit")
-    throw fails(result.verdict === "inconclusive" ? "is inconclusive" : "fails");
-  const [limit, option] = isOver(limits) ? ["time", "--time"] : ["memory", "--max-memory"];
-  throw new SynodError("undecided", `the check of ${name} reached the ${limit} limit without any change`, {
-    hint: `Bound the model, name a smaller configuration, or raise ${option}.`,
-  });
+  requirePass(target, result, limits);
+  return baseline;
 }
 
 function exceeds(
-  size: Size,
+  size: Size | Allowance,
   { distinct, generated }: Pick<Progressing, "distinct" | "generated">,
   { expansions }: Recording,
 ): boolean {
+  if (size instanceof Allowance) return size.isSpent;
   // The cost of decision diagrams, which do not count generated states, does not depend on the number of states.
   return expansions > size.expansions || (distinct > size.states && !Number.isNaN(generated));
 }

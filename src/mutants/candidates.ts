@@ -1,8 +1,11 @@
 /** Selects the configurations outside the routine check in which survivors are tried. */
+
 import { type Model, repairOf } from "../define/model.ts";
 import type { Settings } from "../define/parameters.ts";
+import { Urn } from "../simulate/draws/sequence.ts";
+import { Random } from "../simulate/random.ts";
 import { canonicalText } from "../values/value.ts";
-import { type Baseline, modelOf, type Target } from "./original.ts";
+import { modelOf, type Probed, type Target } from "./original.ts";
 
 export interface Candidate {
   readonly target: Target;
@@ -24,14 +27,18 @@ function selectorFor(models: readonly Model[], model: Model, target: Target): st
   return isImplied ? file : `${file}/${configuration || name}`;
 }
 
-/** Returns the configurations that the author has written, followed by variations of the routine ones. */
-export function candidatesFor(models: Parameters<typeof modelOf>[0], baselines: readonly Baseline[]): Candidate[] {
+/** Returns the configurations that the author has written, then variations of the routine ones, then some draws. */
+export function candidatesFor(
+  models: Parameters<typeof modelOf>[0],
+  baselines: readonly Probed<unknown>[],
+): Candidate[] {
   const routine = baselines.filter(({ model }) => model.expect === undefined).map(({ target }) => target);
   const onePerModel = [...new Map(baselines.map(({ target }) => [`${target.entry} ${target.model}`, target])).values()];
   const targets = [
     ...onePerModel.flatMap((target) => writtenFor(modelOf(models, target), target)),
     ...routine.flatMap((target) => raised(modelOf(models, target), target, "together")),
     ...routine.flatMap((target) => raised(modelOf(models, target), target, "separately")).slice(0, MAX_VARIATIONS),
+    ...onePerModel.flatMap((target) => drawnFor(modelOf(models, target), target)),
   ];
   const known = new Set(routine.map((target) => keyOf(modelOf(models, target), target)));
   return targets.flatMap((target) => {
@@ -62,12 +69,28 @@ const keyOf = (model: Model, target: Target): string =>
 /** Returns all sound configurations, and those of seeded bugs with the bug switched off. */
 function writtenFor(model: Model, base: Target): Target[] {
   return model.configurations.flatMap(({ name: configuration, expect, draw }) => {
-    // A mutant is compared with the original step by step, which needs one system.
     if (draw !== undefined) return [];
     const target = { ...base, configuration, set: {} };
     if (expect === undefined) return [target];
     const set = repairOf(model.parameters, model.configurations, valuesOf(model, target));
     return set === undefined ? [] : [{ ...target, set }];
+  });
+}
+
+const DRAWS = 4;
+
+/** Returns a few draws of each sound configuration that has any, since steps can be compared only in one system. */
+function drawnFor(model: Model, base: Target): Target[] {
+  return model.configurations.flatMap(({ name: configuration, expect, draw }) => {
+    if (draw === undefined || expect !== undefined) return [];
+    try {
+      const { draws } = model.configured(configuration);
+      const urn = draws && new Urn(draws, new Random(1));
+      return Array.from({ length: DRAWS }, () => ({ ...base, configuration, set: urn?.draw() ?? {} }));
+    } catch {
+      // Like any candidate in which the unchanged model fails, it proves nothing.
+      return [];
+    }
   });
 }
 
@@ -78,6 +101,7 @@ function raised(model: Model, target: Target, how: "together" | "separately"): T
     const next = typeof value === "number" ? model.parameters[name]?.parse(String(value + 1)) : undefined;
     return next === undefined ? [] : [[name, next] as const];
   });
-  if (how === "separately") return larger.map(([name, value]) => ({ ...target, set: { [name]: value } }));
-  return [{ ...target, set: Object.fromEntries(larger) }];
+  if (how === "separately")
+    return larger.map(([name, value]) => ({ ...target, set: { ...target.set, [name]: value } }));
+  return [{ ...target, set: { ...target.set, ...Object.fromEntries(larger) } }];
 }

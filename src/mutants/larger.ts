@@ -17,7 +17,7 @@ import { Budget, type CommandLimits } from "./budget.ts";
 import { type Candidate, candidatesFor } from "./candidates.ts";
 import type { Facts } from "./facts.ts";
 import { counterexampleIn, type Mutant } from "./mutant.ts";
-import { type Baseline, type Original, type Probed, phasesOf, type Target } from "./original.ts";
+import { type Original, type Probed, phasesOf, type Target } from "./original.ts";
 import { type Command, Proofs } from "./proofs.ts";
 import type { Failure, Proof } from "./result.ts";
 import { comparison, type Lead } from "./routine.ts";
@@ -63,7 +63,7 @@ export interface Revealed {
 
 export class LargerConfigurations {
   private readonly original: Original;
-  private readonly baselines: readonly Baseline[];
+  private readonly baselines: readonly Probed<unknown>[];
   private readonly facts: Facts;
   private readonly limits: CommandLimits;
   private readonly proofs: Proofs;
@@ -76,7 +76,7 @@ export class LargerConfigurations {
   /** The states of the unchanged model are added to `facts`, so that a bound is not mistaken for an invariant. */
   constructor(
     original: Original,
-    baselines: readonly Baseline[],
+    baselines: readonly Probed<unknown>[],
     facts: Facts,
     seconds: number,
     limits: CommandLimits,

@@ -5,6 +5,7 @@ import { memoised } from "../base/memo.ts";
 import { sum } from "../base/numbers.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";
+import { shrink } from "../shrink/index.ts";
 import type { SimulationResult } from "../simulate/result.ts";
 import { ModelError } from "../trace/exception.ts";
 import type { Budget } from "./budget.ts";
@@ -44,7 +45,11 @@ export class Mutant {
 
   /** Returns how often the edited code would have evaluated differently in a run of the original. */
   differences(tallies: Tallies): number {
-    return sum(phasesOf(tallies).map((tally) => tally.count(this.probe, this.edit.differsOn)));
+    return sum(phasesOf(tallies).map((tally) => this.differencesIn(tally)));
+  }
+
+  differencesIn(tally: Tally): number {
+    return tally.count(this.probe, this.edit.differsOn);
   }
 
   /** Returns false only if the mutant would have done exactly the same while these outcomes were counted. */
@@ -80,9 +85,21 @@ export class Mutant {
 
   /** Returns the violation that a search or simulation of this mutant found, and keeps its counterexample. */
   violationIn(result: CheckResult | SimulationResult): Failure | undefined {
-    const counterexample = counterexampleIn(result);
+    return this.violationBy(counterexampleIn(result), result.name);
+  }
+
+  violationBy(counterexample: Counterexample | undefined, configuration: string): Failure | undefined {
     this.failingRun = counterexample;
-    return counterexample && { kind: "violated", by: counterexample.property, configuration: result.name };
+    return counterexample && { kind: "violated", by: counterexample.property, configuration };
+  }
+
+  /** Returns `failingRun`, which random runs have found in `target`, after shrinking it. */
+  async shrunkRun(target: Target, budget: Budget): Promise<Counterexample | ModelError | undefined> {
+    const found = this.failingRun;
+    if (found === undefined || found instanceof ModelError) return found;
+    const { signal, maxMemory } = budget.limits;
+    const { result } = await this.run(target, budget, (model) => shrink(model, found, { signal, maxMemory }));
+    return result ?? found;
   }
 }
 

@@ -63,7 +63,14 @@ export interface Probed<Result> extends Tallies {
   readonly seconds: number;
 }
 
-/** A configuration of the routine check. */
+/** Work whose steps were not recorded. All of its phases share one tally. */
+export interface Counted<Result> {
+  readonly result: Result;
+  readonly tally: Tally;
+  readonly seconds: number;
+}
+
+/** A search of the routine check. */
 export type Baseline = Probed<CheckResult>;
 
 export class Original {
@@ -127,6 +134,18 @@ export class Original {
     probes.tally = undefined;
     this.longestLoop = Math.max(this.longestLoop, probes.longestLoop);
     return { target, model, result, recording, ...tallies, seconds: cpuSeconds() - startedAt };
+  }
+
+  /** Like `probed`, but leaves the model as it is, so that it can draw parameters and run in place. */
+  async counted<Result>(target: Target, run: (model: Checkable) => Promise<Result> | Result): Promise<Counted<Result>> {
+    const instantiate = await this.instantiate;
+    const startedAt = cpuSeconds();
+    const probes = new Probes();
+    const tally = new Tally(this.probes);
+    probes.tally = tally;
+    const result = await run(built(await instantiate(probes), target));
+    this.longestLoop = Math.max(this.longestLoop, probes.longestLoop);
+    return { result, tally, seconds: cpuSeconds() - startedAt };
   }
 
   private withProbes(source: Source): string {

@@ -11,6 +11,7 @@ import { count } from "../base/numbers.ts";
 import { check } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
+import type { SimulationResult } from "../simulate/result.ts";
 import { simulate } from "../simulate/simulate.ts";
 import { evidenceAtEnd, replay } from "../trace/replay.ts";
 import type { Budget } from "./budget.ts";
@@ -35,7 +36,7 @@ export interface Survival {
   readonly facts: Facts;
 }
 
-type Verdict = Survival | Extract<MutantStatus, { status: "caught" | "undecided" }>;
+export type Verdict = Survival | Extract<MutantStatus, { status: "caught" | "undecided" }>;
 
 /** Decision diagrams do not count generated states. */
 const usedDiagrams = ({ generated }: CheckResult): boolean => Number.isNaN(generated);
@@ -153,12 +154,13 @@ function stillViolates({ result }: Baseline, mutant: Checkable): boolean {
   }
 }
 
-function failureIn(result: CheckResult, mutant: Mutant): Failure {
+/** Describes a result that is not as expected, and that no limit has cut short. */
+export function failureIn(result: CheckResult | SimulationResult, mutant: Mutant): Failure {
   const { name: configuration, expected, inconclusive } = result;
   if (expected !== undefined) return { kind: "unmet", by: expected, configuration };
   const violation = mutant.violationIn(result);
   if (violation !== undefined) return violation;
-  const missed = inconclusive === undefined || inconclusive.kind === "limit" ? [] : [inconclusive];
+  const missed = inconclusive !== undefined && "witnesses" in inconclusive ? [inconclusive] : [];
   const names = missed.flatMap((each) => [
     ...each.witnesses,
     ...each.actions,

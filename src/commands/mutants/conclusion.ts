@@ -145,6 +145,8 @@ function exitCodeOf(run: MutantsRun): number {
   const worths = worthsOf(triedIn(run));
   const isWrong = worths.some(({ violations }) => violations.length > 0);
   if (isWrong || !matrixOf(run).rows.every(isAsItShould)) return EXIT.violated;
+  // Merged shards may be abridged. The rest of the check could catch their survivors, or fail without any change.
+  if (run.failOnSurvivors && run.source?.plan.abridged) return EXIT.inconclusive;
   const open = run.failOnSurvivors && run.source ? resultsOf(run.source).filter(isOpen) : [];
   if (open.some((each) => each.status !== "undecided" || proofOf(each) !== undefined)) return EXIT.violated;
   // The verdict on the seeded bugs stands, unless the user asked for more.
@@ -181,6 +183,8 @@ function sourceData(source: SourceRun): object {
   return {
     configurations: source.plan.configurations,
     tooLarge: source.plan.tooLarge,
+    abridged: source.plan.abridged,
+    notRun: source.plan.notRun,
     partial: source.plan.partial,
     unfinished: source.unfinished,
     counts: countsOf(results),

@@ -4,7 +4,7 @@ import type { MutantsRun } from "../../report/mutants/run.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import { usesBundledModels } from "../loading/manifest.ts";
-import { type Entry, entriesFor, nameOf } from "../loading/selection.ts";
+import { type Entry, entriesFor } from "../loading/selection.ts";
 import { conclude, indicesOfShard, printSeededEnding, removeStaleReports } from "./conclusion.ts";
 import { checkSeeded, mutantsFor } from "./seeded.ts";
 
@@ -13,7 +13,6 @@ export async function mutantsCommand(terminal: Terminal, options: Options): Prom
   const { words, only, mutate, mutant, failOnSurvivors, shard } = options;
   const until = Date.now() + 1000 * (options.limits.time ?? Number.POSITIVE_INFINITY);
   const entries = await entriesFor(folder, options);
-  for (const each of entries) requireNoDraws(each);
   const isOnlySource = only === "source" || mutate.length > 0 || mutant !== undefined;
   const needsSource = isOnlySource || failOnSurvivors;
   if (mutant !== undefined && (mutate.length > 0 || shard !== undefined))
@@ -49,16 +48,6 @@ export async function mutantsCommand(terminal: Terminal, options: Options): Prom
     },
   );
   return conclude(terminal, options, { ...run, ...found });
-}
-
-/** Throws SYN025 for a configuration with draws, since a mutant is compared with one system. */
-function requireNoDraws(entry: Entry): void {
-  const { draw = {} } = entry.model.configurations.find(({ name }) => name === entry.configuration) ?? {};
-  const names = Object.keys(draw).join(", ");
-  if (names === "") return;
-  throw new SynodError("undecided", `mutants needs fixed parameters, but ${nameOf(entry)} draws ${names}`, {
-    hint: "Name the model, or a configuration that sets these parameters.",
-  });
 }
 
 /** Returns whether an entry selects a configuration other than a seeded bug or a control. */

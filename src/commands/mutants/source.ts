@@ -1,4 +1,5 @@
 /** The second part of `synod mutants`: checks each source mutant, on several threads if that takes long. */
+
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { performance } from "node:perf_hooks";
@@ -12,12 +13,14 @@ import { SynodError } from "../../errors.ts";
 import { Analysis, type Job, type LineRange } from "../../mutants/analysis.ts";
 import type { Size } from "../../mutants/baselines.ts";
 import { isOver } from "../../mutants/budget.ts";
-import type { Target } from "../../mutants/original.ts";
+import { nameOfTarget, type Target } from "../../mutants/original.ts";
 import { Program } from "../../mutants/program.ts";
 import { lacksProof, type MutantStatus, type Mutation, type Plan, proofOf } from "../../mutants/result.ts";
 import { commandOf } from "../../report/mutants/findings.ts";
 import type { SourceRun } from "../../report/mutants/run.ts";
+import { omissionLines } from "../../report/mutants/text.ts";
 import { mutantTraceText } from "../../report/mutants/trace.ts";
+import { DEFAULT_RUNS } from "../../simulate/simulate.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
 import { canonicalText } from "../../values/value.ts";
 import { awaitSignal } from "../cli/exit.ts";
@@ -68,7 +71,7 @@ export async function mutateSource(
   try {
     const job = await jobFor(terminal.folder, options, entries, request);
     const analysis = await Analysis.of(job, await programFor(job), signal, (done) => {
-      const figures = `${count(done)} of ${count(job.targets.length)} configurations  ${seconds(elapsed())}`;
+      const figures = `${count(done)} of ${count(job.targets.length + job.declared.length)} configurations  ${seconds(elapsed())}`;
       status.show("checking the unchanged model", figures, elapsed());
     });
     const outcomes = analysis.plan.mutations.map(() => null);
@@ -104,13 +107,13 @@ async function isStopped({ terminal: { signal }, job }: Run): Promise<boolean> {
 
 /** Checks the mutants of this shard, and returns how many were left unchecked. */
 async function checkShare(run: Run): Promise<number> {
-  const { terminal, options, job, analysis, status, elapsed, outcomes } = run;
+  const { terminal, options, analysis, status, elapsed, outcomes } = run;
   const { plan, secondsOfCheck } = analysis;
   const own = indicesOfShard(plan.mutations.length, options.shard);
   // The mutants that rarely make a difference are the likeliest to survive, so they give the earliest findings.
   const differences = new Map(own.map((index) => [index, analysis.differencesOf(index)]));
   const share = own.toSorted((a, b) => (differences.get(a) ?? 0) - (differences.get(b) ?? 0));
-  const data: SourceInput = { job, share, expected: plan };
+  const data: SourceInput = { job: analysis.sharedJob, share, expected: plan };
   const make = async (at: number) => {
     const index = share[at] as number;
     return (await analysis.examine(index, () => progress.addSurvivor(plan.mutations[index] as Mutation))).outcome;
@@ -148,6 +151,9 @@ async function checkNamed(run: Run): Promise<number> {
   const text = mutantTraceText(result, await trace(), layoutOf(terminal, options));
   status.clear();
   terminal.stdout.write(text);
+  if (outcome.status !== "caught")
+    for (const line of omissionLines({ plan: analysis.plan }, layoutOf(terminal, options)))
+      terminal.stdout.write(`${line}\n`);
   return 0;
 }
 
@@ -194,15 +200,16 @@ async function jobFor(folder: string, options: Options, selected: readonly Entry
   const sources = await Promise.all(selected.map((entry) => sourceOf(folder, entry)));
   const entries = [...new Set(sources)];
   const added = options.with.length > 0 && { with: options.with };
-  const all = selected.flatMap(({ model, configuration, file }, at): Target[] => {
-    const routine = model.configurations.filter(({ full, simulateOnly }) => !full && !simulateOnly);
-    const names = configuration === undefined ? routine.map(({ name }) => name) : [configuration];
-    const common = { entry: entries.indexOf(sources[at] as string), model: model.modelName, set: {}, file, ...added };
-    return names.map((name) => ({ ...common, configuration: name }));
+  const baseOf = ({ model, file }: Entry, at: number) => ({
+    entry: entries.indexOf(sources[at] as string),
+    model: model.modelName,
+    set: {},
+    file,
+    ...added,
   });
-  const targets = [...new Map(all.map((target) => [canonicalText(target), target])).values()];
+  const routine = routineOf(selected, baseOf, options);
   const [first] = entries;
-  if (first === undefined || targets.length === 0)
+  if (first === undefined || routine.targets.length + routine.declared.length === 0)
     throw new SynodError("noModels", "there is no configuration against which to check source mutants", {
       hint: "Name a configuration without a seeded bug; `synod list <model>` lists them all.",
     });
@@ -213,7 +220,36 @@ async function jobFor(folder: string, options: Options, selected: readonly Entry
   const size = sizeFor(options, request);
   const limits = { until: request.until, maxMemory: limitsFrom(options.limits).maxMemory };
   const files = { folder: realpathSync(folder), entries, with: options.with, tsconfig };
-  return { ...files, targets, places, budget, isThorough, size, limits };
+  return { ...files, ...routine, places, budget, isThorough, size, limits };
+}
+
+/** Sorts the selected configurations by what mutants get of them. */
+function routineOf(
+  selected: readonly Entry[],
+  baseOf: (entry: Entry, at: number) => Omit<Target, "configuration">,
+  { full, failOnSurvivors, limits }: Options,
+): Pick<Job, "targets" | "declared" | "optional" | "notRun"> {
+  const byTarget = selected.flatMap((entry, at) =>
+    entry.model.configurations.flatMap((own) => {
+      const isNamed = selected.some(({ model, configuration }) => model === entry.model && configuration === own.name);
+      const isSelected = entry.configuration === undefined ? !own.full : entry.configuration === own.name;
+      const target = { ...baseOf(entry, at), configuration: own.name };
+      return isSelected ? [[canonicalText(target), { ...own, isNamed, target }] as const] : [];
+    }),
+  );
+  const all = [...new Map(byTarget).values()];
+  const random = all.filter(({ draw, runs }) => (draw ?? runs) !== undefined);
+  const searches = all.filter((each) => !random.includes(each) && (each.isNamed || !each.simulateOnly));
+  // If runs miss a seeded bug after a change, that may be chance.
+  const made = random.filter(({ expect, runs, isNamed }) => expect === undefined && (isNamed || runs !== undefined));
+  const optional = searches.filter(({ isNamed }) => !isNamed && limits.maxStates === undefined);
+  return {
+    targets: searches.map(({ target }) => target),
+    declared: made.map(({ target, runs = DEFAULT_RUNS }) => ({ ...target, runs })),
+    // Only a survivor of the whole check may fail the command.
+    optional: full || failOnSurvivors ? undefined : optional.map(({ target }) => target),
+    notRun: random.filter((each) => !made.includes(each)).map(({ target }) => nameOfTarget(target)),
+  };
 }
 
 /** Returns the file that exports a model. For a bundled model, that is its source and not the build in dist/. */

@@ -7,10 +7,13 @@
 import type { CheckResult } from "../../analysis/result.ts";
 import { check } from "../../check/check.ts";
 import type { CheckOptions } from "../../check/options.ts";
+import { SEED } from "../../check/random-runs.ts";
 import { addedTo, type Checkable, type Model } from "../../define/model.ts";
 import { shrink } from "../../shrink/index.ts";
 import { Deadline } from "../../shrink/shrink.ts";
+import type { SimulationResult } from "../../simulate/result.ts";
 import { ROUND, Runner, resolved } from "../../simulate/runner.ts";
+import { DEFAULT_RUNS, simulate } from "../../simulate/simulate.ts";
 import { PORTFOLIO } from "../../simulate/strategies.ts";
 import { type Trial, trialOf } from "./added.ts";
 
@@ -21,6 +24,8 @@ export interface Mutant {
   /** The property that must be violated, or undefined for a control. */
   readonly expected: string | undefined;
   readonly build: () => Checkable;
+  /** The number of random runs that it declares instead of a search. */
+  readonly runs?: number | undefined;
   /** Set if the added properties are to be judged. `words` are the command-line arguments that select the mutant. */
   readonly trial?: Pick<Trial, "words">;
 }
@@ -28,10 +33,11 @@ export interface Mutant {
 export function mutantsOf(model: Model): Mutant[] {
   return model.configurations
     .filter(({ expect, control }) => expect !== undefined || control)
-    .map(({ name, about, expect }) => ({
+    .map(({ name, about, expect, runs }) => ({
       name: name === "" ? model.modelName : `${model.modelName}/${name}`,
       about,
       expected: expect?.violates,
+      runs,
       build: () => model.configured(name),
     }));
 }
@@ -52,7 +58,7 @@ export interface Effort {
 export type Kill = { readonly property: string; readonly steps: number };
 
 /** A row of the kill matrix. */
-export interface MatrixRow extends Omit<Mutant, "build"> {
+export interface MatrixRow extends Omit<Mutant, "build" | "runs"> {
   /** A seeded bug is either caught by the expected property or survives. A control is either harmless or flagged. */
   readonly verdict: "caught" | "survives" | "harmless" | "flagged";
   /** The length of the shortest counterexample to the expected property. */
@@ -82,6 +88,7 @@ export async function madeRow(mutant: Mutant, effort: Effort, watched: Watched):
   if (mutant.trial !== undefined) return await trialRow(mutant, mutant.trial.words, effort, watched);
   const model = mutant.build();
   const limits = () => limitsOf(effort, watched);
+  if ((mutant.runs ?? model.draws) !== undefined) return await simulatedRow(mutant, model, limits);
   const result = await searched(mutant, model, invariantsOf(model), effort.maxStates, limits);
   const row = rowOf(mutant, result);
   const { chances } = effort;
@@ -96,6 +103,8 @@ export async function madeRow(mutant: Mutant, effort: Effort, watched: Watched):
 async function trialRow(mutant: Mutant, words: string, effort: Effort, watched: Watched): Promise<MadeRow> {
   const model = mutant.build();
   const limits = () => limitsOf(effort, watched);
+  if (model.draws !== undefined)
+    return { row: rowWith(mutant, [], 0), properties: [], doubt: "--with needs fixed parameters" };
   const added = { ...model, properties: addedTo(model) };
   const { expected } = mutant;
   const until = invariantsOf(added);
@@ -110,6 +119,24 @@ async function trialRow(mutant: Mutant, words: string, effort: Effort, watched: 
   const [idle] = result.inconclusive?.kind === "vacuous" ? result.inconclusive.actions : [];
   if (idle !== undefined) return { ...made, doubt: `${idle} is never enabled` };
   return has("unknown") ? { ...made, doubt: doubtOf(result) } : made;
+}
+
+/** Makes the random runs of a mutant that has no search. If they miss a seeded bug, that is no verdict. */
+async function simulatedRow(
+  mutant: Mutant,
+  model: Checkable,
+  limits: () => ReturnType<typeof limitsOf>,
+): Promise<MadeRow> {
+  const { onProgress: _, ...options } = limits();
+  const result = await simulate(model, { ...options, seed: SEED, runs: mutant.runs ?? DEFAULT_RUNS });
+  const kills: Kill[] = [];
+  for (const { counterexample } of result.failures) {
+    const shrunk = await shrink(model, counterexample, { ...options, time: limits().time });
+    kills.push({ property: counterexample.property, steps: (shrunk ?? counterexample).steps.length });
+  }
+  const row = rowWith(mutant, kills, result.coverage.states);
+  const isOpen = row.verdict === "survives" || result.verdict === "inconclusive";
+  return { row, properties: result.properties.map(({ name }) => name), ...(isOpen && { doubt: doubtOf(result) }) };
 }
 
 type Watched = Required<Pick<CheckOptions, "signal" | "onProgress">>;
@@ -141,21 +168,30 @@ function withResult(row: MatrixRow, result: CheckResult): MadeRow {
   return { row, properties: result.properties.map(({ name }) => name), ...(isStopped && { doubt: doubtOf(result) }) };
 }
 
-function doubtOf({ inconclusive }: CheckResult): string {
+function doubtOf({ inconclusive }: CheckResult | SimulationResult): string {
+  if (inconclusive?.kind === "missed") return "missed by its random runs";
   if (inconclusive?.kind !== "limit") return "inconclusive";
   return inconclusive.limit === "states" ? "state limit" : `${inconclusive.limit} limit`;
 }
 
-function rowOf({ name, about, expected }: Mutant, { properties, distinct: states, frontier }: CheckResult): MatrixRow {
-  const kills = properties
-    .flatMap(({ name: property, counterexample }) =>
-      counterexample ? { property, steps: counterexample.steps.length } : [],
-    )
-    .sort((a, b) => a.steps - b.steps);
+function rowOf(mutant: Mutant, { properties, distinct: states, frontier }: CheckResult): MatrixRow {
+  const kills = properties.flatMap(({ name: property, counterexample }) =>
+    counterexample ? { property, steps: counterexample.steps.length } : [],
+  );
+  const isComplete = frontier === 0 && properties.every(({ status }) => status !== "unknown");
+  return rowWith(mutant, kills, states, isComplete);
+}
+
+function rowWith(
+  { name, about, expected }: Mutant,
+  found: readonly Kill[],
+  states: number,
+  isComplete = false,
+): MatrixRow {
+  const kills = found.toSorted((a, b) => a.steps - b.steps);
   const steps = kills.find(({ property }) => property === expected)?.steps;
   const ofControl = kills.length === 0 ? "harmless" : "flagged";
   const verdict = expected === undefined ? ofControl : steps === undefined ? "survives" : "caught";
-  const isComplete = frontier === 0 && properties.every(({ status }) => status !== "unknown");
   return { name, about, expected, verdict, steps, kills, states, isComplete };
 }
 

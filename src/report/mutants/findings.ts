@@ -12,6 +12,7 @@ import {
   type MutantResult,
   type MutantStatus,
   type Mutation,
+  type Plan,
   type Proof,
   proofOf,
   type Status,
@@ -68,11 +69,22 @@ function listText(names: readonly string[], most: number): string {
 }
 
 /** Returns sentences on what the run has left out. */
-export function omissionsOf({ plan, unfinished }: SourceRun): string[] {
+export function omissionsOf({ plan, unfinished }: Pick<SourceRun, "plan" | "unfinished">): string[] {
   return present(
+    plan.abridged && abridgedText(plan.abridged),
+    plan.notRun &&
+      `Random runs left out: ${listText(plan.notRun, 8)}. Mutants get those of a configuration that declares \`runs\` and has no seeded bug.`,
     plan.tooLarge && `Left out as too large (see --max-states): ${plan.tooLarge.join(", ")}.`,
     plan.partial && `Checked only ${RESTRICTED}: ${listText(plan.partial, 3)}.`,
     unfinished !== undefined && `The time limit left ${plural(unfinished, "mutant")} unfinished.`,
+  );
+}
+
+function abridgedText({ searches, runs }: NonNullable<Plan["abridged"]>): string {
+  const skipped = searches.length > 0 ? `, and no search of ${listText(searches, 8)}` : "";
+  return (
+    `Survivors got only a few runs of ${listText(runs, 8)}${skipped}, so \`synod check\` may still catch them. ` +
+    "Dismissed mutants got no search. For the whole check, add --full (with --mutant NAME for one survivor)."
   );
 }
 

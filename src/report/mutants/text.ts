@@ -43,7 +43,7 @@ export function sourceRunText(run: SourceRun, layout: Layout, pathOf: (proposal:
     lines.push(...wrapped(`warning: ${printable(file)}:${line}: ${printable(message, 1000)}`, width).map(style.yellow));
   lines.push(...wrapped(countsText(results), width));
   lines.push(...indented(scopeOf(run, results), width, style.dim, 0));
-  for (const sentence of omissionsOf(run)) lines.push(...wrapped(printable(sentence, 800), width).map(style.yellow));
+  lines.push(...omissionLines(run, layout));
   const hidden = findings.length - shown.length - shownGroups.flat().length;
   const hints = [
     ...(hidden > 0 ? [`--verbose shows ${plural(hidden, "more finding")}.`] : []),
@@ -51,6 +51,10 @@ export function sourceRunText(run: SourceRun, layout: Layout, pathOf: (proposal:
     ...(others.length > 0 ? [`To dismiss one, write "// ${DISMISS}: reason" above it.`] : []),
   ];
   return `${[...lines, ...indented(hints, width, style.dim, 0)].join("\n")}\n`;
+}
+
+export function omissionLines(run: Pick<SourceRun, "plan" | "unfinished">, { style, width }: Layout): string[] {
+  return omissionsOf(run).flatMap((sentence) => wrapped(printable(sentence, 800), width).map(style.yellow));
 }
 
 function headingOf(result: MutantResult, { verbose }: Layout): string {

@@ -1,0 +1,70 @@
+/**
+ * A *stretch* is the first runs of one draw or round of `synod check`. It depends on no earlier run, so a mutant can be
+ * given any stretch alone, and a failure there is one of the check.
+ */
+import { reproduced } from "../analysis/counterexample.ts";
+import type { Counterexample } from "../analysis/result.ts";
+import { SEED } from "../check/random-runs.ts";
+import { instanceOf, setToIn } from "../define/instances.ts";
+import { type Checkable, preparedModel } from "../define/model.ts";
+import type { Settings } from "../define/parameters.ts";
+import { DrawSequence } from "../simulate/draws/sequence.ts";
+import { type Failure, ROUND, Runner } from "../simulate/runner.ts";
+import { withTrace } from "../trace/exception.ts";
+import { replay } from "../trace/replay.ts";
+
+export interface Stretch {
+  /** The 0-based number of its first run. */
+  readonly first: number;
+  readonly runs: number;
+  readonly drawn: Settings | undefined;
+}
+
+/** Divides so many runs of a model into whole draws or rounds. */
+export function* stretchesOf({ draws }: Checkable, runs: number): Generator<Stretch> {
+  const sequence = draws && new DrawSequence(draws, SEED);
+  for (let first = 0, end = 1; first < runs; first = end++) {
+    const drawn = sequence?.combinationFor(first);
+    while (end < runs && end % ROUND !== 0 && sequence?.combinationFor(end) === drawn) end++;
+    yield { first, runs: end - first, drawn };
+  }
+}
+
+export interface Played {
+  /** The number of finished runs, and their counted work (engine/costs.ts). */
+  readonly runs: number;
+  readonly work: number;
+  readonly counterexample: Counterexample | undefined;
+}
+
+/** Makes the runs of a stretch, but begins none after `mostWork`. Throws a ModelError if the model throws. */
+export function play(
+  model: Checkable,
+  stretch: Stretch,
+  isOver: () => boolean,
+  mostWork = Number.POSITIVE_INFINITY,
+): Played {
+  const instance = preparedModel(instanceOf(model, stretch.drawn), []);
+  const isOfDraw = stretch.drawn !== undefined;
+  try {
+    const runner = new Runner(instance, { seed: SEED, depth: model.depth, audit: "none", isOfDraw, isOver });
+    const work = () => runner.checked.work + runner.inPlaceTotals.work;
+    let runs = 0;
+    while (runs < stretch.runs && work() < mostWork && runner.failures.length === 0) {
+      if (runner.play(stretch.first + runs) === "left") break;
+      runs++;
+    }
+    const [failure] = runner.failures;
+    return { runs, work: work(), counterexample: failure && confirmed(instance, failure) };
+  } catch (thrown) {
+    throw withTrace(instance, thrown);
+  }
+}
+
+/** Replays a failure with the audits that its run has skipped. */
+function confirmed(instance: Checkable, { property, schedule, loop }: Failure<unknown>): Counterexample {
+  const system = instance.system.fresh();
+  const course = replay(system, schedule.initial, schedule.steps, undefined, "own events");
+  const events = { initial: schedule.initial, steps: course.steps, loop };
+  return { ...reproduced(system, property, events, course), ...setToIn(instance) };
+}
