@@ -83,7 +83,7 @@ const ROWS: readonly (readonly [commands: string, code: number, output: string])
   ["explore MODEL/drawn --text", 2, "needs fixed parameters"],
   ["explore SHRUNK MODEL --text", 0, "once"],
   ["costs MODEL/drawn", 2, "needs fixed parameters"],
-  ["mutants MODEL/drawn", 3, "mutants needs fixed parameters"],
+  ["mutants MODEL/drawn", 3, "retries/drawn fails without any change"],
 ];
 
 test.each(ROWS)("%s", async (commands, code, output) => {
