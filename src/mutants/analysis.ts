@@ -187,6 +187,8 @@ export class Analysis {
     for (const part of this.plan.abridged ? [...few, search] : [search, ...all]) {
       const verdict = await part();
       if (verdict?.status === "caught") return verdict;
+      // A mutant that cannot finish a few runs has usually lost a bound, so its searches would not end either.
+      if (verdict?.status === "undecided" && this.plan.abridged) return verdict;
       if (verdict !== undefined) verdicts.push(verdict);
     }
     return verdicts.find(({ status }) => status === "undecided") ?? (verdicts[0] as Survival);

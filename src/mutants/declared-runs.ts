@@ -84,9 +84,10 @@ export class DeclaredRuns {
   /** Tries the stretches in which a mutant's code differs most often, for about so much counted work. */
   async tryFew(mutant: Mutant, work: number, budgetFor: (seconds: number) => Budget): Promise<Verdict> {
     const { target } = this;
-    const budget = budgetFor(this.seconds);
+    const chosen = this.bestFor(mutant, work);
+    const budget = budgetFor(sum(chosen.map(({ seconds }) => seconds)));
     const isSpent = nowAndThen(() => budget.isSpent());
-    for (const stretch of this.bestFor(mutant, work)) {
+    for (const { result: stretch } of chosen) {
       const { result, failure } = await mutant.run(target, budget, (model) => play(model, stretch, isSpent));
       const found = result?.counterexample && mutant.violationBy(result.counterexample, nameOfTarget(target));
       if (found !== undefined || result?.runs !== stretch.runs) return this.verdictFor(found ?? failure);
@@ -104,12 +105,13 @@ export class DeclaredRuns {
   }
 
   /** Returns the stretches that fit into the work, or the best one if none does. */
-  private bestFor(mutant: Mutant, work: number): Stretch[] {
+  private bestFor(mutant: Mutant, work: number): Measured[] {
     const densityIn = ({ tally, result }: Measured) => mutant.differencesIn(tally) / (1 + result.work);
     const affected = this.measured.filter(({ tally }) => mutant.mayDifferIn(tally));
-    const ranked = affected.sort((a, b) => densityIn(b) - densityIn(a)).map(({ result }) => result);
-    const chosen: typeof ranked = [];
-    for (const stretch of ranked) if (sum([...chosen, stretch].map((each) => each.work)) <= work) chosen.push(stretch);
+    const ranked = affected.sort((a, b) => densityIn(b) - densityIn(a));
+    const chosen: Measured[] = [];
+    for (const stretch of ranked)
+      if (sum([...chosen, stretch].map(({ result }) => result.work)) <= work) chosen.push(stretch);
     return chosen.length > 0 ? chosen : ranked.slice(0, 1);
   }
 

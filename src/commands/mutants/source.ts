@@ -31,6 +31,7 @@ import { additionsIn, withAdditions } from "../loading/additions.ts";
 import { fileOfModel } from "../loading/models.ts";
 import type { Entry } from "../loading/selection.ts";
 import { tsconfigOf } from "../loading/tsconfig.ts";
+import { tuneForRandomRuns } from "../session/runs.ts";
 import { sideBySide } from "../threads/side-by-side.ts";
 import { indicesOfShard } from "./conclusion.ts";
 import { MutationReporter } from "./progress.ts";
@@ -70,6 +71,7 @@ export async function mutateSource(
   const status = new StatusLine(terminal, options.quiet);
   try {
     const job = await jobFor(terminal.folder, options, entries, request);
+    if (job.declared.length > 0) tuneForRandomRuns();
     const analysis = await Analysis.of(job, await programFor(job), signal, (done) => {
       const figures = `${count(done)} of ${count(job.targets.length + job.declared.length)} configurations  ${seconds(elapsed())}`;
       status.show("checking the unchanged model", figures, elapsed());

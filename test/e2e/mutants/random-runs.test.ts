@@ -21,7 +21,7 @@ const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
 describe("random runs", { timeout }, () => {
   test.each([
     ["declared draws", FENCING, "fencing.ts"],
-    ["a named configuration", FENCING.replace("runs: 8,", ""), "fencing.ts/drawn"],
+    ["a named configuration", FENCING, "fencing.ts/drawn"],
     ["a few of many draws", LONG, "fencing.ts"],
     ["a few of many fixed runs", LONG.replace(DRAW, ""), "fencing.ts"],
   ])("catch a mutant with a trace, in %s", (_, text, word) => {
