@@ -199,10 +199,6 @@ export class Analysis {
     return this.plan.abridged !== undefined && this.plan.mutations[index]?.dismissed !== undefined;
   }
 
-  private soundSearchesOf(index: number): readonly Baseline[] {
-    return this.isSparedSearches(index) ? [] : this.sound;
-  }
-
   private async traceOf(mutant: Mutant, { configuration }: Failure): ReturnType<Examined["trace"]> {
     const runs = this.declared.find(({ target }) => nameOfTarget(target) === configuration);
     if (runs === undefined) return mutant.failingRun;
@@ -218,8 +214,8 @@ export class Analysis {
       const { result } = await mutant.run(sample.target, budget, (model) => comparison(sample, model, budget));
       if (result?.lead !== undefined) return result.lead;
     }
-    // The searches have then shown that the change has no effect, which says more.
-    if (this.soundSearchesOf(index).some((each) => mutant.differences(each) > 0)) return undefined;
+    // That the change has no effect in any search says more, unless the large ones were skipped.
+    if (!this.plan.abridged && this.sound.some((each) => mutant.differences(each) > 0)) return undefined;
     const runs = this.declared.find(({ tallies }) => mutant.mayDifferIn(...tallies));
     return runs && { text: `random runs of ${nameOfTarget(runs.target)} reach the change, so their steps may differ` };
   }
@@ -248,7 +244,7 @@ export class Analysis {
 
   private explainNoCoverage(mutant: Mutant, index: number): MutantStatus {
     const { probe, edit } = mutant;
-    const searches = this.soundSearchesOf(index);
+    const searches = this.isSparedSearches(index) ? [] : this.sound;
     const runs = this.declared.filter(({ tallies }) => !mutant.mayDifferIn(...tallies));
     const tallies = [...searches.flatMap(phasesOf), ...runs.flatMap((each) => each.tallies)];
     const configurations = [...searches, ...runs].map(({ target }) => nameOfTarget(target));
