@@ -6,7 +6,7 @@ import { type MutantResult, proofOf } from "../../mutants/result.ts";
 import { ModelError } from "../../trace/exception.ts";
 import { exceptionText } from "../parts/failure.ts";
 import { type Layout, present, printable } from "../parts/layout.ts";
-import { lengthText, traceText } from "../parts/trace-text.ts";
+import { briefSettings, lengthText, traceText } from "../parts/trace-text.ts";
 import { commandOf, explanationOf, nameOf, termFor } from "./findings.ts";
 import { mutantLines } from "./text.ts";
 
@@ -34,5 +34,10 @@ function runText(result: MutantResult, run: Run, layout: Layout): string | undef
   if (run instanceof ModelError)
     return failure?.kind === "error" ? exceptionText(run.run, run.message, layout) : undefined;
   if (failure?.kind !== "violated") return undefined;
-  return traceText({ ...run, mark: "✗", model: failure.configuration, ending: `violated ${lengthText(run)}` }, layout);
+  const { parameters, changed } = run;
+  const notes = present(parameters && briefSettings({ parameters, changed }));
+  return traceText(
+    { ...run, notes, mark: "✗", model: failure.configuration, ending: `violated ${lengthText(run)}` },
+    layout,
+  );
 }

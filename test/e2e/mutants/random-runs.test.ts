@@ -29,6 +29,7 @@ describe("random runs", { timeout }, () => {
     const { stdout } = synod(`mutants ${word} ${unguarded}`);
     expect(stdout).toContain("caught: violates no-stale-write in fencing/drawn");
     expect(unwrapped(stdout)).toMatch(/after 2 steps.*an older token has written/);
+    expect(stdout.includes("clients=2")).toBe(text.includes(DRAW));
   });
 
   test("that are not declared are named, and can prove a hole", () => {
