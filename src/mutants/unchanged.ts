@@ -6,7 +6,8 @@ import { type CommandLimits, isOver } from "./budget.ts";
 import { nameOfTarget, type Target } from "./original.ts";
 
 export function failsUnchanged(target: Target, how: string): SynodError {
-  const command = "runs" in target ? `simulate --seed 1 --runs ${target.runs}` : "check";
+  const name = target.file === undefined ? nameOfTarget(target) : `${target.file}/${nameOfTarget(target)}`;
+  const command = "runs" in target ? `simulate ${name} --seed 1 --runs ${target.runs}` : "check";
   return new SynodError("undecided", `${nameOfTarget(target)} ${how} without any change, so it cannot assess mutants`, {
     hint: `Make \`synod ${command}\` pass first.`,
   });

@@ -8,7 +8,7 @@ import { stoppedTrialsText } from "./in-place.ts";
 import { columnsOf, flowed, indented, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import { inColour, type Mark } from "./parts/trace-text.ts";
 import { isOfRuns, type Result, replayIn, statusOf } from "./run.ts";
-import { externalLines, warningLines } from "./text.ts";
+import { cutText, externalLines, warningLines } from "./text.ts";
 
 /** The columns that the verdict and the size share. */
 const VERDICT_AND_SIZE = 42;
@@ -32,7 +32,11 @@ export function rowText(result: Result, column: number, layout: Layout): string 
   return [
     ...row,
     ...externalLines(result, layout),
-    ...indented([stoppedTrialsText(result)], width, style.yellow),
+    ...indented(
+      present(isOfRuns(result) && result.verdict !== "violated" && cutText(result), stoppedTrialsText(result)),
+      width,
+      style.yellow,
+    ),
     ...warningLines(result, layout),
   ].join("\n");
 }

@@ -2,6 +2,7 @@
 
 import { warning } from "../../base/warning.ts";
 import { requireNoWarnings } from "../../define/accepted-warnings.ts";
+import { SynodError } from "../../errors.ts";
 import type { SavedFailure } from "../../trace/saved.ts";
 import type { Options } from "../cli/options.ts";
 import { isContinued, type Terminal } from "../cli/terminal.ts";
@@ -45,8 +46,12 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
   return await runSession({ command: "check", terminal, options, all, chosen, ...skipped, sourceFor });
 }
 
-/** Throws SYN007 instead with `--strict`. */
+/** Throws SYN007 instead with `--strict`, and SYN003 for `--depth`, which is probably meant for the search. */
 function warnAboutOptionsOfRuns(terminal: Terminal, { limits, shrinkTime, strict }: Options): void {
+  if (limits.depth !== undefined)
+    throw new SynodError("unknownOption", "synod check has no option --depth without declared runs", {
+      hint: "Did you mean --max-depth?",
+    });
   const values = { "--runs": limits.runs, "--seed": limits.seed, "--shrink-time": shrinkTime };
   const given = Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [flag]));
   if (given.length === 0) return;

@@ -67,13 +67,14 @@ export async function checkBriefly(
 }
 
 function makeRuns(chosen: Chosen, runs: number, request: CheckRequest, { workers, onViolation, ...hooks }: Hooks) {
-  const { seed = SEED, time, maxMemory } = request.options.limits;
+  const { seed = SEED, depth, time, maxMemory } = request.options.limits;
   const saved = request.saved.filter(({ path }) => !request.replayedApart.includes(path));
   return simulateOne(
     chosen,
     { ...request, saved },
     {
       ...hooks,
+      ...(depth !== undefined && { depth }),
       ...(time !== undefined && { time }),
       ...(maxMemory !== undefined && { maxMemory }),
       // Workers take whole rounds.
@@ -85,7 +86,7 @@ function makeRuns(chosen: Chosen, runs: number, request: CheckRequest, { workers
   );
 }
 
-const limitsOfSearch = ({ limits: { runs, seed, ...limits } }: Options) => limits;
+const limitsOfSearch = ({ limits: { runs, seed, depth, ...limits } }: Options) => limits;
 
 /** Saved failures that still fail are added to the result, and the rest are returned as `gone`. */
 async function search(chosen: Chosen, request: Request, { onViolation, ...hooks }: Hooks, allowance?: Allowance) {

@@ -148,9 +148,9 @@ const LIMITS = {
   depth: option(
     "--depth N",
     "maximum number of steps per run, apart from waiting for timers",
-    "simulate",
+    "check simulate",
     COUNT,
-    "300",
+    "as declared, or 300",
   ),
   maxStates: option("--max-states N", "maximum number of states, such as 5M", STATE_LIMITED, COUNT, STATES),
   maxDepth: option("--max-depth N", "maximum number of steps from an initial state", "check", COUNT),
@@ -282,7 +282,7 @@ export function readOptions(args: readonly string[], command: CommandName, warn 
     if (known.includes(each)) return [key, each.read(given, name)];
     const value = each.read([], name);
     if (given.length > 0) {
-      // `--depth` may be a mistake for `--max-depth`.
+      // A name may be a mistake for a longer one.
       const isIgnored = !ESSENTIAL.includes(key) && longerName(command, name) === undefined;
       if (!isIgnored && !isDeepStrictEqual(each.read(given, name), value)) throw unknownOption(command, name);
       ignored.push(`--${name}`);

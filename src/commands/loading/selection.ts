@@ -199,18 +199,22 @@ export async function selectionOf(folder: string, options: Options, purpose: Pur
     purpose !== "simulate"
       ? "there is nothing to check: all configurations need --full or are for simulation only"
       : "there is nothing to simulate: all configurations need --full or have a seeded bug";
-  throw new SynodError("noModels", problem, { hint: "Name a configuration; `synod list <model>` lists them all." });
+  const onRuns = asksForSearch(options) ? " With --engine or --external, declared runs are left out." : "";
+  throw new SynodError("noModels", problem, {
+    hint: `Name a configuration; \`synod list <model>\` lists them all.${onRuns}`,
+  });
 }
 
 /** Returns whether the options ask for a particular kind of search, which declared runs are not. */
 export const asksForSearch = ({ limits, external }: Options): boolean => (limits.engine ?? external) !== undefined;
 
-/** A configuration whose draws are all pinned with `--set` is searched. */
+/** A configuration whose draws are all pinned with `--set` is searched, unless an option is about its runs. */
 function runsOf(entry: Entry, { set, limits }: Options): number | undefined {
   const { runs, draw = {} } = configurationOf(entry) ?? {};
   const drawn = Object.keys(draw);
   const isPinned = drawn.length > 0 && drawn.every((name) => Object.hasOwn(set, name));
-  return runs === undefined || isPinned ? undefined : (limits.runs ?? runs);
+  const isSearched = isPinned && (limits.runs ?? limits.seed ?? limits.depth) === undefined;
+  return runs === undefined || isSearched ? undefined : (limits.runs ?? runs);
 }
 
 /**

@@ -86,7 +86,7 @@ export type ShardOf<File = ShardFile> = File & { readonly path: string };
 type AnyShard = ShardOf<ShardFile | MutantsShardFile>;
 
 const QUESTIONS = {
-  check: { name: "check", hint: "Models, parameters, limits and the number of shards must be the same." },
+  check: { name: "check", hint: "Models, parameters, seed, limits and the number of shards must be the same." },
   simulate: {
     name: "simulation",
     hint: "Models, parameters, seed, runs, strategy, limits and the number of shards must be the same.",

@@ -44,6 +44,7 @@ test.each([
   ["/drawn --set fault=violates --property positive", { exitCode: 0 }],
   ["/drawn --set fault=throws", { exitCode: 2, models: [], simulations: [{ error: { steps: 4 } }] }],
   ["/drawn --set nodes=2 --set most=3", { models: [{ verdict: "held" }] }],
+  ["/drawn --set nodes=2 --set most=3 --depth 20 --strict", { exitCode: 0, simulations: [{ depth: 20 }] }],
   ["/drawn --set most=2", { exitCode: 3, simulations: [{ inconclusive: { kind: "vacuous" } }] }],
   ["/drawn --runs 900M --time 0.2 --workers 1", { exitCode: 3 }],
   [" --max-memory 1M --runs 900M", { exitCode: 3, simulations: [{ inconclusive: { limit: "memory" } }] }],
@@ -52,6 +53,11 @@ test.each([
   [" --engine explicit --seed 2 --strict", { exitCode: 2 }],
 ])("check model.ts%s", async (options, expected) => {
   expect(await projectWith(SOUND).report(`check model.ts${options}`)).toMatchObject(expected);
+});
+
+test("their row says how many were cut off", async () => {
+  const { stdout } = await projectWith({ ...SOUND, depth: 4 }).synod("check model.ts");
+  expect(stdout).toContain("of 24 runs cut off after 4 steps");
 });
 
 test("they check the properties of --with", async () => {
