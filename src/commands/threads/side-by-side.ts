@@ -52,7 +52,7 @@ export function sideBySide<Made>(
   const start = (first: number) => {
     reserved = isFirstLong && awaited === 0 ? 1 : 0;
     const members = Math.min(workerCount(workers) - reserved, pieces - Math.max(first, reserved));
-    if (members + reserved < 2) return;
+    if (members + reserved < 2 || signal.aborted) return;
     pool = new WorkerPool({ members, entry: threadFile("worker"), data }, pieces, {
       first,
       onNews(at, news) {
