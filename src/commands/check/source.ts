@@ -67,10 +67,14 @@ export class CheckSource implements Source {
   }
 
   async find(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined> {
-    if (this.bail.signal.aborted) return this.failures.get(chosen);
+    if (this.signal.aborted) return this.failures.get(chosen);
     const answer = await this.answerFor(chosen, onProgress);
     this.note(chosen, answer);
     return this.bail.signal.aborted ? this.failures.get(chosen) : answer;
+  }
+
+  hasFailed(chosen: Chosen): boolean {
+    return this.failures.has(chosen);
   }
 
   shrink(chosen: Chosen, result: ShownResult, hooks: ShrinkHooks) {

@@ -52,6 +52,8 @@ export interface Source {
   readonly order?: readonly Chosen[];
   /** Returns undefined if `--bail` has stopped the work. */
   find(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined>;
+  /** Returns whether a failure is known ahead of its turn. `find` then returns it even after an interruption. */
+  hasFailed?(chosen: Chosen): boolean;
   /** Returns the failures of a simulation, shrunk. */
   shrink?(chosen: Chosen, result: ShownResult, hooks: ShrinkHooks): Promise<readonly ShownFailure[]>;
   end?(): Promise<unknown>;
@@ -192,7 +194,8 @@ class Session {
     const { job, outcomes, printer } = this;
     const { previous, signal } = job.terminal;
     const known = previous?.found.get(chosen.name);
-    const isSkipped = signal.aborted || this.hasBailed || job.merged?.left.includes(chosen);
+    const isInterrupted = signal.aborted && !source.hasFailed?.(chosen);
+    const isSkipped = isInterrupted || this.hasBailed || job.merged?.left.includes(chosen);
     if (known !== undefined) {
       outcomes.push(known);
       printer.recall();
