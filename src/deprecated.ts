@@ -5,7 +5,7 @@ export {
   type FaultFreeOptions as Calm,
   /** @deprecated Use `faultFreeRuns`. */
   faultFreeRuns as calmRuns,
-} from "./simulate/fault-free/fault-free-runs.ts";
+} from "./recovery/fault-free-runs.ts";
 export {
   /** @deprecated Only Synod's own code needs it. */
   elsewhere as withShiftedClocks,

@@ -8,12 +8,12 @@ import type { GuidedRuns } from "../analysis/result.ts";
 import { DistinctWarnings } from "../base/warning.ts";
 import { isEvaluable } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
-import type { Subject } from "../simulate/checked-walk.ts";
+import type { Subject } from "../simulate/checking/checked-walk.ts";
 import { Driver, extentOf, NO_RUNS } from "../simulate/driver.ts";
-import type { Extent } from "../simulate/result.ts";
+import type { Extent } from "../simulate/results/result.ts";
 import { firstOfEach, type MetFailure, type Plan, type Run } from "../simulate/round.ts";
 import { DEFAULT_DEPTH } from "../simulate/runner.ts";
-import { PORTFOLIO } from "../simulate/strategies.ts";
+import { PORTFOLIO } from "../simulate/strategies/strategies.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import { type CheckContext, type Goal, type Method, meets, SLICE } from "./context.ts";
 

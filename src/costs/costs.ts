@@ -10,7 +10,7 @@ import type { Checkable, Model } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import type { Sometimes } from "../define/property.ts";
 import { SynodError } from "../errors.ts";
-import { OrderedSchedule } from "../simulate/fault-free/ordered-schedule.ts";
+import { OrderedSchedule } from "../recovery/ordered-schedule.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { DelayCounter } from "./delays.ts";
 

@@ -11,7 +11,7 @@ import type { InFlight } from "../actors/actors.ts";
 import { type Address, type Event, type Message, sameEvent, withoutAlternative } from "../define/event.ts";
 import type { System } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
-import type { StepSource } from "../simulate/fault-free/ordered-schedule.ts";
+import type { StepSource } from "../recovery/ordered-schedule.ts";
 import { type Enabled, enabledIn, startOf } from "../trace/interpret.ts";
 import { type Copy, Flights } from "../trace/sent.ts";
 import type { Value } from "../values/value.ts";

@@ -1,5 +1,5 @@
 /**
- * An invariant may run the system on from the state that it checks (simulate/fault-free/). Such a *continuation* takes
+ * An invariant may run the system on from the state that it checks (recovery/). Such a *continuation* takes
  * work, and may be cut off before it shows anything. It reports both here, since it runs inside a user's function.
  */
 import { SynodError } from "../errors.ts";

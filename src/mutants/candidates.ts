@@ -3,8 +3,8 @@
 import { type Model, repairOf } from "../define/model.ts";
 import type { Settings } from "../define/parameters.ts";
 import { Urn } from "../simulate/draws/sequence.ts";
-import { Random } from "../simulate/random.ts";
 import { canonicalText } from "../values/value.ts";
+import { Random } from "../walk/random.ts";
 import { modelOf, type Probed, type Target } from "./original.ts";
 
 export interface Candidate {

@@ -6,7 +6,7 @@ import { sum } from "../base/numbers.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";
 import { shrink } from "../shrink/index.ts";
-import type { SimulationResult } from "../simulate/result.ts";
+import type { SimulationResult } from "../simulate/results/result.ts";
 import { ModelError } from "../trace/exception.ts";
 import type { Budget } from "./budget.ts";
 import { built, nameOfTarget, type Original, phasesOf, type Tallies, type Target } from "./original.ts";

@@ -5,7 +5,7 @@
 import type { CheckResult } from "../analysis/result.ts";
 import { check } from "../check/check.ts";
 import type { Checkable } from "../define/model.ts";
-import type { SimulationResult } from "../simulate/result.ts";
+import type { SimulationResult } from "../simulate/results/result.ts";
 import { simulate } from "../simulate/simulate.ts";
 import { canonicalText } from "../values/value.ts";
 import { Budget, type CommandLimits } from "./budget.ts";

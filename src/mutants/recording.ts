@@ -14,7 +14,7 @@ import {
   type Update,
   wiringOf,
 } from "../define/system.ts";
-import { isOnTrial } from "../values/purity/trial.ts";
+import { isOnTrial } from "../values/purity/probe.ts";
 import { sameValue, type Value } from "../values/value.ts";
 
 type GroupMethod = "expand" | "cutOffs" | "alsoEnabled";

@@ -11,7 +11,7 @@ import { count } from "../base/numbers.ts";
 import { check } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
-import type { SimulationResult } from "../simulate/result.ts";
+import type { SimulationResult } from "../simulate/results/result.ts";
 import { simulate } from "../simulate/simulate.ts";
 import { evidenceAtEnd, replay } from "../trace/replay.ts";
 import type { Budget } from "./budget.ts";

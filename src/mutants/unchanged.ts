@@ -1,7 +1,7 @@
 /** The errors (SYN025) for an unchanged model that does not pass. With such a model, every mutant would seem caught. */
 import type { CheckResult } from "../analysis/result.ts";
 import { reasonOf, SynodError } from "../errors.ts";
-import type { SimulationResult } from "../simulate/result.ts";
+import type { SimulationResult } from "../simulate/results/result.ts";
 import { type CommandLimits, isOver } from "./budget.ts";
 import { nameOfTarget, type Target } from "./original.ts";
 

@@ -4,7 +4,7 @@ import { memoised } from "../base/memo.ts";
 import { plural } from "../base/numbers.ts";
 import type { DrawsResult } from "../define/draws.ts";
 import type { ParameterValue } from "../define/parameters.ts";
-import type { SimulationResult } from "../simulate/result.ts";
+import type { SimulationResult } from "../simulate/results/result.ts";
 import { printable } from "./parts/layout.ts";
 
 /** Returns an empty string if nothing was drawn. */

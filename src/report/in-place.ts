@@ -1,7 +1,7 @@
 /** What reports say about the random runs that take shortcuts: in-place runs, and trial steps. */
 
 import { count, plural } from "../base/numbers.ts";
-import { IN_PLACE } from "../simulate/strategies.ts";
+import { IN_PLACE } from "../simulate/strategies/strategies.ts";
 import { isOfRuns, type Result } from "./run.ts";
 
 export const STOPPED_TRIALS =

@@ -4,7 +4,7 @@ import { placeless } from "../base/site.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { reasonOf } from "../errors.ts";
 import type { Shrunk } from "../shrink/shrink.ts";
-import { type SimulatedProperty, typicalOf } from "../simulate/result.ts";
+import { type SimulatedProperty, typicalOf } from "../simulate/results/result.ts";
 import { decoded, replacer, withTypes } from "../trace/encoding.ts";
 import { coveredText } from "./external.ts";
 import type { Replayed } from "./parts/failure.ts";

@@ -9,7 +9,7 @@ import type { CheckResult, Counterexample } from "../analysis/result.ts";
 import type { Site } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
 import type { Shrunk } from "../shrink/shrink.ts";
-import type { RunFailure, SimulationResult } from "../simulate/result.ts";
+import type { RunFailure, SimulationResult } from "../simulate/results/result.ts";
 import { type ExceptionRun, ModelError } from "../trace/exception.ts";
 import type { Retried } from "../trace/saved.ts";
 import type { Explanation } from "./page/picture.ts";

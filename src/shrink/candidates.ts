@@ -8,7 +8,7 @@
  */
 import type { Checkable } from "../define/model.ts";
 import { isEvaluable, type Property } from "../define/property.ts";
-import { isRunProperty } from "../simulate/liveness.ts";
+import { isRunProperty } from "../simulate/checking/liveness.ts";
 import { type Events, textOfEvents } from "../trace/retrace.ts";
 import { inCausalOrder } from "./causal-order.ts";
 import { shortcutFor, withoutDetours } from "./detours.ts";

@@ -1,6 +1,6 @@
 /** Shortens a run without changing the state in which it ends. This needs no knowledge of why the run fails. */
-import { type Cells, fingerprintOf, isSameState, outcomesOf } from "../simulate/walk/step.ts";
-import { type Position, scheduleOf, type Walk } from "../simulate/walk/walk.ts";
+import { type Cells, fingerprintOf, isSameState, outcomesOf } from "../walk/step.ts";
+import { type Position, scheduleOf, type Walk } from "../walk/walk.ts";
 import type { Runs, Step } from "./runs.ts";
 
 /** Returns the steps, which must be enabled, without the parts between equal states. It executes them only once. */

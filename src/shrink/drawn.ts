@@ -8,7 +8,7 @@ import { instanceOf, setToIn } from "../define/instances.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
 import { SECOND } from "../engine/costs.ts";
 import { Runner } from "../simulate/runner.ts";
-import { addressesIn } from "../simulate/walk/moves.ts";
+import { addressesIn } from "../walk/interned-event.ts";
 import { violable } from "./candidates.ts";
 import {
   type Checking,

@@ -2,11 +2,11 @@
  * Finds other runs to a known violation, with guided runs that begin in the states of the best run so far. Removing
  * events cannot turn one route into another, but another route may shrink further.
  */
-import { CheckedWalk, type Subject } from "../simulate/checked-walk.ts";
+import { CheckedWalk, type Subject } from "../simulate/checking/checked-walk.ts";
 import { Campaign } from "../simulate/guided/campaign.ts";
 import { hasCost } from "../simulate/guided/run.ts";
-import { Random } from "../simulate/random.ts";
-import { type Schedule, scheduleOf } from "../simulate/walk/walk.ts";
+import { Random } from "../walk/random.ts";
+import { type Schedule, scheduleOf } from "../walk/walk.ts";
 
 /** The work after which the search ends if it has not led to a shorter run, and in any case, in microseconds. */
 const PATIENCE = 0.45e6;

@@ -4,9 +4,10 @@
  * Random edits therefore also insert, move and rename events. The search moves on to a variation that still fails even
  * if that is no shorter, since most improvements take several edits.
  */
-import { Random } from "../simulate/random.ts";
-import type { Move } from "../simulate/walk/moves.ts";
-import { drawnFrom } from "../simulate/walk/step.ts";
+
+import type { Move } from "../walk/interned-event.ts";
+import { Random } from "../walk/random.ts";
+import { drawnFrom } from "../walk/step.ts";
 import { permutationsFor, withNames } from "./lower-numbers.ts";
 import type { Run, Runs, Step } from "./runs.ts";
 

@@ -13,8 +13,8 @@ import { heapIsFull } from "../engine/limits.ts";
 import { givenData } from "../threads/thread.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import { joinPool, WorkerPool } from "../threads/worker-pool.ts";
-import type { Subject } from "./checked-walk.ts";
-import { type Extent, totalOf } from "./result.ts";
+import type { Subject } from "./checking/checked-walk.ts";
+import { type Extent, totalOf } from "./results/result.ts";
 import {
   type MetFailure,
   type Plan,

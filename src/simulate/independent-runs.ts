@@ -3,13 +3,13 @@
  * memoised steps, but nothing that steers a run.
  */
 import type { System } from "../define/system.ts";
-import type { Subject } from "./checked-walk.ts";
-import { Random } from "./random.ts";
+import { addressesIn } from "../walk/interned-event.ts";
+import { Random } from "../walk/random.ts";
+import type { Cells } from "../walk/step.ts";
+import type { Position, Schedule } from "../walk/walk.ts";
+import type { Subject } from "./checking/checked-walk.ts";
 import { type Failure, Runner, type RunnerOptions } from "./runner.ts";
-import { GUIDED, STRATEGIES } from "./strategies.ts";
-import { addressesIn } from "./walk/moves.ts";
-import type { Cells } from "./walk/step.ts";
-import type { Position, Schedule } from "./walk/walk.ts";
+import { GUIDED, STRATEGIES } from "./strategies/strategies.ts";
 
 /** A guided run that stands alone takes this many steps, doubled a random number of times. */
 const STEPS_ALONE = 1000;

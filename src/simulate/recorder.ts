@@ -9,14 +9,14 @@ import type { DrawsResult } from "../define/draws.ts";
 import type { SetTo } from "../define/parameters.ts";
 import { isLiveness } from "../define/property.ts";
 import { ignoringCutOffs } from "../define/undecided.ts";
-import type { Subject } from "./checked-walk.ts";
-import type { RoundCoverage } from "./coverage.ts";
-import { CoverageRecorder } from "./coverage-recorder.ts";
-import type { Inventory } from "./inventory.ts";
-import type { ThreadPart, UndecidedRun } from "./part.ts";
+import type { Subject } from "./checking/checked-walk.ts";
+import { WaitTally } from "./checking/waits.ts";
+import type { RoundCoverage } from "./results/coverage.ts";
+import { CoverageRecorder } from "./results/coverage-recorder.ts";
+import type { Inventory } from "./results/inventory.ts";
+import type { ThreadPart, UndecidedRun } from "./results/part.ts";
 import { type RunEnd, Runner, type RunnerOptions, resolved } from "./runner.ts";
-import { GUIDED } from "./strategies.ts";
-import { WaitTally } from "./waits.ts";
+import { GUIDED } from "./strategies/strategies.ts";
 
 export interface Statistics {
   readonly coverage: RoundCoverage;

@@ -17,14 +17,14 @@ import { type Candidate, candidatesOf, violable } from "../shrink/candidates.ts"
 import { type InstanceRun, lowerInstances, movedTo, withLowerParameters } from "../shrink/lower-parameters.ts";
 import type { IndependentRun } from "../simulate/independent-runs.ts";
 import { resolved } from "../simulate/runner.ts";
-import { type Cells, valuesOf } from "../simulate/walk/step.ts";
-import type { Schedule } from "../simulate/walk/walk.ts";
 import { History } from "../trace/history.ts";
 import { effectsWith, type Values } from "../trace/interpret.ts";
 import { type Replay, replay } from "../trace/replay.ts";
 import { messagesSentBy } from "../trace/sent.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { sameValue } from "../values/value.ts";
+import { type Cells, valuesOf } from "../walk/step.ts";
+import type { Schedule } from "../walk/walk.ts";
 import { followUpOf } from "./follow-up.ts";
 import type { Source } from "./sources.ts";
 

@@ -6,8 +6,8 @@ import type { Settings } from "../define/parameters.ts";
 import { withFinalProperties } from "../define/property-list.ts";
 import { Urn } from "../simulate/draws/sequence.ts";
 import { IndependentRuns } from "../simulate/independent-runs.ts";
-import { Random, seedOfRun } from "../simulate/random.ts";
 import type { RunnerOptions } from "../simulate/runner.ts";
+import { Random, seedOfRun } from "../walk/random.ts";
 import { Demand } from "./demand.ts";
 
 /** What all runs with the same parameter values share. */

@@ -25,7 +25,7 @@ import {
 import { schedules } from "synod/fast-check";
 import "synod/vitest";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { merged } from "../../src/simulate/conclusion.ts";
+import { merged } from "../../src/simulate/results/conclusion.ts";
 import { ROUND } from "../../src/simulate/runner.ts";
 
 afterEach(() => vi.restoreAllMocks());

@@ -78,7 +78,7 @@ export const engineFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a guard in a random run saw copies of equal objects, and enabled a step that the search does not have",
-    file: "src/simulate/walk/working-copy.ts",
+    file: "src/walk/working-copy.ts",
     right: "if (this.isReadOnly) return part?.value;",
     wrong: "",
     test: "test/simulate/in-place.test.ts",

@@ -6,7 +6,7 @@ const test = "test/simulate/in-place-runs.test.ts";
 export const inPlaceFaults: readonly CaughtByTest[] = [
   {
     what: "in place, two fields of a state shared an array",
-    file: "src/simulate/in-place/image.ts",
+    file: "src/simulate/in-place/snapshot.ts",
     right: "imageOfItems([...(value as Value[])], NOTHING)",
     wrong: "imageOfItems(Object.isFrozen(value) ? [...value] : value, NOTHING)",
     test,
@@ -14,7 +14,7 @@ export const inPlaceFaults: readonly CaughtByTest[] = [
   },
   {
     what: "in place, a change within an entry of a Map went unnoticed",
-    file: "src/simulate/in-place/image.ts",
+    file: "src/simulate/in-place/snapshot.ts",
     right: "part.live === value && isIntact(part)",
     wrong: "part.live === value",
     test,
@@ -62,7 +62,7 @@ export const inPlaceFaults: readonly CaughtByTest[] = [
   },
   {
     what: "in place, messages overtook each other on an ordered network",
-    file: "src/simulate/in-place/deliveries.ts",
+    file: "src/simulate/in-place/delivery-policy.ts",
     right: "if (oldest === packet) return true;",
     wrong: "if (oldest) return true;",
     test,

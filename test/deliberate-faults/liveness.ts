@@ -62,7 +62,7 @@ export const livenessFaults: readonly CaughtByTest[] = [
   },
   {
     what: "random runs forgot their earlier states whenever they reached a persistent goal",
-    file: "src/simulate/liveness.ts",
+    file: "src/simulate/checking/liveness.ts",
     right: "if (!property.isPersistent) monitor.visits.clear();",
     wrong: "monitor.visits.clear();",
     test,

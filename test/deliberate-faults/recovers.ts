@@ -8,7 +8,7 @@ const METHODS = "test/recovers/methods.test.ts";
 export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "a recovery ignored resetTimer",
-    file: "src/simulate/fault-free/clocks.ts",
+    file: "src/recovery/clocks.ts",
     right: "isActor && taken!.step.resets?.includes(name)",
     wrong: "false",
     test: RULES,
@@ -16,7 +16,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "an unfair timer rescued a recovery",
-    file: "src/simulate/fault-free/clocks.ts",
+    file: "src/recovery/clocks.ts",
     right: " || move.fairness === undefined",
     wrong: "",
     test: RULES,
@@ -24,7 +24,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "an unfair action rescued a recovery",
-    file: "src/simulate/fault-free/bursts.ts",
+    file: "src/recovery/bursts.ts",
     right: "move.fairness !== undefined",
     wrong: "true",
     test: RULES,
@@ -32,7 +32,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery was stuck for good although a timer could have fired",
-    file: "src/simulate/fault-free/clocks.ts",
+    file: "src/recovery/clocks.ts",
     right: "if (earliest <= this.now) this.postponedSince",
     wrong: "if (false) this.postponedSince",
     test: RULES,
@@ -48,7 +48,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery healed a permanent partition",
-    file: "src/simulate/fault-free/recovers.ts",
+    file: "src/recovery/recovers.ts",
     right: '? "stay cut" : "heal"',
     wrong: '? "heal" : "heal"',
     test: RULES,
@@ -56,7 +56,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery missed a goal within a burst",
-    file: "src/simulate/fault-free/trial.ts",
+    file: "src/recovery/attempt.ts",
     right: " || passes(run, isMet)",
     wrong: "",
     test: RULES,
@@ -64,7 +64,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery did not update an observer",
-    file: "src/simulate/fault-free/moment.ts",
+    file: "src/recovery/run-state.ts",
     right: "cell = change.applyTo(cell);",
     wrong: ";",
     test: RULES,
@@ -80,7 +80,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "random runs passed although a recovery was cut off",
-    file: "src/simulate/conclusion.ts",
+    file: "src/simulate/results/conclusion.ts",
     right: "if (cutOff.length > 0) return",
     wrong: "if (false) return",
     test: METHODS,
@@ -104,7 +104,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery failed by bad luck",
-    file: "src/simulate/fault-free/trial.ts",
+    file: "src/recovery/attempt.ts",
     right: "if (this.wasUnlucky(run, options))",
     wrong: "if (false)",
     test: HABITS,
@@ -112,7 +112,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery passed although a choice did lasting harm",
-    file: "src/simulate/fault-free/trial.ts",
+    file: "src/recovery/attempt.ts",
     right: "&& recoversFrom(run.moment, {})",
     wrong: "",
     test: HABITS,
@@ -120,7 +120,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery restarted a running timer",
-    file: "src/simulate/fault-free/clocks.ts",
+    file: "src/recovery/clocks.ts",
     right: "if (zone !== undefined) this.continueFrom(zone);",
     wrong: "",
     test: HABITS,
@@ -128,7 +128,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery failed although an action was cut off",
-    file: "src/simulate/fault-free/bursts.ts",
+    file: "src/recovery/bursts.ts",
     right: "this.boundOfAction ??= bound;",
     wrong: "",
     test: HABITS,
@@ -136,7 +136,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery could not wait for a backoff",
-    file: "src/simulate/fault-free/idle-cycles.ts",
+    file: "src/recovery/idle-cycles.ts",
     right: "if (isSteady)",
     wrong: "if (false)",
     test: HABITS,
@@ -144,7 +144,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery lost deferred messages",
-    file: "src/simulate/fault-free/trial.ts",
+    file: "src/recovery/attempt.ts",
     right: "!quick.run.hasThinned ||",
     wrong: "true ||",
     test: HABITS,
@@ -152,7 +152,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a recovery relied on a node that is down",
-    file: "src/simulate/fault-free/goal.ts",
+    file: "src/recovery/goal.ts",
     right: "if (down.length === 0)",
     wrong: "if (true)",
     test: HABITS,

@@ -15,7 +15,7 @@ import {
 } from "synod";
 import { describe, expect, test } from "vitest";
 import { resultOfSaved, withSaved } from "../../src/analysis/conclusion.ts";
-import { merged, withSavedRuns } from "../../src/simulate/conclusion.ts";
+import { merged, withSavedRuns } from "../../src/simulate/results/conclusion.ts";
 import { retry } from "../../src/trace/saved.ts";
 import { modelOf } from "../model-of.ts";
 import { isDone, type ServiceState, service } from "./clusters.ts";

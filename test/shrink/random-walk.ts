@@ -2,7 +2,7 @@
 import type { Checkable, Failure } from "synod";
 import type { Evaluable } from "../../src/define/property.ts";
 import { Runs, type Step } from "../../src/shrink/runs.ts";
-import type { Walk } from "../../src/simulate/walk/walk.ts";
+import type { Walk } from "../../src/walk/walk.ts";
 import { randomNumbers } from "./random-numbers.ts";
 
 export { type Evaluable, Runs };

@@ -1,9 +1,9 @@
 import { actorSystem, always, bag, defineNode, violation } from "synod";
 import { expect, test } from "vitest";
 import type { Event } from "../../src/define/event.ts";
-import type { Subject } from "../../src/simulate/checked-walk.ts";
+import type { Subject } from "../../src/simulate/checking/checked-walk.ts";
 import { causalPast, repeatCausalPast } from "../../src/simulate/guided/causal-past.ts";
-import { Walk } from "../../src/simulate/walk/walk.ts";
+import { Walk } from "../../src/walk/walk.ts";
 import { guidedRunOf } from "./guided-run.ts";
 
 type Ping = { type: "ping" };

@@ -15,7 +15,7 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
-import { STRATEGIES } from "../../src/simulate/strategies.ts";
+import { STRATEGIES } from "../../src/simulate/strategies/strategies.ts";
 import { evidenceAtEnd, replay } from "../steps.ts";
 
 const DIGITS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];

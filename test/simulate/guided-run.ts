@@ -1,8 +1,8 @@
 /** Drives a guided run by hand. */
-import { CheckedWalk, type Subject } from "../../src/simulate/checked-walk.ts";
+import { CheckedWalk, type Subject } from "../../src/simulate/checking/checked-walk.ts";
 import { Propagation } from "../../src/simulate/guided/propagation.ts";
 import { GuidedRun } from "../../src/simulate/guided/run.ts";
-import { Random } from "../../src/simulate/random.ts";
+import { Random } from "../../src/walk/random.ts";
 
 export function guidedRunOf<State>(subject: Subject<State>) {
   const checked = new CheckedWalk(subject as Subject<unknown>, { onViolation: () => true }, "none");

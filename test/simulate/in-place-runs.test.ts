@@ -4,8 +4,8 @@ import { actorSystem, always, bag, check, defineNode, fifo, schedules, set, simu
 import { expect, test } from "vitest";
 import { paxos } from "../../models/paxos/index.ts";
 import { inPlaceText } from "../../src/report/in-place.ts";
-import { merged } from "../../src/simulate/conclusion.ts";
 import { heuristicsWithout } from "../../src/simulate/heuristics.ts";
+import { merged } from "../../src/simulate/results/conclusion.ts";
 import { ROUND, Runner } from "../../src/simulate/runner.ts";
 import { compareInPlace } from "../differential/in-place-runs.ts";
 import { modelOf } from "../model-of.ts";

@@ -1,7 +1,7 @@
 /** Compares the runs of every strategy with and without caches. */
 import type { Checkable } from "synod";
 import { expect } from "vitest";
-import { GUIDED } from "../../src/simulate/strategies.ts";
+import { GUIDED } from "../../src/simulate/strategies/strategies.ts";
 import { sameInAllModes } from "../differential/random-runs.ts";
 
 export function expectSameRuns(model: Checkable): void {

@@ -2,7 +2,7 @@
 import { actorSystem, always, bag, defineNode, type Faults, simulate, violation } from "synod";
 import { expect, test } from "vitest";
 import { Runner } from "../../src/simulate/runner.ts";
-import { Walk } from "../../src/simulate/walk/walk.ts";
+import { Walk } from "../../src/walk/walk.ts";
 import { modelOf } from "./faulty-models.ts";
 
 type Note = { readonly type: "note"; readonly number: number };

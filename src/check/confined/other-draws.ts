@@ -7,7 +7,7 @@ import { combinationIn, type Domain } from "../../define/draws.ts";
 import { instanceOf } from "../../define/instances.ts";
 import type { Checkable } from "../../define/model.ts";
 import { DrawSequence } from "../../simulate/draws/sequence.ts";
-import { addedTallies, tallyOf } from "../../simulate/draws/tally.ts";
+import { addedTallies, tallyOf } from "../../simulate/results/tally.ts";
 import { ROUND } from "../../simulate/runner.ts";
 import { RandomRuns, SEED } from "../random-runs.ts";
 import { shrunkInDraws, withShortTraceInDraws } from "../violations.ts";

@@ -5,7 +5,7 @@ import { warning } from "../../base/warning.ts";
 import { ENGINES, MOST_EXTERNAL } from "../../check/options.ts";
 import { suggestion } from "../../define/names.ts";
 import { SynodError } from "../../errors.ts";
-import { SEEDS } from "../../simulate/random.ts";
+import { SEEDS } from "../../walk/random.ts";
 import { COUNT, MEMORY, TIME, valueReader } from "./quantity.ts";
 import { drawIn, settingsIn } from "./settings.ts";
 

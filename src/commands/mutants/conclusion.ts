@@ -18,7 +18,7 @@ import { sourceRunText } from "../../report/mutants/text.ts";
 import { present, wrapped } from "../../report/parts/layout.ts";
 import { TOOL } from "../../report/run.ts";
 import { type MutantsShardFile, mutantsShardText, shardFileName } from "../../report/shard.ts";
-import type { Shard } from "../../simulate/result.ts";
+import type { Shard } from "../../simulate/results/result.ts";
 import { sha256 } from "../../trace/encoding.ts";
 import { EXIT, exitBy } from "../cli/exit.ts";
 import type { Options } from "../cli/options.ts";

@@ -13,7 +13,7 @@ import { accountOf } from "../../report/account.ts";
 import { replayText } from "../../report/parts/failure.ts";
 import { type Answer, errorData, type Result } from "../../report/run.ts";
 import { exceptionTraceOf, traceFileName, traceOf } from "../../report/trace/trace-of.ts";
-import { withSavedRuns } from "../../simulate/conclusion.ts";
+import { withSavedRuns } from "../../simulate/results/conclusion.ts";
 import { ModelError } from "../../trace/exception.ts";
 import type { Retried } from "../../trace/saved.ts";
 import { type Trace, writeTrace } from "../../trace/trace-file.ts";

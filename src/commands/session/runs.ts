@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8";
 import { withStaleTraces } from "../../analysis/stale-traces.ts";
 import { lookingAt } from "../../base/running.ts";
 import type { Simulated } from "../../report/run.ts";
-import { withSavedRuns } from "../../simulate/conclusion.ts";
+import { withSavedRuns } from "../../simulate/results/conclusion.ts";
 import { type SimulateOptions, simulate } from "../../simulate/simulate.ts";
 import { threadFile } from "../../threads/thread.ts";
 import type { WorkerOptions } from "../../threads/worker-options.ts";

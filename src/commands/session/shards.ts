@@ -6,7 +6,7 @@ import { jsonIn } from "../../base/text-in.ts";
 import { SynodError } from "../../errors.ts";
 import type { CommandRun } from "../../report/run.ts";
 import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../../report/shard.ts";
-import type { Shard, SimulationResult } from "../../simulate/result.ts";
+import type { Shard, SimulationResult } from "../../simulate/results/result.ts";
 import { canonicalText, isObject } from "../../values/value.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";

@@ -17,7 +17,7 @@ import { shrinkWithParameters } from "../../shrink/drawn.ts";
 import { shrinkException } from "../../shrink/exception.ts";
 import { counterexampleIn, type InternalOptions, QUICK_EFFORT, type ShrinkOptions, TIME } from "../../shrink/shrink.ts";
 import { skip } from "../../shrink/stages.ts";
-import type { SimulationResult } from "../../simulate/result.ts";
+import type { SimulationResult } from "../../simulate/results/result.ts";
 import { ModelError } from "../../trace/exception.ts";
 import type { Options } from "../cli/options.ts";
 import type { Chosen } from "../loading/selection.ts";

@@ -11,10 +11,10 @@ import { SEED } from "../../check/random-runs.ts";
 import { addedTo, type Checkable, type Model } from "../../define/model.ts";
 import { shrink } from "../../shrink/index.ts";
 import { Deadline } from "../../shrink/shrink.ts";
-import type { SimulationResult } from "../../simulate/result.ts";
+import type { SimulationResult } from "../../simulate/results/result.ts";
 import { ROUND, Runner, resolved } from "../../simulate/runner.ts";
 import { DEFAULT_RUNS, simulate } from "../../simulate/simulate.ts";
-import { PORTFOLIO } from "../../simulate/strategies.ts";
+import { PORTFOLIO } from "../../simulate/strategies/strategies.ts";
 import { type Trial, trialOf } from "./added.ts";
 
 export interface Mutant {

@@ -7,14 +7,14 @@ import type { Domain } from "../../define/draws.ts";
 import { instanceOf, setToIn } from "../../define/instances.ts";
 import { type Checkable, preparedModel } from "../../define/model.ts";
 import type { Settings } from "../../define/parameters.ts";
-import type { RoundCoverage } from "../coverage.ts";
-import { inventoryOf, unionOf } from "../inventory.ts";
-import { joinedParts, type ThreadPart } from "../part.ts";
 import { Recorder, type Recording, type RoundPlace, type Statistics } from "../recorder.ts";
+import type { RoundCoverage } from "../results/coverage.ts";
+import { inventoryOf, unionOf } from "../results/inventory.ts";
+import { joinedParts, type ThreadPart } from "../results/part.ts";
+import { addedTallies, tallyOf } from "../results/tally.ts";
 import type { RunEnd, Runner, RunnerOptions } from "../runner.ts";
 import { refutedBy } from "./refuted.ts";
 import { DrawSequence } from "./sequence.ts";
-import { addedTallies, tallyOf } from "./tally.ts";
 
 interface CurrentDraw<State> {
   readonly combination: Settings;

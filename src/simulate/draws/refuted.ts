@@ -6,7 +6,7 @@ import { labelOf, type NamedWarning, parseWarning } from "../../base/warning.ts"
 import { roleOf } from "../../define/event.ts";
 import type { Checkable } from "../../define/model.ts";
 import { type System, zoneComponentOf } from "../../define/system.ts";
-import { addressesIn } from "../walk/moves.ts";
+import { addressesIn } from "../../walk/interned-event.ts";
 
 /** Returns the labels of the warnings that an instance refutes, or their first parts. */
 export function refutedBy<State>({ system, properties }: Checkable<State>): string[] {

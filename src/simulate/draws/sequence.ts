@@ -7,7 +7,7 @@ import { combinationOf, type Domain } from "../../define/draws.ts";
 import { instanceOf } from "../../define/instances.ts";
 import type { Checkable } from "../../define/model.ts";
 import type { ParameterValue, Settings } from "../../define/parameters.ts";
-import { Random, seedOfRun } from "../random.ts";
+import { Random, seedOfRun } from "../../walk/random.ts";
 import { OPENING, ROUND } from "../runner.ts";
 
 /** The runs of each draw, by round in turn. Short draws try more combinations, and long ones let a campaign go deep. */

@@ -4,8 +4,8 @@
  * all nodes catch up. Its causal past shows the same thing, and leaves everything else open. Partitions and their
  * healing concern every node, so they are all kept.
  */
-import type { Move } from "../walk/moves.ts";
-import { type Schedule, scheduleOf, type Walk } from "../walk/walk.ts";
+import type { Move } from "../../walk/interned-event.ts";
+import { type Schedule, scheduleOf, type Walk } from "../../walk/walk.ts";
 import type { GuidedRun, Saved } from "./run.ts";
 
 /**

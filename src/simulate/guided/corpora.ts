@@ -16,15 +16,15 @@
  */
 import { combined, hashOfText } from "../../base/hash.ts";
 import { sum } from "../../base/numbers.ts";
-import type { Random } from "../random.ts";
-import type { Atom } from "../walk/atom.ts";
-import type { Mailbox } from "../walk/mailbox.ts";
-import type { Cells } from "../walk/step.ts";
+import type { Atom } from "../../walk/interned-value.ts";
+import type { Mailbox } from "../../walk/mailbox.ts";
+import type { Random } from "../../walk/random.ts";
+import type { Cells } from "../../walk/step.ts";
 import type { Comparisons } from "./comparisons.ts";
 import { Corpus } from "./corpus.ts";
 import { changedLocal, historyOf, type Participant, shareOf } from "./participants.ts";
+import { Standings } from "./ranks.ts";
 import type { GuidedRun, Saved } from "./run.ts";
-import { Standings } from "./standings.ts";
 
 /**
  * For each kind of key: its share of the effort, and the factor by which each timeout, fault or action makes a state

@@ -2,7 +2,7 @@
  * A corpus of unusual states. It keeps one cheap state for each key, and continues most often from the keys that it
  * has tried least and that the fewest runs have shown. So a key that turns up late gets much of the effort.
  */
-import type { Random } from "../random.ts";
+import type { Random } from "../../walk/random.ts";
 import { Weights } from "./weights.ts";
 
 /** What the corpus must know about a state. */

@@ -3,8 +3,8 @@
  * records.
  */
 import { combined, hashOfText } from "../../base/hash.ts";
-import { type Atom, LEAF, RECORD } from "../walk/atom.ts";
-import type { Cells } from "../walk/step.ts";
+import { type Atom, LEAF, RECORD } from "../../walk/interned-value.ts";
+import type { Cells } from "../../walk/step.ts";
 import { type Participant, shareOf } from "./participants.ts";
 
 export class Field {

@@ -2,7 +2,7 @@
  * A *focus* is a series of runs that continue from one lapse. It first lets the lapse spread: a message that the node
  * sent earlier arrives, and its receiver may forget that in turn. Then it plays phases from all those states.
  */
-import type { Lapse, Lapses } from "./lapses.ts";
+import type { Lapse, Lapses } from "./forgotten-state.ts";
 import { playPhases } from "./phases.ts";
 import type { Propagation } from "./propagation.ts";
 import type { GuidedRun, Saved } from "./run.ts";

@@ -1,7 +1,7 @@
 /** Remembers what the messages and timers of a run have done to their nodes, so that lapses.ts can try them again. */
 import type { Event } from "../../define/event.ts";
-import type { Atom } from "../walk/atom.ts";
-import type { Walk } from "../walk/walk.ts";
+import type { Atom } from "../../walk/interned-value.ts";
+import type { Walk } from "../../walk/walk.ts";
 import { changedLocal, type Participant } from "./participants.ts";
 
 /** A longer run has no list, and so no lapses: trimming it would take too long. */

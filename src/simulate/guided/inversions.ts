@@ -4,7 +4,7 @@
  * point that has run ahead of the same node's log.
  */
 import { combined } from "../../base/hash.ts";
-import { ARRAY, type Atom, LEAF, MAP, RECORD } from "../walk/atom.ts";
+import { ARRAY, type Atom, LEAF, MAP, RECORD } from "../../walk/interned-value.ts";
 import { below } from "./facts.ts";
 import { changedLocal } from "./participants.ts";
 import type { GuidedRun, Saved } from "./run.ts";

@@ -5,11 +5,11 @@
 import type { AnyNode } from "../../actors/actors.ts";
 import { roleOf } from "../../define/event.ts";
 import { localComponents, type System } from "../../define/system.ts";
-import { ARRAY, type Atom } from "../walk/atom.ts";
-import { bitOfNode } from "../walk/atoms.ts";
-import { addressesIn } from "../walk/moves.ts";
-import type { Cells } from "../walk/step.ts";
-import type { Walk } from "../walk/walk.ts";
+import { addressesIn } from "../../walk/interned-event.ts";
+import { ARRAY, type Atom } from "../../walk/interned-value.ts";
+import type { Cells } from "../../walk/step.ts";
+import { bitOfNode } from "../../walk/value-interner.ts";
+import type { Walk } from "../../walk/walk.ts";
 
 export interface Participant {
   /** Participants of the same role have comparable states. */

@@ -5,7 +5,7 @@
  * Unlike the fault-free runs of `recovers`, a phase assumes nothing about timing and proves nothing by itself. It is a
  * stretch of a real run, which is subject to the model's budgets.
  */
-import type { Move } from "../walk/moves.ts";
+import type { Move } from "../../walk/interned-event.ts";
 import type { Propagation } from "./propagation.ts";
 
 /** One majority may decide, another may contradict it, and a third may come first or in between. */

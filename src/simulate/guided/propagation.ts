@@ -1,12 +1,12 @@
 /** Takes the steps of a guided run, and keeps track of their consequences: the messages that they have just sent. */
 import type { Event } from "../../define/event.ts";
 import type { Wiring } from "../../define/system.ts";
+import type { Move } from "../../walk/interned-event.ts";
+import type { Mailbox } from "../../walk/mailbox.ts";
+import type { Random } from "../../walk/random.ts";
+import type { Walk } from "../../walk/walk.ts";
+import type { ModelTime } from "../checking/model-time.ts";
 import type { Heuristics } from "../heuristics.ts";
-import type { ModelTime } from "../model-time.ts";
-import type { Random } from "../random.ts";
-import type { Mailbox } from "../walk/mailbox.ts";
-import type { Move } from "../walk/moves.ts";
-import type { Walk } from "../walk/walk.ts";
 import { nodesByRole, type Participant } from "./participants.ts";
 
 /** The run that is extended. */

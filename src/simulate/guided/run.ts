@@ -1,11 +1,11 @@
 /** The current run of a campaign. It keeps to the limits, and can return to any state that it has saved. */
 import type { Event } from "../../define/event.ts";
-import type { CheckedWalk, Checkpoint } from "../checked-walk.ts";
+import type { Random } from "../../walk/random.ts";
+import { drawnFrom, type Step } from "../../walk/step.ts";
+import type { Schedule, Walk } from "../../walk/walk.ts";
+import type { CheckedWalk, Checkpoint } from "../checking/checked-walk.ts";
+import type { ModelTime } from "../checking/model-time.ts";
 import { type Heuristics, heuristicsWithout } from "../heuristics.ts";
-import type { ModelTime } from "../model-time.ts";
-import type { Random } from "../random.ts";
-import { drawnFrom, type Step } from "../walk/step.ts";
-import type { Schedule, Walk } from "../walk/walk.ts";
 import type { Kept } from "./corpus.ts";
 import { type Handled, withLastStep } from "./handled.ts";
 import { duplicatedLate } from "./late-duplicates.ts";

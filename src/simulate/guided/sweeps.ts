@@ -2,7 +2,7 @@
  * A *sweep* tries each thing that can happen next at one node. A dangerous state often lasts only until the next
  * message repairs it, so a random continuation seldom does the one thing that exposes it.
  */
-import type { Move } from "../walk/moves.ts";
+import type { Move } from "../../walk/interned-event.ts";
 import type { Propagation } from "./propagation.ts";
 import type { GuidedRun, Saved } from "./run.ts";
 

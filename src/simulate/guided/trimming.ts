@@ -3,8 +3,8 @@
  * is a real run, whose steps are checked and counted.
  */
 import type { TraceStep } from "../../trace/replay.ts";
-import type { Move } from "../walk/moves.ts";
-import type { Schedule } from "../walk/walk.ts";
+import type { Move } from "../../walk/interned-event.ts";
+import type { Schedule } from "../../walk/walk.ts";
 import type { GuidedRun, Saved } from "./run.ts";
 
 /** A step of a run, with the state before it and the deliveries of the messages that it has sent. */

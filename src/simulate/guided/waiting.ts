@@ -4,8 +4,9 @@
  *
  * Only systems with heartbeats wait. In others a timeout is only a step or two away, and waits slow the search.
  */
-import { isInFault } from "../lasting-faults.ts";
-import type { Move } from "../walk/moves.ts";
+
+import type { Move } from "../../walk/interned-event.ts";
+import { isInFault } from "../strategies/lasting-faults.ts";
 import type { Propagation } from "./propagation.ts";
 
 /**

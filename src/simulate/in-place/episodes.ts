@@ -4,8 +4,8 @@
  * each run draws its own probabilities.
  */
 import type { Event } from "../../define/event.ts";
-import type { Random } from "../random.ts";
-import type { Deliveries } from "./deliveries.ts";
+import type { Random } from "../../walk/random.ts";
+import type { Deliveries } from "./delivery-policy.ts";
 import type { Packet } from "./packets.ts";
 import { majorityOf, Quorum } from "./quorum.ts";
 import type { InPlaceRun, OwnEvent } from "./run.ts";

@@ -1,9 +1,9 @@
 /** The state of a node in an in-place run. Its reducers change one ordinary object, without a draft or a proxy. */
 import type { MutableState } from "../../define/system.ts";
 import type { Value } from "../../values/value.ts";
-import { areSame } from "../walk/atoms.ts";
-import { NOTHING } from "../walk/step.ts";
-import { frozenCopyOf, type Image, imageOfCopy, isIntact, isSamePart, refreshed } from "./image.ts";
+import { NOTHING } from "../../walk/step.ts";
+import { areSame } from "../../walk/value-interner.ts";
+import { frozenCopyOf, type Image, imageOfCopy, isIntact, isSamePart, refreshed } from "./snapshot.ts";
 
 export class LiveNode implements MutableState {
   /** The state after the last step. */

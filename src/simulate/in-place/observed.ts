@@ -3,7 +3,7 @@
  * may rely on that. Most have no such parts, so their values are kept as they are.
  */
 import type { Value } from "../../values/value.ts";
-import { Atoms } from "../walk/atoms.ts";
+import { Atoms } from "../../walk/value-interner.ts";
 
 type Fields = Readonly<Record<string, Value>>;
 

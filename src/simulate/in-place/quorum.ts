@@ -1,7 +1,7 @@
 /** The nodes that can reach each other for a while. As in a partition, the messages of the others are held back. */
 import { memoised } from "../../base/memo.ts";
 import { type Address, roleOf } from "../../define/event.ts";
-import type { Random } from "../random.ts";
+import type { Random } from "../../walk/random.ts";
 
 export const majorityOf = (nodes: number): number => (nodes >> 1) + 1;
 

@@ -18,15 +18,15 @@ import {
 import { isRecord } from "../../define/views.ts";
 import { startOf } from "../../trace/interpret.ts";
 import { sameValue, type Value } from "../../values/value.ts";
-import { drawnOutcome } from "../drawn-outcome.ts";
-import type { Random } from "../random.ts";
-import { addressesIn } from "../walk/moves.ts";
-import type { Schedule } from "../walk/walk.ts";
-import { type Image, valueOfPart } from "./image.ts";
+import { drawnOutcome } from "../../walk/drawn-outcome.ts";
+import { addressesIn } from "../../walk/interned-event.ts";
+import type { Random } from "../../walk/random.ts";
+import type { Schedule } from "../../walk/walk.ts";
 import { LiveNode } from "./live-node.ts";
 import { type End, Monitor } from "./monitor.ts";
 import { ObservedValues } from "./observed.ts";
 import { inboxOf, Packet } from "./packets.ts";
+import { type Image, valueOfPart } from "./snapshot.ts";
 
 /** A timer, an action or a fault of a node. */
 export interface OwnEvent {

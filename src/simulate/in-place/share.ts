@@ -5,8 +5,8 @@
  * must not steer a run.
  */
 import { combined } from "../../base/hash.ts";
-import type { Atom } from "../walk/atom.ts";
-import type { Walk } from "../walk/walk.ts";
+import type { Atom } from "../../walk/interned-value.ts";
+import type { Walk } from "../../walk/walk.ts";
 
 /** The base-2 logarithm of the number of hashes that are remembered. */
 const REMEMBERED = 15;

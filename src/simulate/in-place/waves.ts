@@ -4,8 +4,8 @@
  */
 import { roleOf } from "../../define/event.ts";
 import { sortOf } from "../../engine/traits.ts";
-import type { Random } from "../random.ts";
-import type { Deliveries } from "./deliveries.ts";
+import type { Random } from "../../walk/random.ts";
+import type { Deliveries } from "./delivery-policy.ts";
 import type { Packet } from "./packets.ts";
 import { groupedBy, majorityOf, Quorum } from "./quorum.ts";
 import type { InPlaceRun, OwnEvent } from "./run.ts";

@@ -3,8 +3,8 @@ import { requireFixed } from "../../define/instances.ts";
 import { type Checkable, isModel, isSystem, requireCheckable } from "../../define/model.ts";
 import { suggestion } from "../../define/names.ts";
 import { SynodError } from "../../errors.ts";
-import { requireSeed } from "../../simulate/random.ts";
 import { type Kind, requireKind } from "../../values/value.ts";
+import { requireSeed } from "../../walk/random.ts";
 import type { ConformanceOptions, Implementation } from "./implementation.ts";
 
 type Kinds = Readonly<Record<string, Kind>>;

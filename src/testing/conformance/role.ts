@@ -7,10 +7,10 @@ import { suggestion } from "../../define/names.ts";
 import type { Inbox } from "../../define/network.ts";
 import { askingForOutcome, type System } from "../../define/system.ts";
 import { SynodError } from "../../errors.ts";
-import type { Cell, Cells } from "../../simulate/walk/step.ts";
 import { describeEvent } from "../../trace/describe.ts";
 import type { Addressed } from "../../trace/interpret.ts";
 import { messagesSentBy } from "../../trace/sent.ts";
+import type { Cell, Cells } from "../../walk/step.ts";
 
 export interface RoleNode {
   readonly address: Address;

@@ -2,7 +2,7 @@
 import { check } from "synod";
 import { expect } from "vitest";
 import type { PropertyResult } from "../../../src/analysis/result.ts";
-import { Random } from "../../../src/simulate/random.ts";
+import { Random } from "../../../src/walk/random.ts";
 import { isKept, shortestBreak } from "../../oracle/liveness.ts";
 import { type Arrow, FAIRNESS, type Fairness, type Graph, modelOf } from "./graphs.ts";
 

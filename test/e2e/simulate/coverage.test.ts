@@ -8,7 +8,7 @@ import { twoPhaseCommit } from "../../../models/two-phase-commit/index.ts";
 import { phaseIn } from "../../../src/engine/traits.ts";
 import { PAGE } from "../../../src/report/parts/layout.ts";
 import { coverageLines, coverageSvg } from "../../../src/report/runs-covered.ts";
-import { CoverageTally } from "../../../src/simulate/coverage.ts";
+import { CoverageTally } from "../../../src/simulate/results/coverage.ts";
 import { lock } from "../../fixtures/lock.ts";
 import type { Value } from "../../steps.ts";
 

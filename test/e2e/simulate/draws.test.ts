@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { always, check, schedules, shrink, simulate, violation } from "synod";
 import { expect, test } from "vitest";
 import { drawnText, neverDrawnText } from "../../../src/report/draws.ts";
-import { merged } from "../../../src/simulate/conclusion.ts";
+import { merged } from "../../../src/simulate/results/conclusion.ts";
 import { tallies, talliesWith } from "../../fixtures/tallies.ts";
 
 const LOWEST = { nodes: 2, most: 3, carries: true, fault: "violates" };

@@ -1,12 +1,12 @@
 // Random runs of models with choices, disks, time, pauses, partitions and connection resets.
 import { actorSystem, bag, check, defineNode, eventually, simulate } from "synod";
 import { describe, expect, test } from "vitest";
-import { CheckedWalk } from "../../../src/simulate/checked-walk.ts";
+import { CheckedWalk } from "../../../src/simulate/checking/checked-walk.ts";
 import { duplicatedLate } from "../../../src/simulate/guided/late-duplicates.ts";
-import { Random } from "../../../src/simulate/random.ts";
 import { Runner } from "../../../src/simulate/runner.ts";
-import { GUIDED, STRATEGIES } from "../../../src/simulate/strategies.ts";
-import { scheduleOf } from "../../../src/simulate/walk/walk.ts";
+import { GUIDED, STRATEGIES } from "../../../src/simulate/strategies/strategies.ts";
+import { Random } from "../../../src/walk/random.ts";
+import { scheduleOf } from "../../../src/walk/walk.ts";
 import { sameInAllModes } from "../../differential/random-runs.ts";
 import { dice, earlyAck, heartbeats, lease, modelOf, numbered, takeover } from "../../simulate/faulty-models.ts";
 

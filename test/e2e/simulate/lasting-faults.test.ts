@@ -15,8 +15,8 @@ import {
 } from "synod";
 import { describe, expect, test } from "vitest";
 import { Runner, resolved } from "../../../src/simulate/runner.ts";
-import { valuesOf } from "../../../src/simulate/walk/step.ts";
 import { replay } from "../../../src/trace/replay.ts";
+import { valuesOf } from "../../../src/walk/step.ts";
 import { expectSchedulesToFind } from "../../simulate/default-schedules.ts";
 import { modelOf } from "../../simulate/faulty-models.ts";
 

@@ -1,0 +1,244 @@
+/**
+ * The timers of a synchronous run. They keep to `after` and `resetTimer`, whether or not the checked system has `time`.
+ * The *period* is the longest duration that any of them has had. A timer without one takes half to all of a period.
+ */
+import type { AnyNode } from "../actors/actors.ts";
+import { memoised } from "../base/memo.ts";
+import { latestOf, timerClock, type Zone } from "../define/clocks.ts";
+import { type Range, SCALE, UNBOUNDED } from "../define/durations.ts";
+import { type Address, numberOf } from "../define/event.ts";
+import { SynodError } from "../errors.ts";
+import { callUserCode } from "../values/purity/call.ts";
+import type { Move } from "../walk/interned-event.ts";
+import type { Random } from "../walk/random.ts";
+import type { Cell, Cells, Step } from "../walk/step.ts";
+import type { Cluster, LiveGroup, Survivors } from "./cluster.ts";
+import type { Moment } from "./run-state.ts";
+
+/** A fair timer that is enabled. */
+interface Timer {
+  readonly move: Move;
+  readonly name: string;
+  readonly group: LiveGroup;
+  readonly duration: Range | undefined;
+}
+
+/** A timer that is running, with the earliest time at which it could fire, and the time at which it will. */
+interface Running {
+  readonly timer: Timer;
+  earliest: number;
+  due: number;
+  readonly slack: number;
+}
+
+/** The time, and for each running timer an object that is replaced whenever it starts again. */
+export interface Reading {
+  readonly now: number;
+  readonly starts: ReadonlyMap<Move, object>;
+}
+
+export interface Timing {
+  /** The remaining times of the timers in the first state. Without it, they start afresh. */
+  readonly zone?: Zone | undefined;
+  /** A limit on all durations, with which a timer that backs off gets its turns sooner. */
+  readonly cap?: number | undefined;
+}
+
+/** A few more doublings of such a duration are still finite. */
+const LONGEST = 1e100;
+
+/** The timers of a group in each state of its node. */
+const enabledTimers = new WeakMap<LiveGroup, Map<Cell, readonly Timer[]>>();
+
+export class Clocks {
+  /** The time in periods. Each stretch counts by the period at that time, so timeouts may grow without end. */
+  periods = 0;
+  /** The same, if each timer had kept the first duration that it had in this run. */
+  periodsWithoutBackoff = 0;
+  /** The longest of those first durations. */
+  longestAtFirst = 0;
+  /** Whether the random duration of a timer may have mattered, because it has fired. */
+  hasDrawn = false;
+  /** The number of times that a timer was stopped although it could have fired. */
+  nearMisses = 0;
+  /** It leaves out the skipped time, beside which a short duration would be lost in rounding. */
+  private now = 0;
+  private longest = 0;
+  /** How much later the last timer could have fired. */
+  private slack = 0;
+  private readonly cap: number;
+  private readonly started = new Set<Move>();
+  private readonly cluster: Cluster;
+  private readonly groups: readonly LiveGroup[];
+  private readonly random: Random;
+  private readonly running = new Map<Move, Running>();
+  /** For each timer, the time in periods since which it has always been reset or stopped before it could fire. */
+  private readonly postponedSince = new Map<Move, number>();
+
+  constructor(
+    { cluster, survivors }: { cluster: Cluster; survivors: Survivors },
+    random: Random,
+    { cells }: Moment,
+    { zone, cap = Number.POSITIVE_INFINITY }: Timing,
+  ) {
+    this.cluster = cluster;
+    this.groups = survivors.groups.timeout;
+    this.random = random;
+    this.cap = cap;
+    this.startAll(this.groups.flatMap((group) => this.timersOf(group, cells)));
+    if (zone !== undefined) this.continueFrom(zone);
+  }
+
+  /** The latest times of all the clocks in a zone are possible together. */
+  private continueFrom(zone: Zone): void {
+    for (const running of this.running.values()) {
+      const { group, name } = running.timer;
+      const node = this.cluster.system.components[group.reads[0]!]!.name as Address;
+      const latest = latestOf(zone, timerClock(node, name));
+      if (latest >= UNBOUNDED) continue;
+      running.due = Math.max(0, latest / SCALE);
+      running.earliest = running.due;
+    }
+  }
+
+  get reading(): Reading {
+    return { now: this.now, starts: new Map(this.running) };
+  }
+
+  get isNearOverflow(): boolean {
+    return this.longest > LONGEST;
+  }
+
+  /** Skips the repetitions of a cycle, which restarts the `busy` timers, until one of the others is nearly due. */
+  skip(cycle: number, busy: readonly Move[]): void {
+    const { now } = this;
+    const waiting = [...this.running.values()].filter(({ timer }) => !busy.includes(timer.move));
+    const wait = Math.min(...waiting.map(({ due }) => due - now));
+    if (waiting.length === 0 || cycle <= 0 || wait <= 2 * cycle) return;
+    const rest = cycle + (wait % cycle);
+    const moved = (time: number) => now + rest + (time - now - wait);
+    for (const running of waiting) {
+      running.due = moved(running.due);
+      running.earliest = moved(running.earliest);
+    }
+    this.count(wait - rest);
+  }
+
+  private count(time: number): void {
+    this.periods += time / this.period;
+    this.periodsWithoutBackoff += time / (this.longestAtFirst || this.period);
+  }
+
+  private get period(): number {
+    return this.longest || 1;
+  }
+
+  /** Lets time pass until a timer is due, and returns it with its step. Without a running timer, a period passes. */
+  advance(cells: Cells): { readonly move: Move; readonly step: Step | null } | undefined {
+    let next: Running | undefined;
+    for (const each of this.running.values()) if (next === undefined || each.due < next.due) next = each;
+    const due = next?.due ?? this.now + this.period;
+    this.count(due - this.now);
+    this.now = due;
+    if (next === undefined) return undefined;
+    const { move, group, duration } = next.timer;
+    this.slack = next.slack;
+    this.hasDrawn ||= duration !== undefined && duration[0] < duration[1];
+    const moves = group.steps.movesIn(cells);
+    const step = group.steps.stepOf(cells, moves, moves.indexOf(move));
+    this.stop(next);
+    if (step === null) this.startAll(this.timersOf(group, cells));
+    return { move, step };
+  }
+
+  /** Stops and starts the timers that the last step has affected. */
+  update({ cells, before, taken }: Moment): void {
+    for (const group of this.groups) {
+      const node = group.reads[0]!;
+      const isActor = taken!.move.actor === node;
+      if (!isActor && cells[node] === before!.cells[node]) continue;
+      const enabled = this.timersOf(group, cells);
+      for (const { move, name } of this.timersOf(group, before!.cells)) {
+        const isOver = (isActor && taken!.step.resets?.includes(name)) || !enabled.some((each) => each.move === move);
+        const running = this.running.get(move);
+        if (!isOver || running === undefined) continue;
+        if (running.timer.duration && running.earliest < this.now + this.slack) this.nearMisses++;
+        this.stop(running);
+      }
+      this.startAll(enabled);
+    }
+  }
+
+  /** Returns the timers that have always been reset or stopped in time during the second half of the run. */
+  get postponed(): Move[] {
+    const isOverdue = (move: Move) => (this.running.get(move)?.earliest ?? Number.POSITIVE_INFINITY) <= this.now;
+    return [...this.postponedSince].flatMap(([move, since]) =>
+      since < this.periods / 2 && !isOverdue(move) ? [move] : [],
+    );
+  }
+
+  isRunning(move: Move): boolean {
+    return this.running.has(move);
+  }
+
+  private stop({ timer: { move }, earliest }: Running): void {
+    this.running.delete(move);
+    if (earliest <= this.now) this.postponedSince.delete(move);
+    else if (!this.postponedSince.has(move)) this.postponedSince.set(move, this.periods);
+  }
+
+  private capped(timer: Timer): Timer {
+    const { cap } = this;
+    const { duration } = timer;
+    if (duration === undefined || duration[1] <= cap) return timer;
+    return { ...timer, duration: [(cap * duration[0]) / duration[1], cap] };
+  }
+
+  private startAll(timers: readonly Timer[]): void {
+    const { now, running } = this;
+    const enabled = timers.map((timer) => this.capped(timer));
+    for (const { duration } of enabled) this.longest = Math.max(this.longest, duration?.[1] ?? 0);
+    for (const timer of enabled) {
+      if (running.has(timer.move)) continue;
+      if (!this.started.has(timer.move)) this.longestAtFirst = Math.max(this.longestAtFirst, timer.duration?.[1] ?? 0);
+      this.started.add(timer.move);
+      const [least, most] = timer.duration ?? [this.period / 2, this.period];
+      const due = now + least + this.random.fraction() * (most - least);
+      running.set(timer.move, {
+        timer,
+        earliest: now + (timer.duration?.[0] ?? 0),
+        due,
+        slack: timer.duration ? now + most - due : 0,
+      });
+    }
+  }
+
+  private timersOf(group: LiveGroup, cells: Cells): readonly Timer[] {
+    const node = group.reads[0]!;
+    const known = memoised(enabledTimers, group, () => new Map());
+    return memoised(known, cells[node]!, ({ value }) => {
+      const { name: address, definition } = this.cluster.system.components[node]!;
+      return group.steps.movesIn(cells).flatMap((move): Timer[] => {
+        if (move.event.kind !== "timeout" || move.fairness === undefined) return [];
+        const name = move.event.timer;
+        const what = `${address}: ${name}`;
+        // The timers of sequential code have no definition.
+        const { enabled, after } = (definition as AnyNode).timers?.[name] ?? {};
+        if (enabled && !callUserCode(`${what}: enabled`, () => enabled(value, numberOf(address)))) return [];
+        if (after === undefined) return [{ move, name, group, duration: undefined }];
+        const given = typeof after === "function" ? callUserCode(what, () => after(value, numberOf(address))) : after;
+        return [{ move, name, group, duration: durationOf(`${what}: after`, given) }];
+      });
+    });
+  }
+}
+
+/** A timer without a latest time gets twice its earliest one. Throws SYN006 for an invalid duration. */
+function durationOf(what: string, given: unknown): Range | undefined {
+  const [least, most, ...others]: readonly unknown[] = Array.isArray(given) ? given : [given, given];
+  const areNumbers = typeof least === "number" && typeof most === "number" && others.length === 0;
+  if (!(areNumbers && Number.isFinite(least) && least >= 0 && most >= least && most > 0))
+    throw new SynodError("badDefinition", `${what} is ${String(given)}, not a positive number or [least, most]`);
+  if (Number.isFinite(most)) return [least, most];
+  return least === 0 ? undefined : [least, 2 * least];
+}

@@ -1,0 +1,54 @@
+/** The option `down` of `recovers`: which nodes stay down. */
+import { count } from "../base/numbers.ts";
+import { type Address, numberOf, roleOf } from "../define/event.ts";
+import { requireKnown } from "../define/names.ts";
+import type { System } from "../define/system.ts";
+import { SynodError } from "../errors.ts";
+import { addressesIn } from "../walk/interned-event.ts";
+
+/** Any minority of the nodes of a role, or any of them up to a number. */
+export type AnyNodes = { readonly minorityOf: string } | { readonly atMost: number; readonly of: string };
+
+/** Each set costs a run from every state. This allows the minorities of nine nodes. */
+const MOST_SETS = 256;
+
+/** Throws SYN006 unless the object has one of the two forms. */
+export function requireAnyNodes(what: string, given: Readonly<Record<string, unknown>>): void {
+  const { minorityOf, atMost, of } = given;
+  const fields = Object.keys(given).length;
+  if (fields === 1 && typeof minorityOf === "string") return;
+  if (fields === 2 && typeof of === "string" && Number.isInteger(atMost) && (atMost as number) >= 0) return;
+  throw new SynodError("badDefinition", `${what} does not say which nodes may stay down`, {
+    hint: 'Write { minorityOf: "server" }, { atMost: 1, of: "server" } or ["server 0"].',
+  });
+}
+
+export const anyNodesText = (nodes: AnyNodes): string =>
+  "minorityOf" in nodes
+    ? `any minority of the ${nodes.minorityOf} nodes`
+    : `up to ${nodes.atMost} of the ${nodes.of} nodes`;
+
+/** Returns all the sets of nodes that may stay down, smallest first. Throws SYN006 for an unknown role. */
+export function setsOf(property: string, nodes: AnyNodes, system: System<unknown>): (readonly Address[])[] {
+  const all = addressesIn(system);
+  const role = "minorityOf" in nodes ? nodes.minorityOf : nodes.of;
+  requireKnown(`property ${property}: down names the role`, role, [...new Set(all.map(roleOf))]);
+  const members = all.filter((node) => roleOf(node) === role);
+  const most = "minorityOf" in nodes ? Math.floor((members.length - 1) / 2) : nodes.atMost;
+  const sets: (readonly Address[])[] = [[]];
+  // This is a worklist: the loop appends to the array as it iterates.
+  for (const set of sets) {
+    if (set.length === most) break;
+    const later = members.filter((node) => set.every((other) => numberOf(other) < numberOf(node)));
+    sets.push(...later.map((node) => [...set, node]));
+    if (sets.length > MOST_SETS)
+      throw new SynodError(
+        "badDefinition",
+        `property ${property}: down allows over ${count(MOST_SETS)} sets of nodes`,
+        {
+          hint: "Use fewer nodes, or a function that picks one set in each state.",
+        },
+      );
+  }
+  return sets;
+}

@@ -1,0 +1,278 @@
+/** `recovers`: the invariant that the synchronous run from a state reaches a goal. */
+
+import { originOf } from "../actors/actors.ts";
+import { memoised } from "../base/memo.ts";
+import { callersOf } from "../base/site.ts";
+import { warning } from "../base/warning.ts";
+import { currentTally, noteCutOff } from "../define/continuations.ts";
+import { noteCreated } from "../define/created.ts";
+import { missingIn } from "../define/evaluate.ts";
+import type { Address } from "../define/event.ts";
+import { type About, type Evidence, evidenceMade, type Finding, setEvidenceMade } from "../define/evidence.ts";
+import { validateFields } from "../define/fields.ts";
+import { requireForm } from "../define/form.ts";
+import { isSystem } from "../define/model.ts";
+import { requireKnown } from "../define/names.ts";
+import type { Always, Recovery } from "../define/property.ts";
+import { type Component, type System, zoneComponentOf } from "../define/system.ts";
+import { SynodError } from "../errors.ts";
+import { isKind, requireKind } from "../values/value.ts";
+import { type Outcome, Trial } from "./attempt.ts";
+import { Cluster } from "./cluster.ts";
+import { type Continuation, continuing, type Setup, type Start } from "./continuation.ts";
+import { type AnyNodes, anyNodesText, requireAnyNodes, setsOf } from "./down.ts";
+import { asBoolean, goalIn } from "./goal.ts";
+import { explain } from "./stuck.ts";
+import { WITHIN } from "./synchronous-run.ts";
+
+/** Options for `recovers`. */
+export interface AboutRecovery<View> extends About {
+  /** The deadline, as a multiple of the longest timeout that is started. The default is 20, and the limit 10,000. */
+  readonly within?: number;
+  /** A system with the same nodes and observers, but larger bounds, in which the run takes place. */
+  readonly system?: System<unknown>;
+  /**
+   * The nodes that stay down: any minority of a role, any of its nodes up to a number, an array, or a function that
+   * picks them in the state in which the faults stop. The first two try every such set, including the empty one, and
+   * allow 256 sets. Earlier messages of these nodes still arrive. The goal sees them in their initial states, and gets
+   * their addresses as its second argument.
+   */
+  readonly down?: AnyNodes | readonly Address[] | ((view: View) => readonly Address[]);
+  /** Loses the messages that a node ignores. A network that keeps them can hide a missing retransmission. */
+  readonly noop?: "consume";
+  /** Loses the messages that are in flight when the faults stop, so that a missing retry needs no unlucky loss. */
+  readonly inFlight?: "lost";
+  /** Explains a state that lacks the goal, such as which node is waiting and for what. */
+  readonly missing?: (view: View, down: readonly Address[]) => Finding;
+}
+
+const MOST_PERIODS = 10_000;
+
+/**
+ * Requires that from any state, once the faults stop, the goal is reached. It need not stay true.
+ *
+ * This tries one schedule from a state. Links heal, unless the partition has `heals: false`, and the timeout budget is
+ * lifted. Messages arrive at once, but those that a `set` network already holds count as lost. Timers keep to `after`
+ * and `resetTimer`, even without `time`. One without `after` takes half to all of the longest timeout. Only fair timers
+ * and actions run, and choices are drawn at random. A search does this from every state, and random runs from a sample.
+ *
+ * A run that misses the goal is repeated with other random numbers if it has drawn any, and in a system with `time`
+ * also with the time that its timers had left, since they first start afresh.
+ *
+ * The property is undecided if the run reaches a bound, takes over 100,000 steps in one timeout or a million in all, or
+ * floods a node with over 3,000 messages. After the default deadline, that counts as a missed deadline instead. It is
+ * vacuous if the goal is true in every state. It needs an `actorSystem`.
+ *
+ * @example
+ * recovers("answered", ({ nodes }) => nodes.client.every(({ pending }) => pending.length === 0));
+ */
+export function recovers<View>(
+  name: string,
+  goal: (view: View, down: readonly Address[]) => boolean,
+  options: AboutRecovery<View> = {},
+): Always<View> {
+  requireForm("recovers(name, (state) => boolean)", [name, goal], ["a string", "a function"]);
+  const warnings = validateOptions(name, options);
+  const { about = "", source = "", mayBeEmpty, noop, inFlight } = options;
+  const given = options.down || [];
+  const [anyNodes, down] = isAnyNodes(given) ? [given, []] : [undefined, given];
+  const settings = {
+    name,
+    within: options.within ?? WITHIN,
+    system: options.system || undefined,
+    noop,
+    inFlight,
+    anyNodes,
+  };
+  const recovery: Recovery<View> = {
+    goal,
+    down: typeof down === "function" ? down : () => down,
+    missing: options.missing ?? (() => undefined),
+    downText: downText(given),
+    hasSeveralSets: anyNodes !== undefined,
+    ...(anyNodes && "minorityOf" in anyNodes && { minorityOf: anyNodes.minorityOf }),
+    checkOf: (ofState) => checkOf(settings, ofState),
+  };
+  const described = {
+    name,
+    about,
+    source,
+    warnings,
+    ...(mayBeEmpty && { mayBeEmpty }),
+    definedAt: callersOf(recovers),
+  };
+  return noteCreated({ kind: "always", ...described, recovery, check: recovery.checkOf(recovery) });
+}
+
+const isAnyNodes = (down: unknown): down is AnyNodes => typeof down !== "function" && isKind(down, "an object");
+
+function downText<View>(down: NonNullable<AboutRecovery<View>["down"]>): string {
+  if (typeof down === "function") return "the picked nodes";
+  return isAnyNodes(down) ? anyNodesText(down) : down.join(", ");
+}
+
+function validateOptions<View>(name: string, options: AboutRecovery<View>): string[] {
+  const what = `the options argument of property ${name}`;
+  const warnings = validateFields(what, options, {
+    optional: {
+      within: "a number",
+      system: "an object",
+      noop: "a string",
+      inFlight: "a string",
+      down: "a value",
+      missing: "a function",
+      mayBeEmpty: "a list",
+    },
+    harmless: ["about", "source"],
+  });
+  const { system, down } = options;
+  const within = options.within ?? WITHIN;
+  if (!Number.isInteger(within) || within < 1 || within > MOST_PERIODS)
+    throw new SynodError("badDefinition", `${what}: within is ${within}, not an integer from 1 to 10,000`, {
+      hint: "It is a multiple of the longest timeout, and not a duration.",
+    });
+  if (system && !(isSystem(system) && system.synchronous))
+    throw new SynodError("badDefinition", `${what}: system is not the result of actorSystem`);
+  if (isAnyNodes(down)) requireAnyNodes(`${what}: down`, down);
+  else if (down !== undefined && typeof down !== "function") requireKind(`${what}: down`, down, "a list");
+  if (options.noop) requireKnown(`${what}: noop is`, options.noop, ["consume"]);
+  if (options.inFlight) requireKnown(`${what}: inFlight is`, options.inFlight, ["lost"]);
+  return warnings;
+}
+
+interface Settings {
+  readonly name: string;
+  readonly within: number;
+  readonly system: System<unknown> | undefined;
+  readonly noop: "consume" | undefined;
+  readonly inFlight: "lost" | undefined;
+  readonly anyNodes: AnyNodes | undefined;
+}
+
+/** A run that has not reached the goal. It is no violation if it was cut off. */
+interface Miss {
+  readonly evidence: Evidence;
+  readonly cutOff: string | undefined;
+}
+
+const UNEXPLAINED: Evidence = { message: "the fault-free run from here does not reach the goal", details: {} };
+
+function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: State) => Finding {
+  const { name, anyNodes } = settings;
+  const continueFrom = continuing<State, Outcome>((source) => setupFor(settings, source));
+  const knownSets = new WeakMap<System<unknown>, (readonly Address[])[]>();
+
+  function setsIn(state: State): (readonly Address[])[] {
+    if (anyNodes !== undefined)
+      return memoised(knownSets, originOf(state).system, (system) => setsOf(name, anyNodes, system));
+    const down = recovery.down(state);
+    requireKind(`property ${name}: the result of down`, down, "a list");
+    return [down];
+  }
+
+  function worstMissFrom(state: State): Miss | undefined {
+    let undecided: Miss | undefined;
+    const sets = setsIn(state);
+    if (anyNodes !== undefined && "minorityOf" in anyNodes && sets.length === 1)
+      currentTally().warnings.add(onEmptyMinority(name));
+    const { pick } = currentTally();
+    for (const down of pick === undefined ? sets : [sets[pick % sets.length]!]) {
+      // The checked state tracks its reads, which lets states share this answer, and exposes a misspelt field.
+      if (down.length === 0 && asBoolean(name, recovery.goal(state, down))) continue;
+      const miss = continueFrom(state, down, (each) => missFrom(each, settings, recovery, down));
+      if (miss !== undefined && miss.cutOff === undefined) return miss;
+      undecided ??= miss;
+    }
+    return undecided;
+  }
+
+  return (state) => {
+    // A goal may compare a violation with undefined, which does not lose it.
+    const made = evidenceMade();
+    const miss = worstMissFrom(state);
+    setEvidenceMade(made);
+    noteCutOff(miss?.cutOff);
+    return miss?.evidence;
+  };
+}
+
+function missFrom<State>(
+  continuation: Continuation<State, Outcome>,
+  { name, within }: Settings,
+  recovery: Recovery<State>,
+  down: readonly Address[],
+): Miss | undefined {
+  const goal = goalIn(continuation, name, recovery, down);
+  if (goal.isMet(continuation.start)) return undefined;
+  const trial = new Trial(continuation, goal, within);
+  const outcome = trial.outcome();
+  const tally = currentTally();
+  tally.hasWaited ||= outcome.result === "reached" || !goal.seemsMet(continuation.start);
+  tally.steps += outcome.steps;
+  if (outcome.result === "reached") return undefined;
+  if (outcome.result === "through a down node") {
+    tally.warnings.add(onDownNode(name));
+    return undefined;
+  }
+  const isUndecided = outcome.result === "undecided";
+  const cutOff = isUndecided ? outcome.cutOff : undefined;
+  if (!tally.needsEvidence) return { evidence: UNEXPLAINED, cutOff };
+
+  const run = trial.missedRun();
+  const missing = (state: State) => recovery.missing(state, down);
+  const reason = missingIn({ name, missing }, continuation.stateAt(run.moment));
+  const miss = { run, isGoal: goal.isMet, within, down, isUndecided };
+  const { problem, isStuckForGood, stem, sections } = explain(miss, reason?.message);
+  const evidence = {
+    message: reason === undefined ? problem : `${problem}: ${reason.message}`,
+    details: {
+      ...reason?.details,
+      isStuckForGood,
+      ...(down.length > 0 && { down }),
+      ...(stem && { stem }),
+      continuation: sections,
+    },
+  };
+  return { evidence, cutOff };
+}
+
+const onEmptyMinority = (name: string) =>
+  warning(
+    "ineffective-option",
+    ["down", name],
+    `no node is down in ${name}, since a minority needs at least three nodes`,
+  );
+
+const onDownNode = (name: string) =>
+  warning(
+    "goal-needs-down-node",
+    [name],
+    `the goal of ${name} is met only through the initial state of a node that is down; skip the nodes in its second argument`,
+  );
+
+function setupFor<State>({ name, system: larger, noop, inFlight }: Settings, source: System<unknown>): Setup<State> {
+  const links = source.components.some(({ isPermanent }) => isPermanent) ? "stay cut" : "heal";
+  const base = larger ?? source;
+  const system = (noop ? base.fresh("uncached", noop) : base).synchronous!(links) as System<State>;
+  if (visibleNames(system) !== visibleNames(source))
+    throw new SynodError("badDefinition", `the \`system\` of ${name} has other nodes or observers than the model`, {
+      hint: "It may differ only in its bounds and in what its handlers do.",
+    });
+  const startOf = (component: Component): Start => {
+    const own = source.components.findIndex((each) => each.name === component.name);
+    if (component.isBudget) return "initial";
+    const { isSet, inboxOf } = source.components[own]!;
+    return isSet || (inFlight && inboxOf !== undefined) ? "empty" : own;
+  };
+  const zone = zoneComponentOf(source);
+  return {
+    cluster: new Cluster(system, "are lost"),
+    starts: system.components.map(startOf),
+    ...(zone >= 0 && { zone }),
+  };
+}
+
+function visibleNames({ components }: System<unknown>): string {
+  const visible = components.filter(({ isBudget, internal }) => !isBudget && internal === undefined);
+  return JSON.stringify(visible.map(({ name }) => name).sort());
+}

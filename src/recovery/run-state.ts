@@ -1,0 +1,57 @@
+/** The states of a fault-free run. Each knows the step that has led to it. */
+import type { Move } from "../walk/interned-event.ts";
+import { type Cell, type Cells, fingerprintOf, isSameState, type Step } from "../walk/step.ts";
+
+/** A move with its step, or with one outcome of that step. */
+export interface Enabled {
+  readonly move: Move;
+  readonly step: Step;
+}
+
+export interface Moment {
+  /** The cells of the observers are not up to date. */
+  readonly cells: Cells;
+  /** Both are undefined at the start of the run. */
+  readonly before: Moment | undefined;
+  readonly taken: Enabled | undefined;
+  readonly depth: number;
+  /** The observers whose value at this moment is known, by component. */
+  observed: Map<number, Cell> | undefined;
+}
+
+/** Returns the moments after `first`, up to and including `last`. */
+export function momentsBetween(first: Moment, last: Moment): Moment[] {
+  const moments: Moment[] = [];
+  for (let each = last; each !== first; each = each.before!) moments.push(each);
+  return moments.reverse();
+}
+
+/** Returns the value of an observer. `atStart` supplies it for the first moment of the run. */
+export function observerAt(moment: Moment, component: number, atStart: () => Cell): Cell {
+  let known = moment;
+  while (known.before !== undefined && !known.observed?.has(component)) known = known.before;
+  let cell = known.observed?.get(component) ?? atStart();
+  for (const { taken } of momentsBetween(known, moment))
+    for (const change of taken!.step.changes) if (change.component === component) cell = change.applyTo(cell);
+  moment.observed ??= new Map();
+  moment.observed.set(component, cell);
+  return cell;
+}
+
+/** A map whose keys are states. Fingerprints alone would not do, since a collision could change a verdict. */
+export class StateMap<Value> {
+  size = 0;
+  private readonly entries = new Map<number, { readonly cells: Cells; readonly value: Value }[]>();
+
+  /** Returns the value for a state, after adding it if there is none. */
+  ensure(cells: Cells, create: () => Value): Value {
+    const fingerprint = fingerprintOf(cells);
+    const alike = this.entries.get(fingerprint) ?? [];
+    const known = alike.find((entry) => isSameState(entry.cells, cells));
+    if (known !== undefined) return known.value;
+    const value = create();
+    this.entries.set(fingerprint, [...alike, { cells, value }]);
+    this.size++;
+    return value;
+  }
+}

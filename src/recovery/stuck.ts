@@ -1,0 +1,125 @@
+/** Explains a synchronous run that has missed its goal. */
+import { memoised } from "../base/memo.ts";
+import { count } from "../base/numbers.ts";
+import type { Address, Event } from "../define/event.ts";
+import type { Section } from "../define/evidence.ts";
+import { shownEvent, shownIfPossible } from "../define/shown.ts";
+import { describeEvent } from "../trace/describe.ts";
+import { canonicalText, type Value } from "../values/value.ts";
+import { Mailbox } from "../walk/mailbox.ts";
+import type { Continuation } from "./continuation.ts";
+import { finalNodes } from "./final-nodes.ts";
+import { type Enabled, type Moment, momentsBetween } from "./run-state.ts";
+import { stemOf } from "./stem.ts";
+import { isFair, prospectOf } from "./stuck-proof.ts";
+import type { SynchronousRun } from "./synchronous-run.ts";
+
+/** The steps of this many last periods are shown. Every timer that is not reset fires within them. */
+const SHOWN_PERIODS = 3;
+
+export interface MissedRun<State> {
+  readonly run: SynchronousRun<State>;
+  readonly isGoal: (moment: Moment) => boolean;
+  readonly within: number;
+  readonly down: readonly Address[];
+  readonly isUndecided: boolean;
+}
+
+export interface Explained {
+  readonly problem: string;
+  readonly isStuckForGood: boolean;
+  readonly stem: Section | undefined;
+  readonly sections: readonly Section[];
+}
+
+/** `reason` is the message of the option `missing`. */
+export function explain<State>(miss: MissedRun<State>, reason: string | undefined): Explained {
+  const { run, isGoal, down, isUndecided } = miss;
+  const { continuation, moment, clocks } = run;
+  const isStuckForGood = !isUndecided && prospectOf(run, isGoal) === "stuck for good";
+  const textOf = ({ event }: { readonly event: Event }) =>
+    describeEvent(shownEvent(event, continuation.cluster.system.show));
+  const own = [...continuation.enabledIn(moment, "act"), ...continuation.enabledIn(moment, "timeout")];
+  const unfair = own.filter((each) => !isFair(each)).map(({ move }) => textOf(move));
+  const postponed = clocks!.postponed.filter((move) => clocks!.isRunning(move)).map(textOf);
+  const notes = [
+    [
+      "lost",
+      continuation.starts.includes("empty") ? ["all earlier messages, as `inFlight` or a set network allows"] : [],
+    ],
+    ["always reset in time", postponed.sort()],
+    ["in flight, but ignored", run.isQuiescent ? messageTypesIn(run) : []],
+    ["enabled, but not fair", unfair],
+  ] as const;
+  const isDead = isStuckForGood && run.isQuiescent && !own.some(isFair);
+  const loopStart = isDead ? moment : (run.periodStarts.at(-SHOWN_PERIODS) ?? run.first);
+  const loop = momentsBetween(loopStart, moment);
+  const last = withJoinedSenders(withBroadcasts(distinctSteps(loop))).map(textOf);
+  const title = isDead
+    ? "no fair step is enabled"
+    : `without further faults, these steps ${isStuckForGood ? "repeat forever" : "come last"}:`;
+  const problem = isStuckForGood ? "stuck for good, although the faults are over" : problemOf(miss);
+  return {
+    problem: down.length === 0 ? problem : `with ${down.join(" and ")} down, ${problem}`,
+    isStuckForGood,
+    stem: stemOf(momentsBetween(continuation.start, loopStart), loop, textOf),
+    sections: [
+      ...(isUndecided && last.length === 0 ? [] : [{ title, lines: last }]),
+      ...notes.flatMap(([note, all]) => (all.length === 0 ? [] : [{ title: `${note}: ${all.join(", ")}`, lines: [] }])),
+      finalNodes(shownStates(continuation, moment), reason),
+    ],
+  };
+}
+
+function problemOf<State>({ run, within, isUndecided }: MissedRun<State>): string {
+  if (isUndecided) return "the fault-free run from here is cut off before it reaches the goal";
+  const periods = run.cutOff === undefined ? within : Math.floor(run.completePeriods);
+  const unit = run.discountsBackoff ? "the longest timeout before its backoff" : "the longest timeout";
+  const remedy = run.cutOff === undefined ? "the option `within` raises this limit" : `after that, ${run.cutOff}`;
+  return `no recovery within ${count(periods)} times ${unit} (${remedy})`;
+}
+
+function messageTypesIn<State>({ moment, continuation }: SynchronousRun<State>): string[] {
+  const cells = moment.cells.filter((_, component) => continuation.survivors.isUp[component]);
+  const types = cells.flatMap((cell) => (cell instanceof Mailbox ? cell.deliverable.map(({ sort }) => sort) : []));
+  return [...new Set(types)].sort();
+}
+
+/** Returns one step for each timer, action, and type of message on a link. */
+function distinctSteps(moments: readonly Moment[]): Enabled[] {
+  const kindOf = ({ sort, sender, actor }: Enabled["move"]) => `${sort} ${sender} ${actor}`;
+  const distinct = new Map<string, Enabled>();
+  for (const { taken } of moments) memoised(distinct, kindOf(taken!.move), () => taken!);
+  return [...distinct.values()];
+}
+
+/** Joins the deliveries of one message into one event, which names all receivers. It is only good for display. */
+function withBroadcasts(steps: readonly Enabled[]): { readonly event: Event }[] {
+  const alike = new Map<unknown, Event[]>();
+  for (const { move, step } of steps) {
+    const isMessage = move.event.kind === "deliver" && step.traced === undefined;
+    memoised(alike, isMessage ? move.envelopeAtom : move, () => []).push((step.traced ?? move).event);
+  }
+  return [...alike.values()].map((events) => {
+    const receivers = events.flatMap((event) => ("node" in event ? [event.node] : []));
+    return { event: { ...events[0], node: receivers.sort().join(", ") } as Event };
+  });
+}
+
+/** Likewise joins equal messages from several senders, which makes a different one stand out. */
+function withJoinedSenders(steps: readonly { readonly event: Event }[]): { readonly event: Event }[] {
+  const alike = new Map<string, Event[]>();
+  for (const { event } of steps) memoised(alike, canonicalText({ ...event, from: "" }), () => []).push(event);
+  return [...alike.values()].map((events) => {
+    const senders = events.flatMap((event) => ("from" in event ? [event.from] : []));
+    return { event: { ...events[0], from: senders.sort().join(", ") } as Event };
+  });
+}
+
+/** Returns the states of the nodes that are up. */
+function shownStates<State>({ cluster, survivors }: Continuation<State>, { cells }: Moment): Map<string, Value> {
+  const states = new Map<string, Value>();
+  for (const [at, { name, definition, show }] of cluster.system.components.entries())
+    if (definition !== undefined && survivors.isUp[at]) states.set(name, shownIfPossible(cells[at]!.value, show));
+  return states;
+}

@@ -1,0 +1,237 @@
+/** A walk on which every state, step and run is checked. Strategies and guided runs only choose its steps. */
+
+import { performance } from "node:perf_hooks";
+import { doubtsAbout } from "../../analysis/doubts.ts";
+import { unacceptedStops } from "../../analysis/gaps.ts";
+import { withheldWarnings } from "../../analysis/lost-evidence.ts";
+import { Abandoned, pollingWith } from "../../base/long-work.ts";
+import { memoised } from "../../base/memo.ts";
+import { warning } from "../../base/warning.ts";
+import { WHOLE } from "../../define/evaluate.ts";
+import type { Checkable } from "../../define/model.ts";
+import { type Evaluable, hasSeveralSets, isEvaluable } from "../../define/property.ts";
+import { hasNodes, type StoppedTimer } from "../../define/system.ts";
+import { WalkAudit } from "../../walk/audit.ts";
+import { type Status, WalkEvaluator } from "../../walk/evaluator.ts";
+import type { Step } from "../../walk/step.ts";
+import { valuesOf } from "../../walk/step.ts";
+import { type Adopt, type Position, type Schedule, scheduleOf, Walk } from "../../walk/walk.ts";
+import { type Broken, isRunProperty, RunProgress, type Waits } from "./liveness.ts";
+import { ModelTime } from "./model-time.ts";
+import { RecoverySampler } from "./sampling.ts";
+
+export type Subject<State> = Pick<Checkable<State>, "system" | "properties">;
+
+/** A checked state from which a run can continue. */
+export interface Checkpoint extends Position {
+  readonly waits: Waits;
+  readonly violated: readonly Evaluable<never>[];
+}
+
+export interface Watchers<State> {
+  /** Called with the properties that the run has just violated. Returning true ends the run. */
+  onViolation(broken: readonly Broken<State>[]): boolean;
+  /** Called in every state. */
+  readonly watch?: ((walk: Walk<unknown>) => void) | undefined;
+  /** Called after every step. Returning true abandons the run. */
+  readonly isOver?: (() => boolean) | undefined;
+  /** The same for a long fault-free run, during which it is called only a few times per second. */
+  readonly mustStop?: (() => boolean) | undefined;
+  /** When the thread began its runs, by `performance.now`, if that was before this walk. */
+  readonly since?: number | undefined;
+}
+
+/** Rough costs in microseconds of a step, and of a reducer, a property and an observer or zone that has to run. */
+const STEP = 15;
+const REACTION = 70;
+const EVALUATION = 35;
+const UPDATE = 35;
+/** The action of a transition system takes the place of a reducer, but needs no draft. */
+const ACTION = 20;
+
+/** An unfinished fault-free run casts doubt if it has taken this long, and this share of the time before it. */
+const LONG = { milliseconds: 1000, share: 0.25 };
+const UNFINISHED =
+  "one fault-free run took much of the time without reaching the goal; allow more time, or shorten the longest timeout";
+
+export class CheckedWalk<State> {
+  readonly walk: Walk<State>;
+  readonly evaluator: WalkEvaluator<State>;
+  readonly progress: RunProgress<State>;
+  readonly time: ModelTime;
+  /** The number of steps in all runs. */
+  steps = 0;
+  /** The steps that have changed nothing since the run started or resumed. */
+  stutters = 0;
+  /** Why the run must not go on, if that is so. */
+  end: "violated" | "left" | undefined;
+  /** The invariants and step properties that the current run has violated without ending. */
+  violated: readonly Evaluable<State>[] = [];
+  /** For each `recovers` property, the first run that has left it undecided. */
+  readonly undecided = new Map<Evaluable<State>, Schedule>();
+  private sampler = new RecoverySampler(0);
+  private readonly audit: WalkAudit<State> | undefined;
+  private readonly since: number;
+  private readonly watchers: Watchers<State>;
+
+  /** Leave out the audit only if whatever is found will be confirmed, and the absence of failures claims nothing. */
+  constructor({ system, properties }: Subject<State>, watchers: Watchers<State>, audit: "sampled" | "none") {
+    // A single run cannot decide `possible`, which depends on all continuations.
+    const evaluable = properties.filter(isEvaluable);
+    this.watchers = watchers;
+    this.since = watchers.since ?? performance.now();
+    this.audit = audit === "sampled" ? new WalkAudit(system, evaluable) : undefined;
+    this.walk = new Walk(system.fresh("uncached"), this.audit);
+    this.time = new ModelTime(this.walk);
+    this.evaluator = new WalkEvaluator(this.walk, evaluable, this.audit);
+    this.progress = new RunProgress(this.walk, properties.filter(isRunProperty));
+  }
+
+  /** An estimate of the microseconds spent so far. It is computed from counts, and so is the same on any machine. */
+  get work(): number {
+    const { reactions } = this.walk;
+    const { updates } = this.walk.tables;
+    const { evaluations, workOfContinuations } = this.evaluator;
+    const call = hasNodes(this.walk.system) ? REACTION : ACTION;
+    return STEP * this.steps + call * reactions + EVALUATION * evaluations + UPDATE * updates + workOfContinuations;
+  }
+
+  /** Makes the sample of the next run independent of earlier runs. */
+  beginSample(offset: number): void {
+    this.sampler = new RecoverySampler(offset);
+  }
+
+  /** Evaluates the `recovers` properties in the current state, unless the run has ended. See `Tally` for `pick`. */
+  sample(pick?: number): void {
+    const { evaluator } = this;
+    for (const status of evaluator.recoveries) {
+      const { property, continuations } = status;
+      if (this.end !== undefined || this.violated.includes(property)) continue;
+      const stepsBefore = continuations.steps;
+      continuations.pick = hasSeveralSets(property) ? pick : undefined;
+      const fails = this.failsToRecover(status);
+      if (continuations.undecided !== undefined) memoised(this.undecided, property, () => scheduleOf(this.walk));
+      this.sampler.charge(continuations.steps - stepsBefore);
+      if (!fails) continue;
+      this.violated = [...this.violated, property];
+      if (this.watchers.onViolation([{ property }])) this.end = "violated";
+    }
+  }
+
+  /** Runs an evaluation. Throws `Abandoned` if a limit is reached during its fault-free runs. */
+  withinLimits(evaluate: () => boolean): boolean {
+    const poll = () => {
+      if (this.watchers.mustStop?.()) throw new Abandoned();
+    };
+    return pollingWith(poll, evaluate);
+  }
+
+  private failsToRecover(status: Status<State>): boolean {
+    const startedAt = performance.now();
+    try {
+      return this.withinLimits(() => this.evaluator.failsToRecover(status));
+    } catch (thrown) {
+      if (!(thrown instanceof Abandoned)) throw thrown;
+      this.end = "left";
+      // Running out of time is the normal end of some simulations, and must not hide a run that never recovers.
+      const taken = performance.now() - startedAt;
+      if (taken > Math.max(LONG.milliseconds, LONG.share * (startedAt - this.since)))
+        status.continuations.undecided ??= UNFINISHED;
+      return false;
+    }
+  }
+
+  start(initial: number): void {
+    this.end = undefined;
+    this.stutters = 0;
+    this.violated = [];
+    this.walk.start(initial);
+    this.check();
+  }
+
+  resume(checkpoint: Checkpoint): void {
+    this.end = undefined;
+    this.stutters = 0;
+    this.violated = checkpoint.violated as readonly Evaluable<State>[];
+    this.walk.resume(checkpoint);
+    this.progress.resume(checkpoint.waits);
+  }
+
+  take(group: number, index: number, step?: Step): void {
+    this.walk.take(group, index, step);
+    this.steps++;
+    if (!this.walk.hasChanged) this.stutters++;
+    this.time.look();
+    this.check();
+    if (this.end === undefined && this.watchers.isOver?.()) this.end = "left";
+  }
+
+  private check(): void {
+    const { walk, evaluator, watchers } = this;
+    watchers.watch?.(walk);
+    const violated = evaluator.evaluate(this.violated);
+    const broken = violated.length === 0 ? this.progress.look() : this.lookAfterViolation();
+    if (violated.length > 0) this.violated = [...this.violated, ...violated];
+    for (const property of violated) broken.push({ property });
+    if (broken.length > 0 && watchers.onViolation(broken)) this.end = "violated";
+    if (evaluator.recoveries.length > 0 && this.sampler.picks(walk.last)) this.sample(this.sampler.nextPick());
+  }
+
+  /** Liveness tries the pending steps. One that throws because of the violation must not hide it. */
+  private lookAfterViolation(): Broken<State>[] {
+    try {
+      return this.progress.look();
+    } catch {
+      return [];
+    }
+  }
+
+  /** Resets all properties to undecided. */
+  startAfresh(): void {
+    this.evaluator.startAfresh();
+    this.progress.startAfresh();
+  }
+
+  /** Frees all memoised results. */
+  forget(): Adopt {
+    const adopt = this.walk.forget();
+    this.evaluator.forget();
+    this.progress.forget();
+    return adopt;
+  }
+
+  /** Recomputes a sample of the results of properties. Throws SYN013 if one of them changes. */
+  finishAudit(): void {
+    this.audit?.end();
+    this.audit?.trim();
+  }
+
+  /** Returns the timers that only the timeout budget may have kept from firing, as far as the audit's sample shows. */
+  stoppedTimers(): readonly StoppedTimer[] {
+    const { audit, walk } = this;
+    const last = valuesOf(walk.cells);
+    const valuesHad = (component: number) => [last[component], ...(audit?.valuesHad(component) ?? [])];
+    return walk.system.fresh().stoppedTimers?.(valuesHad) ?? [];
+  }
+
+  /** Returns warnings about likely mistakes in the model that the runs have revealed. */
+  warnings(): readonly string[] {
+    const { audit, walk, evaluator } = this;
+    if (audit === undefined) return [];
+    const { system } = walk;
+    const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided);
+    const properties = [...undecided, ...this.progress.monitors].map(({ property }) => property);
+    const stops = properties.flatMap((property) => unacceptedStops(system, property));
+    const sample = [{ span: WHOLE, ends: [valuesOf(walk.cells)] }];
+    const sampled = properties.map((property) => ({ property, sample }));
+    const all = [
+      ...audit.warnings(),
+      ...(system.warnings?.(audit.valuesHad, false) ?? []),
+      ...doubtsAbout(sampled, { system }),
+      ...withheldWarnings(undecided),
+      ...undecided.flatMap(({ continuations }) => [...continuations.warnings]),
+      ...stops.map((bound) => warning("bound-stops-time", [bound], `the bound ${bound} can stop time for all nodes`)),
+    ];
+    return [...new Set(all)];
+  }
+}

@@ -1,0 +1,299 @@
+/**
+ * Combines the findings of threads or shards into one result and derives the verdict. Each thread or shard runs until
+ * its own first failure. Rounds after the earliest failure are discarded, so the result is the same as if a single
+ * thread had executed all runs in order.
+ */
+
+import { savedAgainst, withUndecidedTraces } from "../../analysis/conclusion.ts";
+import { vacuity } from "../../analysis/idle.ts";
+import { LOST_EVIDENCE } from "../../analysis/lost-evidence.ts";
+import { sum } from "../../base/numbers.ts";
+import { located } from "../../base/site.ts";
+import { labelOf, type NamedWarning } from "../../base/warning.ts";
+import type { Warned } from "../../define/accepted-warnings.ts";
+import { NEVER_WAITED } from "../../define/continuations.ts";
+import type { DrawsResult } from "../../define/draws.ts";
+import { NEVER_TRIGGERED } from "../../define/liveness.ts";
+import type { StoppedTimer } from "../../define/system.ts";
+import type { LimitKind } from "../../engine/limits.ts";
+import type { Retried } from "../../trace/saved.ts";
+import { isRefuted } from "../draws/refuted.ts";
+import { ROUND } from "../runner.ts";
+import { type Defined, type Inventory, unionOf } from "./inventory.ts";
+import { joinedParts, type Part } from "./part.ts";
+import type { RunFailure, SimulatedProperty, SimulationInconclusive, SimulationResult } from "./result.ts";
+import { type Extent, totalOf } from "./result.ts";
+import { addedTallies } from "./tally.ts";
+
+export interface RoundTotals {
+  /** The 0-based index of the round, counted across all shards. */
+  readonly round: number;
+  readonly runs: number;
+  readonly steps: number;
+  /** The number of runs cut off at the depth limit. */
+  readonly cut: number;
+  readonly inPlace: Extent;
+}
+
+type Given = "parameters" | "changed" | "seed" | "strategy" | "shard" | "depth" | "failures" | "engine";
+
+/** The result fields that are not aggregated. `failures` contains the failures of all parts. */
+interface Outline extends Defined, Inventory, Pick<SimulationResult, Given | "seconds" | "memory"> {
+  readonly warned: Warned;
+  readonly hasStoppedTrials: boolean;
+  readonly expected?: string | undefined;
+  readonly startsFrom?: string | undefined;
+  readonly draws?: DrawsResult | undefined;
+  readonly definition?: string | undefined;
+  readonly refuted: readonly string[];
+  readonly stoppedBy: LimitKind | undefined;
+  /** Returns the timers that only the timeout budget may have kept from firing. */
+  readonly stoppedTimers: () => readonly StoppedTimer[];
+}
+
+/** Builds the result and the verdict from the completed rounds. */
+export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts: readonly Part[]): SimulationResult {
+  const { name, parameters, changed, expected, seed, strategy, shard, depth, seconds } = outline;
+  const { warnings, namedWarnings, acceptedWarnings } = outline.warned;
+  const sums = aggregate(outline, totals, joinedParts(parts));
+  const { runs, steps, cut, failures, properties, witnesses, rounds } = sums;
+  const inconclusive = whyInconclusive(outline, sums);
+  const isViolated = failures.length > 0;
+  const notIdle = rounds.actions.filter(({ isIdle, round }) => isIdle && round !== undefined);
+  const result: Omit<SimulationResult, "definedAt"> = {
+    name,
+    parameters,
+    changed,
+    ...(expected !== undefined && { expected }),
+    ...(outline.startsFrom !== undefined && { startsFrom: outline.startsFrom }),
+    verdict: inconclusive !== undefined ? "inconclusive" : isViolated ? "violated" : "no-failure",
+    ...(inconclusive && { inconclusive }),
+    asExpected: inconclusive === undefined && (expected !== undefined || !isViolated),
+    seed,
+    strategy,
+    shard,
+    runs,
+    steps,
+    ...(rounds.inPlace && { inPlace: totalOf(rounds.inPlace) }),
+    ...(outline.hasStoppedTrials && { hasStoppedTrials: true }),
+    depth,
+    cut,
+    ...(outline.draws && { draws: outline.draws }),
+    failures,
+    properties,
+    witnesses,
+    warnings,
+    ...(namedWarnings && { namedWarnings }),
+    ...(acceptedWarnings && { acceptedWarnings }),
+    rounds,
+    engine: outline.engine,
+    seconds,
+    memory: outline.memory,
+    notIdle: notIdle.map((action) => action.name),
+    rate: steps / Math.max(seconds, 1e-6),
+  };
+  return located(result, outline.definedAt);
+}
+
+/** Aggregates the findings up to the first failure that stops the simulation. */
+function aggregate(outline: Outline, totals: readonly RoundTotals[], found: Part) {
+  const { expected, stoppedBy, definition, refuted } = outline;
+  const inOrder = outline.failures.toSorted((a, b) => a.run - b.run);
+  const ending = decisiveFailures(expected, inOrder).at(0);
+  const lastRun = ending?.run ?? Number.POSITIVE_INFINITY;
+  const lastRound = Math.ceil(lastRun / ROUND) - 1;
+  const failureOf = (name: string) =>
+    inOrder.find(({ counterexample, run }) => counterexample.property === name && run <= lastRun);
+  const first = (field: "reached" | "enabled", name: string, last: number) => {
+    const earliest = found[field].get(name);
+    return earliest !== undefined && earliest <= last ? earliest : undefined;
+  };
+
+  const failures = inOrder.filter((failure) => failure === failureOf(failure.counterexample.property));
+  const properties = outline.properties.map(({ name, kind, about, source, isRecovery, down, definedAt }) => {
+    const violated = failureOf(name) !== undefined;
+    const evaluations = found.evaluations.get(name) ?? 0;
+    const times = violated || ending ? undefined : found.goalTimes.get(name);
+    // After a failure, some parts may include runs that are discarded.
+    const isComplete = !ending && !violated && totals.some(({ runs }) => runs > 0);
+    const isEmpty = isComplete && found.empty.has(name);
+    const saysNothing = isComplete ? whyVacuous(name, found) : undefined;
+    const undecided = isComplete ? found.undecided.get(name) : undefined;
+    const undecidedRun = isComplete ? found.undecidedRuns.get(name) : undefined;
+    const tracked = {
+      violated,
+      evaluations,
+      ...(isEmpty && { isEmpty }),
+      ...(isRecovery && { isRecovery }),
+      ...(down && { down }),
+      ...(undecided !== undefined && { undecided }),
+      ...(undecidedRun && { undecidedRun }),
+      ...(saysNothing !== undefined && { saysNothing }),
+      ...(times && { goalTimes: { met: times.met, open: times.open } }),
+    };
+    return located({ name, kind: kind as SimulatedProperty["kind"], about, source, ...tracked }, definedAt);
+  });
+  const witnesses = outline.witnesses.map(({ name, about, definedAt }) => {
+    const run = first("reached", name, lastRun);
+    const times = outline.draws && !ending && { runs: found.timesReached.get(name) ?? 0 };
+    return located({ name, about, ...(run !== undefined && { run }), ...times }, definedAt);
+  });
+  const actions = outline.actions.map(({ name, isIdle }) => {
+    const round = first("enabled", name, lastRound);
+    return { name, isIdle, ...(round !== undefined && { round }) };
+  });
+  const counted = totals.filter(({ round }) => round <= lastRound).sort((a, b) => a.round - b.round);
+  const all = (field: "runs" | "steps" | "cut") => counted.map((round) => round[field]);
+  const inPlace = counted.map((round) => round.inPlace);
+  const rounds = {
+    steps: all("steps"),
+    cut: all("cut"),
+    ...(totalOf(inPlace).runs > 0 && { inPlace }),
+    actions,
+    ...(definition !== undefined && { definition }),
+    ...(refuted.length > 0 && { refuted: refuted.toSorted() }),
+    ...(stoppedBy && { stoppedBy }),
+  };
+  const counts = { runs: sum(all("runs")), steps: sum(rounds.steps), cut: sum(rounds.cut) };
+  return { ...counts, failures, properties, witnesses, rounds };
+}
+
+const NEVER_DRAWN = "no draw had this property";
+
+function whyVacuous(name: string, { evaluations, losing, neverWaiting, untriggered }: Part): string | undefined {
+  if (!evaluations.has(name)) return NEVER_DRAWN;
+  if (losing.has(name)) return LOST_EVIDENCE;
+  if (neverWaiting.has(name)) return NEVER_WAITED;
+  return untriggered.has(name) ? NEVER_TRIGGERED : undefined;
+}
+
+/** Returns the failures that stop a simulation: those of the expected property, or all if none is expected. */
+function decisiveFailures(expected: string | undefined, failures: readonly RunFailure[]): readonly RunFailure[] {
+  return failures.filter(({ counterexample }) => counterexample.property === (expected ?? counterexample.property));
+}
+
+/** A decisive failure is conclusive even if a limit was reached. Any other verdict requires all runs to finish. */
+function whyInconclusive(
+  { expected, stoppedTimers }: Outline,
+  { runs, failures, properties, witnesses, rounds }: ReturnType<typeof aggregate>,
+): SimulationInconclusive | undefined {
+  if (decisiveFailures(expected, failures).length > 0) return undefined;
+  if (rounds.stoppedBy !== undefined) return { kind: "limit", limit: rounds.stoppedBy };
+  if (runs === 0) return { kind: "empty" };
+  if (expected !== undefined) return { kind: "missed", property: expected };
+  const cutOff = properties.filter(({ undecided }) => undecided !== undefined).map(({ name }) => name);
+  if (cutOff.length > 0) return { kind: "cut off", properties: cutOff, witnesses: [], actions: [] };
+  const unmet = witnesses.filter(({ run }) => run === undefined).map(({ name }) => name);
+  unmet.push(...properties.filter(({ saysNothing }) => saysNothing !== undefined).map(({ name }) => name));
+  // As in `check`, the result is vacuous if every property quantified over an empty array.
+  if (properties.every(({ isEmpty }) => isEmpty)) unmet.push(...properties.map(({ name }) => name));
+  const never = rounds.actions.filter(({ isIdle, round }) => !isIdle && round === undefined).map(({ name }) => name);
+  return unmet.length + never.length === 0 ? undefined : vacuity(unmet, never, stoppedTimers);
+}
+
+/** Adds to the result any saved failures that still reproduce and that no random run found. */
+export function withSavedRuns(result: SimulationResult, retried: readonly Retried[]): SimulationResult {
+  // A saved failure may violate a property that none of the draws had.
+  const names = new Set([
+    ...result.properties.map(({ name }) => name),
+    ...retried.filter((each) => "parameters" in each).map(({ property }) => property),
+  ]);
+  const added = [...names].flatMap((name): RunFailure[] => {
+    const violated = result.properties.some((each) => each.name === name && each.violated);
+    const counterexample = violated ? undefined : savedAgainst(name, retried);
+    return counterexample === undefined ? [] : [{ counterexample, run: 0, strategy: "saved" }];
+  });
+  if (added.length === 0) return withUndecidedTraces(result, retried);
+  const { inconclusive: _, ...rest } = result;
+  const failures = [...result.failures, ...added];
+  const { expected } = result;
+  if (decisiveFailures(expected, failures).length === 0) return { ...result, failures };
+  return { ...rest, verdict: "violated", asExpected: expected !== undefined, failures };
+}
+
+function stoppedTimersIn({ inconclusive }: SimulationResult): readonly StoppedTimer[] {
+  return (inconclusive?.kind === "vacuous" && inconclusive.stoppedTimers) || [];
+}
+
+/** As without shards, later rounds add only the warnings of their draws, and those on runs that did not replay. */
+function mergedWarnings(parts: readonly SimulationResult[], refuted: readonly string[]): Warned {
+  const first: Warned = parts.find(({ shard }) => shard.part === 1) ?? { warnings: [] };
+  const addedTo = <Named extends NamedWarning>(listIn: (warned: Warned) => readonly Named[] | undefined) => {
+    const list = [...(listIn(first) ?? [])];
+    for (const each of parts.flatMap((part) => listIn(part) ?? []))
+      if (
+        (parts[0]?.draws || each.name === "unconfirmed-run") &&
+        !list.some((known) => labelOf(known) === labelOf(each))
+      )
+        list.push(each);
+    const standing = list.filter((each) => !isRefuted(each, refuted));
+    return standing.length > 0 ? standing : undefined;
+  };
+  const namedWarnings = addedTo((warned) => warned.namedWarnings);
+  const warnings = namedWarnings?.map(({ message }) => message) ?? (first.namedWarnings ? [] : first.warnings);
+  return { warnings, namedWarnings, acceptedWarnings: addedTo((warned) => warned.acceptedWarnings) };
+}
+
+/**
+ * Merges the results of different shards for the same model and seed. Saved failures are excluded (see
+ * `withSavedRuns`).
+ */
+export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]): SimulationResult {
+  const [first, ...others] = parts;
+  if (others.length === 0) return first;
+  const withLazySite = <Each extends Pick<SimulationResult, "definedAt">>(each: Each) => ({
+    ...each,
+    definedAt: () => each.definedAt,
+  });
+  const inventories = parts.map(({ properties, witnesses, rounds }) => ({
+    properties: properties.map(withLazySite),
+    witnesses: witnesses.map(withLazySite),
+    actions: rounds.actions,
+  }));
+  const refuted = [...new Set(parts.flatMap(({ rounds }) => rounds.refuted ?? []))];
+  const outline = {
+    ...withLazySite(first),
+    shard: { part: 1, of: 1 },
+    failures: parts.flatMap(({ failures }) => failures.filter(({ run }) => run > 0)),
+    ...unionOf(inventories),
+    draws: first.draws && parts.flatMap(({ draws }) => draws ?? []).reduce(addedTallies),
+    definition: first.rounds.definition,
+    stoppedBy: parts.flatMap(({ rounds }) => rounds.stoppedBy ?? [])[0],
+    stoppedTimers: () => parts.flatMap(stoppedTimersIn),
+    refuted,
+    warned: mergedWarnings(parts, refuted),
+    hasStoppedTrials: parts.some(({ hasStoppedTrials }) => hasStoppedTrials),
+    engine: { threads: Math.max(...parts.map(({ engine }) => engine.threads)) },
+    seconds: sum(parts.map(({ seconds }) => seconds)),
+    memory: Math.max(...parts.map(({ memory }) => memory)),
+  };
+  const rounds = parts.flatMap(({ shard, runs, rounds }) =>
+    rounds.steps.map((steps, nth) => {
+      const round = shard.part - 1 + nth * shard.of;
+      const inPlace = rounds.inPlace?.[nth] ?? totalOf([]);
+      return { round, steps, inPlace, runs: Math.min(ROUND, runs - nth * ROUND), cut: rounds.cut[nth] ?? 0 };
+    }),
+  );
+  return resultOf(outline, rounds, parts.map(partIn));
+}
+
+function partIn({ runs, properties: all, witnesses, rounds }: SimulationResult): Part {
+  const properties = all.filter(({ saysNothing }) => saysNothing !== NEVER_DRAWN);
+  return {
+    empty: new Set(properties.filter(({ isEmpty }) => isEmpty || runs === 0).map(({ name }) => name)),
+    losing: new Set(properties.filter(({ saysNothing }) => saysNothing === LOST_EVIDENCE).map(({ name }) => name)),
+    untriggered: new Set(
+      properties.filter(({ saysNothing }) => saysNothing === NEVER_TRIGGERED || runs === 0).map(({ name }) => name),
+    ),
+    neverWaiting: new Set(
+      properties.filter(({ saysNothing }) => saysNothing === NEVER_WAITED || runs === 0).map(({ name }) => name),
+    ),
+    undecided: new Map(properties.map(({ name, undecided }) => [name, undecided])),
+    undecidedRuns: new Map(properties.map(({ name, undecidedRun }) => [name, undecidedRun])),
+    evaluations: new Map(properties.map(({ name, evaluations }) => [name, evaluations])),
+    goalTimes: new Map(properties.map(({ name, goalTimes }) => [name, goalTimes])),
+    reached: new Map(witnesses.map(({ name, run }) => [name, run])),
+    timesReached: new Map(witnesses.map(({ name, runs }) => [name, runs])),
+    enabled: new Map(rounds.actions.map(({ name, round }) => [name, round])),
+  };
+}

@@ -1,0 +1,127 @@
+/**
+ * Aggregates the coverage of random runs: distinct states, the discovery rate, local states, and step types per phase.
+ * Each thread records its own rounds (coverage-recorder.ts). Coverage never affects the verdict.
+ */
+import { Sightings } from "./visit-counts.ts";
+
+/** How often a type of step was taken in a phase. */
+export interface Exercise {
+  readonly sort: string;
+  readonly phase: string;
+  readonly times: number;
+}
+
+/** The coverage of one round, in a form that can be sent to another thread. */
+export interface RoundCoverage {
+  /** The fingerprints of the distinct states of each run. */
+  readonly runs: readonly Float64Array[];
+  /** Fingerprints of local states. Those that this thread has reported in earlier rounds may be left out. */
+  readonly localStates: readonly number[];
+  readonly exercised: readonly Exercise[];
+}
+
+/** The number of runs between points on the discovery curve. It is doubled until the curve has few enough points. */
+const STRIDE = 64;
+const MOST_POINTS = 256;
+
+/** A point on the discovery curve: the number of distinct states seen after a number of runs. */
+export interface CurvePoint {
+  readonly runs: number;
+  readonly states: number;
+}
+
+/** How much of the state space the random runs covered. */
+export interface CoverageResult {
+  /** The number of distinct states across all runs. */
+  readonly states: number;
+  /** Whether counting stopped at its limit, so that `states` is a lower bound. */
+  readonly statesAreMore: boolean;
+  /** The number of distinct local states of all nodes or, in a plain system, of component values, up to 2^20. */
+  readonly localStates: number;
+  /**
+   * The Good-Turing estimate (0 to 1) of the fraction of states in the next run that will be new. Like the next
+   * estimate, it assumes independent runs, so it holds only for a strategy without guided runs.
+   */
+  readonly newShare: number;
+  /** The Chao lower bound on the states such runs can reach, based on the states seen in exactly one or two runs. */
+  readonly estimatedStates: number;
+  readonly newPerThousandRuns: number;
+  /** The discovery curve. */
+  readonly curve: readonly CurvePoint[];
+  readonly exercised: readonly Exercise[];
+  /** Pairs of step type and phase that never occurred, although the role takes that step in another phase. */
+  readonly missing: readonly Omit<Exercise, "times">[];
+}
+
+/** Counting stops at these numbers of distinct states and local states. */
+const MOST_STATES = 1 << 22;
+const MOST_LOCAL_STATES = 1 << 20;
+
+/** Aggregates the coverage of rounds, which must be added in order. */
+export class CoverageTally {
+  /** Counts the runs that visited each state. */
+  private readonly seen = new Sightings(MOST_STATES);
+  private readonly localStates = new Sightings(MOST_LOCAL_STATES);
+  private readonly points: CurvePoint[] = [{ runs: 0, states: 0 }];
+  private runs = 0;
+  /** Keyed by step type and phase. */
+  private readonly exercised = new Map<string, Exercise>();
+
+  add({ runs, localStates, exercised }: RoundCoverage): void {
+    for (const state of localStates) this.localStates.add(state);
+    for (const { sort, phase, times } of exercised) {
+      const key = `${sort}\n${phase}`;
+      this.exercised.set(key, { sort, phase, times: (this.exercised.get(key)?.times ?? 0) + times });
+    }
+    for (const states of runs) {
+      for (const state of states) this.seen.add(state);
+      this.runs++;
+      if (this.runs % STRIDE === 0) this.points.push({ runs: this.runs, states: this.states });
+    }
+  }
+
+  get states(): number {
+    return this.seen.size;
+  }
+
+  get result(): CoverageResult {
+    const { states, runs } = this;
+    let stride = STRIDE;
+    while (runs / stride >= MOST_POINTS) stride *= 2;
+    const points = this.points.filter((point) => point.runs % stride === 0);
+    const { once, twice, total: sightings } = this.seen;
+    const curve = points.at(-1)?.runs === runs ? points : [...points, { runs, states }];
+    const exercised = [...this.exercised].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, each]) => each);
+    return {
+      states,
+      statesAreMore: states >= MOST_STATES,
+      localStates: this.localStates.size,
+      newShare: sightings === 0 ? 1 : once / sightings,
+      estimatedStates: Math.round(states + (once * (once - 1)) / (2 * (twice + 1))),
+      newPerThousandRuns: newPerThousand(curve),
+      curve,
+      exercised,
+      missing: missingIn(exercised),
+    };
+  }
+}
+
+/** Returns the new states per 1,000 runs, over the last quarter of the runs. */
+function newPerThousand(curve: readonly CurvePoint[]): number {
+  const end = curve.at(-1)!;
+  const start = curve.findLast(({ runs }) => runs <= 0.75 * end.runs)!;
+  return end.runs === 0 ? 0 : Math.round((1000 * (end.states - start.states)) / (end.runs - start.runs));
+}
+
+function missingIn(exercised: readonly Exercise[]): Omit<Exercise, "times">[] {
+  const roleIn = (phase: string) => phase.split(" ")[0] ?? "";
+  const phases = [...new Set(exercised.map(({ phase }) => phase))];
+  const sorts = [...new Set(exercised.map(({ sort }) => sort))];
+  return sorts.flatMap((sort) => {
+    const present = exercised.filter((each) => each.sort === sort).map(({ phase }) => phase);
+    const roles = new Set(present.map(roleIn));
+    return phases
+      .filter((phase) => roles.has(roleIn(phase)) && !present.includes(phase))
+      .map((phase) => ({ sort, phase }));
+  });
+}

@@ -1,0 +1,68 @@
+/** The properties, witnesses and actions on which a simulation reports. With drawn parameters, they vary by draw. */
+import { isIdle } from "../../analysis/idle.ts";
+import type { Sites } from "../../base/site.ts";
+import type { Checkable } from "../../define/model.ts";
+import { isEvaluable, recoveryFieldsOf } from "../../define/property.ts";
+import { isRunProperty } from "../checking/liveness.ts";
+import type { SimulatedProperty } from "./result.ts";
+
+export type Defined = { readonly name: string; readonly definedAt?: Sites | undefined };
+
+export interface Inventory {
+  readonly properties: readonly (Defined &
+    Pick<SimulatedProperty, "about" | "source" | "isRecovery" | "down"> & { readonly kind: string })[];
+  readonly witnesses: readonly (Defined & Pick<SimulatedProperty, "about">)[];
+  readonly actions: readonly { readonly name: string; readonly isIdle: boolean }[];
+}
+
+/** The result has no source locations, so that it can be sent to another thread. */
+export function inventoryOf<State>({ properties, system, idle = [], exempted = [] }: Checkable<State>): Inventory {
+  const all = [...properties.filter(isEvaluable), ...properties.filter(isRunProperty)].map((property) => {
+    const { name, kind, about, source } = property;
+    return { name, kind, about, source, ...recoveryFieldsOf(property) };
+  });
+  return {
+    properties: all.filter(({ kind }) => kind !== "sometimes"),
+    witnesses: all.filter(({ kind }) => kind === "sometimes"),
+    actions: system.actions
+      .filter((name) => !exempted.includes(name))
+      .map((name) => ({ name, isIdle: isIdle(name, idle) })),
+  };
+}
+
+/** Returns what a simulation reports on, whichever parameters it draws. */
+export function initialInventoryOf<State>(model: Checkable<State>): Inventory {
+  if (model.draws === undefined) return inventoryOf(model);
+  const actions = (model.exercises ?? []).map((name) => ({ name, isIdle: false }));
+  return unionOf([{ ...inventoryOf({ ...model, properties: model.draws.required ?? [] }), actions }]);
+}
+
+/** Adds the source locations of those properties that a model has. */
+export function locatedIn<State>(model: Checkable<State>, { properties, witnesses, actions }: Inventory): Inventory {
+  const located = <Each extends Defined>(each: Each) => ({
+    ...each,
+    definedAt: model.properties.find(({ name }) => name === each.name)?.definedAt,
+  });
+  return { properties: properties.map(located), witnesses: witnesses.map(located), actions };
+}
+
+/** Returns everything that any of the inventories has. An action is idle only if none of them requires it. */
+export function unionOf(all: readonly Inventory[]): Inventory {
+  const actions = all.flatMap((each) => each.actions);
+  const required = new Set(actions.filter((action) => !action.isIdle).map(({ name }) => name));
+  const properties = all.flatMap((each) => each.properties);
+  const downIn = (name: string) => {
+    const texts = properties.flatMap((each) => (each.name === name ? (each.down?.split(" or ") ?? "no nodes") : []));
+    return texts.every((text) => text === "no nodes") ? {} : { down: [...new Set(texts)].join(" or ") };
+  };
+  return {
+    properties: distinct(properties).map((each) => ({ ...each, ...downIn(each.name) })),
+    witnesses: distinct(all.flatMap((each) => each.witnesses)),
+    actions: distinct(actions).map(({ name }) => ({ name, isIdle: !required.has(name) })),
+  };
+}
+
+function distinct<Item extends Defined>(items: readonly Item[]): Item[] {
+  const names = new Set<string>();
+  return items.filter(({ name }) => !names.has(name) && names.add(name));
+}

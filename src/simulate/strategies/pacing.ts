@@ -1,0 +1,114 @@
+/**
+ * Spreads timeouts, faults and actions over a run. Such events are pending from the start and limited by budgets, so a
+ * strategy that ranks them with the deliveries spends the budgets before there is any state to damage.
+ *
+ * In a paced run, the strategy orders the deliveries. Now and then, and whenever it has nothing to choose from, a
+ * spontaneous event is drawn instead. Some bugs need early faults as well as a late one, so in an *eager* run the
+ * strategy may also choose the first spontaneous event of each sort, and only the repetitions wait to be drawn.
+ *
+ * Pacing adds two coincidences that independent draws rarely produce: a timer fires at two nodes at once, and a node
+ * crashes right after it has reacted.
+ */
+
+import type { Move } from "../../walk/interned-event.ts";
+import type { Random } from "../../walk/random.ts";
+import { type Choose, chosenAmong, isAnswer, type SchedulerView, type Strategy } from "./scheduler.ts";
+
+/** The share of the runs that are eager. */
+const EAGER = 3 / 5;
+/** One step in so many is spontaneous. Each run draws one of these. */
+const INTERVALS = [4, 6, 10];
+/** The weight of losing a message, where every other sort has 1. A delay usually does as well, and costs no budget. */
+const WEIGHT_OF_LOSS = 1 / 8;
+/** The share of the runs that aim their crashes at a node that has just reacted. */
+const AIMING = 3 / 4;
+/** The base-2 logarithm of the most reactions before an aimed crash. */
+const BEFORE_CRASH = 4;
+
+/** Returns a strategy that paces its runs, and otherwise chooses as the given one does. */
+export function withPacing(strategy: Strategy): Strategy {
+  return () => {
+    const scheduler = strategy();
+    return (random) => {
+      const choose = scheduler(random);
+      const pace = new Pace(random);
+      return (view) => pace.choose(view, choose);
+    };
+  };
+}
+
+type Test = (move: Move) => boolean;
+
+const isCrash: Test = ({ event }) => event.kind === "restart" || event.kind === "destroy";
+const isLoss: Test = ({ event }) => event.kind === "lose";
+/** Returns whether two events are of one sort. All losses count as one, whatever the message. */
+const isAlike = (one: Move, other: Move) => (isLoss(one) ? isLoss(other) : one.sortHash === other.sortHash);
+
+class Pace {
+  private readonly random: Random;
+  private readonly interval: number;
+  private readonly isEager: boolean;
+  private readonly aimsCrashes: boolean;
+  private reactionsBeforeCrash: number;
+  /** The first spontaneous step of each sort, in an eager run. */
+  private readonly firsts: Move[] = [];
+  /** The depth of the last call, and what was decided for it. There are several calls if chosen events do nothing. */
+  private depth = -1;
+  private coincidence: Test | undefined;
+  private isSpontaneous = false;
+
+  constructor(random: Random) {
+    this.random = random;
+    this.interval = random.pick(INTERVALS);
+    this.isEager = random.chance(EAGER);
+    this.aimsCrashes = random.chance(AIMING);
+    this.reactionsBeforeCrash = random.magnitude(BEFORE_CRASH);
+  }
+
+  choose(view: SchedulerView, choose: Choose): number {
+    const { events, last, depth } = view;
+    const isOffered: Test = (move) => isAnswer(move) || this.isEagerFor(move);
+    if (depth > this.depth) {
+      this.depth = depth;
+      if (last?.isSpontaneous && this.isEagerFor(last)) this.firsts.push(last);
+      this.coincidence = last && this.coincidenceAfter(last);
+      this.isSpontaneous = this.random.oneIn(this.interval);
+    }
+    if (this.coincidence !== undefined && events.some(this.coincidence)) return this.anyOf(events, this.coincidence);
+    const position = this.isSpontaneous || !events.some(isOffered) ? this.spontaneousAmong(events) : undefined;
+    return position ?? chosenAmong(view, choose, isOffered);
+  }
+
+  /** Returns whether the strategy may choose a spontaneous event. */
+  private isEagerFor(move: Move): boolean {
+    return this.isEager && !this.firsts.some((first) => isAlike(first, move));
+  }
+
+  /** Returns a test for the events that should follow a step at once, if there are any. */
+  private coincidenceAfter(last: Move): Test | undefined {
+    const { random } = this;
+    const isFirstTimeout = last.event.kind === "timeout" && this.coincidence === undefined;
+    if (isFirstTimeout && random.oneIn(2))
+      return (move) => move.sortHash === last.sortHash && move.actor !== last.actor;
+    const isReaction = last.event.kind === "deliver" || last.event.kind === "act";
+    if (!this.aimsCrashes || !isReaction || --this.reactionsBeforeCrash > 0) return undefined;
+    this.reactionsBeforeCrash = random.magnitude(BEFORE_CRASH);
+    return (move) => isCrash(move) && move.actor === last.actor;
+  }
+
+  /** Draws a sort before an event of that sort, so that a fault is not favoured for having many possible victims. */
+  private spontaneousAmong(events: readonly Move[]): number | undefined {
+    const examples: Move[] = [];
+    for (const move of events) {
+      if (isAnswer(move) || (this.aimsCrashes && isCrash(move))) continue;
+      if (!examples.some((example) => isAlike(example, move))) examples.push(move);
+    }
+    if (examples.length === 0) return undefined;
+    const example = examples[this.random.weighted(examples.map((move) => (isLoss(move) ? WEIGHT_OF_LOSS : 1)))]!;
+    return this.anyOf(events, (move) => move.isSpontaneous && isAlike(example, move));
+  }
+
+  private anyOf(events: readonly Move[], passes: Test): number {
+    return events.indexOf(this.random.pick(events.filter(passes)));
+  }
+}

@@ -1,0 +1,141 @@
+/**
+ * The events that a strategy chooses from. An event that turns out to do nothing is dropped from the agenda, and
+ * another is drawn.
+ *
+ * A dropped event may have an effect later, so it is tried again when the state that it reads changes. Most dropped
+ * messages are obsolete for good, and a long run collects dozens of them. A change to a node therefore retries only
+ * one of its messages, in turn. The others are retried one at a time as the run goes on, and all of them before the run
+ * is declared finished.
+ *
+ * None of this depends on which steps are cached, so a seed always gives the same run.
+ */
+import type { Move } from "../../walk/interned-event.ts";
+import type { Walk } from "../../walk/walk.ts";
+
+/** One more dropped message is retried every so many steps, so that none is forgotten while other nodes stay busy. */
+const RETRY_INTERVAL = 4;
+
+/** The dropped events of one group, oldest first. The first `stale` of them were last tried in another state. */
+interface Dropped {
+  readonly events: Move[];
+  stale: number;
+}
+
+export class Agenda<State> {
+  /** The pending events that have not been dropped, in definition order. */
+  readonly events: Move[] = [];
+  /** The group of each of those events, and its index in the group. */
+  readonly groups: number[] = [];
+  readonly indices: number[] = [];
+  private readonly dropped: readonly Dropped[];
+  /** Indexed by event number. */
+  private readonly isDropped: boolean[] = [];
+  /** The group whose turn it is for the next periodic retry. */
+  private turn = 0;
+  private readonly walk: Walk<State>;
+  /** For each component, the groups whose dropped events it may revive. The rest of an inbox affects no delivery. */
+  private readonly revives: readonly (readonly number[])[];
+
+  constructor(walk: Walk<State>) {
+    const { groups, components } = walk.system;
+    this.walk = walk;
+    this.dropped = groups.map(() => ({ events: [], stale: 0 }));
+    this.revives = components.map(({ inboxOf }, component) => (inboxOf === undefined ? walk.readers[component]! : []));
+  }
+
+  /**
+   * Draws events until one has a step, and returns its position in `events`. Returns -1 if no step is enabled. Call it
+   * once in every state of a run.
+   */
+  draw(choose: () => number): number {
+    const { walk, groups, indices } = this;
+    if (walk.depth === 0) this.clear();
+    this.retrySome();
+    if (walk.depth % RETRY_INTERVAL === 0) this.retryInTurn();
+    this.list();
+    while (this.events.length > 0 || this.retryAll()) {
+      const position = choose();
+      if (walk.stepAt(groups[position]!, indices[position]!) !== null) return position;
+      this.drop(position);
+    }
+    return -1;
+  }
+
+  private list(): void {
+    const { walk, events, groups, indices, isDropped } = this;
+    let length = 0;
+    for (let group = 0; group < this.dropped.length; group++) {
+      const pending = walk.movesOf(group);
+      for (let index = 0; index < pending.length; index++) {
+        const event = pending[index]!;
+        if (event.number < isDropped.length && isDropped[event.number]) continue;
+        events[length] = event;
+        groups[length] = group;
+        indices[length++] = index;
+      }
+    }
+    while (events.length > length) events.pop();
+  }
+
+  private drop(position: number): void {
+    const { events, groups, indices, isDropped } = this;
+    const event = events[position]!;
+    while (isDropped.length <= event.number) isDropped.push(false);
+    isDropped[event.number] = true;
+    this.dropped[groups[position]!]!.events.push(event);
+    for (let at = position + 1; at < events.length; at++) {
+      events[at - 1] = events[at]!;
+      groups[at - 1] = groups[at]!;
+      indices[at - 1] = indices[at]!;
+    }
+    events.pop();
+  }
+
+  /** Retries the events that the last step may have revived: all timers, actions and faults, and one message. */
+  private retrySome(): void {
+    for (const component of this.walk.changed)
+      for (const group of this.revives[component]!) {
+        const dropped = this.dropped[group]!;
+        dropped.stale = dropped.events.length;
+        if (dropped.stale > 0) this.retry(group, dropped.events[0]!.isSpontaneous ? dropped.stale : 1);
+      }
+  }
+
+  private retryInTurn(): void {
+    const { length } = this.dropped;
+    for (let left = length; left > 0; left--) {
+      const group = this.turn++ % length;
+      if (this.dropped[group]!.stale > 0) return this.retry(group, 1);
+    }
+  }
+
+  /** Retries every event that was dropped in another state, and returns whether the agenda has any events now. */
+  private retryAll(): boolean {
+    for (let group = 0; group < this.dropped.length; group++) this.retry(group, this.dropped[group]!.stale);
+    this.list();
+    return this.events.length > 0;
+  }
+
+  /** Tries a group's oldest dropped events again. Those that still do nothing go to the end of the queue. */
+  private retry(group: number, count: number): void {
+    const { walk } = this;
+    const dropped = this.dropped[group]!;
+    for (let left = count; left > 0; left--) {
+      const event = dropped.events.shift()!;
+      dropped.stale--;
+      const index = walk.movesOf(group).indexOf(event);
+      if (index >= 0 && walk.stepAt(group, index) === null) dropped.events.push(event);
+      else this.isDropped[event.number] = false;
+    }
+  }
+
+  /** Empties the agenda. Call it before the walk replaces its moves. */
+  clear(): void {
+    this.turn = 0;
+    this.events.length = 0;
+    for (const dropped of this.dropped) {
+      while (dropped.events.length > 0) this.isDropped[dropped.events.pop()!.number] = false;
+      dropped.stale = 0;
+    }
+  }
+}

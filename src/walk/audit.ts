@@ -1,0 +1,92 @@
+/**
+ * Audits a sample of what a walk computes. A walk runs each function once, and believes the result. The sample is
+ * computed again by the machinery of the exhaustive search, which detects impure code and collects the warnings.
+ */
+import { warningsOn } from "../analysis/findings.ts";
+import type { Evaluable } from "../define/property.ts";
+import type { Asked, Effect, System } from "../define/system.ts";
+import { Evaluator } from "../engine/evaluation/evaluator.ts";
+import { Layout, MAX_WIDTH } from "../engine/layout.ts";
+import { Space } from "../engine/space.ts";
+import { type Rate, Sampler, withFullAudits } from "../values/purity/sampling.ts";
+import type { Value } from "../values/value.ts";
+import { type Cells, valuesOf } from "./step.ts";
+import type { Audit } from "./tables.ts";
+
+/** The sample has this many first computations of any sort, which is all of them in a small model. */
+const FIRST = 128;
+
+/** The rate for each sort. It is lower than in a search, because there are many sorts and a step costs far less. */
+const RATE: Rate = { first: 2, oneIn: 512 };
+
+/** The audit begins afresh once it has interned this many values. */
+const MOST_VALUES = 20_000;
+
+export class WalkAudit<State> implements Audit {
+  private readonly system: System<State>;
+  private readonly properties: readonly Evaluable<State>[];
+  private space!: Space<State>;
+  private evaluator!: Evaluator<State>;
+  private readonly sampler = new Sampler<string>(RATE);
+  private total = 0;
+  private earlierWarnings: readonly string[] = [];
+
+  constructor(system: System<State>, properties: readonly Evaluable<State>[]) {
+    this.system = system;
+    this.properties = properties;
+    this.begin();
+  }
+
+  private begin(): void {
+    this.space = new Space(this.system.fresh());
+    // With one word per component, the ids of a state are its row.
+    this.space.relayout(new Layout(this.space.domains.map(() => 2 ** MAX_WIDTH)));
+    this.evaluator = new Evaluator(this.space, this.properties);
+  }
+
+  samples(sort: string): boolean {
+    const isDue = this.sampler.samples(sort);
+    return ++this.total <= FIRST || isDue;
+  }
+
+  expand(group: number, values: readonly Value[], asked: Asked): readonly Effect[] {
+    const { domains, system } = this.space;
+    const { reads, expand } = system.groups[group]!;
+    const interned = reads.map((component, at) => {
+      const domain = domains[component]!;
+      return domain.at(domain.idOf(values[at]));
+    });
+    return withFullAudits(() => expand(interned, asked));
+  }
+
+  /** Counts an evaluation, and repeats it if it is sampled. Those that create evidence are a sort of their own. */
+  noteEvaluation(property: Evaluable<State>, before: Cells, after: Cells, hasEvidence: boolean): void {
+    if (!this.samples(hasEvidence ? `evidence of ${property.name}` : property.name)) return;
+    const { space, evaluator } = this;
+    const row = space.idsOf(valuesOf(before));
+    const next = after === before ? row : space.idsOf(valuesOf(after));
+    const tracked = evaluator.properties[this.properties.indexOf(property)]!;
+    withFullAudits(() => evaluator.fails(tracked, row, 0, next, 0));
+  }
+
+  /** Recomputes the sampled results of properties in another order. Throws SYN013 if one of them changes. */
+  end(): void {
+    this.space.audit.end();
+  }
+
+  /** Frees the audit's memory if it has grown large. */
+  trim(): void {
+    if (this.space.stored <= MOST_VALUES) return;
+    this.end();
+    this.earlierWarnings = this.warnings();
+    this.begin();
+  }
+
+  /** Returns warnings about likely mistakes in the model that the sample has revealed. */
+  warnings(): readonly string[] {
+    return [...new Set([...this.earlierWarnings, ...warningsOn(this.space, this.evaluator, false)])];
+  }
+
+  /** Returns every value of a component that the sample has. */
+  readonly valuesHad = (component: number): readonly Value[] => this.space.valuesHad(component);
+}

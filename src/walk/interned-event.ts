@@ -1,0 +1,152 @@
+/** Interned events, with the attributes by which strategies choose among them. */
+import { combined, hashOfText } from "../base/hash.ts";
+import { memoised } from "../base/memo.ts";
+import { type Address, type Event, type Message, roleOf, withoutAlternative } from "../define/event.ts";
+import type { Fairness } from "../define/liveness.ts";
+import type { Envelope } from "../define/network.ts";
+import type { System } from "../define/system.ts";
+import { sortOf } from "../engine/traits.ts";
+import { canonicalText, transientText } from "../values/value.ts";
+import type { Atom } from "./interned-value.ts";
+import type { Atoms } from "./value-interner.ts";
+
+/** The rough size of a move in bytes, without its atoms. */
+const MOVE = 400;
+
+/** An event that a run may take. Equal events are the same move. */
+export class Move {
+  readonly event: Event;
+  /** Its index among the moves, which depends on what earlier runs have added. */
+  readonly number: number;
+  /** Unlike the number, this depends only on the event. */
+  readonly hash: number;
+  /**
+   * The index of the acting node, and of the sender of a delivered message or else -1. The actor of a transition
+   * system's action is identified by the first argument, and that of a partition is the network. Their numbers are good
+   * only for comparisons.
+   */
+  readonly actor: number;
+  readonly sender: number;
+  readonly sort: string;
+  /** A hash of the sort and of the acting node's role. */
+  readonly sortHash: number;
+  /** True for timers, a node's own actions, and the events of all faults. */
+  readonly isSpontaneous: boolean;
+  /** True for a partition and its healing, which happen at no node. */
+  readonly isOfNetwork: boolean;
+  /** The move without its outcome, or else itself. Fairness does not distinguish between outcomes. */
+  readonly plain: Move;
+  readonly message: Atom | undefined;
+  private readonly moves: Moves;
+  private fair: Fairness | null = null;
+  private text: string | undefined;
+  private knownEnvelope: Atom | undefined;
+
+  constructor(moves: Moves, event: Event, atom: Atom) {
+    const plain = withoutAlternative(event);
+    this.moves = moves;
+    this.event = event;
+    this.plain = plain === event ? this : moves.of(plain);
+    this.number = moves.count++;
+    this.hash = atom.hash;
+    this.actor = moves.numberOf(actorOf(event));
+    this.sender = event.kind === "deliver" ? moves.numberOf(event.from) : -1;
+    this.sort = sortOf(event);
+    this.sortHash = combined(hashOfText(this.sort), event.kind === "action" ? 0 : (moves.roles[this.actor] ?? 0));
+    this.isSpontaneous = event.kind !== "deliver" && event.kind !== "action";
+    this.isOfNetwork = event.kind === "partition" || event.kind === "heal";
+    this.message = atom.field("message");
+  }
+
+  get fairness(): Fairness {
+    if (this.fair === null) this.fair = this.moves.system.fairness?.(this.plain.event);
+    return this.fair;
+  }
+
+  /** The message of a delivery as an inbox holds it. */
+  get envelopeAtom(): Atom {
+    const { from, message } = this.event as Envelope;
+    this.knownEnvelope ??= this.moves.atoms.of({ from, message });
+    return this.knownEnvelope;
+  }
+
+  get envelope(): Envelope {
+    return this.envelopeAtom.value as Envelope;
+  }
+
+  /** The canonical string of the message, by which an unordered inbox is sorted. */
+  get messageText(): string {
+    this.text ??= transientText(this.message!.value as object);
+    return this.text;
+  }
+}
+
+function actorOf(event: Event): string {
+  if (event.kind !== "action") return event.node;
+  const args = Object.values(event.args);
+  return args.length === 0 ? event.action : canonicalText(args[0]);
+}
+
+export class Moves {
+  readonly system: System<unknown>;
+  count = 0;
+  /** A hash of the role of each node. */
+  readonly roles: readonly number[];
+  readonly atoms: Atoms;
+  private readonly byAtom = new Map<Atom, Move>();
+  /** Finds a move by its own event object, which is what replays of a walk's runs pass in. */
+  private readonly byEvent = new Map<Event, Move>();
+  private readonly actors: Map<string, number>;
+
+  constructor(system: System<unknown>, atoms: Atoms) {
+    this.system = system;
+    this.atoms = atoms;
+    this.roles = addressesIn(system).map((address) => hashOfText(roleOf(address)));
+    this.actors = new Map(addressesIn(system).map((address, at) => [address, at]));
+  }
+
+  get bytes(): number {
+    return MOVE * this.count;
+  }
+
+  /** Throws SYN012 if the event has a message that cannot be part of a state. */
+  of(event: Event): Move {
+    return this.byEvent.get(event) ?? this.lookUp(event);
+  }
+
+  private lookUp(event: Event): Move {
+    const atom = this.atoms.stored(event, "event", "are one");
+    const known = this.byAtom.get(atom);
+    if (known !== undefined) return known;
+    const move = new Move(this, storedForm(event, atom), atom);
+    this.byAtom.set(atom, move);
+    this.byEvent.set(move.event, move);
+    return move;
+  }
+
+  /** Returns the move that delivers a message. */
+  delivery(node: Address, from: Address, message: Message): Move {
+    return this.lookUp({ kind: "deliver", node, from, message });
+  }
+
+  numberOf(actor: string): number {
+    return this.actors.get(actor) ?? memoised(this.actors, actor, () => this.actors.size);
+  }
+}
+
+/** A reducer must receive the interned message, whose parts the table recognises if the reducer stores them. */
+function storedForm(event: Event, atom: Atom): Event {
+  return "message" in event ? { ...event, message: atom.field("message")!.value as Message } : event;
+}
+
+/** Returns the addresses of a system's nodes. A transition system has none. */
+export function addressesIn({ components }: System<unknown>): Address[] {
+  return components.flatMap(({ inboxOf }) => inboxOf ?? []);
+}
+
+/** Returns how often the move at an index occurs before it. */
+export function countBefore(moves: readonly Move[], index: number, move = moves[index]): number {
+  let count = 0;
+  for (let earlier = 0; earlier < index; earlier++) if (moves[earlier] === move) count++;
+  return count;
+}

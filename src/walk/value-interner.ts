@@ -1,0 +1,249 @@
+/**
+ * A table of atoms. Unlike the search's interner, it builds no value until one is needed, and it can reuse the parts of
+ * an old atom for a modified copy. That matters because a large model makes a new local state in most of its steps.
+ */
+import { hashOfText } from "../base/hash.ts";
+import { memoised } from "../base/memo.ts";
+import { type Doubles, MAX_PARTS, pathFrom, requireValue, type Value } from "../values/value.ts";
+import {
+  ARRAY,
+  Atom,
+  type AtomKind,
+  atomBehind,
+  hashOfParts,
+  inKeyOrder,
+  LEAF,
+  MAP,
+  RECORD,
+  SET,
+  type Shape,
+} from "./interned-value.ts";
+
+const NONE: readonly Atom[] = [];
+
+/** Deeper values are assumed to be cyclic. */
+const MAX_NESTING = 1000;
+
+/** Rough sizes in bytes of an atom with its arrays and its value, of each of its parts, and of each name in a shape. */
+const ATOM = 260;
+const PART = 14;
+const NAME = 100;
+
+/** Thrown for a value that cannot be part of a state. Only `requireValue` knows how to describe it. */
+const NOT_A_VALUE = new Error("the value cannot be part of a state");
+
+/** A trie of field names in the order of insertion. */
+interface Names {
+  readonly parent: Names | undefined;
+  readonly name: string;
+  readonly next: Map<string, Names>;
+  shape: Shape | undefined;
+}
+
+let tables = 0;
+
+export class Atoms {
+  /** An estimate of the memory that the table holds. */
+  bytes = 0;
+  /** Set when a Set had equal members or a Map had equal keys, which were merged. The caller resets it. */
+  hasMerged = false;
+  private readonly number = ++tables;
+  private readonly leaves = new Map<Value, Atom>();
+  /** A hash table with linear probing, kept under half full. */
+  private slots = new Array<Atom | undefined>(1 << 10).fill(undefined);
+  private count = 0;
+  private readonly names: Names = { parent: undefined, name: "", next: new Map(), shape: undefined };
+  private readonly keysByText = new Map<string, readonly Atom[]>();
+
+  /** `nodes` are the addresses whose occurrences `mentions` reports. Beyond 31, they share their bits. */
+  constructor(nodes: readonly string[]) {
+    for (const [at, address] of nodes.entries()) this.of(address).mentions = bitOfNode(at);
+  }
+
+  /** Like `of`, for the value of a component. Throws SYN012 or SYN015 if it cannot be part of a state. */
+  stored(value: Value, name: string, doubles: Doubles): Atom {
+    this.hasMerged = false;
+    try {
+      const atom = this.of(value);
+      if (this.hasMerged) requireValue(value, pathFrom(name), doubles);
+      return atom;
+    } catch (thrown) {
+      if (thrown === NOT_A_VALUE) requireValue(value, pathFrom(name), doubles);
+      throw thrown;
+    }
+  }
+
+  /** Returns the atom of a value. It is faster if `old` is given and the value is a modified copy of it. */
+  of(value: Value, old?: Atom, depth = 0): Atom {
+    if (typeof value !== "object" || value === null) {
+      if (old !== undefined && old.kind === LEAF && old.value === value) return old;
+      return this.leaves.get(value) ?? this.newLeaf(value);
+    }
+    const known = atomBehind(value);
+    if (known !== undefined && known.table === this.number) return known;
+    if (depth > MAX_NESTING) throw NOT_A_VALUE;
+    if (Array.isArray(value)) return this.ofItems(value, old?.kind === ARRAY ? old : undefined, depth + 1);
+    const prototype = Object.getPrototypeOf(value);
+    if (prototype === Object.prototype || prototype === null)
+      return this.ofFields(value as Record<string, Value>, old?.kind === RECORD ? old : undefined, depth + 1);
+    if (prototype === Map.prototype)
+      return this.ofEntries(value as Map<Value, Value>, old?.kind === MAP ? old : undefined, depth + 1);
+    if (prototype === Set.prototype) return this.ofMembers(value as Set<Value>, depth + 1);
+    throw NOT_A_VALUE;
+  }
+
+  arrayOf(parts: readonly Atom[]): Atom {
+    return this.joined(ARRAY, NONE, parts);
+  }
+
+  /** Returns an object with some fields replaced or added. An undefined part deletes its field. */
+  withFields(record: Atom, names: readonly string[], replacements: readonly (Atom | undefined)[]): Atom {
+    const shape = record.shape!;
+    const parts = record.parts.slice();
+    for (let at = 0; at < names.length; at++) {
+      const place = shape.placeOf.get(names[at]!);
+      if (place === undefined || replacements[at] === undefined) {
+        const changes = Object.fromEntries(names.map((name, each) => [name, replacements[each]?.value]));
+        return this.of({ ...(record.value as object), ...changes });
+      }
+      parts[place] = replacements[at]!;
+    }
+    return this.joined(RECORD, shape.keys, parts, shape);
+  }
+
+  private newLeaf(value: Value): Atom {
+    const type = typeof value;
+    if (type === "function" || type === "symbol" || (type === "number" && !Number.isFinite(value))) throw NOT_A_VALUE;
+    const text = `${type[0]}${value}`;
+    // A state does not distinguish -0 from 0.
+    const atom = new Atom(this.number, LEAF, hashOfText(text), NONE, NONE, undefined, value === 0 ? 0 : value);
+    this.leaves.set(value, atom);
+    this.bytes += ATOM + text.length;
+    return atom;
+  }
+
+  private ofItems(items: readonly Value[], old: Atom | undefined, depth: number): Atom {
+    const known = old?.parts ?? NONE;
+    const parts = new Array<Atom>(items.length);
+    for (let at = 0; at < items.length; at++)
+      parts[at] = this.of(items[at], at < known.length ? known[at] : undefined, depth);
+    return old !== undefined && areSame(parts, known) ? old : this.joined(ARRAY, NONE, parts);
+  }
+
+  private ofFields(fields: Readonly<Record<string, Value>>, old: Atom | undefined, depth: number): Atom {
+    const shape = old !== undefined && hasShape(fields, old.shape!) ? old.shape! : this.shapeOf(fields);
+    const { names, places, keys } = shape;
+    const known = old?.keys === keys ? old.parts : undefined;
+    const parts = new Array<Atom>(names.length);
+    for (let at = 0; at < names.length; at++) {
+      const place = places[at]!;
+      parts[place] = this.of(fields[names[at]!], known?.[place], depth);
+    }
+    return known !== undefined && areSame(parts, known) ? old! : this.joined(RECORD, keys, parts, shape);
+  }
+
+  /** As in JSON, undefined fields count as absent. */
+  private shapeOf(fields: Readonly<Record<string, Value>>): Shape {
+    let names = this.names;
+    for (const name in fields)
+      if (fields[name] !== undefined) names = names.next.get(name) ?? this.extended(names, name);
+    names.shape ??= this.newShape(names);
+    return names.shape;
+  }
+
+  private extended(parent: Names, name: string): Names {
+    const names = { parent, name, next: new Map(), shape: undefined };
+    parent.next.set(name, names);
+    this.bytes += ATOM;
+    return names;
+  }
+
+  private newShape(last: Names): Shape {
+    const names: string[] = [];
+    for (let each = last; each.parent !== undefined; each = each.parent) names.unshift(each.name);
+    const sorted = names.map((name) => this.of(name)).sort(inKeyOrder);
+    const keys = memoised(this.keysByText, JSON.stringify(names.toSorted()), () => sorted);
+    const placeOf = new Map(keys.map(({ value }, place) => [value as string, place]));
+    this.bytes += NAME * names.length;
+    return { names, keys, placeOf, places: names.map((name) => placeOf.get(name)!) };
+  }
+
+  private ofEntries(entries: ReadonlyMap<Value, Value>, old: Atom | undefined, depth: number): Atom {
+    const keys: Atom[] = [];
+    const parts: Atom[] = [];
+    const knownKeys = old?.keys ?? NONE;
+    entries.forEach((item, name) => {
+      // A copy of the old Map has its entries in the same order.
+      const likely = keys.length < knownKeys.length ? knownKeys[keys.length] : undefined;
+      const key = this.of(name, likely, depth);
+      const part = this.of(item, key === likely ? old!.parts[keys.length] : undefined, depth);
+      const place = this.inserted(keys, key);
+      if (parts.length === keys.length || place === parts.length) parts[place] = part;
+      else parts.splice(place, 0, part);
+    });
+    if (old === undefined || !areSame(keys, knownKeys)) return this.joined(MAP, keys.slice(), parts.slice());
+    return areSame(parts, old.parts) ? old : this.joined(MAP, knownKeys, parts.slice());
+  }
+
+  private ofMembers(members: ReadonlySet<Value>, depth: number): Atom {
+    const keys: Atom[] = [];
+    for (const member of members) this.inserted(keys, this.of(member, undefined, depth));
+    return this.joined(SET, keys.slice(), NONE);
+  }
+
+  /** Inserts a key in canonical order unless it is present, and returns its index. */
+  private inserted(keys: Atom[], key: Atom): number {
+    let place = keys.length;
+    while (place > 0 && inKeyOrder(keys[place - 1]!, key) >= 0) place--;
+    if (place === keys.length) keys.push(key);
+    else if (keys[place] === key) this.hasMerged = true;
+    else keys.splice(place, 0, key);
+    return place;
+  }
+
+  private joined(kind: AtomKind, keys: readonly Atom[], parts: readonly Atom[], shape?: Shape): Atom {
+    const hash = hashOfParts(kind, keys, parts);
+    const { slots } = this;
+    const mask = slots.length - 1;
+    let slot = hash & mask;
+    for (let each = slots[slot]; each !== undefined; each = slots[slot]) {
+      if (each.hash === hash && each.kind === kind && areSame(each.parts, parts) && areSame(each.keys, keys))
+        return each;
+      slot = (slot + 1) & mask;
+    }
+    const atom = new Atom(this.number, kind, hash, keys, parts, shape);
+    if (atom.size > MAX_PARTS) throw NOT_A_VALUE;
+    slots[slot] = atom;
+    this.bytes += ATOM + PART * (parts.length + (kind === RECORD ? 0 : keys.length));
+    if (2 * ++this.count > slots.length) this.grow();
+    return atom;
+  }
+
+  private grow(): void {
+    const slots = new Array<Atom | undefined>(4 * this.slots.length).fill(undefined);
+    const mask = slots.length - 1;
+    for (const atom of this.slots) {
+      if (atom === undefined) continue;
+      let slot = atom.hash & mask;
+      while (slots[slot] !== undefined) slot = (slot + 1) & mask;
+      slots[slot] = atom;
+    }
+    this.slots = slots;
+  }
+}
+
+/** Returns the bit that stands for a node in `mentions`. */
+export const bitOfNode = (node: number): number => 1 << (node % 31);
+
+export function areSame<Item>(some: readonly Item[], others: readonly Item[]): boolean {
+  if (some === others) return true;
+  if (some.length !== others.length) return false;
+  for (let at = 0; at < some.length; at++) if (some[at] !== others[at]) return false;
+  return true;
+}
+
+function hasShape(fields: Readonly<Record<string, Value>>, { names }: Shape): boolean {
+  let at = 0;
+  for (const name in fields) if (name !== names[at++] || fields[name] === undefined) return false;
+  return at === names.length;
+}
