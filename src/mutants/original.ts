@@ -5,7 +5,7 @@ import { memoised } from "../base/memo.ts";
 import type { Checkable, Model } from "../define/model.ts";
 import type { Settings } from "../define/parameters.ts";
 import { SynodError } from "../errors.ts";
-import { isOnTrial } from "../values/purity/probe.ts";
+import { isProbing } from "../values/purity/probe.ts";
 import { cpuSeconds } from "./budget.ts";
 import type { Instantiate, Program } from "./program.ts";
 import { Recording, type Watcher, watched } from "./recording.ts";
@@ -117,7 +117,7 @@ export class Original {
     const watcher: Watcher = {
       around(compute) {
         const outer = probes.tally;
-        probes.tally = isOnTrial() ? undefined : steps;
+        probes.tally = isProbing() ? undefined : steps;
         try {
           return compute();
         } finally {

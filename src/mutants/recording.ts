@@ -14,7 +14,7 @@ import {
   type Update,
   wiringOf,
 } from "../define/system.ts";
-import { isOnTrial } from "../values/purity/probe.ts";
+import { isProbing } from "../values/purity/probe.ts";
 import { sameValue, type Value } from "../values/value.ts";
 
 type GroupMethod = "expand" | "cutOffs" | "alsoEnabled";
@@ -113,7 +113,7 @@ export function watched(model: Checkable, { around = (compute) => compute(), aft
         <T>(method: Call["method"], compute: (values: readonly Value[], asked?: Asked) => readonly T[]) =>
         (values: readonly Value[], asked?: Asked) => {
           const answer = around(() => compute.call(group, values, asked));
-          if (!isOnTrial()) after({ system: number, group: at, method, values, asked, answer });
+          if (!isProbing()) after({ system: number, group: at, method, values, asked, answer });
           return answer;
         };
       const watchedExpand = through("expand", expand);

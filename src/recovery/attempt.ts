@@ -5,8 +5,8 @@
 import { BURST } from "./bursts.ts";
 import type { Continuation } from "./continuation.ts";
 import type { Goal } from "./goal.ts";
-import { type Moment, momentsBetween } from "./run-state.ts";
-import { prospectOf } from "./stuck-proof.ts";
+import { type RunState, runStatesBetween } from "./run-state.ts";
+import { stuckProofOf } from "./stuck-proof.ts";
 import { type RunOptions, SynchronousRun, WITHIN } from "./synchronous-run.ts";
 
 /** How often a run is repeated if it has drawn durations, or choices, or choices that are known to lead to the goal. */
@@ -24,7 +24,7 @@ export interface Outcome {
   readonly steps: number;
 }
 
-export class Trial<State> {
+export class RecoveryAttempt<State> {
   private readonly continuation: Continuation<State, Outcome>;
   private readonly goal: Goal;
   private readonly within: number;
@@ -41,7 +41,7 @@ export class Trial<State> {
 
   outcome(): Outcome {
     const { continuation, settling, goal } = this;
-    const { moment: settled, cutOff } = settling;
+    const { runState: settled, cutOff } = settling;
     const afresh: Outcome =
       cutOff === undefined
         ? continuation.outcomeFrom(settled, () => this.outcomeFrom(settled))
@@ -58,19 +58,19 @@ export class Trial<State> {
   missedRun(): SynchronousRun<State> {
     const { continuation, settling } = this;
     const zone = continuation.readZone();
-    return this.runFrom(zone === undefined ? settling.moment : continuation.start, { zone }).run;
+    return this.runFrom(zone === undefined ? settling.runState : continuation.start, { zone }).run;
   }
 
-  private outcomeFrom(first: Moment, options: RunOptions = {}): Outcome {
+  private outcomeFrom(first: RunState, options: RunOptions = {}): Outcome {
     const { run, isReached } = this.runFrom(first, options);
-    const steps = run.moment.depth - first.depth;
+    const steps = run.runState.depth - first.depth;
     return isReached
       ? { result: "reached", steps }
       : { result: this.resultOfMiss(run, options), cutOff: run.cutOff, steps };
   }
 
   /** Makes a run. If it has dropped ignored messages, one that keeps them overrules it, unless that is cut short. */
-  private runFrom(first: Moment, options: RunOptions) {
+  private runFrom(first: RunState, options: RunOptions) {
     const quick = this.singleRunFrom(first, options);
     const isFailedRepeat = options.attempt !== undefined && !quick.isReached;
     if (!quick.run.hasThinned || isFailedRepeat) return quick;
@@ -79,7 +79,7 @@ export class Trial<State> {
     return isConclusive && exact.isReached !== quick.isReached ? exact : quick;
   }
 
-  private singleRunFrom(first: Moment, options: RunOptions) {
+  private singleRunFrom(first: RunState, options: RunOptions) {
     const { isMet } = this.goal;
     const run = new SynchronousRun(this.continuation, first, options);
     // Most goals stay true, so a run looks for them only between bursts until it has failed.
@@ -93,33 +93,33 @@ export class Trial<State> {
     // What the default deadline reports must not become undecided with a longer one.
     if (run.cutOff === undefined || run.completePeriods >= WITHIN) return "missed";
     // A proof needs no deadline.
-    return run.isAtLimit && prospectOf(run, goal.isMet) === "stuck for good" ? "missed" : "undecided";
+    return run.isAtLimit && stuckProofOf(run, goal.isMet) === "stuck for good" ? "missed" : "undecided";
   }
 
   /** Returns whether other random numbers meet the deadline, and those of the run have done no lasting harm. */
   private wasUnlucky(run: SynchronousRun<State>, options: RunOptions): boolean {
     // A run that could not wait for its backoff may only have needed more retries.
     const cap = run.discountsBackoff || run.clocks!.isNearOverflow ? CAP * run.clocks!.longestAtFirst : undefined;
-    const affordable = Math.ceil(STEPS_OF_REPEATS / (1 + run.moment.depth - run.first.depth));
+    const affordable = Math.ceil(STEPS_OF_REPEATS / (1 + run.runState.depth - run.first.depth));
     const repeats = Math.max(Math.min(this.repeatsOf(run), affordable), cap === undefined ? 0 : 1);
-    const recoversFrom = (first: Moment, given: RunOptions) => {
+    const recoversFrom = (first: RunState, given: RunOptions) => {
       for (let attempt = 1; attempt <= repeats; attempt++)
         if (this.runFrom(first, { ...given, attempt, cap }).isReached) return true;
       return false;
     };
-    return recoversFrom(run.first, options) && recoversFrom(run.moment, {});
+    return recoversFrom(run.first, options) && recoversFrom(run.runState, {});
   }
 
   private repeatsOf(run: SynchronousRun<State>): number {
     // Luck hardly matters to a run that has not even lasted one timeout.
     if (run.isAtLimit && run.completePeriods < 1) return 0;
     if (run.choices === 0) return run.clocks!.hasDrawn || run.clocks!.nearMisses > 0 ? REPEATS.durations : 0;
-    const prospect = prospectOf(run, this.goal.isMet);
-    if (prospect === "stuck for good") return 0;
-    return prospect === "may recover" && !run.isAtLimit ? REPEATS.promising : REPEATS.choices;
+    const stuckProof = stuckProofOf(run, this.goal.isMet);
+    if (stuckProof === "stuck for good") return 0;
+    return stuckProof === "may recover" && !run.isAtLimit ? REPEATS.promising : REPEATS.choices;
   }
 }
 
-function passes<State>({ first, moment }: SynchronousRun<State>, isGoal: (moment: Moment) => boolean): boolean {
-  return isGoal(first) || momentsBetween(first, moment).some(isGoal);
+function passes<State>({ first, runState }: SynchronousRun<State>, isGoal: (runState: RunState) => boolean): boolean {
+  return isGoal(first) || runStatesBetween(first, runState).some(isGoal);
 }

@@ -1,16 +1,16 @@
 /** Thins out the ignored messages that a network leaves in flight. As they pile up, no state of a run would repeat. */
 
-import type { Move } from "../walk/interned-event.ts";
+import type { InternedEvent } from "../walk/interned-event.ts";
 import { Mailbox } from "../walk/mailbox.ts";
-import type { Moment } from "./run-state.ts";
+import type { RunState } from "./run-state.ts";
 
 /** How many copies of one message are kept, and how many messages of one type from one sender. */
 const KEPT = { copies: 4, ofType: 32 };
 
-/** Takes a moment in which all messages are being ignored. Returns the same one if there are only a few. */
-export function thinned(moment: Moment): Moment {
-  const cells = moment.cells.map((cell) => (cell instanceof Mailbox ? withoutSurplus(cell) : cell));
-  return cells.every((cell, component) => cell === moment.cells[component]) ? moment : { ...moment, cells };
+/** Takes a run state in which all messages are being ignored. Returns the same one if there are only a few. */
+export function thinned(runState: RunState): RunState {
+  const cells = runState.cells.map((cell) => (cell instanceof Mailbox ? withoutSurplus(cell) : cell));
+  return cells.every((cell, component) => cell === runState.cells[component]) ? runState : { ...runState, cells };
 }
 
 function withoutSurplus(mailbox: Mailbox): Mailbox {
@@ -22,7 +22,8 @@ function withoutSurplus(mailbox: Mailbox): Mailbox {
     counts.set(group, count + 1);
     return count < most;
   }
-  const isKept = (move: Move) => hasRoom(move, KEPT.copies) && hasRoom(`${move.sender} ${move.sort}`, KEPT.ofType);
+  const isKept = (move: InternedEvent) =>
+    hasRoom(move, KEPT.copies) && hasRoom(`${move.sender} ${move.eventType}`, KEPT.ofType);
   const kept = arrivals.filter(isKept);
   return kept.length === arrivals.length ? mailbox : new Mailbox(network, kept);
 }

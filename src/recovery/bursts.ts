@@ -3,7 +3,7 @@
  * has a limited length, so that time passes even if the messages never stop.
  */
 
-import type { Move } from "../walk/interned-event.ts";
+import type { InternedEvent } from "../walk/interned-event.ts";
 import type { Random } from "../walk/random.ts";
 import { type Cell, type Cells, outcomesOf, type Step } from "../walk/step.ts";
 import type { Survivors } from "./cluster.ts";
@@ -18,11 +18,11 @@ export class Bursts {
   boundOfAction: string | undefined;
   private readonly groups: Survivors["groups"];
   private readonly random: Random;
-  private readonly mayAct: (move: Move) => boolean;
+  private readonly mayAct: (move: InternedEvent) => boolean;
   /** The messages that have stayed in flight because their node ignored them, with the state in which it did. */
-  private readonly ignored = new Map<Move, Cell>();
+  private readonly ignored = new Map<InternedEvent, Cell>();
 
-  constructor({ groups }: Survivors, random: Random, mayAct = (move: Move) => move.fairness !== undefined) {
+  constructor({ groups }: Survivors, random: Random, mayAct = (move: InternedEvent) => move.fairness !== undefined) {
     this.groups = groups;
     this.random = random;
     this.mayAct = mayAct;
@@ -33,7 +33,7 @@ export class Bursts {
     const { ignored, mayAct } = this;
     // A long burst may never end, so no step must starve in it.
     const isLong = count >= BURST / 2;
-    const find = (kind: "deliver" | "act", isWanted: (move: Move) => boolean) =>
+    const find = (kind: "deliver" | "act", isWanted: (move: InternedEvent) => boolean) =>
       this.find(cells, kind, isWanted, isLong || this.isShuffled);
     const anyDelivery = () => find("deliver", (move) => ignored.get(move) !== cells[move.actor]);
     if (isLong) return (count % (BURST / 10) === 0 && find("act", mayAct)) || (anyDelivery() ?? find("act", mayAct));
@@ -41,7 +41,7 @@ export class Bursts {
     return find("deliver", (move) => !ignored.has(move)) ?? anyDelivery() ?? find("act", mayAct);
   }
 
-  private find(cells: Cells, kind: "deliver" | "act", isWanted: (move: Move) => boolean, isShuffled: boolean) {
+  private find(cells: Cells, kind: "deliver" | "act", isWanted: (move: InternedEvent) => boolean, isShuffled: boolean) {
     const { random } = this;
     const groups = this.groups[kind];
     const firstOf = ({ length }: readonly unknown[]) => (isShuffled && length > 1 ? random.below(length) : 0);

@@ -9,15 +9,15 @@ import { type Range, SCALE, UNBOUNDED } from "../define/durations.ts";
 import { type Address, numberOf } from "../define/event.ts";
 import { SynodError } from "../errors.ts";
 import { callUserCode } from "../values/purity/call.ts";
-import type { Move } from "../walk/interned-event.ts";
+import type { InternedEvent } from "../walk/interned-event.ts";
 import type { Random } from "../walk/random.ts";
 import type { Cell, Cells, Step } from "../walk/step.ts";
 import type { Cluster, LiveGroup, Survivors } from "./cluster.ts";
-import type { Moment } from "./run-state.ts";
+import type { RunState } from "./run-state.ts";
 
 /** A fair timer that is enabled. */
 interface Timer {
-  readonly move: Move;
+  readonly move: InternedEvent;
   readonly name: string;
   readonly group: LiveGroup;
   readonly duration: Range | undefined;
@@ -34,7 +34,7 @@ interface Running {
 /** The time, and for each running timer an object that is replaced whenever it starts again. */
 export interface Reading {
   readonly now: number;
-  readonly starts: ReadonlyMap<Move, object>;
+  readonly starts: ReadonlyMap<InternedEvent, object>;
 }
 
 export interface Timing {
@@ -67,18 +67,18 @@ export class Clocks {
   /** How much later the last timer could have fired. */
   private slack = 0;
   private readonly cap: number;
-  private readonly started = new Set<Move>();
+  private readonly started = new Set<InternedEvent>();
   private readonly cluster: Cluster;
   private readonly groups: readonly LiveGroup[];
   private readonly random: Random;
-  private readonly running = new Map<Move, Running>();
+  private readonly running = new Map<InternedEvent, Running>();
   /** For each timer, the time in periods since which it has always been reset or stopped before it could fire. */
-  private readonly postponedSince = new Map<Move, number>();
+  private readonly postponedSince = new Map<InternedEvent, number>();
 
   constructor(
     { cluster, survivors }: { cluster: Cluster; survivors: Survivors },
     random: Random,
-    { cells }: Moment,
+    { cells }: RunState,
     { zone, cap = Number.POSITIVE_INFINITY }: Timing,
   ) {
     this.cluster = cluster;
@@ -110,7 +110,7 @@ export class Clocks {
   }
 
   /** Skips the repetitions of a cycle, which restarts the `busy` timers, until one of the others is nearly due. */
-  skip(cycle: number, busy: readonly Move[]): void {
+  skip(cycle: number, busy: readonly InternedEvent[]): void {
     const { now } = this;
     const waiting = [...this.running.values()].filter(({ timer }) => !busy.includes(timer.move));
     const wait = Math.min(...waiting.map(({ due }) => due - now));
@@ -134,7 +134,7 @@ export class Clocks {
   }
 
   /** Lets time pass until a timer is due, and returns it with its step. Without a running timer, a period passes. */
-  advance(cells: Cells): { readonly move: Move; readonly step: Step | null } | undefined {
+  advance(cells: Cells): { readonly move: InternedEvent; readonly step: Step | null } | undefined {
     let next: Running | undefined;
     for (const each of this.running.values()) if (next === undefined || each.due < next.due) next = each;
     const due = next?.due ?? this.now + this.period;
@@ -152,7 +152,7 @@ export class Clocks {
   }
 
   /** Stops and starts the timers that the last step has affected. */
-  update({ cells, before, taken }: Moment): void {
+  update({ cells, before, taken }: RunState): void {
     for (const group of this.groups) {
       const node = group.reads[0]!;
       const isActor = taken!.move.actor === node;
@@ -170,14 +170,15 @@ export class Clocks {
   }
 
   /** Returns the timers that have always been reset or stopped in time during the second half of the run. */
-  get postponed(): Move[] {
-    const isOverdue = (move: Move) => (this.running.get(move)?.earliest ?? Number.POSITIVE_INFINITY) <= this.now;
+  get postponed(): InternedEvent[] {
+    const isOverdue = (move: InternedEvent) =>
+      (this.running.get(move)?.earliest ?? Number.POSITIVE_INFINITY) <= this.now;
     return [...this.postponedSince].flatMap(([move, since]) =>
       since < this.periods / 2 && !isOverdue(move) ? [move] : [],
     );
   }
 
-  isRunning(move: Move): boolean {
+  isRunning(move: InternedEvent): boolean {
     return this.running.has(move);
   }
 

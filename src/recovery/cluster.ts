@@ -2,13 +2,15 @@
  * An actor system in which fault-free runs take place, with its memoised steps. Only the nodes and their inboxes change
  * with a step. Budgets are never spent, and an observer is brought up to date only if somebody reads it.
  */
+
 import { memoised } from "../base/memo.ts";
 import type { Address, Event } from "../define/event.ts";
 import { cutOffsIn, nodesByComponent, type System } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
 import { startOf } from "../trace/interpret.ts";
 import { groupsOf } from "../walk/groups.ts";
-import type { Move } from "../walk/interned-event.ts";
+import type { InternedEvent } from "../walk/interned-event.ts";
+import { RECOVERY_PRICE as PRICE } from "../walk/prices.ts";
 import { type Cells, valuesOf } from "../walk/step.ts";
 import { type GroupSteps, Tables } from "../walk/tables.ts";
 
@@ -28,11 +30,6 @@ export interface Survivors {
   /** Their groups that may have steps of each kind. */
   readonly groups: Readonly<Record<StepKind, readonly LiveGroup[]>>;
 }
-
-/** Rough costs in microseconds of a step, of a reducer that has to run, and of an observer. */
-const STEP = 5;
-const REACTION = 40;
-const UPDATE = 35;
 
 /** The limit on the memoised results in bytes. */
 const MAX_BYTES = 60e6;
@@ -62,13 +59,13 @@ export class Cluster<State = unknown> {
 
   /** The work of all runs (engine/costs.ts). */
   get work(): number {
-    return STEP * this.steps + REACTION * this.tables.reactions + UPDATE * this.tables.updates;
+    return PRICE.step * this.steps + PRICE.reaction * this.tables.reactions + PRICE.update * this.tables.updates;
   }
 
   /** Whether the cluster must be replaced before the next run. */
   get isFull(): boolean {
-    const { bytes, atoms, moves } = this.tables;
-    return bytes + atoms.bytes + moves.bytes > MAX_BYTES;
+    const { bytes, interner, moves } = this.tables;
+    return bytes + interner.bytes + moves.bytes > MAX_BYTES;
   }
 
   /** Throws SYN006 if one of the nodes does not exist. */
@@ -102,7 +99,7 @@ export class Cluster<State = unknown> {
   }
 
   /** Returns a bound that cuts off one of the wanted moves in a state. */
-  boundAgainst(cells: Cells, isWanted: (move: Move) => boolean): string | undefined {
+  boundAgainst(cells: Cells, isWanted: (move: InternedEvent) => boolean): string | undefined {
     return cutOffsIn(this.system, valuesOf(cells)).find(({ event }) => isWanted(this.tables.moves.of(event)))?.bound;
   }
 }

@@ -17,7 +17,7 @@ import type { Value } from "../values/value.ts";
 import { ReadTree } from "../walk/read-tree.ts";
 import type { Cell, Cells } from "../walk/step.ts";
 import type { Cluster, StepKind, Survivors } from "./cluster.ts";
-import { type Enabled, type Moment, observerAt, StateMap } from "./run-state.ts";
+import { type Enabled, observerAt, type RunState, StateMap } from "./run-state.ts";
 
 /** How the component of a run gets its first value: from a component of the checked state, as it is, or empty. */
 export type Start = number | "initial" | "empty";
@@ -36,7 +36,7 @@ export class Continuation<State, Outcome extends object = object> {
   readonly cluster: Cluster<State>;
   /** These belong to the current run. */
   survivors!: Survivors;
-  start!: Moment;
+  start!: RunState;
   /** The observers that the run has read since it has looked for a memoised outcome. */
   readonly observers = new Set<number>();
   /** Whether the latest result of `stateAt` has been asked for a node that is down. */
@@ -46,9 +46,9 @@ export class Continuation<State, Outcome extends object = object> {
   private readSource!: Read;
   private readonly zone: number | undefined;
   readonly starts: readonly Start[];
-  /** One view serves all moments, since building it takes longer than most goals. */
+  /** One view serves all run states, since building it takes longer than most goals. */
   private readonly view: State;
-  private viewed!: Moment;
+  private viewed!: RunState;
   private readonly outcomes = new Map<Survivors, StateMap<ReadTree<number, Outcome>>>();
   /** A search passes the same frozen values again and again. */
   private readonly adopted: readonly WeakMap<object, Cell>[];
@@ -83,9 +83,9 @@ export class Continuation<State, Outcome extends object = object> {
     return typeof value === "object" && value !== null ? memoised(this.adopted[component]!, value, adopt) : adopt();
   }
 
-  /** Returns a moment as properties see a state. The result is valid until the next call. */
-  stateAt(moment: Moment): State {
-    this.viewed = moment;
+  /** Returns a run state as properties see a state. The result is valid until the next call. */
+  stateAt(runState: RunState): State {
+    this.viewed = runState;
     this.hasReadDownNode = false;
     return this.view;
   }
@@ -105,14 +105,14 @@ export class Continuation<State, Outcome extends object = object> {
     return projection === undefined ? value : projection.of(value);
   };
 
-  observerAt(moment: Moment, component: number): Cell {
+  observerAt(runState: RunState, component: number): Cell {
     this.observers.add(component);
-    return observerAt(moment, component, () => this.firstCellOf(component));
+    return observerAt(runState, component, () => this.firstCellOf(component));
   }
 
-  /** Identifies the state at a moment, as far as the run and its goal have depended on it. */
-  keyOf(moment: Moment): Cells {
-    return [...moment.cells, ...[...this.observers].map((component) => this.observerAt(moment, component))];
+  /** Identifies a run state, as far as the run and its goal have depended on it. */
+  keyOf(runState: RunState): Cells {
+    return [...runState.cells, ...[...this.observers].map((component) => this.observerAt(runState, component))];
   }
 
   /** Returns the clocks of the checked state, if its system has time. */
@@ -121,7 +121,7 @@ export class Continuation<State, Outcome extends object = object> {
   }
 
   /** Yields the steps of one kind in the order of their definition, whether or not they are fair. */
-  *enabledIn({ cells }: Moment, kind: StepKind): Generator<Enabled, undefined> {
+  *enabledIn({ cells }: RunState, kind: StepKind): Generator<Enabled, undefined> {
     for (const { steps } of this.survivors.groups[kind]) {
       const moves = steps.movesIn(cells);
       for (let index = 0; index < moves.length; index++) {
@@ -132,7 +132,7 @@ export class Continuation<State, Outcome extends object = object> {
     }
   }
 
-  after(before: Moment, taken: Enabled): Moment {
+  after(before: RunState, taken: Enabled): RunState {
     const { isChanging } = this.survivors;
     const cells = before.cells.slice();
     for (const change of taken.step.changes)
@@ -141,14 +141,14 @@ export class Continuation<State, Outcome extends object = object> {
     return { cells, before, taken, depth: before.depth + 1, observed: undefined };
   }
 
-  /** Returns the outcome of the rest of the run, which is memoised on a moment and the observers that it reads. */
-  outcomeFrom(moment: Moment, run: () => Outcome): Outcome {
+  /** Returns the outcome of the rest of the run, which is memoised on a run state and the observers that it reads. */
+  outcomeFrom(runState: RunState, run: () => Outcome): Outcome {
     const { tables } = this.cluster;
-    const tree = memoised(this.outcomes, this.survivors, () => new StateMap()).ensure(moment.cells, () => {
-      tables.bytes += CELL * moment.cells.length;
+    const tree = memoised(this.outcomes, this.survivors, () => new StateMap()).ensure(runState.cells, () => {
+      tables.bytes += CELL * runState.cells.length;
       return new ReadTree();
     });
-    const valueAt = (component: number) => this.observerAt(moment, component);
+    const valueAt = (component: number) => this.observerAt(runState, component);
     const known = tree.find({ valueAt });
     if (known !== undefined) return known;
     this.observers.clear();

@@ -15,13 +15,13 @@ import { type System, zoneComponentOf } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
 import { describeEvent } from "../trace/describe.ts";
 import { requireFinished } from "../values/purity/call.ts";
-import type { Move } from "../walk/interned-event.ts";
+import type { InternedEvent } from "../walk/interned-event.ts";
 import { isSameState } from "../walk/step.ts";
 import { BURST } from "./bursts.ts";
 import { Cluster } from "./cluster.ts";
 import { type Continuation, continuing, cutOffBy, type Setup, type Start } from "./continuation.ts";
 import { OrderedSchedule } from "./ordered-schedule.ts";
-import { type Enabled, type Moment, momentsBetween } from "./run-state.ts";
+import { type Enabled, type RunState, runStatesBetween } from "./run-state.ts";
 import { SynchronousRun, WITHIN } from "./synchronous-run.ts";
 
 /** Options for `faultFreeRuns`, which determine when a fault-free run stops. */
@@ -72,7 +72,7 @@ export function faultFreeRuns<R extends Roles, O extends Observers, Outcome>(
   const outcomeFrom = (from: State, without: readonly Address[] = []) =>
     continueFrom(from, without, (continuation) => {
       const run = new OrderedRun(continuation, options);
-      const { outcome, bound, warning: doubt } = continuation.outcomeFrom(run.moment, () => run.finish());
+      const { outcome, bound, warning: doubt } = continuation.outcomeFrom(run.runState, () => run.finish());
       noteCutOff(bound && cutOffBy(bound));
       if (doubt !== undefined) currentTally().warnings.add(doubt);
       return outcome;
@@ -82,7 +82,7 @@ export function faultFreeRuns<R extends Roles, O extends Observers, Outcome>(
     continueFrom(from, without, (continuation) => {
       const run = new OrderedRun(continuation, options);
       run.finish();
-      const events = momentsBetween(continuation.start, run.moment).map(({ taken }) => eventOf(taken!));
+      const events = runStatesBetween(continuation.start, run.runState).map(({ taken }) => eventOf(taken!));
       return events.map((event) => describeEvent(shownEvent(event, system.show)));
     });
 
@@ -107,7 +107,7 @@ interface Ending<Outcome> {
 }
 
 class OrderedRun<State, Outcome> {
-  moment: Moment;
+  runState: RunState;
   private isQuiescent = false;
   private readonly continuation: Continuation<State>;
   private readonly options: FaultFreeOptions<State, Outcome>;
@@ -117,24 +117,24 @@ class OrderedRun<State, Outcome> {
   constructor(continuation: Continuation<State>, options: FaultFreeOptions<State, Outcome>) {
     this.continuation = continuation;
     this.options = options;
-    this.moment = continuation.start;
+    this.runState = continuation.start;
     this.schedule = new OrderedSchedule(
-      { enabled: (kind) => continuation.enabledIn(this.moment, kind), eventOf },
+      { enabled: (kind) => continuation.enabledIn(this.runState, kind), eventOf },
       options.timeouts,
     );
     this.settle();
   }
 
   finish(): Ending<Outcome> {
-    const settled = this.moment;
-    const fired: Move[] = [];
+    const settled = this.runState;
+    const fired: InternedEvent[] = [];
     for (;;) {
-      const outcome = this.isQuiescent ? this.outcomeAt(this.moment) : undefined;
+      const outcome = this.isQuiescent ? this.outcomeAt(this.runState) : undefined;
       if (outcome !== undefined) return { outcome, warning: this.warningAbout(fired, settled) };
       const timer = this.schedule.nextTimeout();
       if (timer === undefined) break;
       fired.push(timer.move);
-      this.moment = this.continuation.after(this.moment, timer);
+      this.runState = this.continuation.after(this.runState, timer);
       this.settle();
     }
     if (this.isQuiescent) return { bound: this.boundAtEnd() };
@@ -143,45 +143,45 @@ class OrderedRun<State, Outcome> {
     });
   }
 
-  private outcomeAt(moment: Moment): Outcome | undefined {
-    const outcome = this.options.until(this.continuation.stateAt(moment));
+  private outcomeAt(runState: RunState): Outcome | undefined {
+    const outcome = this.options.until(this.continuation.stateAt(runState));
     return types.isPromise(outcome) ? requireFinished("`until` of faultFreeRuns", outcome) : outcome;
   }
 
   /** Takes deliveries and actions. If the fixed order goes in circles, a burst gives the other steps their turn. */
   private settle(): void {
     const { continuation, schedule } = this;
-    let earlier = this.moment;
+    let earlier = this.runState;
     this.isQuiescent = true;
     for (let taken = 1; taken <= MAX_STEPS; taken++) {
       const next = schedule.nextDeliveryOrAction();
       if (next === undefined) return;
-      this.moment = continuation.after(this.moment, next);
-      if (isSameState(this.moment.cells, earlier.cells)) break;
-      if (taken % BURST === 0) earlier = this.moment;
+      this.runState = continuation.after(this.runState, next);
+      if (isSameState(this.runState.cells, earlier.cells)) break;
+      if (taken % BURST === 0) earlier = this.runState;
     }
-    const shuffled = new SynchronousRun(continuation, this.moment, { actions: "all" });
+    const shuffled = new SynchronousRun(continuation, this.runState, { actions: "all" });
     shuffled.settle();
-    this.moment = shuffled.moment;
+    this.runState = shuffled.runState;
     this.isQuiescent = schedule.nextDeliveryOrAction() === undefined;
   }
 
   private boundAtEnd(): string | undefined {
     const { cluster, survivors } = this.continuation;
     const kinds = ["deliver", "act", ...(this.options.timeouts > 0 ? ["timeout"] : [])];
-    const isWanted = ({ event, actor }: Move) => kinds.includes(event.kind) && survivors.isUp[actor] === true;
-    return cluster.boundAgainst(this.moment.cells, isWanted);
+    const isWanted = ({ event, actor }: InternedEvent) => kinds.includes(event.kind) && survivors.isUp[actor] === true;
+    return cluster.boundAgainst(this.runState.cells, isWanted);
   }
 
   /** Returns a warning if the outcome needs a timer that would always be reset in time. */
-  private warningAbout(fired: readonly Move[], settled: Moment): string | undefined {
+  private warningAbout(fired: readonly InternedEvent[], settled: RunState): string | undefined {
     const { components } = this.continuation.cluster.system;
-    const hasDuration = ({ event, actor }: Move) =>
+    const hasDuration = ({ event, actor }: InternedEvent) =>
       event.kind === "timeout" && (components[actor]!.definition as AnyNode).timers?.[event.timer]?.after !== undefined;
     if (!fired.some(hasDuration)) return undefined;
     const timed = new SynchronousRun(this.continuation, settled, { actions: "all" });
     try {
-      if (timed.reaches((moment) => timed.isQuiescent && this.outcomeAt(moment) !== undefined, WITHIN))
+      if (timed.reaches((runState) => timed.isQuiescent && this.outcomeAt(runState) !== undefined, WITHIN))
         return undefined;
     } catch (thrown) {
       if (thrown instanceof Abandoned) throw thrown;

@@ -6,13 +6,13 @@ import { requireFinished } from "../values/purity/call.ts";
 import { whatIs } from "../values/value.ts";
 import type { Continuation } from "./continuation.ts";
 import { reliesOnDownNode } from "./reliance.ts";
-import type { Moment } from "./run-state.ts";
+import type { RunState } from "./run-state.ts";
 
 export interface Goal {
   /** Whether the goal is true, and does not owe that to the initial state of a node that is down. */
-  isMet(moment: Moment): boolean;
+  isMet(runState: RunState): boolean;
   /** Whether the goal is true as it is written. */
-  seemsMet(moment: Moment): boolean;
+  seemsMet(runState: RunState): boolean;
 }
 
 export function goalIn<State>(
@@ -21,12 +21,12 @@ export function goalIn<State>(
   { goal }: Recovery<State>,
   down: readonly Address[],
 ): Goal {
-  const seemsMet = (moment: Moment) => asBoolean(name, goal(continuation.stateAt(moment), down));
-  function isMet(moment: Moment): boolean {
-    if (!seemsMet(moment)) return false;
+  const seemsMet = (runState: RunState) => asBoolean(name, goal(continuation.stateAt(runState), down));
+  function isMet(runState: RunState): boolean {
+    if (!seemsMet(runState)) return false;
     if (down.length === 0) return true;
     const { hasReadDownNode } = continuation;
-    return !reliesOnDownNode(goal, continuation.stateAt(moment), down, hasReadDownNode);
+    return !reliesOnDownNode(goal, continuation.stateAt(runState), down, hasReadDownNode);
   }
   return { isMet, seemsMet };
 }

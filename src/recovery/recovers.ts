@@ -17,7 +17,7 @@ import type { Always, Recovery } from "../define/property.ts";
 import { type Component, type System, zoneComponentOf } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
 import { isKind, requireKind } from "../values/value.ts";
-import { type Outcome, Trial } from "./attempt.ts";
+import { type Outcome, RecoveryAttempt } from "./attempt.ts";
 import { Cluster } from "./cluster.ts";
 import { type Continuation, continuing, type Setup, type Start } from "./continuation.ts";
 import { type AnyNodes, anyNodesText, requireAnyNodes, setsOf } from "./down.ts";
@@ -204,8 +204,8 @@ function missFrom<State>(
 ): Miss | undefined {
   const goal = goalIn(continuation, name, recovery, down);
   if (goal.isMet(continuation.start)) return undefined;
-  const trial = new Trial(continuation, goal, within);
-  const outcome = trial.outcome();
+  const attempt = new RecoveryAttempt(continuation, goal, within);
+  const outcome = attempt.outcome();
   const tally = currentTally();
   tally.hasWaited ||= outcome.result === "reached" || !goal.seemsMet(continuation.start);
   tally.steps += outcome.steps;
@@ -218,9 +218,9 @@ function missFrom<State>(
   const cutOff = isUndecided ? outcome.cutOff : undefined;
   if (!tally.needsEvidence) return { evidence: UNEXPLAINED, cutOff };
 
-  const run = trial.missedRun();
+  const run = attempt.missedRun();
   const missing = (state: State) => recovery.missing(state, down);
-  const reason = missingIn({ name, missing }, continuation.stateAt(run.moment));
+  const reason = missingIn({ name, missing }, continuation.stateAt(run.runState));
   const miss = { run, isGoal: goal.isMet, within, down, isUndecided };
   const { problem, isStuckForGood, stem, sections } = explain(miss, reason?.message);
   const evidence = {

@@ -1,40 +1,40 @@
 /** The states of a fault-free run. Each knows the step that has led to it. */
-import type { Move } from "../walk/interned-event.ts";
+import type { InternedEvent } from "../walk/interned-event.ts";
 import { type Cell, type Cells, fingerprintOf, isSameState, type Step } from "../walk/step.ts";
 
 /** A move with its step, or with one outcome of that step. */
 export interface Enabled {
-  readonly move: Move;
+  readonly move: InternedEvent;
   readonly step: Step;
 }
 
-export interface Moment {
+export interface RunState {
   /** The cells of the observers are not up to date. */
   readonly cells: Cells;
   /** Both are undefined at the start of the run. */
-  readonly before: Moment | undefined;
+  readonly before: RunState | undefined;
   readonly taken: Enabled | undefined;
   readonly depth: number;
-  /** The observers whose value at this moment is known, by component. */
+  /** The observers whose value at this run state is known, by component. */
   observed: Map<number, Cell> | undefined;
 }
 
-/** Returns the moments after `first`, up to and including `last`. */
-export function momentsBetween(first: Moment, last: Moment): Moment[] {
-  const moments: Moment[] = [];
-  for (let each = last; each !== first; each = each.before!) moments.push(each);
-  return moments.reverse();
+/** Returns the run states after `first`, up to and including `last`. */
+export function runStatesBetween(first: RunState, last: RunState): RunState[] {
+  const runStates: RunState[] = [];
+  for (let each = last; each !== first; each = each.before!) runStates.push(each);
+  return runStates.reverse();
 }
 
-/** Returns the value of an observer. `atStart` supplies it for the first moment of the run. */
-export function observerAt(moment: Moment, component: number, atStart: () => Cell): Cell {
-  let known = moment;
+/** Returns the value of an observer. `atStart` supplies it for the first run state of the run. */
+export function observerAt(runState: RunState, component: number, atStart: () => Cell): Cell {
+  let known = runState;
   while (known.before !== undefined && !known.observed?.has(component)) known = known.before;
   let cell = known.observed?.get(component) ?? atStart();
-  for (const { taken } of momentsBetween(known, moment))
+  for (const { taken } of runStatesBetween(known, runState))
     for (const change of taken!.step.changes) if (change.component === component) cell = change.applyTo(cell);
-  moment.observed ??= new Map();
-  moment.observed.set(component, cell);
+  runState.observed ??= new Map();
+  runState.observed.set(component, cell);
   return cell;
 }
 

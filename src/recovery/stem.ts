@@ -2,26 +2,26 @@
 import { count, plural } from "../base/numbers.ts";
 import type { Event } from "../define/event.ts";
 import type { Section } from "../define/evidence.ts";
-import type { Enabled, Moment } from "./run-state.ts";
+import type { Enabled, RunState } from "./run-state.ts";
 
 /** The limit on the listed steps, since a trace file stores them. */
 const MOST_STEPS = 2000;
 /** A summary spells out up to this many steps. Otherwise it counts up to this many kinds of steps. */
 const SUMMARY = { steps: 3, kinds: 6 };
 
-/** Returns undefined if the moments before the loop show nothing else than those in it. */
+/** Returns undefined if the run states before the loop show nothing else than those in it. */
 export function stemOf(
-  before: readonly Moment[],
-  loop: readonly Moment[],
+  before: readonly RunState[],
+  loop: readonly RunState[],
   textOf: (step: { readonly event: Event }) => string,
 ): Section | undefined {
-  const nameOf = ({ move }: Enabled) => (move.event.kind === "deliver" ? move.sort : textOf(move));
-  const effectOf = (moment: Moment) => `${nameOf(moment.taken!)} ${changesItsNode(moment)}`;
+  const nameOf = ({ move }: Enabled) => (move.event.kind === "deliver" ? move.eventType : textOf(move));
+  const effectOf = (runState: RunState) => `${nameOf(runState.taken!)} ${changesItsNode(runState)}`;
   const repeating = new Set(loop.map(effectOf));
-  const isNotable = (moment: Moment) => !repeating.has(effectOf(moment));
+  const isNotable = (runState: RunState) => !repeating.has(effectOf(runState));
   const way = before.slice(0, before.findLastIndex(isNotable) + 1);
   if (way.length === 0) return undefined;
-  const lineOf = ({ taken }: Moment) => textOf(taken!.step.traced ?? taken!.move);
+  const lineOf = ({ taken }: RunState) => textOf(taken!.step.traced ?? taken!.move);
   const omitted = way.length > MOST_STEPS ? [`… ${count(way.length - MOST_STEPS)} more`] : [];
   const lines = [...way.slice(0, MOST_STEPS).map(lineOf), ...omitted];
   const title = `then ${plural(way.length, "step")} without faults:`;
@@ -30,7 +30,7 @@ export function stemOf(
   return { title, lines, summary: `${countedText(names)} (--verbose lists all)` };
 }
 
-function changesItsNode({ cells, before, taken }: Moment): boolean {
+function changesItsNode({ cells, before, taken }: RunState): boolean {
   const { actor } = taken!.move;
   return cells[actor] !== before!.cells[actor];
 }

@@ -9,9 +9,9 @@ import { canonicalText, type Value } from "../values/value.ts";
 import { Mailbox } from "../walk/mailbox.ts";
 import type { Continuation } from "./continuation.ts";
 import { finalNodes } from "./final-nodes.ts";
-import { type Enabled, type Moment, momentsBetween } from "./run-state.ts";
+import { type Enabled, type RunState, runStatesBetween } from "./run-state.ts";
 import { stemOf } from "./stem.ts";
-import { isFair, prospectOf } from "./stuck-proof.ts";
+import { isFair, stuckProofOf } from "./stuck-proof.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
 
 /** The steps of this many last periods are shown. Every timer that is not reset fires within them. */
@@ -19,7 +19,7 @@ const SHOWN_PERIODS = 3;
 
 export interface MissedRun<State> {
   readonly run: SynchronousRun<State>;
-  readonly isGoal: (moment: Moment) => boolean;
+  readonly isGoal: (runState: RunState) => boolean;
   readonly within: number;
   readonly down: readonly Address[];
   readonly isUndecided: boolean;
@@ -35,11 +35,11 @@ export interface Explained {
 /** `reason` is the message of the option `missing`. */
 export function explain<State>(miss: MissedRun<State>, reason: string | undefined): Explained {
   const { run, isGoal, down, isUndecided } = miss;
-  const { continuation, moment, clocks } = run;
-  const isStuckForGood = !isUndecided && prospectOf(run, isGoal) === "stuck for good";
+  const { continuation, runState, clocks } = run;
+  const isStuckForGood = !isUndecided && stuckProofOf(run, isGoal) === "stuck for good";
   const textOf = ({ event }: { readonly event: Event }) =>
     describeEvent(shownEvent(event, continuation.cluster.system.show));
-  const own = [...continuation.enabledIn(moment, "act"), ...continuation.enabledIn(moment, "timeout")];
+  const own = [...continuation.enabledIn(runState, "act"), ...continuation.enabledIn(runState, "timeout")];
   const unfair = own.filter((each) => !isFair(each)).map(({ move }) => textOf(move));
   const postponed = clocks!.postponed.filter((move) => clocks!.isRunning(move)).map(textOf);
   const notes = [
@@ -52,8 +52,8 @@ export function explain<State>(miss: MissedRun<State>, reason: string | undefine
     ["enabled, but not fair", unfair],
   ] as const;
   const isDead = isStuckForGood && run.isQuiescent && !own.some(isFair);
-  const loopStart = isDead ? moment : (run.periodStarts.at(-SHOWN_PERIODS) ?? run.first);
-  const loop = momentsBetween(loopStart, moment);
+  const loopStart = isDead ? runState : (run.periodStarts.at(-SHOWN_PERIODS) ?? run.first);
+  const loop = runStatesBetween(loopStart, runState);
   const last = withJoinedSenders(withBroadcasts(distinctSteps(loop))).map(textOf);
   const title = isDead
     ? "no fair step is enabled"
@@ -62,11 +62,11 @@ export function explain<State>(miss: MissedRun<State>, reason: string | undefine
   return {
     problem: down.length === 0 ? problem : `with ${down.join(" and ")} down, ${problem}`,
     isStuckForGood,
-    stem: stemOf(momentsBetween(continuation.start, loopStart), loop, textOf),
+    stem: stemOf(runStatesBetween(continuation.start, loopStart), loop, textOf),
     sections: [
       ...(isUndecided && last.length === 0 ? [] : [{ title, lines: last }]),
       ...notes.flatMap(([note, all]) => (all.length === 0 ? [] : [{ title: `${note}: ${all.join(", ")}`, lines: [] }])),
-      finalNodes(shownStates(continuation, moment), reason),
+      finalNodes(shownStates(continuation, runState), reason),
     ],
   };
 }
@@ -79,17 +79,19 @@ function problemOf<State>({ run, within, isUndecided }: MissedRun<State>): strin
   return `no recovery within ${count(periods)} times ${unit} (${remedy})`;
 }
 
-function messageTypesIn<State>({ moment, continuation }: SynchronousRun<State>): string[] {
-  const cells = moment.cells.filter((_, component) => continuation.survivors.isUp[component]);
-  const types = cells.flatMap((cell) => (cell instanceof Mailbox ? cell.deliverable.map(({ sort }) => sort) : []));
+function messageTypesIn<State>({ runState, continuation }: SynchronousRun<State>): string[] {
+  const cells = runState.cells.filter((_, component) => continuation.survivors.isUp[component]);
+  const types = cells.flatMap((cell) =>
+    cell instanceof Mailbox ? cell.deliverable.map(({ eventType }) => eventType) : [],
+  );
   return [...new Set(types)].sort();
 }
 
 /** Returns one step for each timer, action, and type of message on a link. */
-function distinctSteps(moments: readonly Moment[]): Enabled[] {
-  const kindOf = ({ sort, sender, actor }: Enabled["move"]) => `${sort} ${sender} ${actor}`;
+function distinctSteps(runStates: readonly RunState[]): Enabled[] {
+  const kindOf = ({ eventType, sender, actor }: Enabled["move"]) => `${eventType} ${sender} ${actor}`;
   const distinct = new Map<string, Enabled>();
-  for (const { taken } of moments) memoised(distinct, kindOf(taken!.move), () => taken!);
+  for (const { taken } of runStates) memoised(distinct, kindOf(taken!.move), () => taken!);
   return [...distinct.values()];
 }
 
@@ -98,7 +100,7 @@ function withBroadcasts(steps: readonly Enabled[]): { readonly event: Event }[] 
   const alike = new Map<unknown, Event[]>();
   for (const { move, step } of steps) {
     const isMessage = move.event.kind === "deliver" && step.traced === undefined;
-    memoised(alike, isMessage ? move.envelopeAtom : move, () => []).push((step.traced ?? move).event);
+    memoised(alike, isMessage ? move.internedEnvelope : move, () => []).push((step.traced ?? move).event);
   }
   return [...alike.values()].map((events) => {
     const receivers = events.flatMap((event) => ("node" in event ? [event.node] : []));
@@ -117,7 +119,7 @@ function withJoinedSenders(steps: readonly { readonly event: Event }[]): { reado
 }
 
 /** Returns the states of the nodes that are up. */
-function shownStates<State>({ cluster, survivors }: Continuation<State>, { cells }: Moment): Map<string, Value> {
+function shownStates<State>({ cluster, survivors }: Continuation<State>, { cells }: RunState): Map<string, Value> {
   const states = new Map<string, Value>();
   for (const [at, { name, definition, show }] of cluster.system.components.entries())
     if (definition !== undefined && survivors.isUp[at]) states.set(name, shownIfPossible(cells[at]!.value, show));

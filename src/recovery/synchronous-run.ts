@@ -11,7 +11,7 @@ import { BURST, Bursts } from "./bursts.ts";
 import { Clocks, type Timing } from "./clocks.ts";
 import { type Continuation, cutOffBy } from "./continuation.ts";
 import { IdleCycles, PATIENCE } from "./idle-cycles.ts";
-import type { Enabled, Moment } from "./run-state.ts";
+import type { Enabled, RunState } from "./run-state.ts";
 
 /** The default deadline, in periods (clocks.ts). */
 export const WITHIN = 20;
@@ -34,8 +34,8 @@ export interface RunOptions extends Timing {
 
 export class SynchronousRun<State> {
   readonly continuation: Continuation<State>;
-  readonly first: Moment;
-  moment: Moment;
+  readonly first: RunState;
+  runState: RunState;
   /** Why the run shows nothing by missing its goal, if that is so. */
   cutOff: string | undefined;
   /** Whether that is one of Synod's limits, and not a bound of the model. */
@@ -49,19 +49,19 @@ export class SynchronousRun<State> {
   choices = 0;
   /** Undefined until the timers have started. */
   clocks: Clocks | undefined;
-  /** For each period so far, the moment before its first timeout. */
-  readonly periodStarts: Moment[] = [];
+  /** For each period so far, the run state before its first timeout. */
+  readonly periodStarts: RunState[] = [];
   private timeouts = 0;
   private readonly options: RunOptions;
   private readonly random: Random;
   private readonly bursts: Bursts;
 
-  constructor(continuation: Continuation<State>, first: Moment, options: RunOptions = {}) {
+  constructor(continuation: Continuation<State>, first: RunState, options: RunOptions = {}) {
     const { actions, attempt } = options;
     const seed = fingerprintOf(first.cells) % SEEDS;
     this.continuation = continuation;
     this.first = first;
-    this.moment = first;
+    this.runState = first;
     this.options = options;
     this.random = new Random(attempt === undefined ? seed : seedOfRun(seed, attempt));
     this.bursts = new Bursts(continuation.survivors, this.random, actions === "all" ? () => true : undefined);
@@ -71,20 +71,20 @@ export class SynchronousRun<State> {
   settle(most = BURST): void {
     this.isQuiescent = false;
     for (let taken = 0; taken < most && this.cutOff === undefined && !this.isQuiescent; taken++) {
-      const next = this.bursts.next(this.moment.cells, taken);
+      const next = this.bursts.next(this.runState.cells, taken);
       if (next === undefined) this.isQuiescent = true;
       else this.take(next);
     }
   }
 
   /** Starts the timers, and returns whether the goal is true after some burst before the deadline. */
-  reaches(isGoal: (moment: Moment) => boolean, within: number): boolean {
+  reaches(isGoal: (runState: RunState) => boolean, within: number): boolean {
     const { continuation, bursts } = this;
-    const clocks = new Clocks(continuation, this.random, this.moment, this.options);
+    const clocks = new Clocks(continuation, this.random, this.runState, this.options);
     const cycles = new IdleCycles(clocks);
     this.clocks = clocks;
     this.settle();
-    while (!isGoal(this.moment)) {
+    while (!isGoal(this.runState)) {
       if (bursts.boundOfAction === undefined) this.completePeriods = this.periods;
       if (this.mustEnd(within)) {
         this.cutOff ??= bursts.boundOfAction && actionCutOffBy(bursts.boundOfAction);
@@ -92,7 +92,7 @@ export class SynchronousRun<State> {
       }
       continuation.pace();
       if (this.timeouts >= PATIENCE && this.isQuiescent)
-        cycles.visit(continuation.keyOf(this.moment), this.timeouts, this.choices);
+        cycles.visit(continuation.keyOf(this.runState), this.timeouts, this.choices);
       this.fireNextTimer(clocks);
     }
     return true;
@@ -104,7 +104,7 @@ export class SynchronousRun<State> {
   }
 
   private get steps(): number {
-    return Math.max(this.timeouts, this.moment.depth - this.first.depth);
+    return Math.max(this.timeouts, this.runState.depth - this.first.depth);
   }
 
   /** If terms rise or heartbeats count something, there is no cycle to skip, and no run could wait for backoff. */
@@ -127,23 +127,23 @@ export class SynchronousRun<State> {
     if (this.steps > inAll) return tooLong(`${count(inAll)} steps`);
     if (this.clocks!.isNearOverflow)
       return "a timeout of a fault-free run grows beyond any real duration; cap its backoff";
-    if (this.moment.cells.some((cell) => cell instanceof Mailbox && cell.arrivals.length > MOST_MESSAGES))
+    if (this.runState.cells.some((cell) => cell instanceof Mailbox && cell.arrivals.length > MOST_MESSAGES))
       return `a fault-free run piles up over ${count(MOST_MESSAGES)} messages to one node; look for handlers that multiply their messages`;
     return undefined;
   }
 
   private fireNextTimer(clocks: Clocks): void {
-    const before = this.moment;
+    const before = this.runState;
     const due = clocks.advance(before.cells);
     this.timeouts++;
     while (this.periodStarts.length < clocks.periods) this.periodStarts.push(before);
     this.bursts.isShuffled = clocks.periods > ORDERLY;
     if (due?.step) this.take({ move: due.move, step: due.step });
     this.settle();
-    if (this.timeouts < PATIENCE || !this.isQuiescent || this.options.keepsIgnored || this.moment === before) return;
-    const lighter = thinned(this.moment);
-    this.hasThinned ||= lighter !== this.moment;
-    this.moment = lighter;
+    if (this.timeouts < PATIENCE || !this.isQuiescent || this.options.keepsIgnored || this.runState === before) return;
+    const lighter = thinned(this.runState);
+    this.hasThinned ||= lighter !== this.runState;
+    this.runState = lighter;
   }
 
   private take({ move, step: pending }: Enabled): void {
@@ -153,8 +153,8 @@ export class SynchronousRun<State> {
       this.cutOff = cutOffBy(step.bound);
       return;
     }
-    this.moment = this.continuation.after(this.moment, { move, step });
-    this.clocks?.update(this.moment);
+    this.runState = this.continuation.after(this.runState, { move, step });
+    this.clocks?.update(this.runState);
   }
 }
 

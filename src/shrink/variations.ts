@@ -5,7 +5,7 @@
  * if that is no shorter, since most improvements take several edits.
  */
 
-import type { Move } from "../walk/interned-event.ts";
+import type { InternedEvent } from "../walk/interned-event.ts";
 import { Random } from "../walk/random.ts";
 import { drawnFrom } from "../walk/step.ts";
 import { permutationsFor, withNames } from "./lower-numbers.ts";
@@ -115,7 +115,11 @@ function insert(steps: readonly Step[], random: Random, runs: Runs<unknown>): re
 }
 
 /** Takes a random step among the wanted moves in the walk's current state, if one of them has a step. */
-function takeAny({ walk }: Runs<unknown>, random: Random, isWanted: (move: Move) => boolean): Step | undefined {
+function takeAny(
+  { walk }: Runs<unknown>,
+  random: Random,
+  isWanted: (move: InternedEvent) => boolean,
+): Step | undefined {
   const places: [group: number, index: number][] = [];
   walk.someMove((pending, group, index) => {
     if (isWanted(pending)) places.push([group, index]);

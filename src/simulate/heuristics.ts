@@ -14,7 +14,7 @@ const ALL = {
   waits: true,
   phases: true,
   sweeps: true,
-  lapses: true,
+  forgottenStates: true,
   // Guided and in-place runs.
   lateDuplicates: true,
   // In-place runs.

@@ -4,14 +4,14 @@ import { type Asked, type Effect, sameEffects } from "../define/system.ts";
 import { withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { stepFrom } from "./choosing-step.ts";
-import { countBefore, type Move } from "./interned-event.ts";
+import { countBefore, type InternedEvent } from "./interned-event.ts";
 import { type Reader, ReadTree } from "./read-tree.ts";
 import { type Cells, NOTHING, type Step } from "./step.ts";
 import { askingOnlyFor, differsFromAudit, type GroupSteps, type Tables } from "./tables.ts";
 
 /** The pending events in one state. A step is undefined until it is computed, and null if the event has none. */
 interface Block {
-  readonly moves: readonly Move[];
+  readonly moves: readonly InternedEvent[];
   readonly steps: (Step | null | undefined)[];
 }
 
@@ -41,11 +41,11 @@ export class AnyGroup implements GroupSteps, Reader<number> {
     return this.cells[component];
   }
 
-  movesIn(cells: Cells): readonly Move[] {
+  movesIn(cells: Cells): readonly InternedEvent[] {
     return this.blockIn(cells).moves;
   }
 
-  stepOf(cells: Cells, moves: readonly Move[], index: number): Step | null {
+  stepOf(cells: Cells, moves: readonly InternedEvent[], index: number): Step | null {
     const { steps } = this.blockIn(cells);
     if (steps[index] === undefined) steps[index] = this.newStep(moves, index);
     return steps[index];
@@ -64,7 +64,7 @@ export class AnyGroup implements GroupSteps, Reader<number> {
   /** Lists the pending events by declining every event that the group offers, unless it is known only by its effect. */
   private newBlock(): Block {
     const { tables } = this;
-    const offered: Move[] = [];
+    const offered: InternedEvent[] = [];
     const listing = (event: Event) => {
       if (isKnownByEffect(event)) return true;
       offered.push(tables.moves.of(event));
@@ -84,7 +84,7 @@ export class AnyGroup implements GroupSteps, Reader<number> {
     return { moves: [...known, ...others], steps };
   }
 
-  private newStep(moves: readonly Move[], index: number): Step | null {
+  private newStep(moves: readonly InternedEvent[], index: number): Step | null {
     const { tables, group, cells } = this;
     const move = moves[index]!;
     const isOwn = askingOnlyFor(move, tables.moves);

@@ -13,10 +13,10 @@ import type { Value } from "../values/value.ts";
 import { type Cells, valuesOf } from "./step.ts";
 import type { Audit } from "./tables.ts";
 
-/** The sample has this many first computations of any sort, which is all of them in a small model. */
+/** The sample has this many first computations of any type, which is all of them in a small model. */
 const FIRST = 128;
 
-/** The rate for each sort. It is lower than in a search, because there are many sorts and a step costs far less. */
+/** The rate for each type. It is lower than in a search, because there are many types and a step costs far less. */
 const RATE: Rate = { first: 2, oneIn: 512 };
 
 /** The audit begins afresh once it has interned this many values. */
@@ -44,8 +44,8 @@ export class WalkAudit<State> implements Audit {
     this.evaluator = new Evaluator(this.space, this.properties);
   }
 
-  samples(sort: string): boolean {
-    const isDue = this.sampler.samples(sort);
+  samples(kind: string): boolean {
+    const isDue = this.sampler.samples(kind);
     return ++this.total <= FIRST || isDue;
   }
 
@@ -59,7 +59,7 @@ export class WalkAudit<State> implements Audit {
     return withFullAudits(() => expand(interned, asked));
   }
 
-  /** Counts an evaluation, and repeats it if it is sampled. Those that create evidence are a sort of their own. */
+  /** Counts an evaluation, and repeats it if it is sampled. Those that create evidence are a type of their own. */
   noteEvaluation(property: Evaluable<State>, before: Cells, after: Cells, hasEvidence: boolean): void {
     if (!this.samples(hasEvidence ? `evidence of ${property.name}` : property.name)) return;
     const { space, evaluator } = this;

@@ -8,7 +8,7 @@ import { type Asked, type Effect, sameEffects, selecting } from "../define/syste
 import { withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { drawnOutcome } from "./drawn-outcome.ts";
-import type { Move } from "./interned-event.ts";
+import type { InternedEvent } from "./interned-event.ts";
 import type { Random } from "./random.ts";
 import { ReadTree } from "./read-tree.ts";
 import { type Cells, NOTHING, outcomesOf, type Step } from "./step.ts";
@@ -18,7 +18,7 @@ import { askingOnlyFor, differsFromAudit, type Tables } from "./tables.ts";
 export interface StepSource {
   readonly tables: Tables;
   readonly group: number;
-  readonly move: Move;
+  readonly move: InternedEvent;
   readonly cells: Cells;
   readonly values: readonly Value[];
   stepAmong(effects: readonly Effect[]): Step | null;
@@ -54,7 +54,7 @@ export class ChoosingStep implements Step {
   private readonly source: StepSource;
   /** The outcomes by the options that were drawn. A key is the number of options in a choice. */
   private readonly drawn = new ReadTree<number, readonly Step[]>();
-  private named: Map<Move, readonly Step[]> | undefined;
+  private named: Map<InternedEvent, readonly Step[]> | undefined;
   private all: readonly Step[] | undefined;
 
   constructor(source: StepSource, example: Step) {
@@ -78,7 +78,7 @@ export class ChoosingStep implements Step {
   }
 
   /** Returns the outcomes that may have the event of a move. */
-  outcomesLike(wanted: Move): readonly Step[] {
+  outcomesLike(wanted: InternedEvent): readonly Step[] {
     const { source } = this;
     const { chose } = wanted.event;
     // Only a wrapper gives such a step an event without choices, as `throwing` does if one of them throws.
@@ -110,7 +110,7 @@ function computedOutcomes(source: StepSource, selection?: Selection): readonly S
 
 function auditSample({ tables, group, move, cells, values }: StepSource, asked: Asked, effects: readonly Effect[]) {
   const { audit, system } = tables;
-  if (!audit?.samples(`choice in ${move.sort} ${effects[0]?.updates.length}`)) return;
+  if (!audit?.samples(`choice in ${move.eventType} ${effects[0]?.updates.length}`)) return;
   const audited = audit.expand(group, values, asked);
   if (!sameEffects(audited, effects)) throw differsFromAudit(system.groups[group]!.name);
   // Observers run only when a step is applied.

@@ -7,7 +7,7 @@
 import { memoised } from "../base/memo.ts";
 import type { Event } from "../define/event.ts";
 import { type Asked, eventFilter, sameEffects } from "../define/system.ts";
-import { countBefore, type Move } from "./interned-event.ts";
+import { countBefore, type InternedEvent } from "./interned-event.ts";
 import { LayerReads } from "./layer-reads.ts";
 import type { Random } from "./random.ts";
 import { type Reader, ReadTree } from "./read-tree.ts";
@@ -31,7 +31,7 @@ interface Strike {
 export class Crashes implements GroupSteps, Reader<number> {
   private readonly tables: Tables;
   private readonly group: number;
-  private readonly moves: readonly Move[];
+  private readonly moves: readonly InternedEvent[];
   private readonly layers: LayerReads;
   /** The components that the group reads. It reads the timeout budget only if there is one. */
   private readonly local: number;
@@ -42,7 +42,7 @@ export class Crashes implements GroupSteps, Reader<number> {
   /** Returns the node's groups of deliveries, actions and timers. */
   private readonly interruptible: () => readonly GroupSteps[];
   /** By the step that is interrupted. They do not depend on the other messages in flight. */
-  private readonly strikes = new Map<Move | undefined, ReadTree<number, Strike>>();
+  private readonly strikes = new Map<InternedEvent | undefined, ReadTree<number, Strike>>();
   private cells: Cells = NOTHING;
 
   constructor(tables: Tables, group: number, interruptible: () => readonly GroupSteps[]) {
@@ -64,7 +64,7 @@ export class Crashes implements GroupSteps, Reader<number> {
     return this.layers.keyIn(this.cells, component);
   }
 
-  movesIn(cells: Cells): readonly Move[] {
+  movesIn(cells: Cells): readonly InternedEvent[] {
     return cells[this.crashes]!.value === 0 || this.layers.isPausedIn(cells) ? NOTHING : this.moves;
   }
 
@@ -86,7 +86,7 @@ export class Crashes implements GroupSteps, Reader<number> {
 
   private drawn(cells: Cells, random: Random): Step | undefined {
     const isBlind = random.oneIn(BLINDLY);
-    const causes: (Move | undefined)[] = [undefined];
+    const causes: (InternedEvent | undefined)[] = [undefined];
     const weights = [(cells[this.disk]!.value as readonly unknown[]).length === 0 ? 1 : UNSYNCED];
     for (const group of this.interruptible()) {
       const moves = group.movesIn(cells);
@@ -100,7 +100,7 @@ export class Crashes implements GroupSteps, Reader<number> {
     return strike.outcomes.length === 0 ? undefined : strike.outcomes[random.weighted(strike.weights)];
   }
 
-  private strikeIn(cells: Cells, cause: Move | undefined): Strike {
+  private strikeIn(cells: Cells, cause: InternedEvent | undefined): Strike {
     const tree = memoised(this.strikes, cause, () => new ReadTree<number, Strike>());
     this.cells = cells;
     const known = tree.find(this);
@@ -117,17 +117,17 @@ export class Crashes implements GroupSteps, Reader<number> {
     return strike;
   }
 
-  private outcomesIn(cells: Cells, cause: Move | undefined): Step[] {
+  private outcomesIn(cells: Cells, cause: InternedEvent | undefined): Step[] {
     const { tables, group, timeouts } = this;
     const { audit, system } = tables;
     const { name, reads } = system.groups[group]!;
     const values = reads.map((component) => cells[component]!.value);
     const asked = this.askingWithin(cause);
     const effects = tables.expand(group, values, asked);
-    if (audit?.samples(`crash in ${cause?.sort}`) && !sameEffects(audit.expand(group, values, asked), effects))
+    if (audit?.samples(`crash in ${cause?.eventType}`) && !sameEffects(audit.expand(group, values, asked), effects))
       throw differsFromAudit(name);
     const kind = cause?.event.kind;
-    const spends = kind === "timeout" && timeouts !== undefined ? [new Spend(timeouts, tables.atoms)] : NOTHING;
+    const spends = kind === "timeout" && timeouts !== undefined ? [new Spend(timeouts, tables.interner)] : NOTHING;
     const cost = kind === "deliver" ? [new Receive(this.inbox, cause!)] : spends;
     const moves = effects.map(({ event }) => tables.moves.of(event));
     return effects.map((effect, at) => ({
@@ -136,7 +136,7 @@ export class Crashes implements GroupSteps, Reader<number> {
     }));
   }
 
-  private askingWithin(cause: Move | undefined): Asked {
+  private askingWithin(cause: InternedEvent | undefined): Asked {
     const isCause = (event: Event) =>
       // The event of a pending timer may have a `turn`, which it lacks within a crash.
       event.kind === "timeout"

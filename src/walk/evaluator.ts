@@ -16,7 +16,7 @@ import { frozen, requireNoViewInTheMaking } from "../define/views.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { notDeterministic } from "../values/purity/audit.ts";
 import type { WalkAudit } from "./audit.ts";
-import type { Atom } from "./interned-value.ts";
+import type { InternedValue } from "./interned-value.ts";
 import { TrackedPlace } from "./places.ts";
 import { type Reader, ReadTree } from "./read-tree.ts";
 import { type Cell, type Cells, NOTHING } from "./step.ts";
@@ -51,13 +51,13 @@ interface Watched<State> {
   readonly ends: [before: End<State>, after: End<State>];
 }
 
-/** A place at one end of a step. `atom` is its value for the two cells that it was last looked up in. */
+/** A place at one end of a step. `interned` is its value for the two cells that it was last looked up in. */
 interface End<State> {
   readonly watched: Watched<State>;
   readonly isAfter: boolean;
   cell: Cell | undefined;
   other: Cell | undefined;
-  atom: Atom | undefined;
+  interned: InternedValue | undefined;
   /** The last evaluation that read it. */
   readIn: number;
 }
@@ -76,7 +76,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
   /** The two ends of the step that is evaluated. For a state, they are the same. */
   private before: Cells = NOTHING;
   private after: Cells = NOTHING;
-  /** The number of the current evaluation, and each end that it has read followed by its atom. */
+  /** The number of the current evaluation, and each end that it has read followed by its interned value. */
   private evaluation = 0;
   private reads: unknown[] = [];
   private readonly readsOfMember = new Set<Watched<State>>();
@@ -190,20 +190,20 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     for (const part of this.parts) part.tree = new ReadTree();
     for (const { place, ends } of this.places.flat()) {
       place.forget();
-      for (const end of ends) Object.assign(end, { cell: undefined, other: undefined, atom: undefined });
+      for (const end of ends) Object.assign(end, { cell: undefined, other: undefined, interned: undefined });
     }
   }
 
-  valueAt(end: End<State>): Atom {
+  valueAt(end: End<State>): InternedValue {
     const { place } = end.watched;
     const cell = (end.isAfter ? this.after : this.before)[place.component]!;
     const other = (end.isAfter ? this.before : this.after)[place.component]!;
     if (cell !== end.cell || other !== end.other) {
-      end.atom = place.atomIn(cell, other, this.walk.tables);
+      end.interned = place.internedIn(cell, other, this.walk.tables);
       end.cell = cell;
       end.other = other;
     }
-    return end.atom!;
+    return end.interned!;
   }
 
   private resultOf(part: Part<State>, before: Cells, after: Cells): boolean {
@@ -243,18 +243,18 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     };
   }
 
-  private read(end: End<State>): Atom {
-    const atom = this.valueAt(end);
-    if (end.readIn !== this.evaluation) this.reads.push(end, atom);
+  private read(end: End<State>): InternedValue {
+    const interned = this.valueAt(end);
+    if (end.readIn !== this.evaluation) this.reads.push(end, interned);
     end.readIn = this.evaluation;
-    return atom;
+    return interned;
   }
 
   private watch(component: number, projection: Projection | undefined): Watched<State> {
     const ends: End<State>[] = [];
     const watched = { place: new TrackedPlace(component, projection), readers: [], ends } as unknown as Watched<State>;
     for (const isAfter of [false, true])
-      ends.push({ watched, isAfter, cell: undefined, other: undefined, atom: undefined, readIn: 0 });
+      ends.push({ watched, isAfter, cell: undefined, other: undefined, interned: undefined, readIn: 0 });
     this.places[component]!.push(watched);
     return memoised(this.byProjection[component]!, projection, () => watched);
   }

@@ -7,7 +7,7 @@ import type { Event } from "../define/event.ts";
 import type { MessageFaults } from "../define/system.ts";
 import { AnyGroup } from "./any-group.ts";
 import { Crashes } from "./crashes.ts";
-import { countBefore, type Move } from "./interned-event.ts";
+import { countBefore, type InternedEvent } from "./interned-event.ts";
 import { LayerReads } from "./layer-reads.ts";
 import type { Mailbox } from "./mailbox.ts";
 import { Reactions } from "./reactions.ts";
@@ -18,7 +18,7 @@ export function groupsOf(tables: Tables): readonly GroupSteps[] {
   const { inboxes = [], ofNodes = [] } = tables.wiring ?? {};
   const faults = inboxes.flatMap((inbox) => inbox.faults);
   const all: readonly GroupSteps[] = tables.system.groups.map((_, group) => {
-    if (inboxes.some(({ deliveries }) => deliveries === group)) return new Deliveries(tables, group);
+    if (inboxes.some(({ deliveries }) => deliveries === group)) return new DeliverySteps(tables, group);
     const fault = faults.find((each) => each.group === group);
     if (fault !== undefined) return new NetworkFaults(tables, fault);
     const { events, interrupts } = ofNodes[group] ?? {};
@@ -29,7 +29,7 @@ export function groupsOf(tables: Tables): readonly GroupSteps[] {
 }
 
 /** The deliveries from a mailbox. */
-class Deliveries implements GroupSteps {
+class DeliverySteps implements GroupSteps {
   private readonly inbox: number;
   private readonly layers: LayerReads;
   private readonly reactions: Reactions;
@@ -40,15 +40,15 @@ class Deliveries implements GroupSteps {
     this.reactions = new Reactions(tables, group, this.layers);
   }
 
-  movesIn(cells: Cells): readonly Move[] {
+  movesIn(cells: Cells): readonly InternedEvent[] {
     return this.layers.isPausedIn(cells) ? NOTHING : (cells[this.inbox] as Mailbox).deliverable;
   }
 
-  stepOf(cells: Cells, moves: readonly Move[], index: number): Step | null {
+  stepOf(cells: Cells, moves: readonly InternedEvent[], index: number): Step | null {
     return this.reactions.to(moves[index]!, cells);
   }
 
-  memoisedStepOf(cells: Cells, move: Move): Step | null | undefined {
+  memoisedStepOf(cells: Cells, move: InternedEvent): Step | null | undefined {
     return this.reactions.memoisedTo(move, cells);
   }
 }
@@ -57,10 +57,10 @@ class Deliveries implements GroupSteps {
 class OwnSteps implements GroupSteps {
   private readonly tables: Tables;
   private readonly budget: number | undefined;
-  private readonly moves: readonly Move[];
+  private readonly moves: readonly InternedEvent[];
   private readonly clocks: readonly (Clock | undefined)[];
   /** The moves of the timers that have been restarted an odd number of times (zone.ts). */
-  private readonly turned: Move[] = [];
+  private readonly turned: InternedEvent[] = [];
   private readonly layers: LayerReads;
   private readonly reactions: Reactions;
 
@@ -74,14 +74,14 @@ class OwnSteps implements GroupSteps {
     this.reactions = new Reactions(tables, group, this.layers);
   }
 
-  movesIn(cells: Cells): readonly Move[] {
+  movesIn(cells: Cells): readonly InternedEvent[] {
     const { budget, layers } = this;
     if ((budget !== undefined && cells[budget]!.value === 0) || layers.isPausedIn(cells)) return NOTHING;
     return layers.zone === undefined ? this.moves : this.dueIn(cells[layers.zone]!.value as Zone);
   }
 
-  private dueIn(zone: Zone): readonly Move[] {
-    const due: Move[] = [];
+  private dueIn(zone: Zone): readonly InternedEvent[] {
+    const due: InternedEvent[] = [];
     for (let at = 0; at < this.moves.length; at++) {
       const clock = this.clocks[at];
       if (clock !== undefined && !canRunOut(zone, clock)) continue;
@@ -90,16 +90,16 @@ class OwnSteps implements GroupSteps {
     return due;
   }
 
-  private turnedAt(at: number): Move {
+  private turnedAt(at: number): InternedEvent {
     this.turned[at] ??= this.tables.moves.of(Object.freeze({ ...this.moves[at]!.event, turn: 1 }));
     return this.turned[at];
   }
 
-  stepOf(cells: Cells, moves: readonly Move[], index: number): Step | null {
+  stepOf(cells: Cells, moves: readonly InternedEvent[], index: number): Step | null {
     return this.reactions.to(moves[index]!, cells);
   }
 
-  memoisedStepOf(cells: Cells, move: Move): Step | null | undefined {
+  memoisedStepOf(cells: Cells, move: InternedEvent): Step | null | undefined {
     return this.reactions.memoisedTo(move, cells);
   }
 }
@@ -111,7 +111,7 @@ class NetworkFaults implements GroupSteps {
   private readonly inbox: number;
   private readonly spend: Spend;
   /** The fault for each delivery. */
-  private readonly moves = new Map<Move, Move>();
+  private readonly moves = new Map<InternedEvent, InternedEvent>();
   /** Whether clocks or connections keep track of single messages, so that only the system can compute the step. */
   private readonly isTracked: boolean;
 
@@ -120,22 +120,22 @@ class NetworkFaults implements GroupSteps {
     this.tables = tables;
     this.faults = faults;
     this.inbox = inbox!;
-    this.spend = new Spend(budget!, tables.atoms);
+    this.spend = new Spend(budget!, tables.interner);
     this.isTracked =
       tables.system.assumptions?.delay !== undefined || new LayerReads(tables, faults.group).hasConnections;
   }
 
-  movesIn(cells: Cells): readonly Move[] {
+  movesIn(cells: Cells): readonly InternedEvent[] {
     if (cells[this.spend.component]!.value === 0) return NOTHING;
     const { arrivals } = cells[this.inbox] as Mailbox;
-    const moves: Move[] = [];
+    const moves: InternedEvent[] = [];
     for (let place = 0; place < arrivals.length; place++)
       if (this.mayStrike(arrivals, place))
         moves.push(this.moves.get(arrivals[place]!) ?? this.newMove(arrivals[place]!));
     return moves;
   }
 
-  stepOf(cells: Cells, moves: readonly Move[], index: number): Step | null {
+  stepOf(cells: Cells, moves: readonly InternedEvent[], index: number): Step | null {
     if (this.isTracked) return this.stepBySystem(cells, moves, index);
     const mailbox = cells[this.inbox] as Mailbox;
     const { arrivals } = mailbox;
@@ -146,7 +146,7 @@ class NetworkFaults implements GroupSteps {
     return { changes: [new Write(this.inbox, after), this.spend], sent: NOTHING };
   }
 
-  private stepBySystem(cells: Cells, moves: readonly Move[], index: number): Step | null {
+  private stepBySystem(cells: Cells, moves: readonly InternedEvent[], index: number): Step | null {
     const { tables, faults } = this;
     const values = tables.system.groups[faults.group]!.reads.map((component) => cells[component]!.value);
     const effects = tables.expand(faults.group, values, askingOnlyFor(moves[index]!, tables.moves));
@@ -154,12 +154,12 @@ class NetworkFaults implements GroupSteps {
   }
 
   /** Adjacent copies of a message count as one. */
-  private mayStrike(arrivals: readonly Move[], place: number): boolean {
+  private mayStrike(arrivals: readonly InternedEvent[], place: number): boolean {
     const arrival = arrivals[place]!;
-    return (place === 0 || arrival !== arrivals[place - 1]) && this.faults.types?.includes(arrival.sort) !== false;
+    return (place === 0 || arrival !== arrivals[place - 1]) && this.faults.types?.includes(arrival.eventType) !== false;
   }
 
-  private newMove(arrival: Move): Move {
+  private newMove(arrival: InternedEvent): InternedEvent {
     const event = { ...arrival.event, kind: this.faults.kind } as Event;
     return memoised(this.moves, arrival, () => this.tables.moves.of(event));
   }

@@ -1,4 +1,4 @@
-/** Interned events, with the attributes by which strategies choose among them. */
+/** Interned events, or *moves* for short, with the attributes by which strategies choose among them. */
 import { combined, hashOfText } from "../base/hash.ts";
 import { memoised } from "../base/memo.ts";
 import { type Address, type Event, type Message, roleOf, withoutAlternative } from "../define/event.ts";
@@ -7,14 +7,14 @@ import type { Envelope } from "../define/network.ts";
 import type { System } from "../define/system.ts";
 import { sortOf } from "../engine/traits.ts";
 import { canonicalText, transientText } from "../values/value.ts";
-import type { Atom } from "./interned-value.ts";
-import type { Atoms } from "./value-interner.ts";
+import type { InternedValue } from "./interned-value.ts";
+import type { ValueInterner } from "./value-interner.ts";
 
-/** The rough size of a move in bytes, without its atoms. */
+/** The rough size of a move in bytes, without its interned values. */
 const MOVE = 400;
 
 /** An event that a run may take. Equal events are the same move. */
-export class Move {
+export class InternedEvent {
   readonly event: Event;
   /** Its index among the moves, which depends on what earlier runs have added. */
   readonly number: number;
@@ -27,35 +27,35 @@ export class Move {
    */
   readonly actor: number;
   readonly sender: number;
-  readonly sort: string;
-  /** A hash of the sort and of the acting node's role. */
-  readonly sortHash: number;
+  readonly eventType: string;
+  /** A hash of the type and of the acting node's role. */
+  readonly typeHash: number;
   /** True for timers, a node's own actions, and the events of all faults. */
   readonly isSpontaneous: boolean;
   /** True for a partition and its healing, which happen at no node. */
   readonly isOfNetwork: boolean;
   /** The move without its outcome, or else itself. Fairness does not distinguish between outcomes. */
-  readonly plain: Move;
-  readonly message: Atom | undefined;
-  private readonly moves: Moves;
+  readonly plain: InternedEvent;
+  readonly message: InternedValue | undefined;
+  private readonly moves: EventInterner;
   private fair: Fairness | null = null;
   private text: string | undefined;
-  private knownEnvelope: Atom | undefined;
+  private knownEnvelope: InternedValue | undefined;
 
-  constructor(moves: Moves, event: Event, atom: Atom) {
+  constructor(moves: EventInterner, event: Event, interned: InternedValue) {
     const plain = withoutAlternative(event);
     this.moves = moves;
     this.event = event;
     this.plain = plain === event ? this : moves.of(plain);
     this.number = moves.count++;
-    this.hash = atom.hash;
+    this.hash = interned.hash;
     this.actor = moves.numberOf(actorOf(event));
     this.sender = event.kind === "deliver" ? moves.numberOf(event.from) : -1;
-    this.sort = sortOf(event);
-    this.sortHash = combined(hashOfText(this.sort), event.kind === "action" ? 0 : (moves.roles[this.actor] ?? 0));
+    this.eventType = sortOf(event);
+    this.typeHash = combined(hashOfText(this.eventType), event.kind === "action" ? 0 : (moves.roles[this.actor] ?? 0));
     this.isSpontaneous = event.kind !== "deliver" && event.kind !== "action";
     this.isOfNetwork = event.kind === "partition" || event.kind === "heal";
-    this.message = atom.field("message");
+    this.message = interned.field("message");
   }
 
   get fairness(): Fairness {
@@ -64,14 +64,14 @@ export class Move {
   }
 
   /** The message of a delivery as an inbox holds it. */
-  get envelopeAtom(): Atom {
+  get internedEnvelope(): InternedValue {
     const { from, message } = this.event as Envelope;
-    this.knownEnvelope ??= this.moves.atoms.of({ from, message });
+    this.knownEnvelope ??= this.moves.interner.of({ from, message });
     return this.knownEnvelope;
   }
 
   get envelope(): Envelope {
-    return this.envelopeAtom.value as Envelope;
+    return this.internedEnvelope.value as Envelope;
   }
 
   /** The canonical string of the message, by which an unordered inbox is sorted. */
@@ -87,20 +87,20 @@ function actorOf(event: Event): string {
   return args.length === 0 ? event.action : canonicalText(args[0]);
 }
 
-export class Moves {
+export class EventInterner {
   readonly system: System<unknown>;
   count = 0;
   /** A hash of the role of each node. */
   readonly roles: readonly number[];
-  readonly atoms: Atoms;
-  private readonly byAtom = new Map<Atom, Move>();
+  readonly interner: ValueInterner;
+  private readonly byValue = new Map<InternedValue, InternedEvent>();
   /** Finds a move by its own event object, which is what replays of a walk's runs pass in. */
-  private readonly byEvent = new Map<Event, Move>();
+  private readonly byEvent = new Map<Event, InternedEvent>();
   private readonly actors: Map<string, number>;
 
-  constructor(system: System<unknown>, atoms: Atoms) {
+  constructor(system: System<unknown>, interner: ValueInterner) {
     this.system = system;
-    this.atoms = atoms;
+    this.interner = interner;
     this.roles = addressesIn(system).map((address) => hashOfText(roleOf(address)));
     this.actors = new Map(addressesIn(system).map((address, at) => [address, at]));
   }
@@ -110,22 +110,22 @@ export class Moves {
   }
 
   /** Throws SYN012 if the event has a message that cannot be part of a state. */
-  of(event: Event): Move {
+  of(event: Event): InternedEvent {
     return this.byEvent.get(event) ?? this.lookUp(event);
   }
 
-  private lookUp(event: Event): Move {
-    const atom = this.atoms.stored(event, "event", "are one");
-    const known = this.byAtom.get(atom);
+  private lookUp(event: Event): InternedEvent {
+    const interned = this.interner.stored(event, "event", "are one");
+    const known = this.byValue.get(interned);
     if (known !== undefined) return known;
-    const move = new Move(this, storedForm(event, atom), atom);
-    this.byAtom.set(atom, move);
+    const move = new InternedEvent(this, storedForm(event, interned), interned);
+    this.byValue.set(interned, move);
     this.byEvent.set(move.event, move);
     return move;
   }
 
   /** Returns the move that delivers a message. */
-  delivery(node: Address, from: Address, message: Message): Move {
+  delivery(node: Address, from: Address, message: Message): InternedEvent {
     return this.lookUp({ kind: "deliver", node, from, message });
   }
 
@@ -135,8 +135,8 @@ export class Moves {
 }
 
 /** A reducer must receive the interned message, whose parts the table recognises if the reducer stores them. */
-function storedForm(event: Event, atom: Atom): Event {
-  return "message" in event ? { ...event, message: atom.field("message")!.value as Message } : event;
+function storedForm(event: Event, interned: InternedValue): Event {
+  return "message" in event ? { ...event, message: interned.field("message")!.value as Message } : event;
 }
 
 /** Returns the addresses of a system's nodes. A transition system has none. */
@@ -145,7 +145,7 @@ export function addressesIn({ components }: System<unknown>): Address[] {
 }
 
 /** Returns how often the move at an index occurs before it. */
-export function countBefore(moves: readonly Move[], index: number, move = moves[index]): number {
+export function countBefore(moves: readonly InternedEvent[], index: number, move = moves[index]): number {
   let count = 0;
   for (let earlier = 0; earlier < index; earlier++) if (moves[earlier] === move) count++;
   return count;

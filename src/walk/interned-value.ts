@@ -1,6 +1,6 @@
 /**
- * An atom is a hash-consed value: equal values are one atom, so results can be memoised on identities. Its hash depends
- * only on the value, and may therefore steer a run. Equality never relies on it.
+ * An interned value is hash-consed: equal values are one object, so results can be memoised on
+ * identities. Its hash depends only on the value, and may therefore steer a run. Equality never relies on it.
  */
 import { Extension } from "../base/extension.ts";
 import { combined } from "../base/hash.ts";
@@ -12,26 +12,26 @@ export const ARRAY = 1;
 export const RECORD = 2;
 export const MAP = 3;
 export const SET = 4;
-export type AtomKind = typeof LEAF | typeof ARRAY | typeof RECORD | typeof MAP | typeof SET;
+export type ValueKind = typeof LEAF | typeof ARRAY | typeof RECORD | typeof MAP | typeof SET;
 
 /** The field names of an object in one order of insertion. */
 export interface Shape {
   readonly names: readonly string[];
   /** The names in canonical order. All shapes with the same names share this array. */
-  readonly keys: readonly Atom[];
+  readonly keys: readonly InternedValue[];
   /** The index in `keys` of each name. */
   readonly places: readonly number[];
   readonly placeOf: ReadonlyMap<string, number>;
 }
 
-export class Atom {
-  readonly kind: AtomKind;
+export class InternedValue {
+  readonly kind: ValueKind;
   readonly hash: number;
-  /** The number of the table that the atom belongs to. */
+  /** The number of the table that the interned value belongs to. */
   readonly table: number;
   /** The keys in canonical order, and the part for each. An array has no keys, and a Set has no parts. */
-  readonly keys: readonly Atom[];
-  readonly parts: readonly Atom[];
+  readonly keys: readonly InternedValue[];
+  readonly parts: readonly InternedValue[];
   /** For an object, the order in which its fields were first seen. Model code and reports may rely on it. */
   readonly shape: Shape | undefined;
   /** The number of parts at all levels. A shared part counts once per reference. */
@@ -42,10 +42,10 @@ export class Atom {
 
   constructor(
     table: number,
-    kind: AtomKind,
+    kind: ValueKind,
     hash: number,
-    keys: readonly Atom[],
-    parts: readonly Atom[],
+    keys: readonly InternedValue[],
+    parts: readonly InternedValue[],
     shape?: Shape,
     leaf?: Value,
   ) {
@@ -79,20 +79,20 @@ export class Atom {
   }
 
   /** Returns a field of an object, or undefined if it has no such field. */
-  field(name: string): Atom | undefined {
+  field(name: string): InternedValue | undefined {
     const place = this.shape?.placeOf.get(name);
     return place === undefined ? undefined : this.parts[place];
   }
 }
 
-const frozenValueOf = (atom: Atom) => atom.value;
+const frozenValueOf = (interned: InternedValue) => interned.value;
 
-/** Returns a mutable copy of an atom's value, with a distinct object at each location. */
-export function thawed(atom: Atom): Value {
-  return atom.kind === LEAF ? atom.value : assembled(atom, thawed);
+/** Returns a mutable copy of an interned value's value, with a distinct object at each location. */
+export function thawed(interned: InternedValue): Value {
+  return interned.kind === LEAF ? interned.value : assembled(interned, thawed);
 }
 
-function assembled({ kind, keys, parts, shape }: Atom, valueFor: (part: Atom) => Value): object {
+function assembled({ kind, keys, parts, shape }: InternedValue, valueFor: (part: InternedValue) => Value): object {
   if (kind === ARRAY) {
     const items: Value[] = [];
     for (let at = 0; at < parts.length; at++) items.push(valueFor(parts[at]!));
@@ -117,25 +117,25 @@ function assembled({ kind, keys, parts, shape }: Atom, valueFor: (part: Atom) =>
   return fields;
 }
 
-/** Attaches an atom to its value. */
+/** Attaches an interned value to its value. */
 class Stamp extends Extension {
-  readonly #atom: Atom;
+  readonly #interned: InternedValue;
 
-  constructor(value: object, atom: Atom) {
+  constructor(value: object, interned: InternedValue) {
     super(value);
-    this.#atom = atom;
+    this.#interned = interned;
   }
 
-  static on(value: object): Atom | undefined {
-    return #atom in value ? value.#atom : undefined;
+  static on(value: object): InternedValue | undefined {
+    return #interned in value ? value.#interned : undefined;
   }
 }
 
-/** Returns the atom that a value was built from, if there is one. */
-export const atomBehind = Stamp.on;
+/** Returns the interned value that a value was built from, if there is one. */
+export const internedBehind = Stamp.on;
 
 /** Orders the keys of a Map or Set independently of the table: numbers first and by value, and the rest by hash. */
-export function inKeyOrder(a: Atom, b: Atom): number {
+export function inKeyOrder(a: InternedValue, b: InternedValue): number {
   if (a === b) return 0;
   const isNumber = a.kind === LEAF && typeof a.value === "number";
   if (isNumber !== (b.kind === LEAF && typeof b.value === "number")) return isNumber ? -1 : 1;
@@ -143,7 +143,7 @@ export function inKeyOrder(a: Atom, b: Atom): number {
   return a.hash - b.hash || (canonicalText(a.value) < canonicalText(b.value) ? -1 : 1);
 }
 
-export function hashOfParts(kind: AtomKind, keys: readonly Atom[], parts: readonly Atom[]): number {
+export function hashOfParts(kind: ValueKind, keys: readonly InternedValue[], parts: readonly InternedValue[]): number {
   let hash: number = kind;
   for (let at = 0; at < keys.length; at++) hash = (Math.imul(hash, 0x01000193) + keys[at]!.hash) | 0;
   for (let at = 0; at < parts.length; at++) hash = Math.imul(hash ^ parts[at]!.hash, 0x9e3779b1) ^ (hash >>> 15);

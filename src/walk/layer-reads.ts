@@ -4,11 +4,11 @@ import { linkOf } from "../actors/partitions.ts";
 import type { Pause } from "../actors/time/pauses.ts";
 import type { Address } from "../define/event.ts";
 import type { Component } from "../define/system.ts";
-import type { Atom } from "./interned-value.ts";
+import type { InternedValue } from "./interned-value.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { Cells } from "./step.ts";
 import type { Tables } from "./tables.ts";
-import type { Atoms } from "./value-interner.ts";
+import type { ValueInterner } from "./value-interner.ts";
 
 export class LayerReads {
   /** The components that the group would read in any system, in the order that `WiredGroup` describes. */
@@ -22,15 +22,15 @@ export class LayerReads {
   readonly keys: readonly number[];
   readonly zone: number | undefined;
   readonly hasConnections: boolean;
-  private readonly atoms: Atoms;
+  private readonly interner: ValueInterner;
   private readonly pause: number | undefined;
   private readonly cutLinks: number | undefined;
 
-  constructor({ system, wiring, atoms }: Tables, group: number) {
+  constructor({ system, wiring, interner }: Tables, group: number) {
     const { layers } = wiring!.ofNodes[group]!;
     const find = (internal: Component["internal"]) => layers.find((at) => system.components[at]!.internal === internal);
     this.own = system.groups[group]!.reads.filter((component) => !layers.includes(component));
-    this.atoms = atoms;
+    this.interner = interner;
     this.added = layers;
     this.zone = find("zone");
     this.keys = layers.filter((component) => component !== this.zone);
@@ -44,9 +44,11 @@ export class LayerReads {
   }
 
   /** Returns what a step is memoised on for a component. Connections read mailboxes, which are not interned. */
-  keyIn(cells: Cells, component: number): Atom {
+  keyIn(cells: Cells, component: number): InternedValue {
     const cell = cells[component]!;
-    return cell instanceof Mailbox ? this.atoms.arrayOf(cell.arrivals.map(({ envelopeAtom }) => envelopeAtom)) : cell;
+    return cell instanceof Mailbox
+      ? this.interner.arrayOf(cell.arrivals.map(({ internedEnvelope }) => internedEnvelope))
+      : cell;
   }
 
   /** Returns the messages that are not sent over a cut link. */

@@ -4,18 +4,19 @@
  */
 import { combined } from "../base/hash.ts";
 import type { Envelope, Inbox, Network } from "../define/network.ts";
-import type { Move } from "./interned-event.ts";
+import type { InternedEvent } from "./interned-event.ts";
 
 /** Equal messages are adjacent in an unordered mailbox. */
-const isFirstCopy = (arrival: Move, at: number, arrivals: readonly Move[]) => at === 0 || arrival !== arrivals[at - 1];
+const isFirstCopy = (arrival: InternedEvent, at: number, arrivals: readonly InternedEvent[]) =>
+  at === 0 || arrival !== arrivals[at - 1];
 
 export class Mailbox {
   readonly network: Network["kind"];
-  readonly arrivals: readonly Move[];
+  readonly arrivals: readonly InternedEvent[];
   private knownHash: number | undefined;
-  private knownNext: readonly Move[] | undefined;
+  private knownNext: readonly InternedEvent[] | undefined;
 
-  constructor(network: Network["kind"], arrivals: readonly Move[]) {
+  constructor(network: Network["kind"], arrivals: readonly InternedEvent[]) {
     this.network = network;
     this.arrivals = arrivals;
   }
@@ -34,19 +35,19 @@ export class Mailbox {
   }
 
   /** The distinct messages that could be delivered next. */
-  get deliverable(): readonly Move[] {
+  get deliverable(): readonly InternedEvent[] {
     this.knownNext ??= this.findDeliverable();
     return this.knownNext;
   }
 
-  private findDeliverable(): readonly Move[] {
+  private findDeliverable(): readonly InternedEvent[] {
     const { arrivals } = this;
     if (this.network === "fifo")
       return arrivals.filter(({ sender }, at) => at === 0 || sender !== arrivals[at - 1]!.sender);
     return arrivals.every(isFirstCopy) ? arrivals : arrivals.filter(isFirstCopy);
   }
 
-  with(sent: Move): Mailbox {
+  with(sent: InternedEvent): Mailbox {
     const { network, arrivals } = this;
     if (network === "set" && arrivals.includes(sent)) return this;
     const { from } = sent.event as Envelope;
@@ -63,14 +64,14 @@ export class Mailbox {
   }
 
   /** Returns the mailbox after a message has been delivered. A message that is only being tried out is not in it. */
-  after(delivered: Move): Mailbox {
+  after(delivered: InternedEvent): Mailbox {
     const place = this.network === "set" ? -1 : this.arrivals.indexOf(delivered);
     return place < 0 ? this : this.withoutAt(place);
   }
 
-  withAt(place: number, arrival: Move): Mailbox {
+  withAt(place: number, arrival: InternedEvent): Mailbox {
     const { arrivals } = this;
-    const longer = new Array<Move>(arrivals.length + 1);
+    const longer = new Array<InternedEvent>(arrivals.length + 1);
     for (let at = 0; at < arrivals.length; at++) longer[at < place ? at : at + 1] = arrivals[at]!;
     longer[place] = arrival;
     return new Mailbox(this.network, longer);
@@ -78,7 +79,7 @@ export class Mailbox {
 
   withoutAt(place: number): Mailbox {
     const { arrivals } = this;
-    const shorter = new Array<Move>(arrivals.length - 1);
+    const shorter = new Array<InternedEvent>(arrivals.length - 1);
     for (let at = 0; at < shorter.length; at++) shorter[at] = arrivals[at < place ? at : at + 1]!;
     return new Mailbox(this.network, shorter);
   }
@@ -94,8 +95,8 @@ export class Mailbox {
   differsIn(type: string, { arrivals: others }: Mailbox): boolean {
     const { arrivals } = this;
     for (let at = 0, other = 0; ; at++, other++) {
-      while (at < arrivals.length && arrivals[at]!.sort !== type) at++;
-      while (other < others.length && others[other]!.sort !== type) other++;
+      while (at < arrivals.length && arrivals[at]!.eventType !== type) at++;
+      while (other < others.length && others[other]!.eventType !== type) other++;
       if (at === arrivals.length || other === others.length) return at < arrivals.length || other < others.length;
       if (arrivals[at] !== others[other]) return true;
     }

@@ -1,7 +1,7 @@
 /** The places that properties read on a walk: whole components, fields, derived values, and messages of one type. */
 import type { Projection } from "../define/system.ts";
-import type { Move } from "./interned-event.ts";
-import type { Atom } from "./interned-value.ts";
+import type { InternedEvent } from "./interned-event.ts";
+import type { InternedValue } from "./interned-value.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { Cell } from "./step.ts";
 import type { Tables } from "./tables.ts";
@@ -12,8 +12,8 @@ const ENTRY = 50;
 export class TrackedPlace {
   readonly component: number;
   private readonly projection: Projection | undefined;
-  /** The results of a projection that is not just a field, by the atom that they are computed from. */
-  private readonly projected = new Map<Atom, Atom>();
+  /** The results of a projection that is not just a field, by the interned value that they are computed from. */
+  private readonly projected = new Map<InternedValue, InternedValue>();
 
   constructor(component: number, projection: Projection | undefined) {
     this.component = component;
@@ -24,40 +24,44 @@ export class TrackedPlace {
   mayDiffer(before: Cell, after: Cell, tables: Tables): boolean {
     const { field, messages, isDerived } = this.projection ?? WHOLE;
     if (before instanceof Mailbox) return messages === undefined || before.differsIn(messages, after as Mailbox);
-    if (field !== undefined && before.shape !== undefined && before.field(field) === (after as Atom).field(field))
+    if (
+      field !== undefined &&
+      before.shape !== undefined &&
+      before.field(field) === (after as InternedValue).field(field)
+    )
       return false;
     if (!isDerived) return true;
     // A derived value without a summary is undefined.
-    const summary = this.atomIn(after, before, tables);
-    return summary.value === undefined || summary !== this.atomIn(before, after, tables);
+    const summary = this.internedIn(after, before, tables);
+    return summary.value === undefined || summary !== this.internedIn(before, after, tables);
   }
 
   /** Returns the place's value in a cell. `other` is the cell at the other end of the step. */
-  atomIn(cell: Cell, other: Cell, tables: Tables): Atom {
+  internedIn(cell: Cell, other: Cell, tables: Tables): InternedValue {
     const { projection } = this;
     if (cell instanceof Mailbox) return this.messagesIn(cell, other as Mailbox, tables);
     if (projection === undefined) return cell;
     const { field, isDerived } = projection;
     const isField = field !== undefined && cell.shape !== undefined;
-    const source = isField ? (cell.field(field) ?? tables.atoms.of(undefined)) : cell;
+    const source = isField ? (cell.field(field) ?? tables.interner.of(undefined)) : cell;
     if (isField && !isDerived) return source;
     const known = this.projected.get(source);
     if (known !== undefined) return known;
     const { unaudited } = projection;
     const isAudited = unaudited === undefined || tables.audit?.samples(projection.name);
     const value = isAudited ? projection.of(cell.value) : unaudited(cell.value);
-    const atom = tables.atoms.stored(value, projection.name, "are one");
-    this.projected.set(source, atom);
+    const interned = tables.interner.stored(value, projection.name, "are one");
+    this.projected.set(source, interned);
     tables.bytes += ENTRY;
-    return atom;
+    return interned;
   }
 
-  private messagesIn({ arrivals }: Mailbox, other: Mailbox, { atoms }: Tables): Atom {
+  private messagesIn({ arrivals }: Mailbox, other: Mailbox, { interner }: Tables): InternedValue {
     const { messages, isCompared } = this.projection ?? WHOLE;
     // Leaving out what both ends have in common lets many more steps share a result.
     const relevant = isCompared ? missingFrom(other.arrivals, arrivals) : arrivals;
-    const ofType = relevant.filter(({ sort }) => sort === (messages ?? sort));
-    return atoms.arrayOf(ofType.map((arrival) => arrival.envelopeAtom));
+    const ofType = relevant.filter(({ eventType }) => eventType === (messages ?? eventType));
+    return interner.arrayOf(ofType.map((arrival) => arrival.internedEnvelope));
   }
 
   forget(): void {
@@ -68,9 +72,9 @@ export class TrackedPlace {
 const WHOLE: Partial<Projection> = {};
 
 /** Returns the multiset difference. */
-function missingFrom(others: readonly Move[], arrivals: readonly Move[]): readonly Move[] {
+function missingFrom(others: readonly InternedEvent[], arrivals: readonly InternedEvent[]): readonly InternedEvent[] {
   if (others === arrivals) return [];
-  const left: (Move | undefined)[] = others.slice();
+  const left: (InternedEvent | undefined)[] = others.slice();
   return arrivals.filter((arrival) => {
     const at = left.indexOf(arrival);
     if (at >= 0) left[at] = undefined;

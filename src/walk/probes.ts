@@ -5,27 +5,27 @@
 
 import { forgetRunningLayers } from "../actors/extension.ts";
 import type { Event } from "../define/event.ts";
-import { isOnTrial, onTrial } from "../values/purity/probe.ts";
+import { asProbe, isProbing } from "../values/purity/probe.ts";
 import { ChoosingStep } from "./choosing-step.ts";
 import { groupsOf } from "./groups.ts";
-import type { Move } from "./interned-event.ts";
+import type { InternedEvent } from "./interned-event.ts";
 import { type Cell, type Cells, type Change, NOTHING, type Step } from "./step.ts";
 import { type GroupSteps, Tables } from "./tables.ts";
 
 /** Interrupts a question whose answer is not memoised, so that it can be asked again under a timeout. */
-const NEEDS_TIMEOUT = new Error("a trial must be made within `ask`");
+const NEEDS_TIMEOUT = new Error("a probe must be made within `ask`");
 
-/** The definitions of the nodes of the systems that get no more trials. All copies of a system share them. */
+/** The definitions of the nodes of the systems that get no more probes. All copies of a system share them. */
 const stopped = new WeakSet<object>();
 
-export class Trials {
+export class Probes {
   tables: Tables;
   /** Whether a question has gone unanswered, because a handler did not return. The runs may then depend on timing. */
   hasGivenUp = false;
   private groups: readonly GroupSteps[];
   private readonly definitions: readonly object[];
 
-  /** The trials accept the cells and moves of the given tables. */
+  /** The probes accept the cells and moves of the given tables. */
   constructor(real: Tables) {
     this.tables = separateFrom(real);
     this.groups = groupsOf(this.tables);
@@ -53,7 +53,7 @@ export class Trials {
   }
 
   /** Returns whether a node would react to a message. Throwing and choosing count as reactions. */
-  wouldReact(move: Move, cells: Cells): boolean {
+  wouldReact(move: InternedEvent, cells: Cells): boolean {
     // A step that was not computed in place has changes even for what it leaves as it is.
     const isIdle = (change: Change) => change.applyTo(cells[change.component]!) === cells[change.component];
     return unlessThrown(true, () => {
@@ -64,7 +64,7 @@ export class Trials {
   }
 
   /** Returns the value that a component would have after a message or a timer. An exception changes nothing. */
-  cellAfter(move: Move, cells: Cells, component: number): Cell {
+  cellAfter(move: InternedEvent, cells: Cells, component: number): Cell {
     const before = cells[component]!;
     return unlessThrown(before, () => {
       const changes: readonly Change[] = this.stepOf(move, cells)?.changes ?? NOTHING;
@@ -80,7 +80,7 @@ export class Trials {
   private withTimeout(answerTheRest: () => void, answers: readonly unknown[]): void {
     let stuckAt = -1;
     while (!this.isStopped) {
-      if (onTrial(answerTheRest) === "finished") return;
+      if (asProbe(answerTheRest) === "finished") return;
       // The computation may have stopped anywhere.
       forgetRunningLayers();
       this.tables = Object.assign(separateFrom(this.tables), { reactions: this.tables.reactions });
@@ -91,7 +91,7 @@ export class Trials {
     this.hasGivenUp = true;
   }
 
-  private stepOf(move: Move, cells: Cells): Step | null {
+  private stepOf(move: InternedEvent, cells: Cells): Step | null {
     const { inboxes = [], ofNodes = [] } = this.tables.wiring ?? {};
     const { event } = move;
     if (event.kind !== "timeout") return stepIn(this.groups[inboxes[move.actor]?.deliveries ?? -1], move, cells);
@@ -105,9 +105,9 @@ export class Trials {
 
 const separateFrom = (tables: Tables) => new Tables(tables.system.fresh("uncached"), new Set(), undefined, tables);
 
-function stepIn(group: GroupSteps | undefined, move: Move | undefined, cells: Cells): Step | null {
+function stepIn(group: GroupSteps | undefined, move: InternedEvent | undefined, cells: Cells): Step | null {
   if (group === undefined || move === undefined) return null;
-  const step = isOnTrial() ? group.stepOf(cells, [move], 0) : group.memoisedStepOf?.(cells, move);
+  const step = isProbing() ? group.stepOf(cells, [move], 0) : group.memoisedStepOf?.(cells, move);
   if (step === undefined) throw NEEDS_TIMEOUT;
   return step;
 }

@@ -10,8 +10,8 @@ import type { Effect, InPlace, Reacted } from "../define/system.ts";
 import { withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { ChoosingStep, stepFrom } from "./choosing-step.ts";
-import type { Move } from "./interned-event.ts";
-import { type Atom, RECORD } from "./interned-value.ts";
+import type { InternedEvent } from "./interned-event.ts";
+import { type InternedValue, RECORD } from "./interned-value.ts";
 import type { LayerReads } from "./layer-reads.ts";
 import { type Reader, ReadTree } from "./read-tree.ts";
 import {
@@ -45,10 +45,10 @@ export class Reactions implements Reader<Field | number> {
   private readonly address: Address;
   private readonly spend: readonly Change[];
   private readonly copy: WorkingCopy;
-  private readonly trees = new Map<Move, ReadTree<Field | number, Step | null>>();
+  private readonly trees = new Map<InternedEvent, ReadTree<Field | number, Step | null>>();
   private cells: Cells = NOTHING;
   /** The updates to the observers, by the events that were recorded. */
-  private readonly observations = new Map<Atom, readonly Change[]>();
+  private readonly observations = new Map<InternedValue, readonly Change[]>();
 
   constructor(tables: Tables, group: number, layers: LayerReads) {
     const { groups, components, inPlace } = tables.system;
@@ -57,11 +57,11 @@ export class Reactions implements Reader<Field | number> {
     this.group = group;
     this.inPlace = inPlace?.get(groups[group]!.expand);
     this.layers = layers;
-    this.copy = new WorkingCopy(tables.atoms);
+    this.copy = new WorkingCopy(tables.interner);
     this.local = local!;
     this.other = other;
     this.address = components[local!]!.name as Address;
-    this.spend = other !== undefined && components[other]!.isBudget ? [new Spend(other, tables.atoms)] : NOTHING;
+    this.spend = other !== undefined && components[other]!.isBudget ? [new Spend(other, tables.interner)] : NOTHING;
   }
 
   /** A number stands for a component of the layers. */
@@ -70,14 +70,14 @@ export class Reactions implements Reader<Field | number> {
   }
 
   /** Like `to`, but returns undefined instead of running a reducer. */
-  memoisedTo(move: Move, cells: Cells): Step | null | undefined {
-    this.copy.original = cells[this.local] as Atom;
+  memoisedTo(move: InternedEvent, cells: Cells): Step | null | undefined {
+    this.copy.original = cells[this.local] as InternedValue;
     this.cells = cells;
     return this.trees.get(move)?.find(this);
   }
 
   /** Returns the step of a pending move, or null if it does nothing. */
-  to(move: Move, cells: Cells): Step | null {
+  to(move: InternedEvent, cells: Cells): Step | null {
     const { copy, trees } = this;
     const known = this.memoisedTo(move, cells);
     if (known !== undefined) return known;
@@ -104,11 +104,11 @@ export class Reactions implements Reader<Field | number> {
     return layers.keys.flatMap((component) => [component, this.valueAt(component)]).concat(copy.reads);
   }
 
-  private computedInPlace(move: Move): Step | null | undefined {
+  private computedInPlace(move: InternedEvent): Step | null | undefined {
     const { copy, tables } = this;
     if (this.inPlace === undefined || !this.worksInPlace || copy.original.kind !== RECORD) return undefined;
     tables.reactions++;
-    tables.atoms.hasMerged = false;
+    tables.interner.hasMerged = false;
     const reacted = this.inPlace.react(copy, move.event);
     if (reacted === "disabled") return null;
     if (reacted === undefined || reacted.sent.some(({ to }) => !tables.mailboxes.has(to))) return undefined;
@@ -125,11 +125,11 @@ export class Reactions implements Reader<Field | number> {
 
   /** Returns the change to the local state, if any. Returns undefined if the new state is invalid. */
   private edit(): readonly Change[] | undefined {
-    const { atoms } = this.tables;
+    const { interner } = this.tables;
     try {
       const edits = this.copy.edits();
-      if (atoms.hasMerged || this.leavesUnsynced(edits)) return undefined;
-      return edits.names.length === 0 ? NOTHING : [new Edit(this.local, atoms, edits)];
+      if (interner.hasMerged || this.leavesUnsynced(edits)) return undefined;
+      return edits.names.length === 0 ? NOTHING : [new Edit(this.local, interner, edits)];
     } catch {
       return undefined;
     }
@@ -143,7 +143,7 @@ export class Reactions implements Reader<Field | number> {
     return durable.some((name) => partIn(edits, name) !== partIn(this.copy.synced, name));
   }
 
-  private stepFor(move: Move, edit: readonly Change[], reacted: Reacted): Step {
+  private stepFor(move: InternedEvent, edit: readonly Change[], reacted: Reacted): Step {
     const { tables, address } = this;
     const { disk } = this.inPlace!;
     const { syncs } = this.copy;
@@ -151,41 +151,41 @@ export class Reactions implements Reader<Field | number> {
     const arrivals = sent.map(({ to, message }) => tables.moves.delivery(to, address, message));
     const sends = sent.map(({ to }, at) => new Send(tables.mailboxes.get(to)!, arrivals[at]!));
     const changes = [...this.costOf(move), ...edit, ...sends, ...this.observationsOf(reacted.recorded)];
-    if (syncs > 0 && disk !== undefined) changes.push(new Write(disk.component, tables.atoms.of(ALL_SYNCED)));
+    if (syncs > 0 && disk !== undefined) changes.push(new Write(disk.component, tables.interner.of(ALL_SYNCED)));
     return tables.stepWith(changes, arrivals, syncs, reacted.resets);
   }
 
   /** Returns the change that uses up the message or the budget. */
-  private costOf(move: Move): readonly Change[] {
+  private costOf(move: InternedEvent): readonly Change[] {
     return isDelivery(move.event) ? [new Receive(this.other!, move)] : this.spend;
   }
 
   private observationsOf(recorded: readonly Value[]): readonly Change[] {
     const { tables } = this;
     if (recorded.length === 0) return NOTHING;
-    return memoised(this.observations, tables.atoms.of(recorded), () =>
+    return memoised(this.observations, tables.interner.of(recorded), () =>
       this.inPlace!.observations(recorded).map(([component, update]) => new Apply(component, update, tables)),
     );
   }
 
   /** A step depends neither on the rest of the inbox nor on how much of the budget is left. */
-  private valuesFor(move: Move): Value[] {
+  private valuesFor(move: InternedEvent): Value[] {
     const { value } = this.copy.original;
     const own = this.other === undefined ? [value] : [value, isDelivery(move.event) ? [move.envelope] : 1];
     return [...own, ...this.layers.added.map((component) => this.cells[component]!.value)];
   }
 
-  private computedBySystem(move: Move, cells: Cells): Step | null {
+  private computedBySystem(move: InternedEvent, cells: Cells): Step | null {
     const { tables, group } = this;
     const stepAmong = (effects: readonly Effect[]) => this.stepOf(move, effects);
     return stepFrom({ tables, group, move, cells, values: this.valuesFor(move), stepAmong });
   }
 
-  private expand(move: Move): readonly Effect[] {
+  private expand(move: InternedEvent): readonly Effect[] {
     return this.tables.expand(this.group, this.valuesFor(move), askingOnlyFor(move, this.tables.moves));
   }
 
-  private stepOf(move: Move, effects: readonly Effect[]): Step | null {
+  private stepOf(move: InternedEvent, effects: readonly Effect[]): Step | null {
     const { tables } = this;
     const cost = this.costOf(move);
     return tables.stepAmong(effects, (effect) => {
@@ -199,12 +199,12 @@ export class Reactions implements Reader<Field | number> {
   }
 
   /** Steps that differ in these counts come from different paths through the reducer, and each path is sampled. */
-  private passesAudit(move: Move, cells: Cells, step: Step | null): boolean {
+  private passesAudit(move: InternedEvent, cells: Cells, step: Step | null): boolean {
     const { audit, moves } = this.tables;
     // A step that chooses audits its outcomes as it computes them.
     if (audit === undefined || step instanceof ChoosingStep) return true;
     // After one difference, every step is audited. Otherwise an impure reducer would pass at the second attempt.
-    if (this.worksInPlace && !audit.samples(`${move.sort} ${this.copy.reads.length} ${step?.changes.length}`))
+    if (this.worksInPlace && !audit.samples(`${move.eventType} ${this.copy.reads.length} ${step?.changes.length}`))
       return true;
     const audited = this.stepOf(move, audit.expand(this.group, this.valuesFor(move), askingOnlyFor(move, moves)));
     if (step === null || audited === null) return step === audited;

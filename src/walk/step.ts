@@ -3,16 +3,16 @@ import { combined } from "../base/hash.ts";
 import type { Effect, Update } from "../define/system.ts";
 import type { TraceStep } from "../trace/replay.ts";
 import type { Value } from "../values/value.ts";
-import type { Move } from "./interned-event.ts";
-import type { Atom } from "./interned-value.ts";
+import type { InternedEvent } from "./interned-event.ts";
+import type { InternedValue } from "./interned-value.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { Random } from "./random.ts";
 import type { Usage } from "./read-tree.ts";
-import { type Atoms, areSame } from "./value-interner.ts";
+import { areSame, type ValueInterner } from "./value-interner.ts";
 import type { Edits } from "./working-copy.ts";
 
 /** The value of one component. */
-export type Cell = Atom | Mailbox;
+export type Cell = InternedValue | Mailbox;
 
 /** A state, indexed by component. It is never modified, so saving it costs nothing. */
 export type Cells = readonly Cell[];
@@ -26,7 +26,7 @@ export interface Change {
 export interface Step {
   readonly changes: readonly Change[];
   /** The deliveries of the messages that the step puts into mailboxes. */
-  readonly sent: readonly Move[];
+  readonly sent: readonly InternedEvent[];
   /**
    * All outcomes of the pending move, if their events record more than the move's: the choices of a handler, or how a
    * crash strikes a disk. The step itself is one of them. Reading this may run the handler for each.
@@ -101,20 +101,20 @@ export class Write implements Change {
 /** Replaces some fields of a local state. */
 export class Edit implements Change {
   readonly component: number;
-  private readonly atoms: Atoms;
+  private readonly interner: ValueInterner;
   private readonly edits: Edits;
   private lastBefore: Cell | undefined;
   private lastAfter: Cell | undefined;
 
-  constructor(component: number, atoms: Atoms, edits: Edits) {
+  constructor(component: number, interner: ValueInterner, edits: Edits) {
     this.component = component;
-    this.atoms = atoms;
+    this.interner = interner;
     this.edits = edits;
   }
 
   applyTo(local: Cell): Cell {
     if (local !== this.lastBefore)
-      this.lastAfter = this.atoms.withFields(local as Atom, this.edits.names, this.edits.parts);
+      this.lastAfter = this.interner.withFields(local as InternedValue, this.edits.names, this.edits.parts);
     this.lastBefore = local;
     return this.lastAfter!;
   }
@@ -123,23 +123,23 @@ export class Edit implements Change {
 /** Uses up one unit of a budget. */
 export class Spend implements Change {
   readonly component: number;
-  private readonly atoms: Atoms;
+  private readonly interner: ValueInterner;
 
-  constructor(component: number, atoms: Atoms) {
+  constructor(component: number, interner: ValueInterner) {
     this.component = component;
-    this.atoms = atoms;
+    this.interner = interner;
   }
 
   applyTo({ value }: Cell): Cell {
-    return this.atoms.of((value as number) - 1);
+    return this.interner.of((value as number) - 1);
   }
 }
 
 export class Send implements Change {
   readonly component: number;
-  private readonly arrival: Move;
+  private readonly arrival: InternedEvent;
 
-  constructor(component: number, arrival: Move) {
+  constructor(component: number, arrival: InternedEvent) {
     this.component = component;
     this.arrival = arrival;
   }
@@ -151,9 +151,9 @@ export class Send implements Change {
 
 export class Receive implements Change {
   readonly component: number;
-  private readonly arrival: Move;
+  private readonly arrival: InternedEvent;
 
-  constructor(component: number, arrival: Move) {
+  constructor(component: number, arrival: InternedEvent) {
     this.component = component;
     this.arrival = arrival;
   }
@@ -178,11 +178,11 @@ export class Drop implements Change {
   }
 }
 
-/** Converts the values of components to atoms, and accounts for the memory that is spent on results. */
+/** Converts the values of components to interned values, and accounts for the memory that is spent on results. */
 export interface Storage extends Usage {
   /** The number of times that an update has been computed. */
   updates: number;
-  atomOf(component: number, value: Value): Atom;
+  internedOf(component: number, value: Value): InternedValue;
 }
 
 /** The rough size of an entry of a Map, in bytes. */
@@ -204,7 +204,7 @@ export class Apply implements Change {
   applyTo(cell: Cell): Cell {
     const known = this.results.get(cell);
     if (known !== undefined) return known;
-    const result = this.storage.atomOf(this.component, this.update.apply(cell.value));
+    const result = this.storage.internedOf(this.component, this.update.apply(cell.value));
     this.results.set(cell, result);
     this.storage.bytes += ENTRY;
     this.storage.updates++;

@@ -1,11 +1,13 @@
-/** What the groups of a walk share: its atoms and moves, and the conversion of a system's effects to steps. */
+/**
+ * What the groups of a walk share: its interned values and moves, and the conversion of a system's effects to steps.
+ */
 import { type Address, type Event, withoutAlternative } from "../define/event.ts";
 import type { Inbox } from "../define/network.ts";
 import { type Asked, type Effect, type System, type Wiring, wiringOf } from "../define/system.ts";
 import { notDeterministic } from "../values/purity/audit.ts";
 import type { Value } from "../values/value.ts";
-import { addressesIn, countBefore, type Move, Moves } from "./interned-event.ts";
-import type { Atom } from "./interned-value.ts";
+import { addressesIn, countBefore, EventInterner, type InternedEvent } from "./interned-event.ts";
+import type { InternedValue } from "./interned-value.ts";
 import { Mailbox } from "./mailbox.ts";
 import {
   Apply,
@@ -19,22 +21,22 @@ import {
   type Storage,
   Write,
 } from "./step.ts";
-import { Atoms } from "./value-interner.ts";
+import { ValueInterner } from "./value-interner.ts";
 
 /** The pending events of one group, and their steps. */
 export interface GroupSteps {
   /** Returns the pending events in definition order, without running their reducers if that can be avoided. */
-  movesIn(cells: Cells): readonly Move[];
+  movesIn(cells: Cells): readonly InternedEvent[];
   /** Returns the step of one of those events, or null if it does nothing. */
-  stepOf(cells: Cells, moves: readonly Move[], index: number): Step | null;
+  stepOf(cells: Cells, moves: readonly InternedEvent[], index: number): Step | null;
   /** Like `stepOf`, but returns undefined instead of running a reducer. */
-  memoisedStepOf?(cells: Cells, move: Move): Step | null | undefined;
+  memoisedStepOf?(cells: Cells, move: InternedEvent): Step | null | undefined;
 }
 
 /** Repeats a sample of the computations of a walk with the purity audit switched on. */
 export interface Audit {
-  /** Counts a computation of some sort, and returns whether it falls within the sample. */
-  samples(sort: string): boolean;
+  /** Counts a computation of some type, and returns whether it falls within the sample. */
+  samples(kind: string): boolean;
   /** Returns the effects of a group. Throws if the audit fails. */
   expand(group: number, values: readonly Value[], asked: Asked): readonly Effect[];
 }
@@ -46,8 +48,8 @@ const CHANGE = 100;
 export class Tables implements Storage {
   readonly system: System<unknown>;
   readonly wiring: Wiring | undefined;
-  readonly atoms: Atoms;
-  readonly moves: Moves;
+  readonly interner: ValueInterner;
+  readonly moves: EventInterner;
   /** The actions that have been found enabled so far. */
   readonly exercised: Set<string>;
   readonly audit: Audit | undefined;
@@ -56,13 +58,13 @@ export class Tables implements Storage {
   /** If false, a step comes with all outcomes of its handler's choices, and is itself the first of them. */
   drawsChoices = true;
   /** The moves whose choices have been drawn in some state. */
-  readonly choosing = new Set<Move>();
+  readonly choosing = new Set<InternedEvent>();
   /** An estimate of the memory that memoised results hold, and the number of times that reducers have run. */
   bytes = 0;
   reactions = 0;
   updates = 0;
 
-  /** Pass `shared` to use the atoms and moves of other tables. */
+  /** Pass `shared` to use the interned values and moves of other tables. */
   constructor(system: System<unknown>, exercised: Set<string>, audit: Audit | undefined, shared?: Tables) {
     const wiring = wiringOf(system);
     const inboxes = wiring?.inboxes ?? [];
@@ -70,20 +72,20 @@ export class Tables implements Storage {
     this.wiring = wiring;
     this.exercised = exercised;
     this.audit = audit;
-    this.atoms = shared?.atoms ?? new Atoms(addressesIn(system));
-    this.moves = shared?.moves ?? new Moves(system, this.atoms);
+    this.interner = shared?.interner ?? new ValueInterner(addressesIn(system));
+    this.moves = shared?.moves ?? new EventInterner(system, this.interner);
     this.mailboxes = new Map(inboxes.map(({ component }) => [system.components[component]!.inboxOf!, component]));
   }
 
-  atomOf(component: number, value: Value): Atom {
+  internedOf(component: number, value: Value): InternedValue {
     const { name, definition, inboxOf } = this.system.components[component]!;
     const isOfNode = definition !== undefined || inboxOf !== undefined;
-    return this.atoms.stored(value, name, isOfNode ? "are refused" : "are one");
+    return this.interner.stored(value, name, isOfNode ? "are refused" : "are one");
   }
 
   cellOf(component: number, value: Value): Cell {
     const node = this.ownerOf(component);
-    if (node === undefined) return this.atomOf(component, value);
+    if (node === undefined) return this.internedOf(component, value);
     const arrivals = (value as Inbox).map(({ from, message }) => this.moves.delivery(node, from, message));
     return new Mailbox(this.wiring!.inboxes[0]!.network, arrivals);
   }
@@ -110,7 +112,7 @@ export class Tables implements Storage {
   /** Converts an effect. `first` are the changes that it cannot express, and `skipped` is a write that they replace. */
   stepOf({ writes, updates, syncs, resets, bound }: Effect, first: readonly Change[] = NOTHING, skipped = -1): Step {
     const changes = [...first];
-    const sent: Move[] = [];
+    const sent: InternedEvent[] = [];
     for (const [component, value] of writes)
       if (component !== skipped) changes.push(new Write(component, this.cellOf(component, value)));
     for (const [component, update] of updates) {
@@ -140,7 +142,7 @@ export class Tables implements Storage {
   }
 
   /** Sorts `sent`, because a reducer may send in the order of an object's keys, which depends on earlier runs. */
-  stepWith(changes: readonly Change[], sent: Move[], syncs = 0, resets: readonly string[] = NOTHING): Step {
+  stepWith(changes: readonly Change[], sent: InternedEvent[], syncs = 0, resets: readonly string[] = NOTHING): Step {
     this.bytes += STEP + CHANGE * changes.length;
     return {
       changes,
@@ -152,7 +154,7 @@ export class Tables implements Storage {
 }
 
 /** Returns a filter for one event. Most other events are ruled out without comparing their messages. */
-export function askingOnlyFor({ event: wanted }: Move, moves: Moves): Asked {
+export function askingOnlyFor({ event: wanted }: InternedEvent, moves: EventInterner): Asked {
   const isLike = (event: Event) =>
     "message" in event && "message" in wanted
       ? event.from === wanted.from && event.message.type === wanted.message.type

@@ -1,31 +1,35 @@
 /**
- * A table of atoms. Unlike the search's interner, it builds no value until one is needed, and it can reuse the parts of
- * an old atom for a modified copy. That matters because a large model makes a new local state in most of its steps.
+ * A table of interned values. Unlike the search's interner, it builds no value until one is needed, and it can reuse
+ * the parts of an old interned value for a modified copy. That matters because a large model makes a new local state in
+ * most of its steps.
  */
 import { hashOfText } from "../base/hash.ts";
 import { memoised } from "../base/memo.ts";
 import { type Doubles, MAX_PARTS, pathFrom, requireValue, type Value } from "../values/value.ts";
 import {
   ARRAY,
-  Atom,
-  type AtomKind,
-  atomBehind,
   hashOfParts,
+  InternedValue,
   inKeyOrder,
+  internedBehind,
   LEAF,
   MAP,
   RECORD,
   SET,
   type Shape,
+  type ValueKind,
 } from "./interned-value.ts";
 
-const NONE: readonly Atom[] = [];
+const NONE: readonly InternedValue[] = [];
 
 /** Deeper values are assumed to be cyclic. */
 const MAX_NESTING = 1000;
 
-/** Rough sizes in bytes of an atom with its arrays and its value, of each of its parts, and of each name in a shape. */
-const ATOM = 260;
+/**
+ * Rough sizes in bytes of an interned value with its arrays and its value, of each of its parts, and of each name in a
+ * shape.
+ */
+const VALUE = 260;
 const PART = 14;
 const NAME = 100;
 
@@ -42,18 +46,18 @@ interface Names {
 
 let tables = 0;
 
-export class Atoms {
+export class ValueInterner {
   /** An estimate of the memory that the table holds. */
   bytes = 0;
   /** Set when a Set had equal members or a Map had equal keys, which were merged. The caller resets it. */
   hasMerged = false;
   private readonly number = ++tables;
-  private readonly leaves = new Map<Value, Atom>();
+  private readonly leaves = new Map<Value, InternedValue>();
   /** A hash table with linear probing, kept under half full. */
-  private slots = new Array<Atom | undefined>(1 << 10).fill(undefined);
+  private slots = new Array<InternedValue | undefined>(1 << 10).fill(undefined);
   private count = 0;
   private readonly names: Names = { parent: undefined, name: "", next: new Map(), shape: undefined };
-  private readonly keysByText = new Map<string, readonly Atom[]>();
+  private readonly keysByText = new Map<string, readonly InternedValue[]>();
 
   /** `nodes` are the addresses whose occurrences `mentions` reports. Beyond 31, they share their bits. */
   constructor(nodes: readonly string[]) {
@@ -61,25 +65,25 @@ export class Atoms {
   }
 
   /** Like `of`, for the value of a component. Throws SYN012 or SYN015 if it cannot be part of a state. */
-  stored(value: Value, name: string, doubles: Doubles): Atom {
+  stored(value: Value, name: string, doubles: Doubles): InternedValue {
     this.hasMerged = false;
     try {
-      const atom = this.of(value);
+      const interned = this.of(value);
       if (this.hasMerged) requireValue(value, pathFrom(name), doubles);
-      return atom;
+      return interned;
     } catch (thrown) {
       if (thrown === NOT_A_VALUE) requireValue(value, pathFrom(name), doubles);
       throw thrown;
     }
   }
 
-  /** Returns the atom of a value. It is faster if `old` is given and the value is a modified copy of it. */
-  of(value: Value, old?: Atom, depth = 0): Atom {
+  /** Returns the interned value of a value. It is faster if `old` is given and the value is a modified copy of it. */
+  of(value: Value, old?: InternedValue, depth = 0): InternedValue {
     if (typeof value !== "object" || value === null) {
       if (old !== undefined && old.kind === LEAF && old.value === value) return old;
       return this.leaves.get(value) ?? this.newLeaf(value);
     }
-    const known = atomBehind(value);
+    const known = internedBehind(value);
     if (known !== undefined && known.table === this.number) return known;
     if (depth > MAX_NESTING) throw NOT_A_VALUE;
     if (Array.isArray(value)) return this.ofItems(value, old?.kind === ARRAY ? old : undefined, depth + 1);
@@ -92,12 +96,16 @@ export class Atoms {
     throw NOT_A_VALUE;
   }
 
-  arrayOf(parts: readonly Atom[]): Atom {
+  arrayOf(parts: readonly InternedValue[]): InternedValue {
     return this.joined(ARRAY, NONE, parts);
   }
 
   /** Returns an object with some fields replaced or added. An undefined part deletes its field. */
-  withFields(record: Atom, names: readonly string[], replacements: readonly (Atom | undefined)[]): Atom {
+  withFields(
+    record: InternedValue,
+    names: readonly string[],
+    replacements: readonly (InternedValue | undefined)[],
+  ): InternedValue {
     const shape = record.shape!;
     const parts = record.parts.slice();
     for (let at = 0; at < names.length; at++) {
@@ -111,30 +119,42 @@ export class Atoms {
     return this.joined(RECORD, shape.keys, parts, shape);
   }
 
-  private newLeaf(value: Value): Atom {
+  private newLeaf(value: Value): InternedValue {
     const type = typeof value;
     if (type === "function" || type === "symbol" || (type === "number" && !Number.isFinite(value))) throw NOT_A_VALUE;
     const text = `${type[0]}${value}`;
     // A state does not distinguish -0 from 0.
-    const atom = new Atom(this.number, LEAF, hashOfText(text), NONE, NONE, undefined, value === 0 ? 0 : value);
-    this.leaves.set(value, atom);
-    this.bytes += ATOM + text.length;
-    return atom;
+    const interned = new InternedValue(
+      this.number,
+      LEAF,
+      hashOfText(text),
+      NONE,
+      NONE,
+      undefined,
+      value === 0 ? 0 : value,
+    );
+    this.leaves.set(value, interned);
+    this.bytes += VALUE + text.length;
+    return interned;
   }
 
-  private ofItems(items: readonly Value[], old: Atom | undefined, depth: number): Atom {
+  private ofItems(items: readonly Value[], old: InternedValue | undefined, depth: number): InternedValue {
     const known = old?.parts ?? NONE;
-    const parts = new Array<Atom>(items.length);
+    const parts = new Array<InternedValue>(items.length);
     for (let at = 0; at < items.length; at++)
       parts[at] = this.of(items[at], at < known.length ? known[at] : undefined, depth);
     return old !== undefined && areSame(parts, known) ? old : this.joined(ARRAY, NONE, parts);
   }
 
-  private ofFields(fields: Readonly<Record<string, Value>>, old: Atom | undefined, depth: number): Atom {
+  private ofFields(
+    fields: Readonly<Record<string, Value>>,
+    old: InternedValue | undefined,
+    depth: number,
+  ): InternedValue {
     const shape = old !== undefined && hasShape(fields, old.shape!) ? old.shape! : this.shapeOf(fields);
     const { names, places, keys } = shape;
     const known = old?.keys === keys ? old.parts : undefined;
-    const parts = new Array<Atom>(names.length);
+    const parts = new Array<InternedValue>(names.length);
     for (let at = 0; at < names.length; at++) {
       const place = places[at]!;
       parts[place] = this.of(fields[names[at]!], known?.[place], depth);
@@ -154,7 +174,7 @@ export class Atoms {
   private extended(parent: Names, name: string): Names {
     const names = { parent, name, next: new Map(), shape: undefined };
     parent.next.set(name, names);
-    this.bytes += ATOM;
+    this.bytes += VALUE;
     return names;
   }
 
@@ -168,9 +188,9 @@ export class Atoms {
     return { names, keys, placeOf, places: names.map((name) => placeOf.get(name)!) };
   }
 
-  private ofEntries(entries: ReadonlyMap<Value, Value>, old: Atom | undefined, depth: number): Atom {
-    const keys: Atom[] = [];
-    const parts: Atom[] = [];
+  private ofEntries(entries: ReadonlyMap<Value, Value>, old: InternedValue | undefined, depth: number): InternedValue {
+    const keys: InternedValue[] = [];
+    const parts: InternedValue[] = [];
     const knownKeys = old?.keys ?? NONE;
     entries.forEach((item, name) => {
       // A copy of the old Map has its entries in the same order.
@@ -185,14 +205,14 @@ export class Atoms {
     return areSame(parts, old.parts) ? old : this.joined(MAP, knownKeys, parts.slice());
   }
 
-  private ofMembers(members: ReadonlySet<Value>, depth: number): Atom {
-    const keys: Atom[] = [];
+  private ofMembers(members: ReadonlySet<Value>, depth: number): InternedValue {
+    const keys: InternedValue[] = [];
     for (const member of members) this.inserted(keys, this.of(member, undefined, depth));
     return this.joined(SET, keys.slice(), NONE);
   }
 
   /** Inserts a key in canonical order unless it is present, and returns its index. */
-  private inserted(keys: Atom[], key: Atom): number {
+  private inserted(keys: InternedValue[], key: InternedValue): number {
     let place = keys.length;
     while (place > 0 && inKeyOrder(keys[place - 1]!, key) >= 0) place--;
     if (place === keys.length) keys.push(key);
@@ -201,7 +221,12 @@ export class Atoms {
     return place;
   }
 
-  private joined(kind: AtomKind, keys: readonly Atom[], parts: readonly Atom[], shape?: Shape): Atom {
+  private joined(
+    kind: ValueKind,
+    keys: readonly InternedValue[],
+    parts: readonly InternedValue[],
+    shape?: Shape,
+  ): InternedValue {
     const hash = hashOfParts(kind, keys, parts);
     const { slots } = this;
     const mask = slots.length - 1;
@@ -211,22 +236,22 @@ export class Atoms {
         return each;
       slot = (slot + 1) & mask;
     }
-    const atom = new Atom(this.number, kind, hash, keys, parts, shape);
-    if (atom.size > MAX_PARTS) throw NOT_A_VALUE;
-    slots[slot] = atom;
-    this.bytes += ATOM + PART * (parts.length + (kind === RECORD ? 0 : keys.length));
+    const interned = new InternedValue(this.number, kind, hash, keys, parts, shape);
+    if (interned.size > MAX_PARTS) throw NOT_A_VALUE;
+    slots[slot] = interned;
+    this.bytes += VALUE + PART * (parts.length + (kind === RECORD ? 0 : keys.length));
     if (2 * ++this.count > slots.length) this.grow();
-    return atom;
+    return interned;
   }
 
   private grow(): void {
-    const slots = new Array<Atom | undefined>(4 * this.slots.length).fill(undefined);
+    const slots = new Array<InternedValue | undefined>(4 * this.slots.length).fill(undefined);
     const mask = slots.length - 1;
-    for (const atom of this.slots) {
-      if (atom === undefined) continue;
-      let slot = atom.hash & mask;
+    for (const interned of this.slots) {
+      if (interned === undefined) continue;
+      let slot = interned.hash & mask;
       while (slots[slot] !== undefined) slot = (slot + 1) & mask;
-      slots[slot] = atom;
+      slots[slot] = interned;
     }
     this.slots = slots;
   }

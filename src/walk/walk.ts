@@ -24,8 +24,8 @@ import { startOf } from "../trace/interpret.ts";
 import type { TraceStep } from "../trace/replay.ts";
 import { ChoosingStep } from "./choosing-step.ts";
 import { groupsOf } from "./groups.ts";
-import { countBefore, type Move } from "./interned-event.ts";
-import { Trials } from "./probes.ts";
+import { countBefore, type InternedEvent } from "./interned-event.ts";
+import { Probes } from "./probes.ts";
 import { applied, type Cell, type Cells, fingerprintOf, NOTHING, outcomesOf, type Step, valuesOf } from "./step.ts";
 import { type Audit, type GroupSteps, Tables } from "./tables.ts";
 
@@ -71,16 +71,16 @@ export class Walk<State> implements Position {
   trail: Trail | undefined;
   depth = 0;
   /** The last move, the deliveries of the messages that it sent, and the components that it changed. */
-  last: Move | undefined;
-  sent: readonly Move[] = NOTHING;
+  last: InternedEvent | undefined;
+  sent: readonly InternedEvent[] = NOTHING;
   changed: readonly number[] = NOTHING;
   private readonly allGroups: readonly number[];
   private groups: readonly GroupSteps[];
-  private knownTrials: Trials | undefined;
-  private hadStoppedTrials = false;
+  private knownProbes: Probes | undefined;
+  private hadStoppedProbes = false;
   private starts: Cells[] = [];
   /** Each group's pending moves in the current state, once they have been listed. */
-  private readonly pending: (readonly Move[] | undefined)[];
+  private readonly pending: (readonly InternedEvent[] | undefined)[];
   /** For each move, the last run in which it did nothing. */
   private ignoredIn: number[] = [];
   private run = 0;
@@ -102,23 +102,23 @@ export class Walk<State> implements Position {
 
   /** An estimate of the memory that the walk's tables hold. */
   get bytes(): number {
-    const { bytes, atoms, moves } = this.tables;
-    return bytes + atoms.bytes + moves.bytes + (this.knownTrials?.tables.bytes ?? 0);
+    const { bytes, interner, moves } = this.tables;
+    return bytes + interner.bytes + moves.bytes + (this.knownProbes?.tables.bytes ?? 0);
   }
 
   /** The number of times that reducers have run. */
   get reactions(): number {
-    return this.tables.reactions + (this.knownTrials?.tables.reactions ?? 0);
+    return this.tables.reactions + (this.knownProbes?.tables.reactions ?? 0);
   }
 
-  get trials(): Trials {
-    this.knownTrials ??= new Trials(this.tables);
-    return this.knownTrials;
+  get probes(): Probes {
+    this.knownProbes ??= new Probes(this.tables);
+    return this.knownProbes;
   }
 
-  /** Whether a trial has been left out, because a handler did not return. */
+  /** Whether a probe has been left out, because a handler did not return. */
   get hasStoppedTrials(): boolean {
-    return this.hadStoppedTrials || this.knownTrials?.hasGivenUp === true;
+    return this.hadStoppedProbes || this.knownProbes?.hasGivenUp === true;
   }
 
   /** Replaces all tables with empty ones. */
@@ -128,8 +128,8 @@ export class Walk<State> implements Position {
     tables.updates = this.tables.updates;
     this.tables = tables;
     this.groups = groupsOf(tables);
-    this.hadStoppedTrials = this.hasStoppedTrials;
-    this.knownTrials = undefined;
+    this.hadStoppedProbes = this.hasStoppedTrials;
+    this.knownProbes = undefined;
     this.starts = [];
     this.resume({ cells: NOTHING, initial: 0, trail: undefined, depth: 0 });
     this.ignoredIn = [];
@@ -213,12 +213,12 @@ export class Walk<State> implements Position {
     return fingerprintOf(this.cells);
   }
 
-  moveOf(event: Event): Move {
+  moveOf(event: Event): InternedEvent {
     return this.tables.moves.of(event);
   }
 
   /** Returns the pending moves of a group in definition order. A move is addressed by its group and its index. */
-  movesOf(group: number): readonly Move[] {
+  movesOf(group: number): readonly InternedEvent[] {
     this.pending[group] ??= this.groups[group]!.movesIn(this.cells);
     return this.pending[group];
   }
@@ -264,7 +264,7 @@ export class Walk<State> implements Position {
    * Calls `visit` with the pending moves in definition order until it returns true, and returns whether it did. If
    * `like` is given, it may skip the moves of other kinds and of other nodes.
    */
-  someMove(visit: (move: Move, group: number, index: number) => unknown, like?: Event): boolean {
+  someMove(visit: (move: InternedEvent, group: number, index: number) => unknown, like?: Event): boolean {
     for (const group of like === undefined ? this.allGroups : this.groupsFor(like)) {
       const moves = this.movesOf(group);
       for (let index = 0; index < moves.length; index++) if (visit(moves[index]!, group, index) === true) return true;
@@ -278,12 +278,12 @@ export class Walk<State> implements Position {
   }
 
   /** Returns whether one of the wanted moves has a step that changes the state. */
-  canChange(isWanted: (move: Move) => boolean = any): boolean {
+  canChange(isWanted: (move: InternedEvent) => boolean = any): boolean {
     return this.someStep(isWanted, (step) => changes(step, this.cells));
   }
 
   /** Moves that did nothing earlier in the run are tried last, because most of them are obsolete messages. */
-  private someStep(isWanted: (move: Move) => boolean, passes: (step: Step) => boolean): boolean {
+  private someStep(isWanted: (move: InternedEvent) => boolean, passes: (step: Step) => boolean): boolean {
     const among = (wasIgnored: boolean) =>
       this.someMove((move, group, index) => {
         if ((this.ignoredIn[move.number] === this.run) !== wasIgnored || !isWanted(move)) return false;
@@ -297,9 +297,9 @@ export class Walk<State> implements Position {
    * Returns the fair moves whose steps change a state, and those that a bound cuts off there. A handler that chooses
    * has to run for all options, so the "cheap" moves are those that are not known to choose.
    */
-  fairMovesIn(cells: Cells, among: "all" | "cheap"): ReadonlyMap<Move, Fairness> {
+  fairMovesIn(cells: Cells, among: "all" | "cheap"): ReadonlyMap<InternedEvent, Fairness> {
     const { choosing } = this.tables;
-    const isWanted = (move: Move) => !choosing.has(move) || (among === "all" && move.fairness !== undefined);
+    const isWanted = (move: InternedEvent) => !choosing.has(move) || (among === "all" && move.fairness !== undefined);
     const asked = choosing.size === 0 ? undefined : (event: Event) => isWanted(this.moveOf(event));
     const changing = this.groups.flatMap((group) =>
       group.movesIn(cells).filter((move, index, moves) => {

@@ -5,9 +5,9 @@
 import { PRINTED } from "../define/shown.ts";
 import type { MutableState } from "../define/system.ts";
 import type { Value } from "../values/value.ts";
-import { type Atom, thawed } from "./interned-value.ts";
+import { type InternedValue, thawed } from "./interned-value.ts";
 import type { Reader } from "./read-tree.ts";
-import type { Atoms } from "./value-interner.ts";
+import type { ValueInterner } from "./value-interner.ts";
 
 /** The key under which a step depends on the whole state. */
 export const WHOLE_STATE = Symbol("the whole state");
@@ -16,7 +16,7 @@ export type Field = string | typeof WHOLE_STATE;
 /** The fields that a reducer has changed. An undefined part stands for a deleted field. */
 export interface Edits {
   readonly names: readonly string[];
-  readonly parts: readonly (Atom | undefined)[];
+  readonly parts: readonly (InternedValue | undefined)[];
 }
 
 const NO_EDITS: Edits = { names: [], parts: [] };
@@ -24,19 +24,19 @@ const NO_EDITS: Edits = { names: [], parts: [] };
 export class WorkingCopy implements MutableState, Reader<Field> {
   /** The object to pass to the reducer. */
   readonly self: object;
-  /** Each field that the reducer has touched, followed by its original atom. */
+  /** Each field that the reducer has touched, followed by its original interned value. */
   reads: unknown[] = [];
   /** The state that is read. */
-  original!: Atom;
+  original!: InternedValue;
   /** The number of calls of `sync()`, and the changes before the last of them. */
   syncs = 0;
   synced = NO_EDITS;
   private readonly copies = new Map<string, Value>();
-  private readonly atoms: Atoms;
+  private readonly interner: ValueInterner;
   private isReadOnly = false;
 
-  constructor(atoms: Atoms) {
-    this.atoms = atoms;
+  constructor(interner: ValueInterner) {
+    this.interner = interner;
     const get = (_: object, name: string | symbol) => {
       const value = typeof name === "string" ? this.touch(name) : undefined;
       return value === undefined ? Reflect.get(Object.prototype, name) : value;
@@ -68,7 +68,7 @@ export class WorkingCopy implements MutableState, Reader<Field> {
     );
   }
 
-  valueAt(field: Field): Atom | undefined {
+  valueAt(field: Field): InternedValue | undefined {
     return field === WHOLE_STATE ? this.original : this.original.field(field);
   }
 
@@ -83,7 +83,7 @@ export class WorkingCopy implements MutableState, Reader<Field> {
 
   detach(): void {
     this.copies.forEach((copy, name) => {
-      if (typeof copy === "object") this.copies.set(name, thawed(this.atoms.of(copy, this.original.field(name))));
+      if (typeof copy === "object") this.copies.set(name, thawed(this.interner.of(copy, this.original.field(name))));
     });
   }
 
@@ -92,7 +92,7 @@ export class WorkingCopy implements MutableState, Reader<Field> {
     this.synced = this.edits();
   }
 
-  readonly keep = <Kept>(value: Kept): Kept => this.atoms.of(value).value as Kept;
+  readonly keep = <Kept>(value: Kept): Kept => this.interner.of(value).value as Kept;
 
   /** Discards all changes. */
   reset(): void {
@@ -105,10 +105,10 @@ export class WorkingCopy implements MutableState, Reader<Field> {
   /** Returns the changes. Throws if a field holds something that cannot be part of a state. */
   edits(): Edits {
     const names: string[] = [];
-    const parts: (Atom | undefined)[] = [];
+    const parts: (InternedValue | undefined)[] = [];
     this.copies.forEach((copy, name) => {
       const old = this.original.field(name);
-      const part = copy === undefined ? undefined : this.atoms.of(copy, old);
+      const part = copy === undefined ? undefined : this.interner.of(copy, old);
       if (part === old) return;
       names.push(name);
       parts.push(part);

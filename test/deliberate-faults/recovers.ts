@@ -113,7 +113,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "a recovery passed although a choice did lasting harm",
     file: "src/recovery/attempt.ts",
-    right: "&& recoversFrom(run.moment, {})",
+    right: "&& recoversFrom(run.runState, {})",
     wrong: "",
     test: HABITS,
     name: "lasting harm",

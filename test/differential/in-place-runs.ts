@@ -5,7 +5,7 @@ import { actorSystem, canonicalText } from "synod";
 import { isEvaluable, isRecovery } from "../../src/define/property.ts";
 import { CheckedWalk, type Subject } from "../../src/simulate/checking/checked-walk.ts";
 import { heuristicsWithout } from "../../src/simulate/heuristics.ts";
-import { Deliveries } from "../../src/simulate/in-place/delivery-policy.ts";
+import { DeliveryPolicy } from "../../src/simulate/in-place/delivery-policy.ts";
 import { Episodes } from "../../src/simulate/in-place/episodes.ts";
 import { canRunInPlace, InPlaceRun } from "../../src/simulate/in-place/run.ts";
 import { InPlaceWaves } from "../../src/simulate/in-place/waves.ts";
@@ -44,7 +44,7 @@ export function compareInPlace<State>(subject: Subject<State>, seed: number, { r
   }
 
   const run: InPlaceRun<State> = new InPlaceRun(system.fresh("uncached"), properties, { depth, isOver: compare });
-  const deliveries = new Deliveries(run, heuristicsWithout(""));
+  const deliveries = new DeliveryPolicy(run, heuristicsWithout(""));
   const schedulers = [new Episodes(run, deliveries), new InPlaceWaves(run, deliveries)];
   const random = new Random(seed);
   for (let number = 0; number < runs; number++) {

@@ -5,7 +5,7 @@ import { vrDisklessRecovery } from "../../models/published/vr-diskless-recovery.
 import { watched } from "../../src/mutants/recording.ts";
 import { Comparisons } from "../../src/simulate/guided/comparisons.ts";
 import { Focus } from "../../src/simulate/guided/focus.ts";
-import { Lapses } from "../../src/simulate/guided/forgotten-state.ts";
+import { ForgottenStates } from "../../src/simulate/guided/forgotten-state.ts";
 import { trimmed } from "../../src/simulate/guided/trimming.ts";
 import { ROUND, Runner } from "../../src/simulate/runner.ts";
 import { scheduleOf } from "../../src/walk/walk.ts";
@@ -36,9 +36,9 @@ function storeWith(put: Handler) {
 
 function afterClearing(put: Handler) {
   const { run, take } = guidedRunOf(storeWith(put));
-  const lapses = new Lapses(run, new Comparisons());
+  const forgottenStates = new ForgottenStates(run, new Comparisons());
   take("tick", "put", "tick", "clear");
-  return { run, isLapse: () => lapses.keysOfLastStep().length > 0 };
+  return { run, hasForgotten: () => forgottenStates.keysOfLastStep().length > 0 };
 }
 
 function assign(self: Store): void {
@@ -49,13 +49,13 @@ test.each<[string, boolean, Handler]>([
   ["would take effect again", true, assign],
   ["would be refused", false, (self) => (self.isCleared ? undefined : assign(self))],
   ["would count twice anyway", false, (self) => void self.value++],
-])("losing the effect of a message that %s is a lapse: %s", (_, isLapse, put) => {
-  expect(afterClearing(put).isLapse()).toBe(isLapse);
+])("losing the effect of a message that %s counts as forgetting: %s", (_, hasForgotten, put) => {
+  expect(afterClearing(put).hasForgotten()).toBe(hasForgotten);
 });
 
-test("trimming keeps only the steps that a lapse needs, and counts those that it tries", () => {
-  const { run, isLapse } = afterClearing(assign);
-  const shortest = trimmed(run, scheduleOf(run.walk), isLapse);
+test("trimming keeps only the steps that a forgetting step needs, and counts those that it tries", () => {
+  const { run, hasForgotten } = afterClearing(assign);
+  const shortest = trimmed(run, scheduleOf(run.walk), hasForgotten);
   expect(shortest && scheduleOf(shortest).steps.map(({ event }) => event.kind)).toEqual(["deliver", "act"]);
   expect(run.checked.steps).toBeGreaterThan(8);
 });
@@ -71,13 +71,13 @@ test.each<[string, Handler]>([
     },
   ],
   ["stores an invalid value", (self) => void Object.assign(self, { value: Number.NaN })],
-])("a trial step that %s leaves no mark on the verdict", async (kind, onDuplicate) => {
+])("a probe step that %s leaves no mark on the verdict", async (kind, onDuplicate) => {
   const complaint = vi.spyOn(console, "assert");
   onTestFinished(() => complaint.mockRestore());
-  let trials = 0;
+  let probes = 0;
   const model = storeWith((self, message, context) => {
     if (!self.isCleared) return assign(self);
-    trials++;
+    probes++;
     return onDuplicate(self, message, context);
   });
   const outcomeOf = async (strategy: string) => {
@@ -88,25 +88,25 @@ test.each<[string, Handler]>([
     return { verdict, warnings, bounds: runner.checked.walk.system.reported?.() };
   };
   const withoutTrials = await outcomeOf("uniform");
-  expect(trials).toBe(0);
+  expect(probes).toBe(0);
   expect(await outcomeOf("guided")).toEqual(withoutTrials);
-  expect(trials).toBeGreaterThan(0);
+  expect(probes).toBeGreaterThan(0);
   expect(complaint).not.toHaveBeenCalled();
 });
 
-test("one timeout of a trial, as after a pause of the machine, changes no answer", () => {
+test("one timeout of a probe, as after a pause of the machine, changes no answer", () => {
   let isPaused = false;
-  const { run, isLapse } = afterClearing((self) => {
+  const { run, hasForgotten } = afterClearing((self) => {
     const hangs = isPaused;
     isPaused = false;
     while (hangs) self.value++;
     assign(self);
   });
   isPaused = true;
-  expect([isLapse(), isPaused, run.walk.hasStoppedTrials]).toEqual([true, false, false]);
+  expect([hasForgotten(), isPaused, run.walk.hasStoppedTrials]).toEqual([true, false, false]);
 });
 
-test("mutation testing does not see trial steps", async () => {
+test("mutation testing does not see probe steps", async () => {
   const cleared: boolean[] = [];
   const model = watched(storeWith(assign) as Checkable, {
     after({ values, answer }) {
@@ -117,7 +117,7 @@ test("mutation testing does not see trial steps", async () => {
   expect(new Set(cleared)).toEqual(new Set([false]));
 });
 
-test("a campaign with lapses takes the same steps, whatever is memoised", () => {
+test("a campaign with forgetting steps takes the same steps, whatever is memoised", () => {
   const model = vrDisklessRecovery.configured("natural", { bug: false }) as Checkable;
   const begin = vi.spyOn(Focus.prototype, "begin");
   onTestFinished(() => begin.mockRestore());

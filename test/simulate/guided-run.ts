@@ -13,7 +13,7 @@ export function guidedRunOf<State>(subject: Subject<State>) {
   /** Takes steps, given by their actions or their types of message. */
   function take(...sorts: string[]): void {
     for (const wanted of sorts)
-      if (!propagation.takeAny(({ sort }) => sort === wanted)) throw new Error(`${wanted} is not enabled`);
+      if (!propagation.takeAny(({ eventType }) => eventType === wanted)) throw new Error(`${wanted} is not enabled`);
   }
   return { run, propagation, take };
 }

@@ -182,5 +182,5 @@ test("guided runs say when they are cut off", async () => {
 });
 
 test("an unknown heuristic is refused", () => {
-  expect(() => heuristicsWithout("lapses,sweep")).toThrow('there is no heuristic "sweep"');
+  expect(() => heuristicsWithout("forgottenStates,sweep")).toThrow('there is no heuristic "sweep"');
 });

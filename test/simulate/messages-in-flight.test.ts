@@ -54,7 +54,7 @@ test("a wave may deliver an old answer after its first step, or leave it in flig
   const waves = new Waves(propagation);
   const played = Array.from({ length: 50 }, () => {
     const sorts: unknown[] = [];
-    run.onStep = () => sorts.push(run.walk.last?.sort);
+    run.onStep = () => sorts.push(run.walk.last?.eventType);
     run.resume(answered);
     waves.begin();
     waves.play();

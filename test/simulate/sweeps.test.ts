@@ -38,5 +38,5 @@ test.each([
   const { run, propagation, take } = guidedRunOf({ system, properties: [good as never] });
   take("append");
   sweep(run, propagation, run.save());
-  expect([run.checked.end, run.walk.depth, run.walk.last?.sort]).toEqual(["violated", 2, action]);
+  expect([run.checked.end, run.walk.depth, run.walk.last?.eventType]).toEqual(["violated", 2, action]);
 });

@@ -13,6 +13,7 @@ import { type Evaluable, hasSeveralSets, isEvaluable } from "../../define/proper
 import { hasNodes, type StoppedTimer } from "../../define/system.ts";
 import { WalkAudit } from "../../walk/audit.ts";
 import { type Status, WalkEvaluator } from "../../walk/evaluator.ts";
+import { WALK_PRICE as PRICE } from "../../walk/prices.ts";
 import type { Step } from "../../walk/step.ts";
 import { valuesOf } from "../../walk/step.ts";
 import { type Adopt, type Position, type Schedule, scheduleOf, Walk } from "../../walk/walk.ts";
@@ -40,14 +41,6 @@ export interface Watchers<State> {
   /** When the thread began its runs, by `performance.now`, if that was before this walk. */
   readonly since?: number | undefined;
 }
-
-/** Rough costs in microseconds of a step, and of a reducer, a property and an observer or zone that has to run. */
-const STEP = 15;
-const REACTION = 70;
-const EVALUATION = 35;
-const UPDATE = 35;
-/** The action of a transition system takes the place of a reducer, but needs no draft. */
-const ACTION = 20;
 
 /** An unfinished fault-free run casts doubt if it has taken this long, and this share of the time before it. */
 const LONG = { milliseconds: 1000, share: 0.25 };
@@ -92,8 +85,14 @@ export class CheckedWalk<State> {
     const { reactions } = this.walk;
     const { updates } = this.walk.tables;
     const { evaluations, workOfContinuations } = this.evaluator;
-    const call = hasNodes(this.walk.system) ? REACTION : ACTION;
-    return STEP * this.steps + call * reactions + EVALUATION * evaluations + UPDATE * updates + workOfContinuations;
+    const call = hasNodes(this.walk.system) ? PRICE.reaction : PRICE.action;
+    return (
+      PRICE.step * this.steps +
+      call * reactions +
+      PRICE.evaluation * evaluations +
+      PRICE.update * updates +
+      workOfContinuations
+    );
   }
 
   /** Makes the sample of the next run independent of earlier runs. */

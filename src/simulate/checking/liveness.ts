@@ -10,7 +10,7 @@ import { isEnding, isLiveness, type Property } from "../../define/property.ts";
 import { cutOffsIn } from "../../define/system.ts";
 import { Ends, hasIdleSteps, isBookkeeping } from "../../trace/ends.ts";
 import { WalkEvaluator } from "../../walk/evaluator.ts";
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import { type Cells, isSameState, valuesOf } from "../../walk/step.ts";
 import type { Walk } from "../../walk/walk.ts";
 
@@ -47,8 +47,8 @@ interface Monitor<State> {
 /** A state of the current run. Its enabled fair events are computed only if the run ends or loops there. */
 interface Visited {
   readonly cells: Cells;
-  all?: ReadonlyMap<Move, Fairness>;
-  cheap?: ReadonlyMap<Move, Fairness>;
+  all?: ReadonlyMap<InternedEvent, Fairness>;
+  cheap?: ReadonlyMap<InternedEvent, Fairness>;
 }
 
 export type Waits = readonly (number | undefined)[];
@@ -62,7 +62,7 @@ export class RunProgress<State> {
   private open: readonly Monitor<State>[];
   /** For each step of the current run, the state before it, and its event unless it stuttered. */
   private readonly states: Visited[] = [];
-  private readonly taken: (Move | undefined)[] = [];
+  private readonly taken: (InternedEvent | undefined)[] = [];
 
   constructor(walk: Walk<State>, properties: readonly RunProperty<State>[]) {
     this.walk = walk;
@@ -170,7 +170,7 @@ export class RunProgress<State> {
     return owedIn(enabled("all"), taken) ? undefined : { property, loop };
   }
 
-  private fairIn(state: Visited, among: "all" | "cheap" = "all"): ReadonlyMap<Move, Fairness> {
+  private fairIn(state: Visited, among: "all" | "cheap" = "all"): ReadonlyMap<InternedEvent, Fairness> {
     state[among] ??= this.walk.fairMovesIn(state.cells, among);
     return state[among];
   }
@@ -181,4 +181,4 @@ function spansWaits<State>({ property, visits }: Monitor<State>): boolean {
   return visits.size > 0 && isLiveness<State>(property) && property.isPersistent === true;
 }
 
-const isFair = ({ fairness }: Move) => Boolean(fairness);
+const isFair = ({ fairness }: InternedEvent) => Boolean(fairness);

@@ -3,7 +3,7 @@
  * nearly every fatal step is a fault, a timeout or an action, and the next such step often undoes the damage.
  */
 import { combined } from "../../base/hash.ts";
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 
 /** Among deliveries, one state in this many is picked. */
 const INTERVAL = 16;
@@ -29,7 +29,7 @@ export class RecoverySampler {
   }
 
   /** Returns whether to evaluate the state after a move. */
-  picks(move: Move | undefined): boolean {
+  picks(move: InternedEvent | undefined): boolean {
     this.credit += ALLOWANCE;
     this.skipped++;
     return this.credit > 0 && (move?.isSpontaneous === true || this.skipped >= INTERVAL);

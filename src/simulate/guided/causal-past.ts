@@ -4,7 +4,7 @@
  * all nodes catch up. Its causal past shows the same thing, and leaves everything else open. Partitions and their
  * healing concern every node, so they are all kept.
  */
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import { type Schedule, scheduleOf, type Walk } from "../../walk/walk.ts";
 import type { GuidedRun, Saved } from "./run.ts";
 
@@ -26,7 +26,7 @@ export function causalPast(walk: Walk<unknown>, { initial, steps }: Schedule): S
   });
   const nodes = new Set([walk.last!.actor]);
   /** The steps of those nodes that deliver, lose or duplicate a message, until the step that sent it is found. */
-  let awaiting: Move[] = [];
+  let awaiting: InternedEvent[] = [];
   const past = taken.toReversed().filter(({ move, sent }) => {
     const others = awaiting.filter((later) => !sent.some((delivery) => isSameMessage(delivery, later)));
     const isCause = others.length < awaiting.length || nodes.has(move.actor) || move.isOfNetwork;
@@ -38,5 +38,5 @@ export function causalPast(walk: Walk<unknown>, { initial, steps }: Schedule): S
   return { initial, steps: past.reverse().map(({ step }) => step) };
 }
 
-const isSameMessage = (delivery: Move, move: Move) =>
+const isSameMessage = (delivery: InternedEvent, move: InternedEvent) =>
   delivery.message === move.message && delivery.actor === move.actor && delivery.envelope.from === move.envelope.from;

@@ -2,11 +2,11 @@
  * The corpora of a campaign. They decide which states are unusual, and from which of them a run continues. A state
  * is offered under keys of three kinds, and each kind has a corpus with its own share of the effort:
  *
- * - `standing`: a participant's standing among its peers in one field (standings.ts), together with the history;
+ * - `rank`: a participant's rank among its peers in one field (ranks.ts), together with the history;
  * - `disks`: how the disks of two nodes differ in all their fields at once, together with the history;
- * - `message`: the sort of a message in a built-in network, alone or with the sort of a step that has overtaken it.
+ * - `message`: the type of a message in a built-in network, alone or with the type of a step that has overtaken it.
  *
- * In the bug of CCF, only a minority holds an entry, which is a standing. In that of HashiCorp's Raft, a node has voted
+ * In the bug of CCF, only a minority holds an entry, which is a rank. In that of HashiCorp's Raft, a node has voted
  * for a peer with a shorter log, which takes two fields of a disk at once. A request for a snapshot and its answer may
  * change no node until the answer arrives, so only the messages show them.
  *
@@ -16,14 +16,14 @@
  */
 import { combined, hashOfText } from "../../base/hash.ts";
 import { sum } from "../../base/numbers.ts";
-import type { Atom } from "../../walk/interned-value.ts";
+import type { InternedValue } from "../../walk/interned-value.ts";
 import type { Mailbox } from "../../walk/mailbox.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Cells } from "../../walk/step.ts";
 import type { Comparisons } from "./comparisons.ts";
 import { Corpus } from "./corpus.ts";
 import { changedLocal, historyOf, type Participant, shareOf } from "./participants.ts";
-import { Standings } from "./ranks.ts";
+import { Ranks } from "./ranks.ts";
 import type { GuidedRun, Saved } from "./run.ts";
 
 /**
@@ -31,7 +31,7 @@ import type { GuidedRun, Saved } from "./run.ts";
  * less attractive. A larger share for messages delays the deepest bugs, such as that of MongoDB.
  */
 const KINDS = {
-  standing: { share: 3, perCost: 1.15 },
+  rank: { share: 3, perCost: 1.15 },
   disks: { share: 5, perCost: 1.5 },
   message: { share: 1, perCost: 1.15 },
 } as const;
@@ -42,8 +42,8 @@ const ALL_KINDS = Object.keys(KINDS) as Kind[];
 const LEVELS = 5;
 const PER_LEVEL = 2;
 /**
- * A state with a new standing is a lead, which gets some runs at once. Leads get up to half of the
- * runs, the latest first. They are ignored during the first runs of a campaign, in which most standings are new.
+ * A state with a new rank is a lead, which gets some runs at once. Leads get up to half of the
+ * runs, the latest first. They are ignored during the first runs of a campaign, in which most ranks are new.
  */
 const LEADS = { runs: 8, share: 0.5, most: 8, after: 512 };
 /** The number of recent states that are recognised, so that they need not be described again. */
@@ -57,7 +57,7 @@ export class Corpora {
   /** The components of the history. Those whose names differ only in a number share a path. */
   private readonly history: readonly { readonly component: number; readonly path: number }[];
   private readonly comparisons: Comparisons;
-  private readonly standings: Standings;
+  private readonly ranks: Ranks;
   /**
    * The corpora by the number of properties that a run has violated without ending. A run that has violated a lemma is
    * close to violating the theorem, and what it does next is worth exploring again even if it looks ordinary.
@@ -82,8 +82,8 @@ export class Corpora {
       component,
       path: hashOfText(system.components[component]!.name.replace(/\d/g, "")),
     }));
-    this.standings = new Standings(participants, run.walk.initialCells(0), comparisons, (standing) => {
-      if (this.offerAs("standing", combined(this.context, standing))) this.lead = run.save();
+    this.ranks = new Ranks(participants, run.walk.initialCells(0), comparisons, (rank) => {
+      if (this.offerAs("rank", combined(this.context, rank))) this.lead = run.save();
     });
   }
 
@@ -156,8 +156,8 @@ export class Corpora {
       for (const component of participant.components)
         isChanged ||= shareOf(participant, cells, component) !== shareOf(participant, cellsBefore, component);
       // What a client has just observed may be dangerous only because of the state that the servers are in.
-      const standsForRole = inAllFields && this.standings.roles[at]![0] === at;
-      if (isChanged || standsForRole) this.standings.after(walk, at, inAllFields);
+      const standsForRole = inAllFields && this.ranks.roles[at]![0] === at;
+      if (isChanged || standsForRole) this.ranks.after(walk, at, inAllFields);
       if (isChanged && participant.disk.length > 0) this.offerDisks(at);
     }
     this.offerMessages();
@@ -168,11 +168,11 @@ export class Corpora {
     const { comparisons, participants } = this;
     const { cells } = this.run.walk;
     const node = participants[number]!;
-    const now = cells[node.components[0]!] as Atom;
-    for (const other of this.standings.roles[number]!) {
+    const now = cells[node.components[0]!] as InternedValue;
+    for (const other of this.ranks.roles[number]!) {
       if (other === number) continue;
       const peer = participants[other]!;
-      const difference = comparisons.disks(node, now, peer, cells[peer.components[0]!] as Atom);
+      const difference = comparisons.disks(node, now, peer, cells[peer.components[0]!] as InternedValue);
       this.offerAs("disks", combined(this.context, difference));
     }
   }
@@ -181,11 +181,11 @@ export class Corpora {
   private offerMessages(): void {
     const { walk } = this.run;
     const { cells, last, sent, tables } = walk;
-    for (const { sortHash } of sent) this.offerAs("message", sortHash);
+    for (const { typeHash } of sent) this.offerAs("message", typeHash);
     const inbox = tables.wiring?.inboxes[last!.actor];
     if (inbox === undefined || changedLocal(walk, this.participants) === undefined) return;
-    for (const { sortHash } of (cells[inbox.component] as Mailbox).arrivals)
-      this.offerAs("message", combined(sortHash, last!.sortHash));
+    for (const { typeHash } of (cells[inbox.component] as Mailbox).arrivals)
+      this.offerAs("message", combined(typeHash, last!.typeHash));
   }
 
   private offerAs(kind: Kind, key: number): boolean {
@@ -200,7 +200,12 @@ export class Corpora {
     const initial = walk.initialCells(walk.initial);
     const ways: number[] = [];
     for (const { component, path } of this.history) {
-      const way = this.comparisons.change(cells[component] as Atom, initial[component] as Atom, path, "with distances");
+      const way = this.comparisons.change(
+        cells[component] as InternedValue,
+        initial[component] as InternedValue,
+        path,
+        "with distances",
+      );
       if (!ways.includes(way)) ways.push(way);
     }
     return sum(ways) | 0;

@@ -3,7 +3,7 @@
  * records.
  */
 import { combined, hashOfText } from "../../base/hash.ts";
-import { type Atom, LEAF, RECORD } from "../../walk/interned-value.ts";
+import { type InternedValue, LEAF, RECORD } from "../../walk/interned-value.ts";
 import type { Cells } from "../../walk/step.ts";
 import { type Participant, shareOf } from "./participants.ts";
 
@@ -18,13 +18,13 @@ export class Field {
   /** The group that it belongs to, unless it is a whole component, and its name there. */
   private readonly outer: Field | undefined;
   private readonly name: string;
-  private readonly initial: Atom | undefined;
+  private readonly initial: InternedValue | undefined;
   private readonly inner = new Map<string, Field>();
-  private lastKeys: readonly Atom[] | undefined;
+  private lastKeys: readonly InternedValue[] | undefined;
   private place = -1;
 
   /** The name of a whole component is that of the role. */
-  constructor(name: string, at: number, initial: Atom | undefined, outer?: Field) {
+  constructor(name: string, at: number, initial: InternedValue | undefined, outer?: Field) {
     this.hash = combined(outer?.hash ?? at, hashOfText(name));
     this.isGroup = initial?.kind === RECORD && (outer === undefined || initial.parts.some(({ kind }) => kind !== LEAF));
     this.at = at;
@@ -43,12 +43,12 @@ export class Field {
     return field;
   }
 
-  of(participant: Participant, cells: Cells): Atom | undefined {
+  of(participant: Participant, cells: Cells): InternedValue | undefined {
     return this.within(shareOf(participant, cells, participant.components[this.at]!));
   }
 
   /** Returns the field's value in a participant's share of its component. */
-  within(share: Atom): Atom | undefined {
+  within(share: InternedValue): InternedValue | undefined {
     const group = this.outer === undefined ? undefined : this.outer.within(share);
     if (group?.shape === undefined) return this.outer === undefined ? share : undefined;
     // Nearly all values of a group have the same names, and this is the innermost loop of a guided step.

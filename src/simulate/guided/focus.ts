@@ -1,8 +1,9 @@
 /**
- * A *focus* is a series of runs that continue from one lapse. It first lets the lapse spread: a message that the node
- * sent earlier arrives, and its receiver may forget that in turn. Then it plays phases from all those states.
+ * A *focus* is a series of runs that continue from one forgetting step. It first lets the loss spread: a
+ * message that the node sent earlier arrives, and its receiver may forget that in turn. Then it plays phases from all
+ * those states.
  */
-import type { Lapse, Lapses } from "./forgotten-state.ts";
+import type { ForgottenState, ForgottenStates } from "./forgotten-state.ts";
 import { playPhases } from "./phases.ts";
 import type { Propagation } from "./propagation.ts";
 import type { GuidedRun, Saved } from "./run.ts";
@@ -16,25 +17,25 @@ const MOST_ROOTS = 8;
 export class Focus {
   private readonly run: GuidedRun;
   private readonly propagation: Propagation;
-  private readonly lapses: Lapses;
-  /** The states just after a lapse, and how many of them have been tried for further lapses. */
+  private readonly forgottenStates: ForgottenStates;
+  /** The states just after a forgetting step, and how many of them have been tried for further forgetting steps. */
   private roots: Saved[] = [];
   private tried = 0;
   private runsLeft = 0;
 
-  constructor(run: GuidedRun, propagation: Propagation, lapses: Lapses) {
+  constructor(run: GuidedRun, propagation: Propagation, forgottenStates: ForgottenStates) {
     this.run = run;
     this.propagation = propagation;
-    this.lapses = lapses;
+    this.forgottenStates = forgottenStates;
   }
 
   get isActive(): boolean {
     return this.runsLeft > 0;
   }
 
-  begin({ key, schedule }: Lapse): void {
+  begin({ key, schedule }: ForgottenState): void {
     this.run.onStep = undefined;
-    const root = trimmed(this.run, schedule, () => this.lapses.keysOfLastStep().includes(key));
+    const root = trimmed(this.run, schedule, () => this.forgottenStates.keysOfLastStep().includes(key));
     if (root === undefined) return;
     this.roots = [root];
     this.tried = 0;
@@ -57,9 +58,9 @@ export class Focus {
   }
 
   private spreadFrom(root: Saved): void {
-    const { run, propagation, roots, lapses } = this;
+    const { run, propagation, roots, forgottenStates } = this;
     run.onStep = () => {
-      if (roots.length < MOST_ROOTS && lapses.keysOfLastStep().length > 0) roots.push(run.save());
+      if (roots.length < MOST_ROOTS && forgottenStates.keysOfLastStep().length > 0) roots.push(run.save());
     };
     for (const _ of branches(run, propagation, root, ({ sender }) => sender === root.actor))
       sweep(run, propagation, run.save());

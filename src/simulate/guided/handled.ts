@@ -1,13 +1,13 @@
-/** Remembers what the messages and timers of a run have done to their nodes, so that lapses.ts can try them again. */
+/** Remembers what the messages and timers of a run have done to their nodes, so that probes can try them again. */
 import type { Event } from "../../define/event.ts";
-import type { Atom } from "../../walk/interned-value.ts";
+import type { InternedValue } from "../../walk/interned-value.ts";
 import type { Walk } from "../../walk/walk.ts";
 import { changedLocal, type Participant } from "./participants.ts";
 
-/** A longer run has no list, and so no lapses: trimming it would take too long. */
+/** A longer run has no list, and so no forgetting steps: trimming it would take too long. */
 const LONGEST = 100;
 
-/** A list from the last step backwards. It has no atoms, which would keep discarded tables alive. */
+/** A list from the last step backwards. It has no interned values, which would keep discarded tables alive. */
 export interface Handled {
   readonly node: number;
   readonly event: Event;
@@ -34,11 +34,17 @@ export function withLastStep(
   const { event, actor: node } = last!;
   const local = changedLocal(walk, participants);
   if (local === undefined || (event.kind !== "deliver" && event.kind !== "timeout")) return parent;
-  return { node, event, depth, writes: writesBetween(cellsBefore[local] as Atom, cells[local] as Atom), parent };
+  return {
+    node,
+    event,
+    depth,
+    writes: writesBetween(cellsBefore[local] as InternedValue, cells[local] as InternedValue),
+    parent,
+  };
 }
 
 /** The writes are in canonical order, because the order of a shape depends on earlier runs. */
-function writesBetween(before: Atom, { shape, keys, parts }: Atom): FieldWrite[] {
+function writesBetween(before: InternedValue, { shape, keys, parts }: InternedValue): FieldWrite[] {
   if (shape === undefined) return [];
   const writes: FieldWrite[] = [];
   for (let at = 0; at < keys.length; at++) {

@@ -4,7 +4,7 @@
  * point that has run ahead of the same node's log.
  */
 import { combined } from "../../base/hash.ts";
-import { ARRAY, type Atom, LEAF, MAP, RECORD } from "../../walk/interned-value.ts";
+import { ARRAY, type InternedValue, LEAF, MAP, RECORD } from "../../walk/interned-value.ts";
 import { below } from "./facts.ts";
 import { changedLocal } from "./participants.ts";
 import type { GuidedRun, Saved } from "./run.ts";
@@ -47,7 +47,12 @@ export class Inversions {
     const local = changedLocal(run.walk, run.participants);
     if (local === undefined) return;
     this.count = 0;
-    this.collect(cells[local] as Atom, cellsBefore[local] as Atom, tables.moves.roles[last!.actor]!, 0);
+    this.collect(
+      cells[local] as InternedValue,
+      cellsBefore[local] as InternedValue,
+      tables.moves.roles[last!.actor]!,
+      0,
+    );
     const frequency = this.countOrders();
     if (frequency > RARE) return;
     if (waiting.length === MOST_WAITING) waiting.shift();
@@ -86,7 +91,7 @@ export class Inversions {
     return rarest;
   }
 
-  private collect(now: Atom, before: Atom | undefined, path: number, level: number): void {
+  private collect(now: InternedValue, before: InternedValue | undefined, path: number, level: number): void {
     const { kind, keys, parts } = now;
     if (kind === LEAF) {
       if (typeof now.value === "number") this.add(path, now.value, before?.kind === LEAF ? before.value : undefined);

@@ -6,7 +6,7 @@ import type { AnyNode } from "../../actors/actors.ts";
 import { roleOf } from "../../define/event.ts";
 import { localComponents, type System } from "../../define/system.ts";
 import { addressesIn } from "../../walk/interned-event.ts";
-import { ARRAY, type Atom } from "../../walk/interned-value.ts";
+import { ARRAY, type InternedValue } from "../../walk/interned-value.ts";
 import type { Cells } from "../../walk/step.ts";
 import { bitOfNode } from "../../walk/value-interner.ts";
 import type { Walk } from "../../walk/walk.ts";
@@ -27,7 +27,7 @@ export interface Participant {
 /** The nodes come in the order of their numbers as actors. */
 export function participantsOf(system: System<unknown>, initial: Cells): readonly Participant[] {
   const addresses = addressesIn(system);
-  if (addresses.length === 0) return participantsAmong(initial as readonly Atom[]);
+  if (addresses.length === 0) return participantsAmong(initial as readonly InternedValue[]);
   const locals = localComponents(system);
   const diskOf = (address: string) => {
     const hasDisk = system.components.some(({ owner, internal }) => internal === "disk" && owner === address);
@@ -68,8 +68,8 @@ const MOST_ENTRIES = 16;
  * A transition system usually has one variable per attribute, with one entry per process. Variables that begin with the
  * same number of entries are taken to describe the same processes. One more participant holds the whole state.
  */
-function participantsAmong(initial: readonly Atom[]): Participant[] {
-  const entriesOf = ({ kind, parts, shape }: Atom) => {
+function participantsAmong(initial: readonly InternedValue[]): Participant[] {
+  const entriesOf = ({ kind, parts, shape }: InternedValue) => {
     const isUniform = kind === ARRAY || shape === undefined || parts.every((part) => part.kind === parts[0]!.kind);
     return isUniform && parts.length > 1 && parts.length <= MOST_ENTRIES ? parts.length : 0;
   };
@@ -82,8 +82,8 @@ function participantsAmong(initial: readonly Atom[]): Participant[] {
 }
 
 /** Returns a participant's share of a component. If its entry is gone, that is the whole component. */
-export function shareOf({ entry }: Participant, cells: Cells, component: number): Atom {
-  const whole = cells[component] as Atom;
+export function shareOf({ entry }: Participant, cells: Cells, component: number): InternedValue {
+  const whole = cells[component] as InternedValue;
   return entry >= 0 && entry < whole.parts.length ? whole.parts[entry]! : whole;
 }
 

@@ -5,7 +5,7 @@
  * Unlike the fault-free runs of `recovers`, a phase assumes nothing about timing and proves nothing by itself. It is a
  * stretch of a real run, which is subject to the model's budgets.
  */
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Propagation } from "./propagation.ts";
 
 /** One majority may decide, another may contradict it, and a third may come first or in between. */
@@ -29,7 +29,7 @@ function playPhase(propagation: Propagation): void {
     propagation.settle(members);
   };
   const take = (kind: "act" | "timeout") => {
-    const isWanted = ({ event, actor }: Move) => event.kind === kind && members[actor]!;
+    const isWanted = ({ event, actor }: InternedEvent) => event.kind === kind && members[actor]!;
     const isTaken = propagation.run.isOpen && propagation.takeAny(isWanted) !== undefined;
     if (isTaken) settle();
     return isTaken;

@@ -1,7 +1,7 @@
 /** Takes the steps of a guided run, and keeps track of their consequences: the messages that they have just sent. */
 import type { Event } from "../../define/event.ts";
 import type { Wiring } from "../../define/system.ts";
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Mailbox } from "../../walk/mailbox.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Walk } from "../../walk/walk.ts";
@@ -27,7 +27,7 @@ export interface Driven {
 
 export interface Pending {
   readonly group: number;
-  readonly move: Move;
+  readonly move: InternedEvent;
 }
 
 /** The most hops by which the consequences of a step are followed. */
@@ -69,7 +69,7 @@ export class Propagation {
   }
 
   /** Returns the pending moves that pass a test. */
-  pending(passes: (move: Move) => boolean): Pending[] {
+  pending(passes: (move: InternedEvent) => boolean): Pending[] {
     const found: Pending[] = [];
     for (const group of this.groups)
       for (const move of this.run.walk.movesOf(group)) if (passes(move)) found.push({ group, move });
@@ -77,7 +77,7 @@ export class Propagation {
   }
 
   /** Returns the pending deliveries, or the enabled actions of a transition system, that pass a test. */
-  inFlight(passes: (move: Move) => boolean): Pending[] {
+  inFlight(passes: (move: InternedEvent) => boolean): Pending[] {
     return this.pending((move) => !move.isSpontaneous && passes(move));
   }
 
@@ -95,12 +95,12 @@ export class Propagation {
     if (!run.tryMove(group, index, random)) return false;
     for (const arrival of walk.sent) this.next.push({ group: this.inboxes[arrival.actor]!.deliveries, move: arrival });
     for (let at = 0; at < opaque.length && run.isOpen; at++)
-      this.addNewMoves(opaque[at]!, before[at] as readonly Move[]);
+      this.addNewMoves(opaque[at]!, before[at] as readonly InternedEvent[]);
     return true;
   }
 
   /** Takes the step of a random pending move that passes a test, and returns that move. */
-  takeAny(passes: (move: Move) => boolean): Move | undefined {
+  takeAny(passes: (move: InternedEvent) => boolean): InternedEvent | undefined {
     const candidates = this.pending(passes);
     while (candidates.length > 0) {
       const pending = this.random.remove(candidates);
@@ -140,7 +140,7 @@ export class Propagation {
   }
 
   /** Sometimes loses or duplicates a message, and returns whether it did. */
-  strikes({ actor, message, event: delivery }: Move): boolean {
+  strikes({ actor, message, event: delivery }: InternedEvent): boolean {
     const { random, run } = this;
     const faults = this.inboxes[actor]?.faults ?? [];
     if (faults.length === 0 || !random.chance(this.isOrdered ? FAULT_IN_ORDER : FAULT_WITHOUT_ORDER)) return false;
@@ -152,7 +152,7 @@ export class Propagation {
     return index >= 0 && run.tryMove(group, index, random);
   }
 
-  private addNewMoves(group: number, before: readonly Move[]): void {
+  private addNewMoves(group: number, before: readonly InternedEvent[]): void {
     const moves = this.run.walk.movesOf(group);
     if (moves === before) return;
     for (const move of moves) if (!move.isSpontaneous && !before.includes(move)) this.next.push({ group, move });

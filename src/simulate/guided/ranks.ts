@@ -1,32 +1,32 @@
 /**
- * A participant's standing in a field says how its value there compares with those of all its peers: which facts hold
- * against some of them, and which against a majority. "Its log is longer than some, but not than most" is a standing.
+ * A participant's rank in a field says how its value there compares with those of all its peers: which facts hold
+ * against some of them, and which against a majority. "Its log is longer than some, but not than most" is a rank.
  */
 import { combined } from "../../base/hash.ts";
 import { memoised } from "../../base/memo.ts";
-import { type Atom, RECORD } from "../../walk/interned-value.ts";
+import { type InternedValue, RECORD } from "../../walk/interned-value.ts";
 import type { Cells } from "../../walk/step.ts";
 import type { Walk } from "../../walk/walk.ts";
 import type { Comparisons } from "./comparisons.ts";
 import { Field } from "./fields.ts";
 import { type Participant, shareOf } from "./participants.ts";
 
-/** Receives a hash of a standing. */
-type OnStanding = (standing: number) => void;
+/** Receives a hash of a rank. */
+type OnRank = (rank: number) => void;
 
-export class Standings {
+export class Ranks {
   /** For each participant, the numbers of all participants of its role. */
   readonly roles: readonly (readonly number[])[];
   private readonly participants: readonly Participant[];
   /** For each participant, the fields that are whole components. */
   private readonly tops: readonly (readonly Field[])[];
   private readonly comparisons: Comparisons;
-  private readonly onStanding: OnStanding;
+  private readonly onRank: OnRank;
   /** For each participant of a role: its value in the current field, and the facts against it. */
-  private readonly values: (Atom | undefined)[] = [];
+  private readonly values: (InternedValue | undefined)[] = [];
   private readonly facts: number[] = [];
 
-  constructor(participants: readonly Participant[], initial: Cells, comparisons: Comparisons, onStanding: OnStanding) {
+  constructor(participants: readonly Participant[], initial: Cells, comparisons: Comparisons, onRank: OnRank) {
     const tops = new Map<string, Field[]>();
     const topsOf = (participant: Participant) =>
       participant.components.map(
@@ -38,11 +38,11 @@ export class Standings {
     );
     this.tops = participants.map((participant) => memoised(tops, participant.role, () => topsOf(participant)));
     this.comparisons = comparisons;
-    this.onStanding = onStanding;
+    this.onRank = onRank;
   }
 
   /**
-   * Reports the standings of a participant's whole role in the fields in which the step has changed that participant,
+   * Reports the ranks of a participant's whole role in the fields in which the step has changed that participant,
    * or else in all fields.
    */
   after(walk: Walk<unknown>, number: number, inAllFields: boolean): void {
@@ -57,8 +57,8 @@ export class Standings {
     walk: Walk<unknown>,
     number: number,
     field: Field,
-    now?: Atom,
-    before?: Atom,
+    now?: InternedValue,
+    before?: InternedValue,
     inAllFields = false,
   ): void {
     if (now === before && !inAllFields) return;
@@ -67,15 +67,15 @@ export class Standings {
       this.visit(walk, number, field.named(name), now.field(name), before?.field(name), inAllFields);
   }
 
-  /** Reports the standings of a role in one field. */
+  /** Reports the ranks of a role in one field. */
   private rank(walk: Walk<unknown>, role: readonly number[], field: Field): void {
     const { values, participants } = this;
     const initial = walk.initialCells(walk.initial);
     for (let at = 0; at < role.length; at++) values[at] = field.of(participants[role[at]!]!, walk.cells);
     for (let at = 0; at < role.length; at++) {
       if (at > 0 && values[at] === values[at - 1]) continue;
-      const rough = this.roughStanding(field, at, role.length, field.of(participants[role[at]!]!, initial));
-      this.onStanding(combined(rough, this.factsOfMajority(role.length)));
+      const rough = this.roughRank(field, at, role.length, field.of(participants[role[at]!]!, initial));
+      this.onRank(combined(rough, this.factsOfMajority(role.length)));
     }
   }
 
@@ -83,7 +83,7 @@ export class Standings {
    * Compares one value with the others, and ignores majorities. For a participant without peers, the initial value
    * stands in for theirs.
    */
-  private roughStanding(field: Field, at: number, count: number, initial: Atom | undefined): number {
+  private roughRank(field: Field, at: number, count: number, initial: InternedValue | undefined): number {
     const { comparisons, values, facts } = this;
     const value = values[at];
     let some = 0;
@@ -96,7 +96,7 @@ export class Standings {
     return combined(combined(field.hash, some), words + Number(value === initial));
   }
 
-  /** Returns the facts of the last rough standing that hold against a majority of the role. */
+  /** Returns the facts of the last rough rank that hold against a majority of the role. */
   private factsOfMajority(count: number): number {
     const { facts } = this;
     let most = 0;

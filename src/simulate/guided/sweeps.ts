@@ -2,7 +2,7 @@
  * A *sweep* tries each thing that can happen next at one node. A dangerous state often lasts only until the next
  * message repairs it, so a random continuation seldom does the one thing that exposes it.
  */
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Propagation } from "./propagation.ts";
 import type { GuidedRun, Saved } from "./run.ts";
 
@@ -19,7 +19,7 @@ export function* branches(
   run: GuidedRun,
   propagation: Propagation,
   from: Saved,
-  isWanted: (move: Move) => boolean,
+  isWanted: (move: InternedEvent) => boolean,
 ): Generator<void> {
   run.resume(from);
   const candidates = run.isOpen ? propagation.pending(isWanted) : [];

@@ -3,7 +3,7 @@
  * is a real run, whose steps are checked and counted.
  */
 import type { TraceStep } from "../../trace/replay.ts";
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Schedule } from "../../walk/walk.ts";
 import type { GuidedRun, Saved } from "./run.ts";
 
@@ -11,7 +11,7 @@ import type { GuidedRun, Saved } from "./run.ts";
 interface Taken {
   readonly before: Saved;
   readonly step: TraceStep;
-  readonly sent: readonly Move[];
+  readonly sent: readonly InternedEvent[];
 }
 
 /**
@@ -41,7 +41,7 @@ export function trimmed(run: GuidedRun, { initial, steps }: Schedule, isUnusual:
 function imitate(run: GuidedRun, originals: readonly Omit<Taken, "before">[]): Taken[] {
   const { walk } = run;
   const taken: Taken[] = [];
-  const substitutes = new Map<Move, Move | undefined>();
+  const substitutes = new Map<InternedEvent, InternedEvent | undefined>();
   for (const { step, sent } of originals) {
     if (!run.isOpen) break;
     const substitute = substitutes.get(walk.moveOf(step.event));
@@ -50,7 +50,7 @@ function imitate(run: GuidedRun, originals: readonly Omit<Taken, "before">[]): T
     if (place === undefined || !run.tryStep(...place)) continue;
     taken.push({ before, step: walk.trail!, sent: walk.sent });
     for (const old of sent) {
-      const alike = walk.sent.filter(({ actor, sort }) => actor === old.actor && sort === old.sort);
+      const alike = walk.sent.filter(({ actor, eventType }) => actor === old.actor && eventType === old.eventType);
       if (!alike.includes(old)) substitutes.set(old, alike[0]);
     }
   }

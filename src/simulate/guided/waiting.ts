@@ -5,7 +5,7 @@
  * Only systems with heartbeats wait. In others a timeout is only a step or two away, and waits slow the search.
  */
 
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import { isInFault } from "../strategies/lasting-faults.ts";
 import type { Propagation } from "./propagation.ts";
 
@@ -21,8 +21,8 @@ const BUSY = 0.5;
 /** The most timers that fire in one wait. */
 const TICKS = 1024;
 
-const isTimer = ({ event: { kind } }: Move) => kind === "timeout" || kind === "expire";
-const isAction = ({ event: { kind } }: Move) => kind === "act";
+const isTimer = ({ event: { kind } }: InternedEvent) => kind === "timeout" || kind === "expire";
+const isAction = ({ event: { kind } }: InternedEvent) => kind === "act";
 const any = () => true;
 
 /** If neither a fault nor a message in flight can hold up the timers, ordinary waves fire them often enough. */

@@ -2,15 +2,17 @@
  * The in-place runs of one round. They decide nothing: a run that seems to fail is repeated on the checked walk, which
  * alone reports violations and exceptions.
  */
+
 import { plural } from "../../base/numbers.ts";
 import { warning } from "../../base/warning.ts";
 import { newTally, tallying } from "../../define/continuations.ts";
 import { type Evaluable, hasSeveralSets } from "../../define/property.ts";
 import { reasonOf } from "../../errors.ts";
+import { IN_PLACE_PRICE as PRICE } from "../../walk/prices.ts";
 import { type Random, SEEDS } from "../../walk/random.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
 import type { Heuristics } from "../heuristics.ts";
-import { Deliveries } from "./delivery-policy.ts";
+import { DeliveryPolicy } from "./delivery-policy.ts";
 import { Episodes } from "./episodes.ts";
 import { InPlaceRun, type RunOptions } from "./run.ts";
 import { InPlaceWaves } from "./waves.ts";
@@ -20,8 +22,6 @@ const EPISODES_PER_WAVES = 4;
 
 /** The system remembers every message that is sent from a draft. */
 const MOST_DRAFTS = 100_000;
-/** What a batch is charged for each step of a run that has to be confirmed. */
-const REPEATED_STEP = 100;
 
 /** What the in-place runs of all rounds have done. `runs` and `steps` omit those that the walk has repeated. */
 export interface InPlaceTotals {
@@ -81,7 +81,7 @@ export class Batches<State> {
       exercised: checked.walk.exercised,
     });
     const run = this.run as InPlaceRun<unknown>;
-    const deliveries = new Deliveries(run, heuristics);
+    const deliveries = new DeliveryPolicy(run, heuristics);
     this.schedulers = [
       ...(heuristics.episodes ? new Array<Episodes>(EPISODES_PER_WAVES).fill(new Episodes(run, deliveries)) : []),
       ...(heuristics.inPlaceWaves ? [new InPlaceWaves(run, deliveries)] : []),
@@ -166,7 +166,7 @@ export class Batches<State> {
     const { checked, run } = this;
     const { violated } = run;
     this.repeat();
-    this.credit -= REPEATED_STEP * run.events.length;
+    this.credit -= PRICE.repeatedStep * run.events.length;
     if (checked.end === "violated" || checked.violated.some((each) => each === violated)) return;
     // The other properties keep their runs, so that accepting this warning cannot hide their violations.
     if (violated !== undefined) run.monitor.drop([violated]);

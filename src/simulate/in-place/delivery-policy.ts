@@ -25,7 +25,7 @@ interface TypeRecord {
 
 const mayWait = ({ retries, successes }: TypeRecord) => OBSOLETE * successes >= retries;
 
-export class Deliveries {
+export class DeliveryPolicy {
   private readonly run: InPlaceRun<unknown>;
   private readonly heuristics: Heuristics;
   private readonly records = new Map<string, TypeRecord>();

@@ -5,7 +5,7 @@
  */
 import type { Event } from "../../define/event.ts";
 import type { Random } from "../../walk/random.ts";
-import type { Deliveries } from "./delivery-policy.ts";
+import type { DeliveryPolicy } from "./delivery-policy.ts";
 import type { Packet } from "./packets.ts";
 import { majorityOf, Quorum } from "./quorum.ts";
 import type { InPlaceRun, OwnEvent } from "./run.ts";
@@ -49,7 +49,7 @@ const drawSettings = (random: Random) => ({
 
 export class Episodes {
   private readonly run: InPlaceRun<unknown>;
-  private readonly deliveries: Deliveries;
+  private readonly deliveries: DeliveryPolicy;
   private readonly quorum: Quorum;
   private readonly timers: readonly OwnEvent[];
   private readonly actions: readonly OwnEvent[];
@@ -64,7 +64,7 @@ export class Episodes {
   private rivals: number[] = [];
   private held: Packet[] = [];
 
-  constructor(run: InPlaceRun<unknown>, deliveries: Deliveries) {
+  constructor(run: InPlaceRun<unknown>, deliveries: DeliveryPolicy) {
     const quorum = new Quorum(run.addresses);
     const ofKind = (...kinds: Event["kind"][]) => run.ownEvents.filter(({ event }) => kinds.includes(event.kind));
     const weighted = (events: readonly OwnEvent[]) =>

@@ -3,20 +3,20 @@ import type { MutableState } from "../../define/system.ts";
 import type { Value } from "../../values/value.ts";
 import { NOTHING } from "../../walk/step.ts";
 import { areSame } from "../../walk/value-interner.ts";
-import { frozenCopyOf, type Image, imageOfCopy, isIntact, isSamePart, refreshed } from "./snapshot.ts";
+import { frozenCopyOf, isIntact, isSamePart, refreshed, type Snapshot, snapshotOfCopy } from "./snapshot.ts";
 
 export class LiveNode implements MutableState {
   /** The state after the last step. */
-  committed: Image;
+  committed: Snapshot;
   /** Whether the current step has called `sync()`, which makes it a step even if nothing else happens. */
   hasSynced = false;
   readonly keep = frozenCopyOf;
-  private current: Image;
+  private current: Snapshot;
   /** Whether the current step has ended at its guard. */
   private isDisabled = false;
 
   constructor(initial: Value) {
-    this.committed = imageOfCopy(initial as object);
+    this.committed = snapshotOfCopy(initial as object);
     this.current = this.committed;
   }
 
@@ -41,7 +41,7 @@ export class LiveNode implements MutableState {
 
   /** Replaces the whole state, as a change within the current step. */
   assign(value: Value): void {
-    this.current = imageOfCopy(value as object);
+    this.current = snapshotOfCopy(value as object);
   }
 
   /** Ends the step, and returns the fields that it has changed. Throws if one of them holds an invalid value. */
@@ -64,7 +64,7 @@ export class LiveNode implements MutableState {
   }
 }
 
-function changedFields(before: Image, after: Image): string[] {
+function changedFields(before: Snapshot, after: Snapshot): string[] {
   const names = after.keys as readonly string[];
   if (areSame(before.keys, names)) return names.filter((_, at) => !isSamePart(before.parts[at], after.parts[at]));
   const all = new Set([...(before.keys as readonly string[]), ...names]);

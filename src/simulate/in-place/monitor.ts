@@ -3,6 +3,7 @@
  * every step that changes something that it has ever read. As on a walk, a step property is also evaluated on the new
  * state as a stuttering step, which shows what it reads there.
  */
+
 import { memoised } from "../../base/memo.ts";
 import { decides, type Span, spansOf, type Views, WHOLE } from "../../define/evaluate.ts";
 import type { Evaluable } from "../../define/property.ts";
@@ -10,6 +11,7 @@ import type { Projection, Read, System } from "../../define/system.ts";
 import { frozen } from "../../define/views.ts";
 import { stateOf } from "../../trace/interpret.ts";
 import { sameValue, type Value } from "../../values/value.ts";
+import { MONITOR_PRICE as PRICE } from "../../walk/prices.ts";
 
 /** The two ends of a step. */
 export type End = "before" | "after";
@@ -22,9 +24,6 @@ interface Part<State> {
   readonly span: Span;
   isAffected: boolean;
 }
-
-/** Rough costs in microseconds. A derived value or a list of messages is computed again for every reader. */
-const COST = { evaluation: 1, read: 1, derived: 20, messages: 3 };
 
 export class Monitor<State> {
   work = 0;
@@ -100,13 +99,13 @@ export class Monitor<State> {
   }
 
   private fails({ property, span }: Part<State>): boolean {
-    this.work += COST.evaluation;
+    this.work += PRICE.evaluation;
     return decides(property, span, this.views);
   }
 
   private reader(end: End): Read {
     return (component, projection) => {
-      this.work += projection?.isDerived ? COST.derived : projection?.messages ? COST.messages : COST.read;
+      this.work += projection?.isDerived ? PRICE.derived : projection?.messages ? PRICE.messages : PRICE.read;
       // Without a summary, `derived` reads its source and computes the value itself.
       if (projection?.isDerived) return undefined;
       const key = projection?.field ?? projection?.messages;

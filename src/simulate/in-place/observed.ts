@@ -3,7 +3,7 @@
  * may rely on that. Most have no such parts, so their values are kept as they are.
  */
 import type { Value } from "../../values/value.ts";
-import { Atoms } from "../../walk/value-interner.ts";
+import { ValueInterner } from "../../walk/value-interner.ts";
 
 type Fields = Readonly<Record<string, Value>>;
 
@@ -13,14 +13,14 @@ const MAX_BYTES = 10e6;
 export class ObservedValues {
   /** The number of values that had to be interned. */
   interned = 0;
-  private atoms = new Atoms([]);
+  private interner = new ValueInterner([]);
 
   /** Returns an observer's new value in its stored form, given its last one. */
   stored(value: Value, old: Value): Value {
     if (isStored(value, old)) return value;
-    if (this.atoms.bytes > MAX_BYTES) this.atoms = new Atoms([]);
+    if (this.interner.bytes > MAX_BYTES) this.interner = new ValueInterner([]);
     this.interned++;
-    return this.atoms.of(value).value;
+    return this.interner.of(value).value;
   }
 }
 

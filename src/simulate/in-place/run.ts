@@ -2,6 +2,7 @@
  * A run on ordinary mutable objects. Nothing is interned or memoised, because a large model hardly ever repeats a
  * state. The reducers run through actors/in-place.ts, and the system itself computes any step that this declines.
  */
+
 import type { Address, Event, Message } from "../../define/event.ts";
 import type { Inbox, Network } from "../../define/network.ts";
 import type { Evaluable } from "../../define/property.ts";
@@ -20,13 +21,14 @@ import { startOf } from "../../trace/interpret.ts";
 import { sameValue, type Value } from "../../values/value.ts";
 import { drawnOutcome } from "../../walk/drawn-outcome.ts";
 import { addressesIn } from "../../walk/interned-event.ts";
+import { IN_PLACE_PRICE as PRICE } from "../../walk/prices.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Schedule } from "../../walk/walk.ts";
 import { LiveNode } from "./live-node.ts";
 import { type End, Monitor } from "./monitor.ts";
 import { ObservedValues } from "./observed.ts";
 import { inboxOf, Packet } from "./packets.ts";
-import { type Image, valueOfPart } from "./snapshot.ts";
+import { type Snapshot, valueOfPart } from "./snapshot.ts";
 
 /** A timer, an action or a fault of a node. */
 export interface OwnEvent {
@@ -47,9 +49,6 @@ export interface RunOptions {
   /** Receives the names of the actions that are taken. */
   readonly exercised?: Set<string>;
 }
-
-/** Rough costs in microseconds. `part` is that of comparing one part of a node's state with its image. */
-const COST = { start: 50, call: 3, part: 0.03, step: 3, draft: 100, update: 3, interning: 20 };
 
 /**
  * In-place runs need handlers on a built-in network, without time, connections or unsynced writes. A system may have
@@ -91,7 +90,7 @@ export class InPlaceRun<State> {
   private depth = 0;
   private firstVersion = 0;
   private nodes: readonly LiveNode[] = [];
-  /** By component: the image of a node, the packets of an inbox, or the value of anything else. */
+  /** By component: the snapshot of a node, the packets of an inbox, or the value of anything else. */
   private cells: Value[] = [];
   private cellsBefore: readonly Value[] = [];
   private ownWork = 0;
@@ -124,7 +123,7 @@ export class InPlaceRun<State> {
 
   /** An estimate of the microseconds that all runs have taken. It is the same on any machine. */
   get work(): number {
-    return this.ownWork + this.monitor.work + COST.interning * this.observed.interned;
+    return this.ownWork + this.monitor.work + PRICE.interning * this.observed.interned;
   }
 
   /** Whether the run may take another step. If not, all attempts to take one fail. */
@@ -141,8 +140,8 @@ export class InPlaceRun<State> {
     const cell = (end === "after" ? this.cells : this.cellsBefore)[component];
     if (component < this.nodes.length)
       return projection?.field === undefined
-        ? (cell as Image).value
-        : valueOfPart((cell as Image).part(projection.field));
+        ? (cell as Snapshot).value
+        : valueOfPart((cell as Snapshot).part(projection.field));
     if (this.system.components[component]!.inboxOf === undefined) return cell;
     return inboxOf(cell as Packet[], this.network, projection?.messages);
   };
@@ -173,7 +172,7 @@ export class InPlaceRun<State> {
     this.sent = [];
     this.violated = undefined;
     this.isAbandoned = false;
-    this.ownWork += COST.start;
+    this.ownWork += PRICE.start;
     this.firstVersion = Math.max(...this.versions) + 1;
     this.versions.fill(this.firstVersion);
     this.nodes = this.inboxes.map((_, actor) => new LiveNode(values[actor]));
@@ -256,7 +255,7 @@ export class InPlaceRun<State> {
     const node = this.nodes[actor]!;
     const reducers = this.reducers[group]!;
     const crash = event.kind === "restart" ? reducers.crash : undefined;
-    this.ownWork += COST.call + COST.part * node.committed.size;
+    this.ownWork += PRICE.call + PRICE.part * node.committed.size;
     if (crash !== undefined) node.assign(crash.survivorOf(node.committed.value));
     const reacted = crash === undefined ? reducers.react(node, event) : crash.restart(node);
     if (typeof reacted !== "object" || reacted.sent.some(({ to }) => !this.indices.has(to))) {
@@ -287,7 +286,7 @@ export class InPlaceRun<State> {
     const effectsOf = (selection?: Selection) => {
       const asked = selecting((each) => each === event || each.kind === "deliver", selection);
       const effects = expand(values, asked);
-      this.ownWork += COST.draft * Math.max(1, effects.length);
+      this.ownWork += PRICE.draft * Math.max(1, effects.length);
       this.drafts++;
       return effects;
     };
@@ -318,14 +317,14 @@ export class InPlaceRun<State> {
 
   private endStep(budget: number | undefined): void {
     if (budget !== undefined) (this.cells[budget] as number)--;
-    this.ownWork += COST.step;
+    this.ownWork += PRICE.step;
     this.violated = this.monitor.findViolated();
     this.isAbandoned = this.options.isOver?.() === true;
   }
 
   private observe(component: number, update: Update): void {
     const old = this.cells[component];
-    this.ownWork += COST.update;
+    this.ownWork += PRICE.update;
     this.cells[component] = this.observed.stored(update.apply(old), old);
     if (this.cells[component] !== old) this.monitor.noteChange(component);
   }

@@ -5,7 +5,7 @@
  * must not steer a run.
  */
 import { combined } from "../../base/hash.ts";
-import type { Atom } from "../../walk/interned-value.ts";
+import type { InternedValue } from "../../walk/interned-value.ts";
 import type { Walk } from "../../walk/walk.ts";
 
 /** The base-2 logarithm of the number of hashes that are remembered. */
@@ -48,7 +48,7 @@ export class InPlaceShare {
     recent.steps++;
     // The states of the nodes are the first components.
     if (changed.length === 0 || changed[0]! >= this.nodes) return;
-    const local = cells[changed[0]!] as Atom;
+    const local = cells[changed[0]!] as InternedValue;
     const hash = combined(changed[0]! + 1, local.hash) | 0;
     const slot = hash >>> (32 - REMEMBERED);
     if (seen[slot] === hash) return;

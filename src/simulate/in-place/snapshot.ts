@@ -1,7 +1,7 @@
 /**
- * An *image* is an immutable record of what a mutable object held at one moment. It remembers the identity of every
- * object within, so one pass without allocation shows whether a reducer has changed or replaced any of them. An object
- * that a reducer has put in a new place is copied, so that, as in a stored state, no two places share one.
+ * A *snapshot* is an immutable record of what a mutable object held at one moment. It remembers the identity of
+ * every object within, so one pass without allocation shows whether a reducer has changed or replaced any of them. An
+ * object that a reducer has put in a new place is copied, so that, as in a stored state, no two places share one.
  */
 import { freeze } from "../../values/purity/freeze.ts";
 import { MAX_PARTS, sameValue, type Value } from "../../values/value.ts";
@@ -13,12 +13,12 @@ type Kind = typeof ARRAY | typeof RECORD | typeof MAP | typeof SET;
 type Fields = Record<string, Value>;
 
 /** A primitive value stands for itself. */
-type Part = Image | string | number | bigint | boolean | null | undefined;
+type Part = Snapshot | string | number | bigint | boolean | null | undefined;
 
 /** Only the checked walk knows how to describe such a value. */
 const NOT_A_VALUE = new Error("the value cannot be part of a state");
 
-export class Image {
+export class Snapshot {
   readonly kind: Kind;
   /** The mutable object, which may have changed since. */
   readonly live: object;
@@ -35,7 +35,7 @@ export class Image {
     this.keys = keys;
     this.parts = parts;
     let size = parts.length;
-    for (const part of parts) if (isImage(part)) size += part.size;
+    for (const part of parts) if (isSnapshot(part)) size += part.size;
     if (size > MAX_PARTS) throw NOT_A_VALUE;
     this.size = size;
   }
@@ -53,9 +53,9 @@ export class Image {
   }
 }
 
-const isImage = (part: Part): part is Image => typeof part === "object" && part !== null;
-const liveOf = (part: Part): Value => (isImage(part) ? part.live : part);
-export const valueOfPart = (part: Part): Value => (isImage(part) ? part.value : part);
+const isSnapshot = (part: Part): part is Snapshot => typeof part === "object" && part !== null;
+const liveOf = (part: Part): Value => (isSnapshot(part) ? part.live : part);
+export const valueOfPart = (part: Part): Value => (isSnapshot(part) ? part.value : part);
 
 function assembled(kind: Kind, keys: readonly Value[], items: Value[]): object {
   if (kind === ARRAY) return items;
@@ -70,8 +70,8 @@ function assembled(kind: Kind, keys: readonly Value[], items: Value[]): object {
   return fields;
 }
 
-/** Returns the image of a mutable copy of an object. Throws if it cannot be part of a state. */
-export function imageOfCopy(value: object): Image {
+/** Returns the snapshot of a mutable copy of an object. Throws if it cannot be part of a state. */
+export function snapshotOfCopy(value: object): Snapshot {
   const kind = kindOf(value);
   if (kind === RECORD) return imageOfFields({ ...value }, NOTHING);
   if (kind === ARRAY) return imageOfItems([...(value as Value[])], NOTHING);
@@ -79,22 +79,24 @@ export function imageOfCopy(value: object): Image {
   return imageOfMembers(value as Set<Value>, NOTHING);
 }
 
-/** Returns the present image of an image's object, which is the same one if nothing was touched. Throws likewise. */
-export function refreshed(image: Image): Image {
-  const { kind, live, parts } = image;
+/**
+ * Returns the present snapshot of a snapshot's object, which is the same one if nothing was touched. Throws likewise.
+ */
+export function refreshed(snapshot: Snapshot): Snapshot {
+  const { kind, live, parts } = snapshot;
   // A reducer may freeze an object, as a nested `produce` does, and then its parts cannot be replaced with copies.
-  if (!Object.isExtensible(live)) return imageOfCopy(live);
-  if (kind === RECORD) return withRefreshedFields(image);
-  if (isIntact(image)) return image;
+  if (!Object.isExtensible(live)) return snapshotOfCopy(live);
+  if (kind === RECORD) return withRefreshedFields(snapshot);
+  if (isIntact(snapshot)) return snapshot;
   if (kind === ARRAY) return imageOfItems(live as Value[], parts);
   if (kind === MAP) return imageOfEntries(live as Map<Value, Value>, live as Map<Value, Value>, parts);
   return imageOfMembers(live as Set<Value>, parts);
 }
 
 /** Most objects keep the names of their fields, and then one pass both finds and records the changes. */
-function withRefreshedFields(image: Image): Image {
-  const { keys, parts } = image;
-  const live = image.live as Fields;
+function withRefreshedFields(snapshot: Snapshot): Snapshot {
+  const { keys, parts } = snapshot;
+  const live = snapshot.live as Fields;
   let changed: Part[] | undefined;
   let at = 0;
   for (const name in live) {
@@ -109,11 +111,11 @@ function withRefreshedFields(image: Image): Image {
     at++;
   }
   if (at < keys.length) return imageOfFields(live, changed ?? parts);
-  return changed === undefined ? image : new Image(RECORD, live, keys, changed);
+  return changed === undefined ? snapshot : new Snapshot(RECORD, live, keys, changed);
 }
 
-/** Returns whether the object of an image is still as it was. */
-export function isIntact({ kind, live, keys, parts }: Image): boolean {
+/** Returns whether the object of a snapshot is still as it was. */
+export function isIntact({ kind, live, keys, parts }: Snapshot): boolean {
   const { length } = parts;
   let at = 0;
   if (kind === RECORD) {
@@ -142,16 +144,16 @@ export function isIntact({ kind, live, keys, parts }: Image): boolean {
 }
 
 const holds = (part: Part, value: Value): boolean =>
-  isImage(part) ? part.live === value && isIntact(part) : part === value;
+  isSnapshot(part) ? part.live === value && isIntact(part) : part === value;
 
 /** Returns the part for the value at a position. It is a copy, unless the same object has been there before. */
 function partFor(value: Value, earlier: readonly Part[], at: number): Part {
   if (typeof value !== "object" || value === null) return validated(value);
   const old = at < earlier.length ? earlier[at] : undefined;
-  return isImage(old) && old.live === value ? refreshed(old) : imageOfCopy(value);
+  return isSnapshot(old) && old.live === value ? refreshed(old) : snapshotOfCopy(value);
 }
 
-function imageOfFields(live: Fields, earlier: readonly Part[]): Image {
+function imageOfFields(live: Fields, earlier: readonly Part[]): Snapshot {
   const keys: string[] = [];
   const parts: Part[] = [];
   for (const name in live) {
@@ -166,19 +168,19 @@ function imageOfFields(live: Fields, earlier: readonly Part[]): Image {
     keys.push(name);
     parts.push(part);
   }
-  return new Image(RECORD, live, keys, parts);
+  return new Snapshot(RECORD, live, keys, parts);
 }
 
-function imageOfItems(live: Value[], earlier: readonly Part[]): Image {
+function imageOfItems(live: Value[], earlier: readonly Part[]): Snapshot {
   const parts: Part[] = [];
   for (let at = 0; at < live.length; at++) {
     parts.push(partFor(live[at], earlier, at));
     live[at] = liveOf(parts[at]);
   }
-  return new Image(ARRAY, live, NOTHING, parts);
+  return new Snapshot(ARRAY, live, NOTHING, parts);
 }
 
-function imageOfEntries(source: Map<Value, Value>, live: Map<Value, Value>, earlier: readonly Part[]): Image {
+function imageOfEntries(source: Map<Value, Value>, live: Map<Value, Value>, earlier: readonly Part[]): Snapshot {
   const keys: Value[] = [];
   const parts: Part[] = [];
   source.forEach((value, key) => {
@@ -187,10 +189,10 @@ function imageOfEntries(source: Map<Value, Value>, live: Map<Value, Value>, earl
     keys.push(key);
     parts.push(part);
   });
-  return new Image(MAP, live, keys, parts);
+  return new Snapshot(MAP, live, keys, parts);
 }
 
-function imageOfMembers(source: Set<Value>, earlier: readonly Part[]): Image {
+function imageOfMembers(source: Set<Value>, earlier: readonly Part[]): Snapshot {
   const live = new Set();
   const parts: Part[] = [];
   for (const member of source) {
@@ -198,13 +200,13 @@ function imageOfMembers(source: Set<Value>, earlier: readonly Part[]): Image {
     live.add(liveOf(part));
     parts.push(part);
   }
-  return new Image(SET, live, NOTHING, parts);
+  return new Snapshot(SET, live, NOTHING, parts);
 }
 
 /** Returns whether two parts have equal values. */
 export function isSamePart(one: Part, other: Part): boolean {
   if (one === other) return true;
-  if (!isImage(one) || !isImage(other) || one.kind !== other.kind || one.size !== other.size) return false;
+  if (!isSnapshot(one) || !isSnapshot(other) || one.kind !== other.kind || one.size !== other.size) return false;
   if (one.kind === SET || !areSame(one.keys, other.keys)) return sameValue(one.value, other.value);
   return one.parts.length === other.parts.length && one.parts.every((part, at) => isSamePart(part, other.parts[at]));
 }
@@ -214,7 +216,7 @@ export function frozenCopyOf<Kept>(value: Kept): Kept {
   if (typeof value !== "object" || value === null) return validated(value) as Kept;
   const kind = kindOf(value);
   if (kind === ARRAY) return Object.freeze((value as Value[]).map(frozenCopyOf)) as Kept;
-  if (kind !== RECORD) return freeze(imageOfCopy(value).live, true) as Kept;
+  if (kind !== RECORD) return freeze(snapshotOfCopy(value).live, true) as Kept;
   const fields: Fields = {};
   for (const name in value) if (value[name] !== undefined) fields[name] = frozenCopyOf(value[name]);
   return Object.freeze(fields) as Kept;

@@ -5,7 +5,7 @@
 import { roleOf } from "../../define/event.ts";
 import { sortOf } from "../../engine/traits.ts";
 import type { Random } from "../../walk/random.ts";
-import type { Deliveries } from "./delivery-policy.ts";
+import type { DeliveryPolicy } from "./delivery-policy.ts";
 import type { Packet } from "./packets.ts";
 import { groupedBy, majorityOf, Quorum } from "./quorum.ts";
 import type { InPlaceRun, OwnEvent } from "./run.ts";
@@ -17,9 +17,9 @@ const REVIVALS = 2;
 /** The probabilities that the quorum stays, that a new one has a bare majority, and that a delivery is repeated. */
 const CHANCE = { sameQuorum: 0.35, majority: 0.7, duplicate: 1 / 32 };
 
-const drawSettings = (random: Random, sorts: readonly (readonly OwnEvent[])[], nodes: number) => ({
-  /** For each sort of own event. One that many nodes have is likelier. */
-  weights: sorts.map(({ length }) => length * length * random.pick([1, 4, 16])),
+const drawSettings = (random: Random, eventTypes: readonly (readonly OwnEvent[])[], nodes: number) => ({
+  /** For each type of own event. One that many nodes have is likelier. */
+  weights: eventTypes.map(({ length }) => length * length * random.pick([1, 4, 16])),
   /** The probabilities that a message is held back, and that an old one joins a wave. */
   delay: random.pick([0.05, 0.15, 0.3]),
   old: random.pick([0.1, 0.2, 0.5]),
@@ -29,24 +29,27 @@ const drawSettings = (random: Random, sorts: readonly (readonly OwnEvent[])[], n
 
 export class InPlaceWaves {
   private readonly run: InPlaceRun<unknown>;
-  private readonly deliveries: Deliveries;
+  private readonly deliveries: DeliveryPolicy;
   private readonly quorum: Quorum;
-  private readonly sorts: readonly (readonly OwnEvent[])[];
+  private readonly eventTypes: readonly (readonly OwnEvent[])[];
   private settings!: ReturnType<typeof drawSettings>;
   private delivered: Packet[] = [];
 
-  constructor(run: InPlaceRun<unknown>, deliveries: Deliveries) {
+  constructor(run: InPlaceRun<unknown>, deliveries: DeliveryPolicy) {
     this.run = run;
     this.deliveries = deliveries;
     this.quorum = new Quorum(run.addresses);
-    this.sorts = groupedBy(run.ownEvents, ({ actor, event }) => `${roleOf(run.addresses[actor]!)} ${sortOf(event)}`);
+    this.eventTypes = groupedBy(
+      run.ownEvents,
+      ({ actor, event }) => `${roleOf(run.addresses[actor]!)} ${sortOf(event)}`,
+    );
   }
 
   /** Plays a run that has just started. */
   play(): void {
     const { run, quorum } = this;
     const { random } = run;
-    this.settings = drawSettings(random, this.sorts, run.addresses.length);
+    this.settings = drawSettings(random, this.eventTypes, run.addresses.length);
     this.delivered = [];
     const { length } = this.settings;
     this.drawQuorum(run.sent[0]?.sender);
@@ -62,9 +65,9 @@ export class InPlaceWaves {
 
   /** Returns the node that has taken a step, if any. */
   private fireAny(): number | undefined {
-    const { run, sorts, settings } = this;
+    const { run, eventTypes, settings } = this;
     for (let tries = 2 * run.ownEvents.length; tries > 0; tries--) {
-      const own = run.random.pick(sorts[run.random.weighted(settings.weights)]!);
+      const own = run.random.pick(eventTypes[run.random.weighted(settings.weights)]!);
       if (run.fire(own)) return own.actor;
     }
     return undefined;

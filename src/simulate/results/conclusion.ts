@@ -226,8 +226,8 @@ function mergedWarnings(parts: readonly SimulationResult[], refuted: readonly st
         !list.some((known) => labelOf(known) === labelOf(each))
       )
         list.push(each);
-    const standing = list.filter((each) => !isRefuted(each, refuted));
-    return standing.length > 0 ? standing : undefined;
+    const rank = list.filter((each) => !isRefuted(each, refuted));
+    return rank.length > 0 ? rank : undefined;
   };
   const namedWarnings = addedTo((warned) => warned.namedWarnings);
   const warnings = namedWarnings?.map(({ message }) => message) ?? (first.namedWarnings ? [] : first.warnings);

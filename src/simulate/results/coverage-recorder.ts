@@ -4,7 +4,7 @@ import { memoised } from "../../base/memo.ts";
 import { roleOf } from "../../define/event.ts";
 import { localComponents, type System, zoneComponentOf } from "../../define/system.ts";
 import { phaseName } from "../../engine/traits.ts";
-import { type Atom, LEAF } from "../../walk/interned-value.ts";
+import { type InternedValue, LEAF } from "../../walk/interned-value.ts";
 import { type Cells, fingerprintOf } from "../../walk/step.ts";
 import type { Walk } from "../../walk/walk.ts";
 import type { RoundCoverage } from "./coverage.ts";
@@ -53,14 +53,14 @@ export class CoverageRecorder<State> {
     if (last === undefined) return;
     const { event } = last;
     const counts = event.kind === "action" ? this.countsIn("") : this.countsOf(event.node, walk.cellsBefore);
-    (counts.get(last.sort) ?? memoised(counts, last.sort, () => ({ count: 0 }))).count++;
+    (counts.get(last.eventType) ?? memoised(counts, last.eventType, () => ({ count: 0 }))).count++;
   }
 
   /** Returns the step counts of the phase that a node is in. The network has no phases. */
   private countsOf(node: string, cells: Cells): Counts {
     const component = this.locals.get(node);
     if (component === undefined) return this.countsIn(roleOf(node));
-    const phase = phaseOf(cells[component] as Atom);
+    const phase = phaseOf(cells[component] as InternedValue);
     const known = this.timesOf.get(node)?.get(phase);
     if (known !== undefined) return known;
     const counts = this.countsIn(phaseName(roleOf(node), phase));
@@ -91,7 +91,7 @@ export class CoverageRecorder<State> {
 }
 
 /** Like `phaseIn`, but without building the value of the local state. */
-function phaseOf(local: Atom): string | undefined {
+function phaseOf(local: InternedValue): string | undefined {
   const own = ownPhaseOf(local);
   if (own !== undefined) return own;
   for (const place of local.shape?.places ?? local.parts.keys()) {
@@ -101,7 +101,7 @@ function phaseOf(local: Atom): string | undefined {
   return undefined;
 }
 
-function ownPhaseOf(atom: Atom): string | undefined {
-  const phase = atom.field("phase");
+function ownPhaseOf(interned: InternedValue): string | undefined {
+  const phase = interned.field("phase");
   return phase?.kind === LEAF && typeof phase.value === "string" ? phase.value : undefined;
 }

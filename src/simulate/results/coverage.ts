@@ -2,7 +2,7 @@
  * Aggregates the coverage of random runs: distinct states, the discovery rate, local states, and step types per phase.
  * Each thread records its own rounds (coverage-recorder.ts). Coverage never affects the verdict.
  */
-import { Sightings } from "./visit-counts.ts";
+import { VisitCounts } from "./visit-counts.ts";
 
 /** How often a type of step was taken in a phase. */
 export interface Exercise {
@@ -60,8 +60,8 @@ const MOST_LOCAL_STATES = 1 << 20;
 /** Aggregates the coverage of rounds, which must be added in order. */
 export class CoverageTally {
   /** Counts the runs that visited each state. */
-  private readonly seen = new Sightings(MOST_STATES);
-  private readonly localStates = new Sightings(MOST_LOCAL_STATES);
+  private readonly seen = new VisitCounts(MOST_STATES);
+  private readonly localStates = new VisitCounts(MOST_LOCAL_STATES);
   private readonly points: CurvePoint[] = [{ runs: 0, states: 0 }];
   private runs = 0;
   /** Keyed by step type and phase. */
@@ -89,14 +89,14 @@ export class CoverageTally {
     let stride = STRIDE;
     while (runs / stride >= MOST_POINTS) stride *= 2;
     const points = this.points.filter((point) => point.runs % stride === 0);
-    const { once, twice, total: sightings } = this.seen;
+    const { once, twice, total: visitCounts } = this.seen;
     const curve = points.at(-1)?.runs === runs ? points : [...points, { runs, states }];
     const exercised = [...this.exercised].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, each]) => each);
     return {
       states,
       statesAreMore: states >= MOST_STATES,
       localStates: this.localStates.size,
-      newShare: sightings === 0 ? 1 : once / sightings,
+      newShare: visitCounts === 0 ? 1 : once / visitCounts,
       estimatedStates: Math.round(states + (once * (once - 1)) / (2 * (twice + 1))),
       newPerThousandRuns: newPerThousand(curve),
       curve,

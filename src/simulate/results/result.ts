@@ -116,7 +116,7 @@ export interface SimulationResult extends CommonResult {
   readonly steps: number;
   /** The in-place runs, if any. They come on top of `runs`, and check no witnesses or liveness properties. */
   readonly inPlace?: Extent;
-  /** Set if a handler did not return from a trial step. The same seed may then give other runs. */
+  /** Set if a handler did not return from a probe step. The same seed may then give other runs. */
   readonly hasStoppedTrials?: true;
   /** `depth` is the maximum number of steps per run, and `cut` is the number of runs cut off at that depth. */
   readonly depth: number;

@@ -3,7 +3,7 @@
 /** The table grows when it is more than this full. Its length is three times a power of two. */
 const LOAD = 2 / 3;
 
-export class Sightings {
+export class VisitCounts {
   /** The number of distinct fingerprints, and of those that were added exactly once and exactly twice. */
   size = 0;
   once = 0;

@@ -4,7 +4,7 @@
  * of heartbeats in that timeout.
  */
 import type { Pause } from "../../actors/time/pauses.ts";
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Walk } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
@@ -19,8 +19,8 @@ const OVERLAPPED = 4;
 /** An action that has changed nothing rests for up to so many steps. Otherwise it could use up the run in no time. */
 const REST = 8;
 
-const beginsFault = ({ event: { kind } }: Move) => kind === "partition" || kind === "pause";
-const endsFault = ({ event: { kind } }: Move) => kind === "heal" || kind === "resume";
+const beginsFault = ({ event: { kind } }: InternedEvent) => kind === "partition" || kind === "pause";
+const endsFault = ({ event: { kind } }: InternedEvent) => kind === "heal" || kind === "resume";
 
 /** Returns whether a link is cut or a node is paused. */
 export function isInFault({ system, cells }: Walk<unknown>): boolean {
@@ -39,10 +39,10 @@ export function withLastingFaults<State>(choose: Choose, { walk, time }: Checked
   let start = random.magnitude(GAP);
   let left = 0;
   let mayOverlap = false;
-  const restsUntil = new Map<Move, number>();
+  const restsUntil = new Map<InternedEvent, number>();
   let notedDepth = 0;
 
-  function note(last: Move, depth: number): void {
+  function note(last: InternedEvent, depth: number): void {
     if (left > 0) left -= time.ofLastStep;
     if (last.event.kind === "act" && !walk.hasChanged) restsUntil.set(last, depth + 1 + random.below(REST));
     if (beginsFault(last)) {
@@ -59,7 +59,7 @@ export function withLastingFaults<State>(choose: Choose, { walk, time }: Checked
     notedDepth = depth;
     if (time.isCrowded) left = 0;
     const isStarting = depth >= start && (left <= 0 || mayOverlap) && events.some(beginsFault);
-    const isAllowed = (event: Move) => {
+    const isAllowed = (event: InternedEvent) => {
       if (endsFault(event)) return left <= 0;
       if (isStarting) return beginsFault(event);
       return !beginsFault(event) && (restsUntil.get(event) ?? 0) <= depth;

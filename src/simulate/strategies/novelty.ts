@@ -6,7 +6,7 @@
  */
 
 import { combined } from "../../base/hash.ts";
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Cells } from "../../walk/step.ts";
 import type { Choose, Scheduler, SchedulerView } from "./scheduler.ts";
@@ -34,7 +34,7 @@ export function novelty(): Scheduler {
     for (const other of locals.values()) seen[pairOf(outcome, hashAt(cells, other))] = 1;
   }
 
-  function newPairs(event: Move, { locals, cells }: SchedulerView): number {
+  function newPairs(event: InternedEvent, { locals, cells }: SchedulerView): number {
     const outcome = outcomes[slotOf(situationOf(event, locals, cells))] || outcomes[slotOf(event.hash)]!;
     if (outcome === 0) return locals.size;
     let count = 0;
@@ -61,13 +61,13 @@ export function novelty(): Scheduler {
 }
 
 /** Returns the local state that an event changes, unless it is a network fault or an action of a transition system. */
-function componentOf({ event }: Move, locals: SchedulerView["locals"]): number | undefined {
+function componentOf({ event }: InternedEvent, locals: SchedulerView["locals"]): number | undefined {
   if (event.kind === "action" || event.kind === "lose" || event.kind === "duplicate") return undefined;
   return locals.get(event.node);
 }
 
 /** Returns a hash of an event together with the state of its node. */
-function situationOf(event: Move, locals: SchedulerView["locals"], cells: Cells): number {
+function situationOf(event: InternedEvent, locals: SchedulerView["locals"], cells: Cells): number {
   const component = componentOf(event, locals);
   return component === undefined ? event.hash : combined(event.hash, hashAt(cells, component));
 }

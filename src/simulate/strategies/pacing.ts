@@ -4,13 +4,13 @@
  *
  * In a paced run, the strategy orders the deliveries. Now and then, and whenever it has nothing to choose from, a
  * spontaneous event is drawn instead. Some bugs need early faults as well as a late one, so in an *eager* run the
- * strategy may also choose the first spontaneous event of each sort, and only the repetitions wait to be drawn.
+ * strategy may also choose the first spontaneous event of each type, and only the repetitions wait to be drawn.
  *
  * Pacing adds two coincidences that independent draws rarely produce: a timer fires at two nodes at once, and a node
  * crashes right after it has reacted.
  */
 
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import { type Choose, chosenAmong, isAnswer, type SchedulerView, type Strategy } from "./scheduler.ts";
 
@@ -18,7 +18,7 @@ import { type Choose, chosenAmong, isAnswer, type SchedulerView, type Strategy }
 const EAGER = 3 / 5;
 /** One step in so many is spontaneous. Each run draws one of these. */
 const INTERVALS = [4, 6, 10];
-/** The weight of losing a message, where every other sort has 1. A delay usually does as well, and costs no budget. */
+/** The weight of losing a message, where every other type has 1. A delay usually does as well, and costs no budget. */
 const WEIGHT_OF_LOSS = 1 / 8;
 /** The share of the runs that aim their crashes at a node that has just reacted. */
 const AIMING = 3 / 4;
@@ -37,12 +37,13 @@ export function withPacing(strategy: Strategy): Strategy {
   };
 }
 
-type Test = (move: Move) => boolean;
+type Test = (move: InternedEvent) => boolean;
 
 const isCrash: Test = ({ event }) => event.kind === "restart" || event.kind === "destroy";
 const isLoss: Test = ({ event }) => event.kind === "lose";
-/** Returns whether two events are of one sort. All losses count as one, whatever the message. */
-const isAlike = (one: Move, other: Move) => (isLoss(one) ? isLoss(other) : one.sortHash === other.sortHash);
+/** Returns whether two events are of one type. All losses count as one, whatever the message. */
+const isAlike = (one: InternedEvent, other: InternedEvent) =>
+  isLoss(one) ? isLoss(other) : one.typeHash === other.typeHash;
 
 class Pace {
   private readonly random: Random;
@@ -50,8 +51,8 @@ class Pace {
   private readonly isEager: boolean;
   private readonly aimsCrashes: boolean;
   private reactionsBeforeCrash: number;
-  /** The first spontaneous step of each sort, in an eager run. */
-  private readonly firsts: Move[] = [];
+  /** The first spontaneous step of each type, in an eager run. */
+  private readonly firsts: InternedEvent[] = [];
   /** The depth of the last call, and what was decided for it. There are several calls if chosen events do nothing. */
   private depth = -1;
   private coincidence: Test | undefined;
@@ -80,25 +81,25 @@ class Pace {
   }
 
   /** Returns whether the strategy may choose a spontaneous event. */
-  private isEagerFor(move: Move): boolean {
+  private isEagerFor(move: InternedEvent): boolean {
     return this.isEager && !this.firsts.some((first) => isAlike(first, move));
   }
 
   /** Returns a test for the events that should follow a step at once, if there are any. */
-  private coincidenceAfter(last: Move): Test | undefined {
+  private coincidenceAfter(last: InternedEvent): Test | undefined {
     const { random } = this;
     const isFirstTimeout = last.event.kind === "timeout" && this.coincidence === undefined;
     if (isFirstTimeout && random.oneIn(2))
-      return (move) => move.sortHash === last.sortHash && move.actor !== last.actor;
+      return (move) => move.typeHash === last.typeHash && move.actor !== last.actor;
     const isReaction = last.event.kind === "deliver" || last.event.kind === "act";
     if (!this.aimsCrashes || !isReaction || --this.reactionsBeforeCrash > 0) return undefined;
     this.reactionsBeforeCrash = random.magnitude(BEFORE_CRASH);
     return (move) => isCrash(move) && move.actor === last.actor;
   }
 
-  /** Draws a sort before an event of that sort, so that a fault is not favoured for having many possible victims. */
-  private spontaneousAmong(events: readonly Move[]): number | undefined {
-    const examples: Move[] = [];
+  /** Draws a type before an event of that type, so that a fault is not favoured for having many possible victims. */
+  private spontaneousAmong(events: readonly InternedEvent[]): number | undefined {
+    const examples: InternedEvent[] = [];
     for (const move of events) {
       if (isAnswer(move) || (this.aimsCrashes && isCrash(move))) continue;
       if (!examples.some((example) => isAlike(example, move))) examples.push(move);
@@ -108,7 +109,7 @@ class Pace {
     return this.anyOf(events, (move) => move.isSpontaneous && isAlike(example, move));
   }
 
-  private anyOf(events: readonly Move[], passes: Test): number {
+  private anyOf(events: readonly InternedEvent[], passes: Test): number {
     return events.indexOf(this.random.pick(events.filter(passes)));
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The events that a strategy chooses from. An event that turns out to do nothing is dropped from the agenda, and
- * another is drawn.
+ * The events that a strategy chooses from. An event that turns out to do nothing is dropped,
+ * and another is drawn.
  *
  * A dropped event may have an effect later, so it is tried again when the state that it reads changes. Most dropped
  * messages are obsolete for good, and a long run collects dozens of them. A change to a node therefore retries only
@@ -9,7 +9,7 @@
  *
  * None of this depends on which steps are cached, so a seed always gives the same run.
  */
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Walk } from "../../walk/walk.ts";
 
 /** One more dropped message is retried every so many steps, so that none is forgotten while other nodes stay busy. */
@@ -17,13 +17,13 @@ const RETRY_INTERVAL = 4;
 
 /** The dropped events of one group, oldest first. The first `stale` of them were last tried in another state. */
 interface Dropped {
-  readonly events: Move[];
+  readonly events: InternedEvent[];
   stale: number;
 }
 
-export class Agenda<State> {
+export class PendingEvents<State> {
   /** The pending events that have not been dropped, in definition order. */
-  readonly events: Move[] = [];
+  readonly events: InternedEvent[] = [];
   /** The group of each of those events, and its index in the group. */
   readonly groups: number[] = [];
   readonly indices: number[] = [];
@@ -109,7 +109,9 @@ export class Agenda<State> {
     }
   }
 
-  /** Retries every event that was dropped in another state, and returns whether the agenda has any events now. */
+  /**
+   * Retries every event that was dropped in another state, and returns whether any is pending now.
+   */
   private retryAll(): boolean {
     for (let group = 0; group < this.dropped.length; group++) this.retry(group, this.dropped[group]!.stale);
     this.list();
@@ -129,7 +131,7 @@ export class Agenda<State> {
     }
   }
 
-  /** Empties the agenda. Call it before the walk replaces its moves. */
+  /** Empties the pending events. Call it before the walk replaces its moves. */
   clear(): void {
     this.turn = 0;
     this.events.length = 0;

@@ -3,7 +3,7 @@
  * the ordinary writes at the beginning, long before a rare step such as a compaction.
  */
 
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Walk } from "../../walk/walk.ts";
 import { type Choose, chosenAmong } from "./scheduler.ts";
@@ -13,12 +13,12 @@ const SAVING = 3;
 /** It waits for a step with at least two syncs, or with up to so many more. */
 const MORE_SYNCS = 2;
 
-const isCrash = ({ event }: Move) => event.kind === "restart";
+const isCrash = ({ event }: InternedEvent) => event.kind === "restart";
 
 export function withSavedCrashes(choose: Choose, walk: Walk<unknown>, random: Random): Choose {
   if (walk.system.components.every(({ internal }) => internal !== "disk") || !random.oneIn(SAVING)) return choose;
   const wanted = 2 + random.below(MORE_SYNCS + 1);
-  const canTear = ({ actor }: Move) =>
+  const canTear = ({ actor }: InternedEvent) =>
     walk.someMove(
       (move, group, index) =>
         move.actor === actor && !isCrash(move) && (walk.stepAt(group, index)?.syncs ?? 0) >= wanted,

@@ -1,6 +1,6 @@
 /** The interface between a random run and the strategy that schedules it. */
 
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Cells } from "../../walk/step.ts";
 
@@ -21,9 +21,9 @@ export type Choose = (view: SchedulerView) => number;
 
 /** What a scheduler can see. The effects of the pending events are not known yet. */
 export interface SchedulerView {
-  readonly events: readonly Move[];
+  readonly events: readonly InternedEvent[];
   /** The event of the last step, the components that it changed, and the number of steps so far. */
-  readonly last: Move | undefined;
+  readonly last: InternedEvent | undefined;
   readonly changed: readonly number[];
   readonly depth: number;
   /** The state, now and before the last step. */
@@ -34,10 +34,10 @@ export interface SchedulerView {
 }
 
 /** Returns whether an event is a delivery, or an action of a transition system. */
-export const isAnswer = (event: Move): boolean => !event.isSpontaneous;
+export const isAnswer = (event: InternedEvent): boolean => !event.isSpontaneous;
 
 /** Chooses among the events that pass a test, or among all of them if none does. */
-export function chosenAmong(view: SchedulerView, choose: Choose, passes: (event: Move) => boolean): number {
+export function chosenAmong(view: SchedulerView, choose: Choose, passes: (event: InternedEvent) => boolean): number {
   const { events } = view;
   const positions = [...events.keys()].filter((position) => passes(events[position]!));
   if (positions.length === 0 || positions.length === events.length) return choose(view);

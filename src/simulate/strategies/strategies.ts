@@ -6,7 +6,7 @@
  */
 import { memoised } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
-import type { Move } from "../../walk/interned-event.ts";
+import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import { novelty } from "./novelty.ts";
 import { withPacing } from "./pacing.ts";
@@ -29,7 +29,7 @@ function changePoints(random: Random): (depth: number) => boolean {
 }
 
 /** Returns the index of the step with the highest priority. Ties go to the first. */
-function highest(events: readonly Move[], priorityOf: (event: Move) => number): number {
+function highest(events: readonly InternedEvent[], priorityOf: (event: InternedEvent) => number): number {
   let best = 0;
   let most = Number.NEGATIVE_INFINITY;
   for (let position = 0; position < events.length; position++) {
@@ -46,7 +46,11 @@ function highest(events: readonly Move[], priorityOf: (event: Move) => number): 
  * Chooses uniformly among the steps that pass the first test, falling back to the next test if none does. The final
  * fallback is all pending events, so a strategy can never cause a run to end.
  */
-function uniformAmong(events: readonly Move[], random: Random, ...tests: ((event: Move) => boolean)[]) {
+function uniformAmong(
+  events: readonly InternedEvent[],
+  random: Random,
+  ...tests: ((event: InternedEvent) => boolean)[]
+) {
   for (const passes of tests) {
     let passing = 0;
     for (const event of events) if (passes(event)) passing++;
@@ -87,7 +91,7 @@ const pct: Strategy = () => (random) => {
  */
 const pctMessages: Strategy = () => (random) => {
   /** The priority of each chain, keyed by its next step. */
-  const chains = new Map<Move, number>();
+  const chains = new Map<InternedEvent, number>();
   const changesAt = changePoints(random);
   let lowest = 0;
   /** The priority of the last step's chain, held until a newly enabled step continues that chain. */
@@ -115,7 +119,7 @@ const pctMessages: Strategy = () => (random) => {
  * steps more evenly than a uniform choice does.
  */
 const pos: Strategy = () => (random) => {
-  const priorities = new Map<Move, number>();
+  const priorities = new Map<InternedEvent, number>();
   const draw = () => random.below(PRIORITIES);
   return ({ events }) => {
     const chosen = highest(events, (event) => memoised(priorities, event, draw));
@@ -132,7 +136,7 @@ const SHUFFLED = 1 << 20;
  * random points where the head of the queue is moved to the back.
  */
 const delays: Strategy = () => (random) => {
-  const arrivals = new Map<Move, number>();
+  const arrivals = new Map<InternedEvent, number>();
   const changesAt = changePoints(random);
   let arrived = SHUFFLED;
   return ({ events, depth }) => {
@@ -156,13 +160,13 @@ const OMITTED = 4;
  * one run, another has no aborts, and in a third one node is slow throughout.
  */
 const swarm: Strategy = () => (random) => {
-  const ofSort = new Map<string, number>();
+  const ofType = new Map<string, number>();
   const ofActor = new Map<number, number>();
   const draw = () => 1 << (2 * random.below(WEIGHTS));
   const drawOrOmit = () => (random.oneIn(OMITTED) ? 0 : draw());
   return ({ events }) => {
     const weights = events.map(
-      ({ sort, actor }) => memoised(ofSort, sort, drawOrOmit) * memoised(ofActor, actor, draw),
+      ({ eventType, actor }) => memoised(ofType, eventType, drawOrOmit) * memoised(ofActor, actor, draw),
     );
     const total = weights.reduce((sum, weight) => sum + weight, 0);
     if (total === 0) return random.below(events.length);
@@ -196,7 +200,7 @@ const starve: Strategy = () => (random) => {
   };
 };
 
-const isSpontaneous = (event: Move) => event.isSpontaneous;
+const isSpontaneous = (event: InternedEvent) => event.isSpontaneous;
 
 /** Base-2 logarithms of the maximum number of steps in a quiet period and in a burst. */
 const QUIET = 5;
@@ -229,7 +233,7 @@ const HELD = 8;
 /** Delays one to three steps, usually deliveries, until their delay expires or nothing else can be chosen. */
 const hold: Strategy = () => (random) => {
   /** The depth until which each event is delayed. */
-  const until = new Map<Move, number>();
+  const until = new Map<InternedEvent, number>();
   let appeared = 0;
   const held = Array.from({ length: 1 + random.below(MOST_HELD) }, () => random.magnitude(APPEARS));
   return ({ events, depth }) => {
@@ -249,8 +253,8 @@ const ENOUGH_ACTORS = 2;
 const few: Strategy = () => (random) => {
   /** The nodes that have taken each type of spontaneous step. */
   const actors = new Map<string, Set<number>>();
-  const actorsOf = ({ sort }: Move) => memoised(actors, sort, () => new Set());
-  const isAdmitted = (event: Move) =>
+  const actorsOf = ({ eventType }: InternedEvent) => memoised(actors, eventType, () => new Set());
+  const isAdmitted = (event: InternedEvent) =>
     isAnswer(event) || actorsOf(event).size < ENOUGH_ACTORS || actorsOf(event).has(event.actor);
   const rarity = 1 + random.below(8);
   return ({ events, last }) => {

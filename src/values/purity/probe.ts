@@ -1,5 +1,5 @@
 /**
- * During a trial, a handler may get a message that no run would give it, so even a correct one may complain or loop
+ * During a probe, a handler may get a message that no run would give it, so even a correct one may complain or loop
  * forever. Its console is silenced, and a timeout stops it.
  */
 import { Console } from "node:console";
@@ -8,7 +8,7 @@ import { type Context, createContext, Script } from "node:vm";
 import { during } from "../../base/running.ts";
 import { withPlainClones } from "./structured-clone.ts";
 
-/** About a thousand times what a batch of trials needs. With much more, a loop that allocates could fill the heap. */
+/** About a thousand times what a batch of probes needs. With much more, a loop that allocates could fill the heap. */
 const TIMEOUT_MS = 1000;
 
 let isActive = false;
@@ -16,10 +16,10 @@ let silent: Console | undefined;
 /** Only a script can be stopped without ending its thread. */
 let runner: { readonly script: Script; readonly context: Context } | undefined;
 
-export const isOnTrial = (): boolean => isActive;
+export const isProbing = (): boolean => isActive;
 
-/** Makes trials under one timeout. Each call starts a thread, which takes longer than several trials. */
-export function onTrial(makeTrials: () => void): "finished" | "timed out" {
+/** Makes probes under one timeout. Each call starts a thread, which takes longer than several probes. */
+export function asProbe(makeTrials: () => void): "finished" | "timed out" {
   const outer = { isActive, console: globalThis.console };
   silent ??= new Console(new Writable({ write: (_chunk, _encoding, done) => done() }));
   runner ??= { script: new Script("makeTrials()"), context: createContext() };
@@ -29,7 +29,7 @@ export function onTrial(makeTrials: () => void): "finished" | "timed out" {
   context.makeTrials = makeTrials;
   try {
     // A timeout skips the `finally` blocks within the script, so these two restore what a call of user code changes.
-    during("a trial step", () =>
+    during("a probe step", () =>
       withPlainClones(() => script.runInContext(context, { timeout: TIMEOUT_MS, displayErrors: false })),
     );
     return "finished";
