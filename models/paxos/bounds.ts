@@ -5,7 +5,7 @@ export const parameters = {
   servers: integer({ default: 3, min: 2, max: 7, about: "the number of servers" }),
   quorum: integer({ default: 0, max: 7, about: "the size of every quorum, or 0 for `quorumSizes` in leader.ts" }),
   clients: integer({ default: 1, min: 1, max: 5, about: "the number of clients" }),
-  requests: integer({ default: 2, min: 1, max: 9, about: "the number of requests of each client" }),
+  requests: integer({ default: 2, min: 1, max: 999, about: "the number of requests of each client" }),
   outstanding: integer({ default: 1, min: 1, max: 9, about: "how many requests a client pipelines" }),
   timeouts: integer({ default: 1, max: 99, about: "how often a timer may fire, by default only those of server 1" }),
   retries: flag({ default: false, about: "client 0 may spend the timeouts too, to resend its requests" }),
