@@ -10,9 +10,7 @@ const ALL = {
   savedCrashes: true,
   // Guided runs.
   corpus: true,
-  causalPasts: true,
   waits: true,
-  phases: true,
   sweeps: true,
   forgottenStates: true,
   // Guided and in-place runs.
