@@ -4,10 +4,12 @@
  * reducers decide this, so a log that a newer leader cuts is no forgetting step, whereas one that loses an acknowledged
  * entry is.
  */
+
 import { combined, hashOfText } from "../../base/hash.ts";
 import type { InternedEvent } from "../../walk/interned-event.ts";
 import { type InternedValue, LEAF } from "../../walk/interned-value.ts";
 import { type Cells, NOTHING } from "../../walk/step.ts";
+import type { Adopt } from "../../walk/walk.ts";
 import { type Position, type Schedule, scheduleOf } from "../../walk/walk.ts";
 import type { Comparisons } from "./comparisons.ts";
 import type { FieldWrite, Handled } from "./handled.ts";
@@ -37,7 +39,7 @@ export interface ForgottenState {
 /** A step in which something has shrunk in the component `local`, with the state after it. */
 interface Shrinkage extends Position {
   readonly cellsBefore: Cells;
-  readonly last: InternedEvent;
+  readonly last: Pick<InternedEvent, "actor" | "typeHash">;
   readonly local: number;
   readonly handled: Handled | undefined;
 }
@@ -56,7 +58,7 @@ export class ForgottenStates {
   /** The numbers of examined steps, by a hash of their losses. */
   private readonly steps = new Uint32Array(1024);
   /** The steps that wait for their probes, which are cheaper in a batch. */
-  private readonly shrinkages: Shrinkage[] = [];
+  private shrinkages: Shrinkage[] = [];
 
   constructor(run: GuidedRun, comparisons: Comparisons) {
     this.run = run;
@@ -83,7 +85,16 @@ export class ForgottenStates {
     this.shrinkages.push(this.lastStep());
   }
 
-  /** Counts the forgetting steps in the noted steps. Call it before the walk replaces its tables. */
+  /** Carries the noted steps over to the walk's new tables. Examining them early would change the runs. */
+  adoptAll(adopt: Adopt): void {
+    this.shrinkages = this.shrinkages.map((each) => ({
+      ...each,
+      cells: each.cells.map(adopt),
+      cellsBefore: each.cellsBefore.map(adopt),
+    }));
+  }
+
+  /** Counts the forgetting steps among the noted ones. */
   examine(): void {
     if (this.shrinkages.length === 0) return;
     const shrinkages = this.shrinkages.splice(0);
