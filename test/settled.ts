@@ -40,6 +40,7 @@ const BY_SEED: readonly (readonly [RegExp, string])[] = [
   [/(?<=violated.*\S) +[\d,]+ steps?(?= {2}0\.00 s\n(?:(?!\$ ).*\n)*.* runs? with seed)/g, "  N steps"],
   [/^ *plus [\d,]+ in-place runs?.*\n/gm, ""],
   [/[\d,]+ schedules tried/g, "N schedules tried"],
+  [/(?<=furthest runs: .*)\d+(?:,\d+)*/g, "N"],
   [/(?<=\(run |reached in run )[\d,]+/g, "N"],
   [/run [\d,]+ (with seed \d+), strategy [\w-]+/g, "run N $1, strategy S"],
   // A simulation stops at its first failure.

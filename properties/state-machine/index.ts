@@ -125,6 +125,7 @@ export function replicatedStateMachine<State, Command = string>(
       observe,
       hidden: true,
       tabulate,
+      measure,
       ...((settings.quorum > 0 || catchUp !== undefined) && { observeCrash }),
     },
     ...(termination && { stateMachineRequests: requestObserver }),
@@ -140,6 +141,12 @@ export function replicatedStateMachine<State, Command = string>(
       ...(settings.reads ? [witnessOfReads()] : []),
     ],
   };
+}
+
+/** It also gets the events that are meant for other observers. */
+function measure(fact: AnyFact | undefined) {
+  if (fact?.type === "answered") return { "answered requests": fact.id };
+  return fact?.type === "decided" ? { "highest slot": fact.slot } : undefined;
 }
 
 const ON_IGNORED_STORAGE =

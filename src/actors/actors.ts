@@ -44,6 +44,12 @@ export interface Observer<Seen, Recorded = never> {
    * A search never calls it, so the table may show more than the observation stores.
    */
   tabulate?(seen: Seen, events: readonly RecordedEvent<Recorded>[]): ObserverTable;
+  /**
+   * Returns what an event shows about how far a random run has got, as in `{ "highest term": event.term }`. For each
+   * name, a pass reports the largest number, or the most distinct strings in one run. It does not get the events of
+   * `start` handlers or of the fault-free runs of `recovers`, and adds nothing to the state.
+   */
+  measure?(event: Recorded): Readonly<Record<string, number | string | undefined>> | undefined;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: a system holds nodes of different state and message types

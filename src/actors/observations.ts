@@ -1,12 +1,14 @@
 /** Turns what a node records, and its crashes, into updates to the observers that see the node. */
+
 import type { Address } from "../define/event.ts";
-import type { Effect, Update } from "../define/system.ts";
+import type { Component, Effect, Update } from "../define/system.ts";
+import { SynodError } from "../errors.ts";
 import { type AuditMode, audited } from "../values/purity/audit.ts";
 import { callUserCode, requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { Sampler, type SkippedAudits } from "../values/purity/sampling.ts";
-import type { Value } from "../values/value.ts";
-import type { Crash, PlacedObserver } from "./actors.ts";
+import { isKind, type Value } from "../values/value.ts";
+import type { AnyObserver, Crash, PlacedObserver } from "./actors.ts";
 
 /** The number of events kept per observer. */
 const REMEMBERED = 16;
@@ -17,7 +19,22 @@ interface Shared {
   readonly skippedAudits: SkippedAudits;
 }
 
-/** The key of each update is the node, followed by its events. Traces read them there. */
+const isReading = (value: unknown) => value === undefined || typeof value === "string" || Number.isFinite(value);
+
+/** Wraps an observer's `measure`, so that it throws SYN017 instead of returning what no report could show. */
+export function measureOf(name: string, observer: AnyObserver): NonNullable<Component["measure"]> {
+  const what = `\`measure\` of observer ${name}`;
+  return (event) => {
+    const readings = callUserCode(what, () => requireFinished(what, observer.measure?.(event)));
+    if (readings === undefined || (isKind(readings, "an object") && Object.values(readings).every(isReading)))
+      return readings;
+    throw new SynodError("badReturn", `${what} must return an object of finite numbers and strings, or undefined`, {
+      hint: 'Write it as in: measure: (event) => ({ "highest term": event.term })',
+    });
+  };
+}
+
+/** The key of each update is the node, followed by its events. Traces and measures read them there. */
 export class Observations {
   private readonly address: Address;
   private readonly shared: Shared;

@@ -4,6 +4,7 @@ import { memoised } from "../base/memo.ts";
 import { count, plural, seconds } from "../base/numbers.ts";
 import { accountOf, assumptionsText, downTexts, reducedText, statesText } from "./account.ts";
 import { drawnText, neverDrawnText, unsearchedValues } from "./draws.ts";
+import { furthestText } from "./furthest.ts";
 import { stoppedTrialsText } from "./in-place.ts";
 import { columnsOf, flowed, indented, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import { inColour, type Mark } from "./parts/trace-text.ts";
@@ -105,17 +106,20 @@ function witnessTexts(passes: readonly Result[]): string[] {
   return [...(reached.length > FEW ? [`◆ ${count(reached.length)} reached`] : reached), ...textsOf("◇")];
 }
 
-/** Says what the searches leave out, and which parameter values and properties the random runs add. */
+/** Says what the searches leave out, which values and properties the random runs add, and how far those got. */
 function extentTexts(passes: readonly Result[], sampledProperties: readonly string[]): string[] {
   const searches = passes.flatMap((each) => (isOfRuns(each) ? [] : [each]));
   const omissions = distinct(searches.flatMap(({ leavesOut = [] }) => leavesOut));
   const ofAll = omissions.filter((each) => searches.every(({ leavesOut }) => leavesOut?.includes(each)));
   const values = searches.length > 0 && unsearchedValues(passes.filter(isOfRuns), searches);
   const sampled = present(values, sampledProperties.join(", ")).join("; ");
+  const differ = omissions.length > ofAll.length;
   return present(
-    ofAll.length > 0 && `every search leaves out: ${ofAll.join(", ")}`,
-    omissions.length > ofAll.length && "the searches differ in what they leave out, which --verbose lists",
+    ofAll.length > 0
+      ? `every search leaves out: ${ofAll.join(", ")}${differ ? "; some omit more (--verbose)" : ""}`
+      : differ && "the searches differ in what they leave out, which --verbose lists",
     sampled && `only random runs cover: ${sampled}`,
+    furthestText(passes.filter(isOfRuns)),
   );
 }
 

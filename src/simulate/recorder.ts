@@ -113,6 +113,7 @@ export class Recorder<State> implements Recording<State> {
       reached: new Map(this.reached),
       timesReached: new Map(this.timesReached),
       enabled: new Map(this.enabled),
+      furthest: new Map(this.runner.checked.meter.furthest),
     };
   }
 }

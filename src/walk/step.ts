@@ -191,7 +191,7 @@ const ENTRY = 50;
 /** Applies a function of the model, such as an observer, once to each value. */
 export class Apply implements Change {
   readonly component: number;
-  private readonly update: Update;
+  readonly update: Update;
   private readonly storage: Storage;
   private readonly results = new Map<Cell, Cell>();
 

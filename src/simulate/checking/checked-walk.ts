@@ -18,6 +18,7 @@ import type { Step } from "../../walk/step.ts";
 import { valuesOf } from "../../walk/step.ts";
 import { type Adopt, type Position, type Schedule, scheduleOf, Walk } from "../../walk/walk.ts";
 import { type Broken, isRunProperty, RunProgress, type Waits } from "./liveness.ts";
+import { type Counted, Meter } from "./meter.ts";
 import { ModelTime } from "./model-time.ts";
 import { RecoverySampler } from "./sampling.ts";
 
@@ -26,6 +27,7 @@ export type Subject<State> = Pick<Checkable<State>, "system" | "properties">;
 /** A checked state from which a run can continue. */
 export interface Checkpoint extends Position {
   readonly waits: Waits;
+  readonly counted: Counted;
   readonly violated: readonly Evaluable<never>[];
 }
 
@@ -52,6 +54,9 @@ export class CheckedWalk<State> {
   readonly evaluator: WalkEvaluator<State>;
   readonly progress: RunProgress<State>;
   readonly time: ModelTime;
+  readonly meter: Meter;
+  /** What the meter has counted in the current run. */
+  counted: Counted;
   /** The number of steps in all runs. */
   steps = 0;
   /** The steps that have changed nothing since the run started or resumed. */
@@ -75,6 +80,7 @@ export class CheckedWalk<State> {
     this.since = watchers.since ?? performance.now();
     this.audit = audit === "sampled" ? new WalkAudit(system, evaluable) : undefined;
     this.walk = new Walk(system.fresh("uncached"), this.audit);
+    this.meter = new Meter(system.components);
     this.time = new ModelTime(this.walk);
     this.evaluator = new WalkEvaluator(this.walk, evaluable, this.audit);
     this.progress = new RunProgress(this.walk, properties.filter(isRunProperty));
@@ -144,6 +150,7 @@ export class CheckedWalk<State> {
     this.end = undefined;
     this.stutters = 0;
     this.violated = [];
+    this.counted = undefined;
     this.walk.start(initial);
     this.check();
   }
@@ -152,13 +159,15 @@ export class CheckedWalk<State> {
     this.end = undefined;
     this.stutters = 0;
     this.violated = checkpoint.violated as readonly Evaluable<State>[];
+    this.counted = checkpoint.counted;
     this.walk.resume(checkpoint);
     this.progress.resume(checkpoint.waits);
   }
 
-  take(group: number, index: number, step?: Step): void {
+  take(group: number, index: number, step: Step = this.walk.stepAt(group, index)!): void {
     this.walk.take(group, index, step);
     this.steps++;
+    this.counted = this.meter.afterStep(this.counted, step);
     if (!this.walk.hasChanged) this.stutters++;
     this.time.look();
     this.check();

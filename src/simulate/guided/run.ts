@@ -97,9 +97,21 @@ export class GuidedRun implements Driven {
   save(): Saved {
     const { length, cost, handled } = this;
     const { cells, initial, trail, depth, last } = this.walk;
-    const { violated, progress } = this.checked;
+    const { violated, counted, progress } = this.checked;
     const actor = last === undefined || last.event.kind === "action" || last.isOfNetwork ? -1 : last.actor;
-    this.saved ??= { cells, initial, trail, depth, violated, waits: progress.waits, length, cost, actor, handled };
+    this.saved ??= {
+      cells,
+      initial,
+      trail,
+      depth,
+      violated,
+      counted,
+      waits: progress.waits,
+      length,
+      cost,
+      actor,
+      handled,
+    };
     return this.saved;
   }
 

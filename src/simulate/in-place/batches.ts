@@ -79,6 +79,7 @@ export class Batches<State> {
     this.run = new InPlaceRun(checked.walk.system.fresh("uncached"), properties, {
       ...options,
       exercised: checked.walk.exercised,
+      meter: checked.meter,
     });
     const run = this.run as InPlaceRun<unknown>;
     const deliveries = new DeliveryPolicy(run, heuristics);

@@ -24,6 +24,7 @@ import { addressesIn } from "../../walk/interned-event.ts";
 import { IN_PLACE_PRICE as PRICE } from "../../walk/prices.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Schedule } from "../../walk/walk.ts";
+import type { Counted, Meter } from "../checking/meter.ts";
 import { LiveNode } from "./live-node.ts";
 import { type End, Monitor } from "./monitor.ts";
 import { ObservedValues } from "./observed.ts";
@@ -48,6 +49,7 @@ export interface RunOptions {
   readonly isOver?: (() => boolean) | undefined;
   /** Receives the names of the actions that are taken. */
   readonly exercised?: Set<string>;
+  readonly meter?: Meter;
 }
 
 /**
@@ -94,6 +96,7 @@ export class InPlaceRun<State> {
   private cells: Value[] = [];
   private cellsBefore: readonly Value[] = [];
   private ownWork = 0;
+  private counted: Counted;
   private readonly system: System<State>;
   private readonly options: RunOptions;
   private readonly inboxes: Wiring["inboxes"];
@@ -170,6 +173,7 @@ export class InPlaceRun<State> {
     const values = this.starts[this.initial]!;
     this.events = [];
     this.sent = [];
+    this.counted = undefined;
     this.violated = undefined;
     this.isAbandoned = false;
     this.ownWork += PRICE.start;
@@ -326,6 +330,7 @@ export class InPlaceRun<State> {
     const old = this.cells[component];
     this.ownWork += PRICE.update;
     this.cells[component] = this.observed.stored(update.apply(old), old);
+    this.counted = this.options.meter?.afterUpdate(this.counted, component, update);
     if (this.cells[component] !== old) this.monitor.noteChange(component);
   }
 

@@ -56,7 +56,7 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
   const { name, parameters, changed, expected, seed, strategy, shard, depth, seconds } = outline;
   const { warnings, namedWarnings, acceptedWarnings } = outline.warned;
   const sums = aggregate(outline, totals, joinedParts(parts));
-  const { runs, steps, cut, failures, properties, witnesses, rounds } = sums;
+  const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
   const inconclusive = whyInconclusive(outline, sums);
   const isViolated = failures.length > 0;
   const notIdle = rounds.actions.filter(({ isIdle, round }) => isIdle && round !== undefined);
@@ -78,6 +78,7 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
     ...(outline.hasStoppedTrials && { hasStoppedTrials: true }),
     depth,
     cut,
+    ...(furthest.length > 0 && { furthest: Object.fromEntries(furthest) }),
     ...(outline.draws && { draws: outline.draws }),
     failures,
     properties,
@@ -155,7 +156,8 @@ function aggregate(outline: Outline, totals: readonly RoundTotals[], found: Part
     ...(stoppedBy && { stoppedBy }),
   };
   const counts = { runs: sum(all("runs")), steps: sum(rounds.steps), cut: sum(rounds.cut) };
-  return { ...counts, failures, properties, witnesses, rounds };
+  const furthest = ending ? [] : [...found.furthest].sort(([a], [b]) => (a < b ? -1 : 1));
+  return { ...counts, failures, properties, witnesses, rounds, furthest };
 }
 
 const NEVER_DRAWN = "no draw had this property";
@@ -277,7 +279,7 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
   return resultOf(outline, rounds, parts.map(partIn));
 }
 
-function partIn({ runs, properties: all, witnesses, rounds }: SimulationResult): Part {
+function partIn({ runs, properties: all, witnesses, rounds, furthest = {} }: SimulationResult): Part {
   const properties = all.filter(({ saysNothing }) => saysNothing !== NEVER_DRAWN);
   return {
     empty: new Set(properties.filter(({ isEmpty }) => isEmpty || runs === 0).map(({ name }) => name)),
@@ -295,5 +297,6 @@ function partIn({ runs, properties: all, witnesses, rounds }: SimulationResult):
     reached: new Map(witnesses.map(({ name, run }) => [name, run])),
     timesReached: new Map(witnesses.map(({ name, runs }) => [name, runs])),
     enabled: new Map(rounds.actions.map(({ name, round }) => [name, round])),
+    furthest: new Map(Object.entries(furthest)),
   };
 }

@@ -23,6 +23,8 @@ export interface Part {
   readonly enabled: ReadonlyMap<string, number | undefined>;
   /** The number of runs that reached each witness. It is meaningful only with drawn parameters. */
   readonly timesReached: ReadonlyMap<string, number | undefined>;
+  /** The maximum of each measure of the observers. */
+  readonly furthest: ReadonlyMap<string, number>;
 }
 
 /** A thread knows more about the waits than a shard's file does. */
@@ -56,10 +58,12 @@ export function joinedParts(parts: readonly Part[]): ThreadPart {
     reached: byName((part) => part.reached, least),
     enabled: byName((part) => part.enabled, least),
     timesReached: byName((part) => part.timesReached, sum),
+    furthest: byName((part) => part.furthest, greatest),
   };
 }
 
 const least = (numbers: readonly number[]) => Math.min(...numbers);
+const greatest = (numbers: readonly number[]) => Math.max(...numbers);
 const earliest = (runs: readonly UndecidedRun[]) => runs.toSorted((a, b) => a.run! - b.run!)[0];
 const firstInOrder = (texts: readonly string[]) => texts.toSorted()[0];
 

@@ -121,6 +121,8 @@ export interface SimulationResult extends CommonResult {
   /** `depth` is the maximum number of steps per run, and `cut` is the number of runs cut off at that depth. */
   readonly depth: number;
   readonly cut: number;
+  /** The maximum of each `measure` of the observers over all runs, unless a failure stopped the simulation. */
+  readonly furthest?: Readonly<Record<string, number>>;
   /** The drawn parameters, if any. `parameters` then has only the others, and a counterexample has all of its own. */
   readonly draws?: DrawsResult;
   readonly failures: readonly RunFailure[];

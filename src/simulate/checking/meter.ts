@@ -1,0 +1,61 @@
+/**
+ * Measures how far random runs get, with the `measure` functions of the observers. The counts are no part of the state,
+ * where they would cost a search more states.
+ */
+import type { Component, Update } from "../../define/system.ts";
+import type { Value } from "../../values/value.ts";
+import { Apply, type Step } from "../../walk/step.ts";
+
+/** The distinct strings of a run, latest first. The branches of a guided run share the tail. */
+export type Counted = { readonly name: string; readonly member: string; readonly earlier: Counted } | undefined;
+
+export class Meter {
+  /** The maximum of each measure over all runs. */
+  readonly furthest = new Map<string, number>();
+  private readonly measures: readonly Component["measure"][];
+  private readonly isIdle: boolean;
+
+  constructor(components: readonly Component[]) {
+    this.measures = components.map(({ measure }) => measure);
+    this.isIdle = this.measures.every((measure) => measure === undefined);
+  }
+
+  afterStep(before: Counted, { changes }: Step): Counted {
+    if (this.isIdle) return before;
+    let counted = before;
+    for (const change of changes)
+      if (change instanceof Apply) counted = this.afterUpdate(counted, change.component, change.update);
+    return counted;
+  }
+
+  afterUpdate(before: Counted, component: number, { key }: Update): Counted {
+    const measure = this.measures[component];
+    if (measure === undefined) return before;
+    const [, events] = key as readonly [node: string, events: readonly Value[]];
+    let counted = before;
+    for (const event of events) {
+      const readings = measure(event);
+      for (const name in readings) {
+        const reading = readings[name];
+        if (typeof reading === "string") counted = this.including(counted, name, reading);
+        else if (reading !== undefined) this.raise(name, reading);
+      }
+    }
+    return counted;
+  }
+
+  private including(earlier: Counted, name: string, member: string): Counted {
+    let count = 1;
+    for (let each = earlier; each !== undefined; each = each.earlier) {
+      if (each.name !== name) continue;
+      if (each.member === member) return earlier;
+      count++;
+    }
+    this.raise(name, count);
+    return { name, member, earlier };
+  }
+
+  private raise(name: string, value: number): void {
+    this.furthest.set(name, Math.max(value, this.furthest.get(name) ?? value));
+  }
+}
