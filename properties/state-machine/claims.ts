@@ -1,11 +1,12 @@
 /** Compares the claimed states and replies with the sequential machine, as soon as enough of the log is known. */
 import { sameValue } from "synod";
-import { type Answered, type Breach, contentText, type Executed, idsIn, type Snapshot, textOf } from "./facts.ts";
+import { type Answered, type Breach, contentText, type Executed, idsIn, type Snapshot } from "./facts.ts";
 import { breaking, type Claim, disputeOf, inventedIn, type MachineHistory } from "./history.ts";
 import { firstChecked, type Guarantee, type Settings } from "./options.ts";
 import { type AnsweredRead, knowing, NO_READS, Reading, readIn, seen } from "./reads.ts";
 import { isKnown, type Log, requestList, SequentialMachine, slotsBetween } from "./sequential.ts";
 import { differenceIn } from "./states.ts";
+import { textOf } from "./text.ts";
 
 const ON_LATE_DECISIONS =
   "; if a node records `decided` in a later step, pass lateDecisions: true, which excuses a slot that is never decided";
@@ -18,6 +19,7 @@ export function claimed(history: MachineHistory, claim: Claim): MachineHistory {
 
 /** An execution that waits for other slots can already contradict a decision, or another execution. */
 function waitingDisputeIn({ waiting, decided }: MachineHistory): Breach | undefined {
+  if (waiting.length === 0) return undefined;
   const contents = new Map(decided);
   for (const { node, fact } of waiting) {
     if (fact.type !== "executed" || fact.id === undefined) continue;

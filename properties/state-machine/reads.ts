@@ -4,8 +4,9 @@
  * position leaves the most room for later reads, so no other has to be tried.
  */
 import { sameValue } from "synod";
-import { type Answered, type Breach, type Submitted, textOf } from "./facts.ts";
+import type { Answered, Breach, Submitted } from "./facts.ts";
 import type { Log, SequentialMachine } from "./sequential.ts";
+import { textOf } from "./text.ts";
 
 /** What a read must see. */
 export interface Read {
@@ -73,12 +74,14 @@ export class Reading {
   private readonly log: Log;
   private readonly read: AnsweredRead;
   private readonly answer: Answered;
+  private readonly submitted: ReadonlySet<string>;
 
   constructor(machine: SequentialMachine, log: Log, read: AnsweredRead, answer: Answered) {
     this.machine = machine;
     this.log = log;
     this.read = read;
     this.answer = answer;
+    this.submitted = new Set(read.submitted);
   }
 
   /** Returns the first position that explains the reply, if there is one so far. */
@@ -90,9 +93,9 @@ export class Reading {
 
   /** Returns whether no further decision can explain the reply, provided that every request is `submitted`. */
   isHopeless(isRead: (id: string) => boolean): boolean {
-    const executed = this.machine.run(this.log).executions.map(({ id }) => id);
-    const isSettled = (id: string) => isRead(id) || executed.includes(id);
-    const isComplete = executed.some((id) => this.isLater(id)) || this.read.submitted.every(isSettled);
+    const executed = new Set(this.machine.run(this.log).executions.map(({ id }) => id));
+    const isSettled = (id: string) => isRead(id) || executed.has(id);
+    const isComplete = [...executed].some((id) => this.isLater(id)) || this.read.submitted.every(isSettled);
     return isComplete && this.read.after.length === 0;
   }
 
@@ -119,6 +122,6 @@ export class Reading {
   }
 
   private isLater(id: string): boolean {
-    return this.log.submitted.has(id) && !this.read.submitted.includes(id);
+    return this.log.submitted.has(id) && !this.submitted.has(id);
   }
 }

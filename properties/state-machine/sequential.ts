@@ -1,5 +1,7 @@
 /** Runs the decided requests on one machine, which is what the replicas are compared with. */
+
 import { SynodError, sameValue } from "synod";
+import { Applications } from "./applications.ts";
 
 /** A deterministic state machine. `apply` must not change the state that it is given. */
 export interface SequentialProgram<State = unknown, Command = never> {
@@ -56,9 +58,13 @@ export function isKnown({ decided, refused }: Log, slot: number): boolean {
   return ids !== undefined && (ids.length === 0 || (refused?.has(slot) ?? true));
 }
 
+/** A log of up to this many slots is executed anew each time, so that the audits of purity see the program run. */
+const SHORT_LOG = 16;
+
 export class SequentialMachine {
   private readonly program: SequentialProgram;
   private readonly firstSlot: number;
+  private readonly applications = new Applications((state, command) => this.applied(state, command));
 
   constructor(program: SequentialProgram, firstSlot: number) {
     this.program = program;
@@ -81,11 +87,14 @@ export class SequentialMachine {
     const { submitted, decided, refused, reads } = log;
     const executions = new Map<string, Execution>();
     let state = this.program.initial;
+    let position = 0;
     for (const slot of slots)
       for (const id of decided.get(slot) ?? []) {
         if (reads?.open.has(id) || reads?.closed.has(id)) continue;
         if (refused?.get(slot)?.includes(id) || !executes(id, slot, !executions.has(id))) continue;
-        const result = this.applied(state, submitted.has(id) ? submitted.get(id) : id);
+        const command = submitted.has(id) ? submitted.get(id) : id;
+        const result =
+          slots.length > SHORT_LOG ? this.applications.at(position++, state, command) : this.applied(state, command);
         state = result.state;
         if (!executions.has(id)) executions.set(id, { id, slot, reply: result.reply, state });
       }

@@ -1,7 +1,8 @@
 /** Compares the state of a replica or a snapshot with that of the sequential machine, and explains a difference. */
 import { sameValue } from "synod";
-import { type Breach, type Executed, type Snapshot, textOf } from "./facts.ts";
+import type { Breach, Executed, Snapshot } from "./facts.ts";
 import type { Choice, Log, SequentialMachine } from "./sequential.ts";
+import { textOf } from "./text.ts";
 
 /** A state, and the slots whose execution in this order must give it. */
 export interface StateClaim {

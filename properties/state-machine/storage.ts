@@ -10,7 +10,7 @@ import { type Crash, sameValue } from "synod";
 import { type AnyFact, type Breach, contentText, factIn, idsIn } from "./facts.ts";
 import type { Settings } from "./options.ts";
 import type { Log } from "./sequential.ts";
-import { fateOf } from "./survival.ts";
+import { fatesOf } from "./survival.ts";
 
 type Decisions = Log["decided"];
 
@@ -73,15 +73,16 @@ function written(disk: Disk, fact: AnyFact, { without, firstSlot }: Settings): D
 function crashed(disk: Disk, crash: Crash, pending: readonly AnyFact[]): Disk {
   const entries = new Map<number, readonly string[]>();
   const doubted = new Map(disk.doubted);
+  const fateOf = fatesOf(crash.before, crash);
   for (const [slot, ids] of disk.entries) {
-    const fate = fateOf(ids, crash.before, crash);
+    const fate = fateOf(ids);
     if (fate !== "lost") (fate === "kept" ? entries : doubted).set(slot, ids);
   }
   if (crash.isBlank) return { ...disk, entries, doubted, unrecorded: 0 };
   if (!crash.hasUnsyncedWrites) return { ...disk, entries, doubted };
+  const fateOfPending = fatesOf([crash.interrupted?.state], crash);
   for (const fact of pending)
-    if (fact.type === "stored" && fateOf(idsIn(fact.id), [crash.interrupted?.state], crash) === "kept")
-      entries.set(fact.slot, idsIn(fact.id));
+    if (fact.type === "stored" && fateOfPending(idsIn(fact.id)) === "kept") entries.set(fact.slot, idsIn(fact.id));
   return { ...disk, entries, doubted, unrecorded: ALL_SLOTS };
 }
 

@@ -4,26 +4,41 @@
  */
 import { type Crash, sameValue } from "synod";
 
+type Fate = "kept" | "lost" | "unknown";
+
+const partsOf = (value: object): unknown[] =>
+  Symbol.iterator in value ? [...(value as Iterable<unknown>)] : Object.entries(value);
+
 /** Counts the occurrences of something in a value, even as a key. */
 function mentionsOf(sought: unknown, value: unknown): number {
   if (sameValue(value, sought)) return 1;
   if (typeof value !== "object" || value === null) return 0;
-  const parts = Symbol.iterator in value ? [...(value as Iterable<unknown>)] : Object.entries(value);
-  return parts.reduce((sum: number, part) => sum + mentionsOf(sought, part), 0);
+  return partsOf(value).reduce((sum: number, part) => sum + mentionsOf(sought, part), 0);
+}
+
+/** Counts the occurrences of all strings at once, since a crash concerns every entry of a log. */
+function stringsIn(value: unknown, counts = new Map<string, number>()): ReadonlyMap<string, number> {
+  if (typeof value === "string") counts.set(value, (counts.get(value) ?? 0) + 1);
+  else if (typeof value === "object" && value !== null) for (const part of partsOf(value)) stringsIn(part, counts);
+  return counts;
 }
 
 /**
- * Returns the fate of an entry that one of some states held. If only some mentions are gone, they may have been the log
+ * Gives the fate of each entry that one of some states held. If only some mentions are gone, they may have been the log
  * or a cache. If all are, the entry may still be encoded in whatever has survived.
  */
-export function fateOf(ids: readonly string[], held: readonly unknown[], crash: Crash): "kept" | "lost" | "unknown" {
-  if (held.every((state) => sameValue(state, crash.after))) return "kept";
-  const counts = ids.map((id) => ({
-    before: Math.max(...held.map((state) => mentionsOf(id, state))),
-    after: mentionsOf(id, crash.after),
-  }));
-  if (crash.isBlank) return counts.some(({ before, after }) => before > 0 && after === 0) ? "lost" : "unknown";
-  return counts.length > 0 && counts.every(({ before, after }) => before > 0 && after >= before) ? "kept" : "unknown";
+export function fatesOf(held: readonly unknown[], crash: Crash): (ids: readonly string[]) => Fate {
+  if (held.every((state) => sameValue(state, crash.after))) return () => "kept";
+  const earlier = held.map((state) => stringsIn(state));
+  const surviving = stringsIn(crash.after);
+  return (ids) => {
+    const counts = ids.map((id) => ({
+      before: Math.max(...earlier.map((strings) => strings.get(id) ?? 0)),
+      after: surviving.get(id) ?? 0,
+    }));
+    if (crash.isBlank) return counts.some(({ before, after }) => before > 0 && after === 0) ? "lost" : "unknown";
+    return counts.length > 0 && counts.every(({ before, after }) => before > 0 && after >= before) ? "kept" : "unknown";
+  };
 }
 
 /** Returns whether a replica evidently still has its state after a crash, given the number of its executed slots. */

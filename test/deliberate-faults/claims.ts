@@ -5,7 +5,7 @@ export const claimFaults: readonly CaughtByTest[] = [
   {
     what: "quorum counted an entry that a crash had erased",
     file: "properties/state-machine/storage.ts",
-    right: "fateOf(ids, crash.before, crash)",
+    right: "fateOf(ids)",
     wrong: '"kept" as string',
     test: "test/properties/quorum-across-crashes.test.ts",
     name: "records its log again",

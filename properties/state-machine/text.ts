@@ -1,0 +1,14 @@
+/** The text of the values of a program. */
+
+/** Formats a state or a reply. Keys are sorted, because equal values must give the same text. */
+export function textOf(value: unknown): string {
+  if (typeof value !== "object" || value === null)
+    return typeof value === "string" ? JSON.stringify(value) : String(value);
+  if (Array.isArray(value)) return `[${value.map(textOf).join(", ")}]`;
+  const entries = value instanceof Map ? [...value] : Object.entries(value);
+  const items =
+    value instanceof Set
+      ? [...value].map(textOf)
+      : entries.map(([key, item]) => `${typeof key === "string" ? key : textOf(key)}: ${textOf(item)}`);
+  return `{${items.sort().join(", ")}}`;
+}
