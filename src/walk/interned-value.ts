@@ -2,10 +2,12 @@
  * An interned value is hash-consed: equal values are one object, so results can be memoised on
  * identities. Its hash depends only on the value, and may therefore steer a run. Equality never relies on it.
  */
+
 import { Extension } from "../base/extension.ts";
 import { combined } from "../base/hash.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { canonicalText, type Value } from "../values/value.ts";
+import { copyingOnDemand } from "./lazy-map.ts";
 
 export const LEAF = 0;
 export const ARRAY = 1;
@@ -78,6 +80,11 @@ export class InternedValue {
     return this.built;
   }
 
+  /** Returns whether something is this very value, without building that. */
+  is(value: Value): boolean {
+    return value !== undefined && value === this.built;
+  }
+
   /** Returns a field of an object, or undefined if it has no such field. */
   field(name: string): InternedValue | undefined {
     const place = this.shape?.placeOf.get(name);
@@ -87,9 +94,21 @@ export class InternedValue {
 
 const frozenValueOf = (interned: InternedValue) => interned.value;
 
+/** A Map of objects with more entries than this is quicker to copy on demand. */
+const LONG_MAP = 32;
+
 /** Returns a mutable copy of an interned value's value, with a distinct object at each location. */
 export function thawed(interned: InternedValue): Value {
-  return interned.kind === LEAF ? interned.value : assembled(interned, thawed);
+  const { kind, parts, size } = interned;
+  if (kind === LEAF) return interned.value;
+  // A Map of primitives has two parts for each entry.
+  if (kind !== MAP || parts.length <= LONG_MAP || size <= 3 * parts.length) return assembled(interned, thawed);
+  return copyingOnDemand(assembled(interned, frozenValueOf) as Map<Value, Value>, thawedValue);
+}
+
+function thawedValue(value: Value): Value {
+  const interned = typeof value === "object" && value !== null ? internedBehind(value) : undefined;
+  return interned === undefined ? value : thawed(interned);
 }
 
 function assembled({ kind, keys, parts, shape }: InternedValue, valueFor: (part: InternedValue) => Value): object {

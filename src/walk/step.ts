@@ -182,7 +182,7 @@ export class Drop implements Change {
 export interface Storage extends Usage {
   /** The number of times that an update has been computed. */
   updates: number;
-  internedOf(component: number, value: Value): InternedValue;
+  internedOf(component: number, value: Value, old?: InternedValue): InternedValue;
 }
 
 /** The rough size of an entry of a Map, in bytes. */
@@ -204,7 +204,7 @@ export class Apply implements Change {
   applyTo(cell: Cell): Cell {
     const known = this.results.get(cell);
     if (known !== undefined) return known;
-    const result = this.storage.internedOf(this.component, this.update.apply(cell.value));
+    const result = this.storage.internedOf(this.component, this.update.apply(cell.value), cell as InternedValue);
     this.results.set(cell, result);
     this.storage.bytes += ENTRY;
     this.storage.updates++;

@@ -77,10 +77,10 @@ export class Tables implements Storage {
     this.mailboxes = new Map(inboxes.map(({ component }) => [system.components[component]!.inboxOf!, component]));
   }
 
-  internedOf(component: number, value: Value): InternedValue {
+  internedOf(component: number, value: Value, old?: InternedValue): InternedValue {
     const { name, definition, inboxOf } = this.system.components[component]!;
     const isOfNode = definition !== undefined || inboxOf !== undefined;
-    return this.interner.stored(value, name, isOfNode ? "are refused" : "are one");
+    return this.interner.stored(value, name, isOfNode ? "are refused" : "are one", old);
   }
 
   cellOf(component: number, value: Value): Cell {

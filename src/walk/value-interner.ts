@@ -3,6 +3,7 @@
  * the parts of an old interned value for a modified copy. That matters because a large model makes a new local state in
  * most of its steps.
  */
+
 import { hashOfText } from "../base/hash.ts";
 import { memoised } from "../base/memo.ts";
 import { type Doubles, MAX_PARTS, pathFrom, requireValue, type Value } from "../values/value.ts";
@@ -19,6 +20,7 @@ import {
   type Shape,
   type ValueKind,
 } from "./interned-value.ts";
+import { forEachStored } from "./lazy-map.ts";
 
 const NONE: readonly InternedValue[] = [];
 
@@ -65,10 +67,10 @@ export class ValueInterner {
   }
 
   /** Like `of`, for the value of a component. Throws SYN012 or SYN015 if it cannot be part of a state. */
-  stored(value: Value, name: string, doubles: Doubles): InternedValue {
+  stored(value: Value, name: string, doubles: Doubles, old?: InternedValue): InternedValue {
     this.hasMerged = false;
     try {
-      const interned = this.of(value);
+      const interned = this.of(value, old);
       if (this.hasMerged) requireValue(value, pathFrom(name), doubles);
       return interned;
     } catch (thrown) {
@@ -192,11 +194,17 @@ export class ValueInterner {
     const keys: InternedValue[] = [];
     const parts: InternedValue[] = [];
     const knownKeys = old?.keys ?? NONE;
-    entries.forEach((item, name) => {
+    forEachStored(entries, (item, name) => {
       // A copy of the old Map has its entries in the same order.
-      const likely = keys.length < knownKeys.length ? knownKeys[keys.length] : undefined;
+      const at = keys.length;
+      const likely = at < knownKeys.length ? knownKeys[at] : undefined;
+      if (likely?.is(name) && old!.parts[at]!.is(item) && (at === 0 || keys[at - 1] === knownKeys[at - 1])) {
+        keys.push(likely);
+        parts.push(old!.parts[at]!);
+        return;
+      }
       const key = this.of(name, likely, depth);
-      const part = this.of(item, key === likely ? old!.parts[keys.length] : undefined, depth);
+      const part = this.of(item, key === likely ? old!.parts[at] : undefined, depth);
       const place = this.inserted(keys, key);
       if (parts.length === keys.length || place === parts.length) parts[place] = part;
       else parts.splice(place, 0, part);
@@ -213,8 +221,7 @@ export class ValueInterner {
 
   /** Inserts a key in canonical order unless it is present, and returns its index. */
   private inserted(keys: InternedValue[], key: InternedValue): number {
-    let place = keys.length;
-    while (place > 0 && inKeyOrder(keys[place - 1]!, key) >= 0) place--;
+    const place = placeAmong(keys, key);
     if (place === keys.length) keys.push(key);
     else if (keys[place] === key) this.hasMerged = true;
     else keys.splice(place, 0, key);
@@ -255,6 +262,16 @@ export class ValueInterner {
     }
     this.slots = slots;
   }
+}
+
+/** Returns the number of sorted keys that precede a key. Most keys come in order, so the last is compared first. */
+function placeAmong(keys: readonly InternedValue[], key: InternedValue): number {
+  let low = 0;
+  let high = keys.length;
+  for (let middle = high - 1; low < high; middle = (low + high) >> 1)
+    if (inKeyOrder(keys[middle]!, key) < 0) low = middle + 1;
+    else high = middle;
+  return low;
 }
 
 /** Returns the bit that stands for a node in `mentions`. */

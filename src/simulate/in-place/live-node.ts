@@ -1,9 +1,12 @@
-/** The state of a node in an in-place run. Its reducers change one ordinary object, without a draft or a proxy. */
+/** The state of a node in an in-place run. Its reducers change one ordinary object, without a draft. */
 import type { MutableState } from "../../define/system.ts";
 import type { Value } from "../../values/value.ts";
 import { NOTHING } from "../../walk/step.ts";
 import { areSame } from "../../walk/value-interner.ts";
 import { frozenCopyOf, isIntact, isSamePart, refreshed, type Snapshot, snapshotOfCopy } from "./snapshot.ts";
+
+/** In a state with more parts, noting which fields a reducer reads costs less than comparing all of them. */
+const LARGE = 100;
 
 export class LiveNode implements MutableState {
   /** The state after the last step. */
@@ -14,6 +17,9 @@ export class LiveNode implements MutableState {
   private current: Snapshot;
   /** Whether the current step has ended at its guard. */
   private isDisabled = false;
+  /** For a large state, the object that reducers get, and the fields that they have read since the last snapshot. */
+  private watched: { readonly live: object; readonly proxy: object } | undefined;
+  private readonly reached = new Set<unknown>();
 
   constructor(initial: Value) {
     this.committed = snapshotOfCopy(initial as object);
@@ -21,7 +27,10 @@ export class LiveNode implements MutableState {
   }
 
   get self(): object {
-    return this.current.live;
+    const { live, size } = this.current;
+    if (size <= LARGE) return live;
+    if (this.watched?.live !== live) this.watched = { live, proxy: notingReads(live, this.reached) };
+    return this.watched.proxy;
   }
 
   /** The checked walk reports a guard that changes the state. */
@@ -32,7 +41,8 @@ export class LiveNode implements MutableState {
   }
 
   detach(): void {
-    this.current = refreshed(this.current);
+    this.current = refreshed(this.current, this.current.size > LARGE ? this.reached : undefined);
+    if (this.reached.size > 0) this.reached.clear();
   }
 
   sync(): void {
@@ -62,6 +72,20 @@ export class LiveNode implements MutableState {
     this.assign(this.committed.value);
     this.committed = this.current;
   }
+}
+
+function notingReads(live: object, names: Set<unknown>): object {
+  return new Proxy(live, {
+    get(target, name) {
+      names.add(name);
+      return Reflect.get(target, name);
+    },
+    getOwnPropertyDescriptor(target, name) {
+      names.add(name);
+      return Reflect.getOwnPropertyDescriptor(target, name);
+    },
+    set: (target, name, value) => Reflect.set(target, name, value),
+  });
 }
 
 function changedFields(before: Snapshot, after: Snapshot): string[] {

@@ -81,12 +81,13 @@ export function snapshotOfCopy(value: object): Snapshot {
 
 /**
  * Returns the present snapshot of a snapshot's object, which is the same one if nothing was touched. Throws likewise.
+ * `reached` names the only fields whose objects may have been changed.
  */
-export function refreshed(snapshot: Snapshot): Snapshot {
+export function refreshed(snapshot: Snapshot, reached?: ReadonlySet<unknown>): Snapshot {
   const { kind, live, parts } = snapshot;
   // A reducer may freeze an object, as a nested `produce` does, and then its parts cannot be replaced with copies.
   if (!Object.isExtensible(live)) return snapshotOfCopy(live);
-  if (kind === RECORD) return withRefreshedFields(snapshot);
+  if (kind === RECORD) return withRefreshedFields(snapshot, reached);
   if (isIntact(snapshot)) return snapshot;
   if (kind === ARRAY) return imageOfItems(live as Value[], parts);
   if (kind === MAP) return imageOfEntries(live as Map<Value, Value>, live as Map<Value, Value>, parts);
@@ -94,7 +95,7 @@ export function refreshed(snapshot: Snapshot): Snapshot {
 }
 
 /** Most objects keep the names of their fields, and then one pass both finds and records the changes. */
-function withRefreshedFields(snapshot: Snapshot): Snapshot {
+function withRefreshedFields(snapshot: Snapshot, reached: ReadonlySet<unknown> | undefined): Snapshot {
   const { keys, parts } = snapshot;
   const live = snapshot.live as Fields;
   let changed: Part[] | undefined;
@@ -102,7 +103,8 @@ function withRefreshedFields(snapshot: Snapshot): Snapshot {
   for (const name in live) {
     const value = live[name];
     if (at === keys.length || name !== keys[at] || value === undefined) return imageOfFields(live, changed ?? parts);
-    const part = value === parts[at] ? parts[at] : partFor(value, parts, at);
+    const isKept = value === parts[at] || (reached?.has(name) === false && value === liveOf(parts[at]));
+    const part = isKept ? parts[at] : partFor(value, parts, at);
     if (part !== parts[at]) {
       changed ??= parts.slice();
       changed[at] = part;
