@@ -19,6 +19,7 @@ export function Rules({ picture, at, select }: Rules) {
   const checked = judgements.filter(({ kind }) => kind !== "sometimes");
   const broken = brokenIn(picture);
   const rest = checked.filter((each) => !broken.includes(each));
+  const isSampled = rest.some(({ marks }) => marks.includes("a") && marks.includes("h"));
   const witnesses = judgements.filter(({ kind }) => kind === "sometimes");
   return (
     <section aria-labelledby="rules">
@@ -32,7 +33,7 @@ export function Rules({ picture, at, select }: Rules) {
         <details>
           <summary>
             {rest.length > 0 &&
-              `${rest.length} ${broken.length > 0 ? "more " : ""}${rest.length === 1 ? "holds" : "hold"} in every state`}
+              `${rest.length} ${broken.length > 0 ? "more " : ""}${rest.length === 1 ? "holds" : "hold"} in every state${isSampled ? " that was checked" : ""}`}
             {rest.length > 0 && witnesses.length > 0 && " · "}
             {witnesses.length > 0 &&
               `${witnesses.filter(({ marks }) => marks.includes("r")).length} of ${witnesses.length} witnesses reached`}
@@ -44,7 +45,7 @@ export function Rules({ picture, at, select }: Rules) {
                 <b>
                   <Brief text={name} limit={120} />
                 </b>{" "}
-                {marks.includes("a") ? "cannot be checked on a single run" : <Text text={about} />}
+                {marks.includes("a") ? uncheckedText(marks) : <Text text={about} />}
               </li>
             ))}
             {witnesses.map(({ name, marks }) => {
@@ -72,6 +73,11 @@ export function Rules({ picture, at, select }: Rules) {
   );
 }
 
+function uncheckedText(marks: string): string {
+  const checked = marks.replaceAll("a", "").length;
+  return checked === 0 ? "cannot be checked on a single run" : `was checked in ${checked} of ${marks.length} states`;
+}
+
 interface RuleOf extends Pick<Rules, "at" | "select"> {
   readonly judgement: Evaluation;
   readonly isSubject: boolean;
@@ -94,7 +100,7 @@ function Rule({ judgement: { name, about, marks, findings }, isSubject, at, sele
         <Brief text={name} limit={120} />
       </span>
       <Step step={first} select={select}>
-        {`${verb} ${first === 0 ? "from the start" : `in step ${first}`}${isAhead || isBroken ? "" : ", holds again"}`}
+        {`${verb} ${first === 0 ? "from the start" : `in step ${first}`}${isAhead || mark !== "h" ? "" : ", holds again"}`}
       </Step>
       <p>
         {isBroken && finding !== undefined ? (

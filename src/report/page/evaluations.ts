@@ -2,7 +2,7 @@
 import { newTally, tallying } from "../../define/continuations.ts";
 import { findingOf, isReached, type Views, WHOLE } from "../../define/evaluate.ts";
 import type { Checkable } from "../../define/model.ts";
-import { type Evaluable, isEvaluable } from "../../define/property.ts";
+import { type Evaluable, isEvaluable, isRecovery, type Property } from "../../define/property.ts";
 import { reasonOf } from "../../errors.ts";
 import { type Values, viewsOf } from "../../trace/interpret.ts";
 import type { Evaluation } from "./picture.ts";
@@ -15,7 +15,15 @@ export interface RunEvaluation extends Omit<Evaluation, "marks"> {
   readonly statuses: readonly Status[];
 }
 
-type Verdict = { readonly status: Status; readonly message?: string };
+interface Verdict {
+  readonly status: Status;
+  readonly message?: string;
+  /** The steps of the fault-free runs that it took. */
+  readonly steps?: number;
+}
+
+/** Evaluates a property on its first call. */
+type LazyVerdict = () => Verdict;
 
 const NOT_EVALUATED: Verdict = { status: "not evaluated" };
 
@@ -33,8 +41,10 @@ export const isBroken = (status: Status | undefined): boolean => status === "vio
 
 export function evaluationsOf<State>(model: Checkable<State>, states: readonly Values[]): RunEvaluation[] {
   const verdicts = states.map((state, at) => verdictsAt(model, states[at - 1], state));
-  return model.properties.map(({ name, kind, about }, number) => {
-    const all = verdicts.map((some) => some[number] ?? NOT_EVALUATED);
+  return model.properties.map((property, number) => {
+    const { name, kind, about } = property;
+    const verdictAt = (at: number) => verdicts[at]?.[number]?.() ?? NOT_EVALUATED;
+    const all = isRecovery(property) ? sampled(states.length, verdictAt) : states.map((_, at) => verdictAt(at));
     const statuses = all.map(({ status }) => status);
     // Once a witness has been reached, it stays reached.
     if (statuses.includes("reached")) statuses.fill("reached", statuses.indexOf("reached"));
@@ -45,6 +55,29 @@ export function evaluationsOf<State>(model: Checkable<State>, states: readonly V
   });
 }
 
+/** The steps of fault-free runs that a property may take along a trace. They cover a short one in small bounds. */
+const FOR_RECOVERIES = 6000;
+
+/**
+ * Evaluates a property that makes whole runs from each state, in as many of the last states as it can afford. If it is
+ * violated in the earliest of those, bisection finds a step that breaks it.
+ */
+function sampled(length: number, verdictAt: (at: number) => Verdict): Verdict[] {
+  const verdicts = new Array<Verdict>(length).fill(NOT_EVALUATED);
+  const evaluate = (at: number) => {
+    verdicts[at] = verdictAt(at);
+    return verdicts[at];
+  };
+  let first = length;
+  for (let steps = 0; first > 0 && steps < FOR_RECOVERIES; ) steps += evaluate(--first).steps ?? 0;
+  for (let low = 0; low < first && isBroken(verdicts[first]?.status); ) {
+    const middle = Math.floor((low + first) / 2);
+    if (isBroken(evaluate(middle).status)) first = middle;
+    else low = middle + 1;
+  }
+  return verdicts;
+}
+
 export function encodeForPage({ name, kind, about, statuses, findings }: RunEvaluation): Evaluation {
   return { name, kind, about, marks: statuses.map((status) => MARKS[status]).join(""), findings };
 }
@@ -52,20 +85,24 @@ export function encodeForPage({ name, kind, about, statuses, findings }: RunEval
 /** Verdicts cached by state, because the explorer re-evaluates the whole prefix of a run after every step. */
 const cache = new WeakMap<
   Values,
-  { readonly properties: unknown; readonly before: unknown; readonly verdicts: readonly Verdict[] }
+  { readonly properties: unknown; readonly before: unknown; readonly verdicts: readonly LazyVerdict[] }
 >();
 
-function verdictsAt<State>(model: Checkable<State>, before: Values | undefined, after: Values): readonly Verdict[] {
+function verdictsAt<State>(model: Checkable<State>, before: Values | undefined, after: Values): readonly LazyVerdict[] {
   const { system, properties } = model;
   const known = cache.get(after);
   if (known?.properties === properties && known.before === before) return known.verdicts;
   // Share one view of the state, since building it costs more than evaluating the properties.
   const state = viewsOf(system, after, after);
-  const verdicts = properties.map((property): Verdict => {
+  const evaluate = (property: Property<State>): Verdict => {
     // A finite run cannot show what may or must happen later.
     if (!isEvaluable(property)) return NOT_EVALUATED;
     if (property.kind !== "step") return verdictOn(property, state);
     return before === undefined ? { status: "holds" } : verdictOn(property, viewsOf(system, before, after));
+  };
+  const verdicts = properties.map((property) => {
+    let verdict: Verdict | undefined;
+    return () => (verdict ??= evaluate(property));
   });
   cache.set(after, { properties, before, verdicts });
   return verdicts;
@@ -76,8 +113,9 @@ function verdictOn<State>(property: Evaluable<State>, views: Views<State>): Verd
     if (property.kind === "sometimes") return { status: isReached(property, views.after) ? "reached" : "not reached" };
     const tally = newTally("verdicts");
     const finding = tallying(tally, () => findingOf(property, WHOLE, views));
-    if (finding === undefined && tally.undecided !== undefined) return NOT_EVALUATED;
-    return finding === undefined ? { status: "holds" } : { status: "violated", message: finding.message };
+    const { steps, undecided } = tally;
+    if (finding !== undefined) return { status: "violated", message: finding.message, steps };
+    return { status: undecided === undefined ? "holds" : "not evaluated", steps };
   } catch (thrown) {
     return { status: "threw", message: reasonOf(thrown) };
   }
