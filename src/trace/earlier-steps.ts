@@ -3,6 +3,12 @@ import type { Evidence } from "../define/evidence.ts";
 import { sameValue } from "../values/value.ts";
 import type { ReplayedStep } from "./replay.ts";
 
+/** Matches the references that `withEarlierSteps` adds. */
+export const EARLIER = /\(see step \d+(?: and step \d+)*\)/g;
+
+export const stepsCitedIn = (message: string): number[] =>
+  (message.match(EARLIER)?.join().match(/\d+/g) ?? []).map(Number);
+
 /**
  * Completes the message of evidence whose details have `recordedEarlier`. That is an array of objects, each with some
  * fields of a recorded event, and with the recording node as `by`. The message names the first step that matches each.

@@ -6,6 +6,7 @@ import type { Property } from "../../define/property.ts";
 import { nodesByComponent, type System } from "../../define/system.ts";
 import { isRecord } from "../../define/views.ts";
 import { showValue } from "../../trace/describe.ts";
+import { EARLIER } from "../../trace/earlier-steps.ts";
 import type { History } from "../../trace/history.ts";
 import { type PlaceRead, placesRead } from "../../trace/reads.ts";
 import type { Replay } from "../../trace/replay.ts";
@@ -17,9 +18,6 @@ import type { Phrase } from "./picture.ts";
  * keep the running time linear.
  */
 const NUMBERED = /(?<![\p{L}_-])[\p{L}_-]+ \d+(?![\p{L}\d])|(?<![\p{L}#@/_.-])[\p{L}#@/_.-]*\d[\p{L}\d#@/_.-]*/gu;
-
-/** Matches the references that `withEarlierSteps` adds. */
-const EARLIER = /\(see step \d+(?: and step \d+)*\)/g;
 
 /** A part of the state that the property reads. */
 interface Source {

@@ -10,12 +10,14 @@ import { afterwardsIn, type Evidence, type Section } from "../../define/evidence
 import type { ParameterValue, SetTo } from "../../define/parameters.ts";
 import { outcomeTexts, sentText } from "../../trace/change-text.ts";
 import { eventWords, timeText } from "../../trace/describe.ts";
+import { stepsCitedIn } from "../../trace/earlier-steps.ts";
 import { inLanes, type Lane, laneName, lanesIn, letterOf } from "../../trace/lanes.ts";
 import { type Replay, type ReplayedStep, retimedText } from "../../trace/replay.ts";
 import { dueText } from "../../trace/timers.ts";
 import { breakTexts, causeTexts } from "../explanation.ts";
 import type { Explanation } from "../page/picture.ts";
 import { abstractStepLines } from "./abstract-steps.ts";
+import { gapText, keySteps, type Mentions, SCREEN } from "./key-steps.ts";
 import type { Layout, Paint, Style } from "./layout.ts";
 import { columnsOf, fitted, flowed, indented, PAGE, padded, present, printable, widest, wrapped } from "./layout.ts";
 import { foldAt, mostVaried } from "./repetitions.ts";
@@ -81,9 +83,10 @@ export function traceText(view: TraceView, options: Screen): string {
   // The properties that fail earlier point towards the cause, which is of no use once that is known.
   const breaks = cause?.isSufficient && !verbose ? [] : (explanation?.breaks ?? []);
   const marked = [...breaks, ...(cause ? [cause] : []), { step: (loop ?? 0) + 1 }].flatMap(({ step }) => step ?? []);
+  const cited = stepsCitedIn(evidence?.message ?? "");
   const title = flowed([`${mark} ${printable(property, 60)}`, printable(model), printable(ending)], " ", width - 2);
   const runWith = (abridgement?: Abridgement) => [
-    ...stepLines(steps, options, verbose ? undefined : marked, abridgement),
+    ...stepLines(steps, options, verbose ? undefined : { marked, cited }, abridgement),
     ...(loop === undefined || steps.length === 0 ? [] : [repetitionText(steps.length, loop)]),
     ...abstractStepLines(evidence?.details, steps.length, options),
     ...afterwardsLines(afterwardsIn(evidence?.details), options, abridgement),
@@ -245,16 +248,6 @@ const NARROWEST = 60;
 const EVENT_SHARE = 0.6;
 const WHO_SHARE = 0.5;
 
-/**
- * The number of steps that fit on a screen. Longer traces show only the first and last steps and those around marked
- * steps.
- */
-const SCREEN = 40;
-const FIRST = 3;
-const LAST = 6;
-/** The number of lasting faults and lost writes that are shown too, since the steps after them depend on them. */
-const FAULTS = 6;
-const LASTING = ["pause", "resume", "partition", "heal"];
 /** The minimum number of consecutive steps worth eliding. */
 const FEWEST = 4;
 
@@ -262,20 +255,13 @@ const FEWEST = 4;
 function stepLines(
   steps: readonly ReplayedStep[],
   layout: Layout,
-  marked?: readonly number[],
+  mentions?: Mentions,
   abridgement?: Abridgement,
 ): string[] {
   const detailed = abridgement?.detailedSteps ?? steps.length;
-  const isWhole = marked === undefined || steps.length <= SCREEN;
-  const faults = steps.filter(({ event }) => LASTING.includes(event.kind) || "lost" in event).slice(0, FAULTS);
-  const isShown = steps.map(
-    (each, at) =>
-      isWhole ||
-      faults.includes(each) ||
-      at < FIRST ||
-      at >= steps.length - LAST ||
-      marked.some((step) => Math.abs(step - 1 - at) <= 1),
-  );
+  const selected = mentions && keySteps(steps, mentions);
+  const isWhole = selected === undefined;
+  const isShown = selected ?? steps.map(() => true);
   const wholeRowOf = rowMakerFor(steps, layout);
   const rowOf = (step: ReplayedStep, at: number): Row => {
     const row = wholeRowOf(step, at);
@@ -285,14 +271,14 @@ function stepLines(
   /** The rows to print, and the descriptions of the gaps between them. */
   const entries: (Row | string)[] = [];
   for (let at = 0; at < steps.length; ) {
-    const fold = abridgement && isWhole ? foldAt(steps, at, marked ?? []) : undefined;
+    const fold = abridgement && isWhole ? foldAt(steps, at, mentions?.marked ?? []) : undefined;
     if (fold !== undefined) {
       entries.push(fold.text);
       at += fold.length;
     }
     const next = isShown.indexOf(true, at);
     const isGap = next - at >= FEWEST;
-    if (isGap) entries.push(`${next - at} steps (replay --verbose shows them)`);
+    if (isGap) entries.push(gapText(steps.slice(at, next)));
     else entries.push(...steps.slice(at, next + 1).map((step, offset) => rowOf(step, at + offset)));
     at = isGap ? next : next + 1;
   }
