@@ -9,6 +9,7 @@ import type { Checkable } from "../define/model.ts";
 import type { Settings } from "../define/parameters.ts";
 import type { Events } from "../trace/retrace.ts";
 import { addressesIn } from "../walk/interned-event.ts";
+import { bisecting } from "./bisection.ts";
 import { withNames } from "./lower-numbers.ts";
 import { type Run, Runs, type Shrinkable } from "./runs.ts";
 import { skip } from "./stages.ts";
@@ -39,8 +40,8 @@ export function* lowerInstances<State>(model: Checkable<State>, from: Settings, 
   const lower = all
     .filter((value, at) => (typeof value === "string" ? at < all.indexOf(current) : value < current))
     .filter((value) => draws.allows(combinationIn(draws, { ...from, [name]: value })));
-  for (let at = 0; at < lower.length; at += at < LOWEST ? 1 : Math.ceil((lower.length - at) / 2)) {
-    const instance = instanceOrNothing(model, { ...from, [name]: lower[at]! });
+  for (const value of bisecting(lower, LOWEST)) {
+    const instance = instanceOrNothing(model, { ...from, [name]: value });
     if (instance !== undefined) yield instance;
   }
 }

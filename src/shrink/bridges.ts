@@ -1,0 +1,89 @@
+/**
+ * Replaces a part of a long run with plain deliveries. A failure that needs a history, such as ten full slots, rarely
+ * needs the timeouts and crashes in that history. But they cannot just be removed, since the later steps are addressed
+ * to the leader that they brought about. So the cluster carries on undisturbed across the gap, and the rest of the run
+ * follows with its nodes permuted.
+ */
+import type { InternedEvent } from "../walk/interned-event.ts";
+import { Random } from "../walk/random.ts";
+import { permutationsFor, withNames } from "./lower-numbers.ts";
+import type { Run, Runs, Step } from "./runs.ts";
+import { kindOf } from "./similarity.ts";
+
+/** The most deliveries after the last given step, which let the damage come to light in another way. */
+const AFTERMATH = 40;
+
+/** The range of a bridge's length relative to its gap. Lengths are drawn evenly on a logarithmic scale. */
+export type Stretch = readonly [least: number, most: number];
+
+export const isSpontaneous = ({ event }: Step): boolean => event.kind !== "deliver";
+
+export class Bridges<State> {
+  private readonly runs: Runs<State>;
+  private readonly random = new Random(1);
+
+  constructor(runs: Runs<State>) {
+    this.runs = runs;
+  }
+
+  /** Tries one replacement. The result fails, but has redundant deliveries and may be longer than the given run. */
+  next(steps: readonly Step[], [least, most]: Stretch): Run<State> | undefined {
+    const { runs, random } = this;
+    const cuts = [...steps.keys()].filter((at) => isSpontaneous(steps[at]!));
+    // The last disturbances are the most likely to matter.
+    const end = cuts.findLast(() => !random.oneIn(3)) ?? random.below(steps.length);
+    const start = random.oneIn(2) ? 0 : random.pick([random.below(end + 1), ...cuts.filter((at) => at < end)]);
+    const names = random.pick([new Map(), ...permutationsFor(runs, steps)]);
+    const rest = withNames(runs, steps.slice(end), names);
+    const length = Math.ceil((end - start) * least * (most / least) ** random.fraction());
+    return runs.candidate(this.bridged(steps, start, length, rest));
+  }
+
+  /** Each step is chosen only once the walk has taken those before it. */
+  private *bridged(steps: readonly Step[], start: number, length: number, rest: readonly Step[]): Generator<Step> {
+    const { walk } = this.runs;
+    const types = new Set(steps.map(({ event }) => walk.moveOf(event).eventType));
+    yield* steps.slice(0, start);
+    yield* this.deliveries(length, types, "in order");
+    yield* this.random.oneIn(3) ? rest : this.loosely(rest);
+    yield* this.deliveries(AFTERMATH, types, "newest first");
+  }
+
+  /** Swaps each message that was sent before these steps for a random one of its kind, since the history is new. */
+  private *loosely(steps: readonly Step[]): Generator<Step> {
+    const { runs, random } = this;
+    const sent = new Set<string>();
+    for (const step of steps) {
+      const others = isSpontaneous(step) || sent.has(kindOf(step.event)) ? [] : runs.enabledLike(step);
+      yield others.length === 0 ? step : random.pick(others);
+      for (const { event } of runs.walk.sent) sent.add(kindOf(event));
+    }
+  }
+
+  /** Delivers messages of the given types. A random node may get none, because many failures need one that lags behind. */
+  private *deliveries(most: number, types: ReadonlySet<string>, order: "in order" | "newest first"): Generator<Step> {
+    const { random } = this;
+    const { walk } = this.runs;
+    const lagging = random.below(walk.tables.mailboxes.size + 1);
+    const isWanted = (move: InternedEvent) =>
+      move.event.kind === "deliver" && move.actor !== lagging && types.has(move.eventType);
+    const queue: InternedEvent[] = [];
+    walk.someMove((move) => void (isWanted(move) && queue.push(move)));
+    const end = walk.depth + most;
+    const ignored: InternedEvent[] = [];
+    let retriedAt = walk.depth;
+    while (walk.depth < end && queue.length > 0) {
+      const move = order === "in order" ? queue.shift()! : random.oneIn(3) ? random.remove(queue) : queue.pop()!;
+      const step = { event: move.event, choice: 0 };
+      if (walk.placeOf(step) === undefined) ignored.push(move);
+      else {
+        yield step;
+        queue.push(...walk.sent.filter(isWanted));
+      }
+      if (queue.length > 0 || retriedAt === walk.depth) continue;
+      // A node may by now be ready for a message that came too early.
+      queue.push(...ignored.splice(0));
+      retriedAt = walk.depth;
+    }
+  }
+}
