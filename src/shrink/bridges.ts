@@ -60,7 +60,7 @@ export class Bridges<State> {
     }
   }
 
-  /** Delivers messages of the given types. A random node may get none, because many failures need one that lags behind. */
+  /** Delivers messages of the given types. A random node may get none, since many failures need one that lags. */
   private *deliveries(most: number, types: ReadonlySet<string>, order: "in order" | "newest first"): Generator<Step> {
     const { random } = this;
     const { walk } = this.runs;

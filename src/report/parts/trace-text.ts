@@ -265,7 +265,8 @@ function stepLines(
   const wholeRowOf = rowMakerFor(steps, layout);
   const rowOf = (step: ReplayedStep, at: number): Row => {
     const row = wholeRowOf(step, at);
-    if (at >= steps.length - detailed) return row;
+    const isKey = isWhole || at === steps.length - 1 || mentions?.marked.includes(at + 1);
+    if (at >= steps.length - detailed) return isKey ? row : clipped(row, layout);
     return { ...row, what: fitted(row.what, layout.width - columnsOf(row.start)), changes: [] };
   };
   /** The rows to print, and the descriptions of the gaps between them. */
@@ -290,6 +291,13 @@ function stepLines(
   });
   const printedSteps = printed.map(({ step }) => step);
   return [...legendLines(printedSteps, layout), ...withSources(listed, layout)];
+}
+
+/** Gives the event and its changes one line each, because values grow large in a long run. */
+function clipped(row: Row, { width }: Layout): Row {
+  const all = row.changes.join("; ");
+  const changes = columnsOf(all) > width - row.below ? [fitted(all, width - row.below - 1)] : row.changes;
+  return { ...row, what: fitted(row.what, width - columnsOf(row.start)), changes };
 }
 
 interface Row {
