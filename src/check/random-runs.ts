@@ -12,7 +12,6 @@ import type { Subject } from "../simulate/checking/checked-walk.ts";
 import { Driver, extentOf, NO_RUNS } from "../simulate/driver.ts";
 import type { Extent } from "../simulate/results/result.ts";
 import { firstOfEach, type MetFailure, type Plan, type Run } from "../simulate/round.ts";
-import { DEFAULT_DEPTH } from "../simulate/runner.ts";
 import { PORTFOLIO } from "../simulate/strategies/strategies.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import { type CheckContext, type Goal, type Method, meets, SLICE } from "./context.ts";
@@ -76,9 +75,7 @@ export class RandomRuns<State> implements Method {
     workers?: WorkerOptions,
   ) {
     const subject = goal.isPart ? { system: whole.system, properties: whole.properties.filter(isEvaluable) } : whole;
-    this.driver = new Driver(subject, { ...PLAN, depth: whole.depth ?? DEFAULT_DEPTH, until: goal.until }, () =>
-      this.isOver(),
-    );
+    this.driver = new Driver(subject, { ...PLAN, depth: whole.depth, until: goal.until }, () => this.isOver());
     this.goal = goal;
     // A worker can build the model, but does not know the state in which its last stage begins.
     this.workers = goal.isPart ? undefined : workers;

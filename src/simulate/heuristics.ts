@@ -18,6 +18,7 @@ const ALL = {
   // In-place runs.
   episodes: true,
   inPlaceWaves: true,
+  steady: true,
 };
 
 export type Heuristics = Readonly<typeof ALL>;

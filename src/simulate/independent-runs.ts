@@ -4,7 +4,7 @@
  */
 import type { System } from "../define/system.ts";
 import { addressesIn } from "../walk/interned-event.ts";
-import { Random } from "../walk/random.ts";
+import { Random, seedOfRun } from "../walk/random.ts";
 import type { Cells } from "../walk/step.ts";
 import type { Position, Schedule } from "../walk/walk.ts";
 import type { Subject } from "./checking/checked-walk.ts";
@@ -20,6 +20,9 @@ const MOST_DOUBLINGS = 6;
  * fewer in a larger one, since the time of a step grows roughly with the cube of the nodes.
  */
 const CAMPAIGNS = { oneIn: 16, steps: 4000, nodes: 4 };
+
+/** One run in so many is steady, if the bounds leave room for that. */
+const STEADY = 4;
 
 export interface IndependentRun<State> {
   readonly schedule: Schedule;
@@ -59,6 +62,11 @@ export class IndependentRuns<State> {
     const strategy = scheduled.length === 0 ? GUIDED : random.pick(scheduled);
     runner.startAfresh(seed);
     this.latest = { states: [] };
+    // Separate random numbers decide this, so that it does not affect the other runs.
+    if (new Random(seedOfRun(seed, 0)).oneIn(STEADY) && runner.hasRoomForLongRuns) {
+      runner.playFirstSteady(random);
+      return { schedule: runner.schedule, failure: runner.failures[0], hasCampaign: false };
+    }
     const end = runner.playFirst(strategy, random, guidedSteps(random));
     const { schedule } = runner;
     if (strategy in STRATEGIES) this.latest.steps = schedule.steps;

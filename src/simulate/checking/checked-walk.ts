@@ -20,7 +20,7 @@ import { type Adopt, type Position, type Schedule, scheduleOf, Walk } from "../.
 import { type Broken, isRunProperty, RunProgress, type Waits } from "./liveness.ts";
 import { type Counted, Meter } from "./meter.ts";
 import { ModelTime } from "./model-time.ts";
-import { RecoverySampler } from "./sampling.ts";
+import { type RecoveryRation, RecoverySampler } from "./sampling.ts";
 
 export type Subject<State> = Pick<Checkable<State>, "system" | "properties">;
 
@@ -67,6 +67,8 @@ export class CheckedWalk<State> {
   violated: readonly Evaluable<State>[] = [];
   /** For each `recovers` property, the first run that has left it undecided. */
   readonly undecided = new Map<Evaluable<State>, Schedule>();
+  /** Set while the runs are long. */
+  ration: RecoveryRation | undefined;
   private sampler = new RecoverySampler(0);
   private readonly audit: WalkAudit<State> | undefined;
   private readonly since: number;
@@ -117,10 +119,15 @@ export class CheckedWalk<State> {
       const fails = this.failsToRecover(status);
       if (continuations.undecided !== undefined) memoised(this.undecided, property, () => scheduleOf(this.walk));
       this.sampler.charge(continuations.steps - stepsBefore);
+      this.ration?.charge(continuations.steps - stepsBefore);
       if (!fails) continue;
       this.violated = [...this.violated, property];
       if (this.watchers.onViolation([{ property }])) this.end = "violated";
     }
+  }
+
+  sampleIfAffordable(pick?: number): void {
+    if (this.ration?.hasCredit !== false) this.sample(pick);
   }
 
   /** Runs an evaluation. Throws `Abandoned` if a limit is reached during its fault-free runs. */
@@ -168,6 +175,7 @@ export class CheckedWalk<State> {
     this.walk.take(group, index, step);
     this.steps++;
     this.counted = this.meter.afterStep(this.counted, step);
+    this.ration?.earn(1);
     if (!this.walk.hasChanged) this.stutters++;
     this.time.look();
     this.check();
@@ -182,7 +190,8 @@ export class CheckedWalk<State> {
     if (violated.length > 0) this.violated = [...this.violated, ...violated];
     for (const property of violated) broken.push({ property });
     if (broken.length > 0 && watchers.onViolation(broken)) this.end = "violated";
-    if (evaluator.recoveries.length > 0 && this.sampler.picks(walk.last)) this.sample(this.sampler.nextPick());
+    if (evaluator.recoveries.length > 0 && this.sampler.picks(walk.last))
+      this.sampleIfAffordable(this.sampler.nextPick());
   }
 
   /** Liveness tries the pending steps. One that throws because of the violation must not hide it. */

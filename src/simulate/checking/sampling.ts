@@ -10,6 +10,31 @@ const INTERVAL = 16;
 /** Fault-free runs may take this many steps for each step of the random run. Theirs are far cheaper. */
 const ALLOWANCE = 12;
 
+/** Where runs are long, so are fault-free runs, and few of their steps are memoised. They get only this many. */
+const RATION = { walk: 0.5, inPlace: 0.15 };
+
+/** Limits the fault-free runs of a round with long runs. One of them may overdraw it, and later runs pay the debt. */
+export class RecoveryRation {
+  private credit = 0;
+  private readonly rate: number;
+
+  constructor(runs: keyof typeof RATION) {
+    this.rate = RATION[runs];
+  }
+
+  get hasCredit(): boolean {
+    return this.credit >= 0;
+  }
+
+  earn(steps: number): void {
+    this.credit += this.rate * steps;
+  }
+
+  charge(faultFreeSteps: number): void {
+    this.credit -= faultFreeSteps;
+  }
+}
+
 /** It counts only steps, so that the sample does not depend on what a thread has memoised. */
 export class RecoverySampler {
   private credit = 0;

@@ -11,10 +11,13 @@ import { reasonOf } from "../../errors.ts";
 import { IN_PLACE_PRICE as PRICE } from "../../walk/prices.ts";
 import { type Random, SEEDS } from "../../walk/random.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
+import { RecoveryRation } from "../checking/sampling.ts";
 import type { Heuristics } from "../heuristics.ts";
 import { DeliveryPolicy } from "./delivery-policy.ts";
 import { Episodes } from "./episodes.ts";
 import { InPlaceRun, type RunOptions } from "./run.ts";
+import { Steady } from "./steady.ts";
+import type { SteadyPlan } from "./steady-share.ts";
 import { InPlaceWaves } from "./waves.ts";
 
 /** So many runs consist of episodes for each one that consists of waves, which is longer and finds fewer bugs. */
@@ -69,6 +72,9 @@ export class Batches<State> {
   private readonly continuations = newTally("verdicts");
   /** The work that is left. The last run of a batch overdraws it. */
   private credit = 0;
+  private readonly depth: number;
+  /** They apply if the walk has one. Steady runs have their own, or the early states of the others would use it up. */
+  private readonly rations = { steady: new RecoveryRation("inPlace"), others: new RecoveryRation("inPlace") };
   /** The subjects of the warnings in this round. */
   private readonly unconfirmed = new Set<string | undefined>();
 
@@ -76,6 +82,7 @@ export class Batches<State> {
     const { properties, heuristics, totals } = options;
     this.checked = checked;
     this.totals = totals;
+    this.depth = options.depth;
     this.run = new InPlaceRun(checked.walk.system.fresh("uncached"), properties, {
       ...options,
       exercised: checked.walk.exercised,
@@ -111,19 +118,54 @@ export class Batches<State> {
     this.playOne(random, { isAlwaysRepeated: true });
   }
 
-  private playOne(random: Random, { depth, skipsRecovery, isAlwaysRepeated }: Variation = {}): void {
+  /** Plays a steady run, and returns its length. */
+  playSteady(random: Random, { depth, recoversAt, repeated }: SteadyPlan): number {
+    const { run, continuations } = this;
+    const ration = this.rations.steady;
+    const workBefore = run.work + continuations.work;
+    let isStuck = false;
+    const suspicion = this.suspicionAbout(() => {
+      run.start(random, depth);
+      const steady = new Steady(run as InPlaceRun<unknown>);
+      for (let steps = 1; !isStuck && steady.step(); steps++) {
+        ration.earn(1);
+        if (steps === recoversAt && run.isOpen && random.oneIn(2)) isStuck = this.seemsStuckWithin(ration, random);
+      }
+    });
+    if (suspicion === undefined && !run.isAbandoned) isStuck ||= this.seemsStuckWithin(ration, random);
+    this.totals.work += run.work + continuations.work - workBefore;
+    this.conclude(suspicion, isStuck, repeated);
+    return run.events.length;
+  }
+
+  private playOne(random: Random, { depth = this.depth, skipsRecovery, isAlwaysRepeated }: Variation = {}): void {
     const { run, totals, checked, continuations } = this;
     const workBefore = run.work + continuations.work;
-    const suspicion = this.suspicionAboutNext(random, depth);
+    const suspicion = this.suspicionAbout(() => {
+      run.start(random, Math.min(depth, this.depth));
+      random.pick(this.schedulers).play();
+    });
+    const ration = checked.ration && this.rations.others;
+    ration?.earn(run.events.length);
     const ofRun = run.work + continuations.work - workBefore;
     const isComplete = suspicion === undefined && !run.isAbandoned;
-    const isStuck = isComplete && !skipsRecovery && this.seemsStuck(random);
+    const isStuck =
+      isComplete &&
+      !skipsRecovery &&
+      (ration ? this.seemsStuckWithin(ration, random) : this.seemsStuck(random, hasSeveralSets));
     const work = run.work + continuations.work - workBefore;
     totals.work += work;
-    this.credit -= ofRun + SHARE_OF_RECOVERIES * (work - ofRun);
+    this.credit -= ofRun + (ration ? 0 : SHARE_OF_RECOVERIES * (work - ofRun));
+    this.conclude(suspicion, isStuck, isAlwaysRepeated ? depth : 0);
+  }
+
+  /** Hands the run to the walk if it is in doubt, and otherwise only its first `repeated` steps. */
+  private conclude(suspicion: string | undefined, isStuck: boolean, repeated: number): void {
+    const { run, totals, checked, continuations } = this;
     if (suspicion !== undefined) this.confirm(suspicion);
     else if (run.isAbandoned) checked.end = "left";
-    else if (isAlwaysRepeated || isStuck || continuations.undecided !== undefined) this.repeat();
+    else if (isStuck || continuations.undecided !== undefined) this.repeat();
+    else if (repeated > 0) this.repeat(repeated);
     else {
       totals.runs++;
       totals.steps += run.events.length;
@@ -131,29 +173,36 @@ export class Batches<State> {
   }
 
   /** Plays a run, and describes how it seems to fail, if it does. */
-  private suspicionAboutNext(random: Random, depth: number | undefined): string | undefined {
+  private suspicionAbout(play: () => void): string | undefined {
     const { run, continuations } = this;
     continuations.undecided = undefined;
     try {
-      tallying(continuations, () => {
-        run.start(random, depth);
-        random.pick(this.schedulers).play();
-      });
+      tallying(continuations, play);
       return run.violated && `violates ${run.violated.name}`;
     } catch (thrown) {
       return `throws (${reasonOf(thrown)})`;
     }
   }
 
+  /** The walk seldom gets this far, so all `recovers` properties are tried. It has to repeat an undecided run too. */
+  private seemsStuckWithin(ration: RecoveryRation, random: Random): boolean {
+    if (!ration.hasCredit) return false;
+    const { continuations } = this;
+    const { steps } = continuations;
+    const isStuck = this.seemsStuck(random, () => true);
+    ration.charge(continuations.steps - steps);
+    return isStuck || continuations.undecided !== undefined;
+  }
+
   /**
    * Tries to recover from the end of the run with one set of nodes down. Only then do the diverged replicas that these
    * runs leave behind have to work together.
    */
-  private seemsStuck(random: Random): boolean {
+  private seemsStuck(random: Random, isTried: (property: Evaluable<State>) => boolean): boolean {
     const { checked, continuations, run } = this;
     return checked.evaluator.recoveries.some(({ property }) => {
-      if (!hasSeveralSets(property)) return false;
-      continuations.pick = random.below(SEEDS);
+      if (!isTried(property)) return false;
+      continuations.pick = hasSeveralSets(property) ? random.below(SEEDS) : undefined;
       try {
         return checked.withinLimits(() => tallying(continuations, () => run.monitor.violates(property)));
       } catch {
@@ -180,12 +229,12 @@ export class Batches<State> {
   }
 
   /** Repeats the run on the walk, without the steps that are not enabled there. A limit waits until that is done. */
-  private repeat(): void {
+  private repeat(length?: number): void {
     const { checked, run } = this;
     const { initial, steps } = run.schedule;
     let isOver = run.isAbandoned;
     checked.start(initial);
-    for (const step of steps) {
+    for (const step of steps.slice(0, length)) {
       const place = checked.end === undefined ? checked.walk.placeOf(step) : undefined;
       if (place !== undefined) checked.take(...place);
       if (checked.end !== "left") continue;

@@ -164,9 +164,9 @@ export class InPlaceRun<State> {
     return this.versions[actor] !== this.firstVersion;
   }
 
-  /** Begins a run. `depth` can lower the limit on its steps. */
+  /** Begins a run. `depth` replaces the limit on its steps. */
   start(random: Random, depth = this.options.depth): void {
-    this.depth = Math.min(depth, this.options.depth);
+    this.depth = depth;
     this.random = random;
     this.initial = random.below(this.system.initial.length);
     this.starts[this.initial] ??= startOf(this.system, this.initial);

@@ -43,6 +43,11 @@ export class InPlaceShare {
     this.recent = { steps: 0, states: 0, parts: 0, faultFreeBefore: faultFreeSteps };
   }
 
+  /** The number of different local states in this round, roughly. */
+  get states(): number {
+    return this.round.states + this.recent.states;
+  }
+
   noteStep({ changed, cells }: Walk<unknown>): void {
     const { recent, seen } = this;
     recent.steps++;
