@@ -36,6 +36,8 @@ export interface Watchers<State> {
   onViolation(broken: readonly Broken<State>[]): boolean;
   /** Called in every state. */
   readonly watch?: ((walk: Walk<unknown>) => void) | undefined;
+  /** Called after a sample with many fault-free steps, before they are charged to the `ration`. */
+  readonly onLongSample?: () => void;
   /** Called after every step. Returning true abandons the run. */
   readonly isOver?: (() => boolean) | undefined;
   /** The same for a long fault-free run, during which it is called only a few times per second. */
@@ -48,6 +50,8 @@ export interface Watchers<State> {
 const LONG = { milliseconds: 1000, share: 0.25 };
 const UNFINISHED =
   "one fault-free run took much of the time without reaching the goal; allow more time, or shorten the longest timeout";
+
+const LONG_SAMPLE = 300;
 
 export class CheckedWalk<State> {
   readonly walk: Walk<State>;
@@ -118,8 +122,10 @@ export class CheckedWalk<State> {
       continuations.pick = hasSeveralSets(property) ? pick : undefined;
       const fails = this.failsToRecover(status);
       if (continuations.undecided !== undefined) memoised(this.undecided, property, () => scheduleOf(this.walk));
-      this.sampler.charge(continuations.steps - stepsBefore);
-      this.ration?.charge(continuations.steps - stepsBefore);
+      const steps = continuations.steps - stepsBefore;
+      if (steps >= LONG_SAMPLE) this.watchers.onLongSample?.();
+      this.sampler.charge(steps);
+      this.ration?.charge(steps);
       if (!fails) continue;
       this.violated = [...this.violated, property];
       if (this.watchers.onViolation([{ property }])) this.end = "violated";
