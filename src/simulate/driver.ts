@@ -14,7 +14,7 @@ import { givenData } from "../threads/thread.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import { joinPool, WorkerPool } from "../threads/worker-pool.ts";
 import type { Subject } from "./checking/checked-walk.ts";
-import { type Extent, totalOf } from "./results/result.ts";
+import { type Extent, type InPlaceExtent, totalOf } from "./results/result.ts";
 import {
   type MetFailure,
   type Plan,
@@ -34,7 +34,7 @@ const MOST_AHEAD = 256;
 
 /** The steps include those of the in-place runs, but the runs do not. */
 export interface Totals extends Extent {
-  readonly inPlace: Extent;
+  readonly inPlace: InPlaceExtent;
 }
 
 export const NO_RUNS: Totals = { runs: 0, steps: 0, inPlace: totalOf([]) };

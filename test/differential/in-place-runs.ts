@@ -8,6 +8,7 @@ import { heuristicsWithout } from "../../src/simulate/heuristics.ts";
 import { DeliveryPolicy } from "../../src/simulate/in-place/delivery-policy.ts";
 import { Episodes } from "../../src/simulate/in-place/episodes.ts";
 import { canRunInPlace, InPlaceRun } from "../../src/simulate/in-place/run.ts";
+import { Steady } from "../../src/simulate/in-place/steady.ts";
 import { InPlaceWaves } from "../../src/simulate/in-place/waves.ts";
 import { Random } from "../../src/walk/random.ts";
 import type { FaultyPlan } from "./faulty-plans.ts";
@@ -15,7 +16,11 @@ import { definitionOf } from "./faulty-systems.ts";
 import { about, type Plan } from "./subjects.ts";
 
 /** Returns the kinds of the events that were taken, and the names of the properties that were violated. */
-export function compareInPlace<State>(subject: Subject<State>, seed: number, { runs = 20, depth = 25 } = {}) {
+export function compareInPlace<State>(
+  subject: Subject<State>,
+  seed: number,
+  { runs = 21, depth = 25, onlySteady = false } = {},
+) {
   const { system } = subject;
   const properties = subject.properties
     .filter(isEvaluable)
@@ -45,12 +50,17 @@ export function compareInPlace<State>(subject: Subject<State>, seed: number, { r
 
   const run: InPlaceRun<State> = new InPlaceRun(system.fresh("uncached"), properties, { depth, isOver: compare });
   const deliveries = new DeliveryPolicy(run, heuristicsWithout(""));
-  const schedulers = [new Episodes(run, deliveries), new InPlaceWaves(run, deliveries)];
+  const steady = {
+    play() {
+      for (const scheduler = new Steady(run); scheduler.step(); );
+    },
+  };
+  const schedulers = onlySteady ? [steady] : [new Episodes(run, deliveries), new InPlaceWaves(run, deliveries), steady];
   const random = new Random(seed);
   for (let number = 0; number < runs; number++) {
     run.start(random);
     compare();
-    schedulers[number % 2]?.play();
+    schedulers[number % schedulers.length]?.play();
     assert.ok(run.events.length <= depth, "the run keeps to its depth");
     if (run.violated === undefined) continue;
     // Otherwise a property that fails at once would end every run.

@@ -300,3 +300,40 @@ export const breakingLemmas = {
   "proposals-are-safe": "last-vote-wins",
   "reply-caches-agree": "install-keeps-local-sessions",
 };
+
+/** These need more requests than any configuration of the job has. */
+export const longBugs: readonly Bug[] = [
+  {
+    name: "last-slot-sorted-as-text",
+    about: "The default sort puts slot 9 after slot 10, so a new leader reuses slot 10.",
+    changes: [
+      {
+        file: "leader.ts",
+        right: "Math.max(-1, ...reported.keys())",
+        wrong: "[...reported.keys()].sort().at(-1) ?? -1",
+      },
+    ],
+  },
+  {
+    name: "promise-capped-at-32-votes",
+    about: "A promise is cut to a maximum size, and the leader takes it for complete.",
+    changes: [
+      {
+        file: "replica.ts",
+        right: "slot >= first).sort(([a], [b]) => a - b)",
+        wrong: "slot >= first).sort(([a], [b]) => a - b).slice(0, 32)",
+      },
+    ],
+  },
+  {
+    name: "resend-renumbers",
+    about: "The client assumes that its outstanding numbers are consecutive, and resends a command under another one.",
+    changes: [
+      {
+        file: "client.ts",
+        right: "[...waiting].sort(([a], [b]) => a - b)",
+        wrong: "[...waiting].sort(([a], [b]) => a - b).map(([, each], at, all) => [all[0]![0] + at, each] as const)",
+      },
+    ],
+  },
+];

@@ -4,14 +4,14 @@ import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../folder.ts";
 import { root } from "../started.ts";
-import { blindBugs, knownBugs } from "./paxos-bugs.ts";
+import { blindBugs, knownBugs, longBugs } from "./paxos-bugs.ts";
 import { applyEdits, edits, named } from "./paxos-edits.ts";
 import { EDITS, edited } from "./protocol-edits.ts";
 
 const parent = temporaryFolder("quotes");
 
 const ofPaxos = [
-  ...[...knownBugs, ...blindBugs].map(({ changes }) => changes),
+  ...[...knownBugs, ...blindBugs, ...longBugs].map(({ changes }) => changes),
   ...[...edits, ...Object.values(named)].map((edit) => [edit]),
 ];
 

@@ -89,6 +89,11 @@ test.each([
   expect([...seen]).toEqual(expect.arrayContaining([kind, "restart", "short", "remembers", "quiet"]));
 });
 
+test("steady runs have every fault, and agree with the walk", () => {
+  const seen = compareInPlace(modelOf(peers()), 1, { runs: 60, depth: 40, onlySteady: true });
+  expect([...seen]).toEqual(expect.arrayContaining(["timeout", "act", "restart", "lose", "duplicate"]));
+});
+
 test("Paxos takes the same steps in place", () => {
   expect(compareInPlace(paxos.configured("large"), 1, { runs: 4, depth: 60 })).toContain("timeout");
 });

@@ -2,7 +2,7 @@
 import type { Random } from "../../walk/random.ts";
 
 /** A step on the walk, and one of another in-place run, earn so many steps of steady runs. */
-const EARNING = { walk: 4, inPlace: 1 };
+const EARNING = { walk: 4, inPlace: 2 };
 
 /**
  * Unless a depth is given, the limit doubles whenever it cuts a run off. Starting with the highest one would let the

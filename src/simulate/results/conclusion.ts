@@ -22,7 +22,7 @@ import { ROUND } from "../runner.ts";
 import { type Defined, type Inventory, unionOf } from "./inventory.ts";
 import { joinedParts, type Part } from "./part.ts";
 import type { RunFailure, SimulatedProperty, SimulationInconclusive, SimulationResult } from "./result.ts";
-import { type Extent, totalOf } from "./result.ts";
+import { type InPlaceExtent, totalOf } from "./result.ts";
 import { addedTallies } from "./tally.ts";
 
 export interface RoundTotals {
@@ -32,7 +32,7 @@ export interface RoundTotals {
   readonly steps: number;
   /** The number of runs cut off at the depth limit. */
   readonly cut: number;
-  readonly inPlace: Extent;
+  readonly inPlace: InPlaceExtent;
 }
 
 type Given = "parameters" | "changed" | "seed" | "strategy" | "shard" | "depth" | "failures" | "engine";

@@ -80,8 +80,33 @@ export interface Extent {
   readonly steps: number;
 }
 
-export function totalOf(extents: readonly Extent[]): Extent {
-  return { runs: sum(extents.map(({ runs }) => runs)), steps: sum(extents.map(({ steps }) => steps)) };
+/** How many steady runs there were, how many of them a depth limit cut off, and the steps of the longest. */
+export interface SteadyRuns {
+  readonly runs: number;
+  readonly cut: number;
+  readonly longest: number;
+}
+
+export interface InPlaceExtent extends Extent {
+  readonly steady?: SteadyRuns;
+}
+
+export function totalOf(extents: readonly InPlaceExtent[]): InPlaceExtent {
+  const total = { runs: sum(extents.map(({ runs }) => runs)), steps: sum(extents.map(({ steps }) => steps)) };
+  return withSteady(
+    total,
+    extents.flatMap(({ steady }) => steady ?? []),
+  );
+}
+
+export function withSteady(extent: Extent, parts: readonly SteadyRuns[]): InPlaceExtent {
+  if (parts.length === 0) return extent;
+  const steady = parts.reduce((a, b) => ({
+    runs: a.runs + b.runs,
+    cut: a.cut + b.cut,
+    longest: Math.max(a.longest, b.longest),
+  }));
+  return { ...extent, steady };
 }
 
 /** Per-round statistics. Shards may keep running after the earliest failure, but later rounds are not counted. */
@@ -90,7 +115,7 @@ export interface RoundFigures {
   readonly steps: readonly number[];
   readonly cut: readonly number[];
   /** The in-place runs of each round, if there were any. */
-  readonly inPlace?: readonly Extent[];
+  readonly inPlace?: readonly InPlaceExtent[];
   /** Each action, with the first round (0-based) in which it was enabled. */
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean; readonly round?: number }[];
   /** With drawn parameters, describes the model, since shards need not meet the same properties. */
@@ -115,10 +140,10 @@ export interface SimulationResult extends CommonResult {
   /** The number of steps, including those of in-place runs. */
   readonly steps: number;
   /** The in-place runs, if any. They come on top of `runs`, and check no witnesses or liveness properties. */
-  readonly inPlace?: Extent;
+  readonly inPlace?: InPlaceExtent;
   /** Set if a handler did not return from a probe step. The same seed may then give other runs. */
   readonly hasStoppedTrials?: true;
-  /** `depth` is the maximum number of steps per run, and `cut` is the number of runs cut off at that depth. */
+  /** The maximum number of steps per run, and how many runs it cut off. For steady runs, see `inPlace`. */
   readonly depth: number;
   readonly cut: number;
   /** The maximum of each `measure` of the observers over all runs, unless a failure stopped the simulation. */

@@ -11,6 +11,7 @@ import type { Checkable, Model } from "../../define/model.ts";
 import { nodesByComponent, type System } from "../../define/system.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { type Candidate, candidatesOf } from "../../shrink/candidates.ts";
+import { heuristicsWithout } from "../../simulate/heuristics.ts";
 import { IndependentRuns } from "../../simulate/independent-runs.ts";
 import { withTrace } from "../../trace/exception.ts";
 import { replay } from "../../trace/replay.ts";
@@ -98,7 +99,9 @@ class ConformanceTest {
     this.host = host;
     this.options = options;
     this.deadline = deadline;
-    this.runs = new IndependentRuns(role.model, { depth: options.depth });
+    // Each step costs a call of the implementation, and steady runs would multiply the steps.
+    const heuristics = { ...heuristicsWithout(), steady: false };
+    this.runs = new IndependentRuns(role.model, { depth: options.depth, heuristics });
     this.exercised = new Exercised(role);
   }
 

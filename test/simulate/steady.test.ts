@@ -1,0 +1,96 @@
+// Where the bounds leave room, some runs are long, and fault-free runs do not crowd them out.
+import fc from "fast-check";
+import { actorSystem, always, bag, defineNode, recovers, schedules, simulate, violation } from "synod";
+import { expect, test } from "vitest";
+import { cutText } from "../../src/report/text.ts";
+import { heuristicsWithout } from "../../src/simulate/heuristics.ts";
+import { ROUND, Runner } from "../../src/simulate/runner.ts";
+import { modelOf } from "../model-of.ts";
+
+type Player = { count: number; hasQuit: boolean };
+type View = { nodes: { player: readonly Player[] } };
+
+/** Two players count in turns. From `quitsFrom` on, a timeout makes one of them quit. */
+function rally(top: number, { quitsFrom = Number.POSITIVE_INFINITY, modulo = Number.POSITIVE_INFINITY } = {}) {
+  const player = defineNode<Player, { type: "ball"; count: number }>({
+    name: "player",
+    initial: () => ({ count: 0, hasQuit: false }),
+    start: (_, { index, send }) => void (index === 0 && send("player 1", { type: "ball", count: 1 })),
+    timers: {
+      quit: { enabled: ({ count }) => count >= quitsFrom, run: (self) => void Object.assign(self, { hasQuit: true }) },
+    },
+    on: {
+      ball(self, { count }, { from, send }) {
+        if (self.hasQuit) return;
+        self.count = count;
+        if (count < top) send(from, { type: "ball", count: (count + 1) % modulo });
+      },
+    },
+  });
+  return actorSystem({
+    nodes: { player: [player, player] },
+    network: bag({ noop: "consume" }),
+    faults: { timeout: 1 },
+  });
+}
+
+const reaches = (limit: number) => (state: View) => state.nodes.player.some(({ count }) => count >= limit);
+const below = (limit: number) =>
+  always<View>("low", (state) => (reaches(limit)(state) ? violation("high") : undefined));
+
+test("the default depth does not hide a late violation", async () => {
+  const { failures } = await simulate(modelOf(rally(500), below(500)), { seed: 1, runs: 2 });
+  expect(failures).toMatchObject([{ strategy: "in-place", counterexample: { property: "low" } }]);
+});
+
+test("the limit on steady runs grows when it cuts one off", async () => {
+  const { inPlace } = await simulate(modelOf(rally(2100), below(9999)), { seed: 1, runs: 4 });
+  expect(inPlace?.steady).toMatchObject({ cut: 1, longest: 2100 });
+});
+
+test("a given depth cuts steady runs off, and the report says so", async () => {
+  const result = await simulate(modelOf(rally(500), below(500)), { seed: 1, runs: 2, depth: 300 });
+  expect(result.failures).toEqual([]);
+  expect(cutText(result)).toMatch(/, and (\d+) of \1 steady runs of up to 300 steps$/);
+});
+
+test.each([
+  [{}, 400],
+  [{ depth: 50 }, 50],
+])("schedules with %o have up to %i steps", (options, longest) => {
+  const runs = fc.sample(schedules(modelOf(rally(400), below(999)), options), { seed: 1, numRuns: 40 });
+  expect(Math.max(...runs.map(({ events }) => events.length))).toBe(longest);
+});
+
+test.each([
+  ["short", rally(150)],
+  ["endless but repetitive", rally(999, { modulo: 150 })],
+])("a model whose runs are %s keeps them", (_, system) => {
+  const [usual, without] = ["", "steady"].map((list) => {
+    const runner = new Runner(modelOf(system, below(999)), { heuristics: heuristicsWithout(list) });
+    for (let run = 0; run < 4; run++) runner.play(run);
+    return [runner.checked.work, runner.inPlaceTotals];
+  });
+  expect(usual).toEqual(without);
+});
+
+test("fault-free runs start from late states", async () => {
+  const model = modelOf(rally(500, { quitsFrom: 400 }), recovers<View>("ends", reaches(500)));
+  const { failures } = await simulate(model, { seed: 1, runs: 40 });
+  expect(failures).toMatchObject([{ counterexample: { property: "ends" } }]);
+});
+
+test("fault-free runs are rationed, whatever earlier rounds have memoised", () => {
+  const model = modelOf(rally(400), below(999), recovers<View>("ends", reaches(400)));
+  const [first, second] = [[], [0, 1]].map((earlier) => {
+    const runner = new Runner(model, { seed: 1, audit: "none" });
+    const { checked, steadyRuns } = runner;
+    for (const run of earlier) runner.play(run);
+    const [steps, faultFree, { length }] = [checked.steps, checked.evaluator.stepsOfRecoveries, steadyRuns];
+    for (let run = ROUND; run < ROUND + 4; run++) runner.play(run);
+    const ratio = (checked.evaluator.stepsOfRecoveries - faultFree) / (checked.steps - steps);
+    return { ratio, steady: steadyRuns.slice(length) };
+  });
+  expect(first?.ratio).toBeLessThan(1);
+  expect(second).toEqual(first);
+});
