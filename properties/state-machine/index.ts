@@ -143,10 +143,10 @@ export function replicatedStateMachine<State, Command = string>(
   };
 }
 
-/** It also gets the events that are meant for other observers. */
+/** It also gets the events that are meant for other observers, or that a wrapper of `observe` translates. */
 function measure(fact: AnyFact | undefined) {
-  if (fact?.type === "answered") return { "answered requests": fact.id };
-  return fact?.type === "decided" ? { "highest slot": fact.slot } : undefined;
+  if (fact?.type === "answered" && typeof fact.id === "string") return { "answered requests": fact.id };
+  return fact?.type === "decided" && Number.isInteger(fact.slot) ? { "highest slot": fact.slot } : undefined;
 }
 
 const ON_IGNORED_STORAGE =
