@@ -2,6 +2,7 @@
  * Measures how far random runs get, with the `measure` functions of the observers. The counts are no part of the state,
  * where they would cost a search more states.
  */
+import { memoised } from "../../base/memo.ts";
 import type { Component, Update } from "../../define/system.ts";
 import type { Value } from "../../values/value.ts";
 import { Apply, type Step } from "../../walk/step.ts";
@@ -14,6 +15,9 @@ export class Meter {
   readonly furthest = new Map<string, number>();
   private readonly measures: readonly Component["measure"][];
   private readonly isIdle: boolean;
+  /** The latest list, and its strings by name. Searching the list itself would make a long run quadratic. */
+  private indexed: Counted;
+  private readonly members = new Map<string, Set<string>>();
 
   constructor(components: readonly Component[]) {
     this.measures = components.map(({ measure }) => measure);
@@ -45,14 +49,22 @@ export class Meter {
   }
 
   private including(earlier: Counted, name: string, member: string): Counted {
-    let count = 1;
-    for (let each = earlier; each !== undefined; each = each.earlier) {
-      if (each.name !== name) continue;
-      if (each.member === member) return earlier;
-      count++;
-    }
-    this.raise(name, count);
-    return { name, member, earlier };
+    if (earlier !== this.indexed) this.index(earlier);
+    const members = this.membersOf(name);
+    if (members.has(member)) return earlier;
+    this.raise(name, members.add(member).size);
+    this.indexed = { name, member, earlier };
+    return this.indexed;
+  }
+
+  private index(counted: Counted): void {
+    this.indexed = counted;
+    this.members.clear();
+    for (let each = counted; each !== undefined; each = each.earlier) this.membersOf(each.name).add(each.member);
+  }
+
+  private membersOf(name: string): Set<string> {
+    return memoised(this.members, name, () => new Set());
   }
 
   private raise(name: string, value: number): void {
