@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { cutText } from "../../src/report/text.ts";
 import { heuristicsWithout } from "../../src/simulate/heuristics.ts";
 import { ROUND, Runner } from "../../src/simulate/runner.ts";
+import { Random } from "../../src/walk/random.ts";
 import { modelOf } from "../model-of.ts";
 
 type Player = { count: number; hasQuit: boolean };
@@ -93,4 +94,21 @@ test("fault-free runs are rationed, whatever earlier rounds have memoised", () =
   });
   expect(first?.ratio).toBeLessThan(1);
   expect(second).toEqual(first);
+});
+
+test("schedules end a steady run sooner if its states are large, since all of them are stored", () => {
+  const node = defineNode<{ count: number; log: number[] }, never>({
+    name: "keeper",
+    initial: () => ({ count: 0, log: new Array<number>(30_000).fill(0) }),
+    on: {},
+    actions: { count: { run: (self) => void self.count++ } },
+  });
+  const system = actorSystem({ nodes: { keeper: [node] }, network: bag({ noop: "consume" }) });
+  const [byDefault, given] = [undefined, 1500].map((depth) => {
+    const runner = new Runner({ system, properties: [] }, { depth, audit: "none" });
+    runner.playFirstSteady(new Random(1));
+    return runner.schedule.steps.length;
+  });
+  expect(byDefault).toBeLessThan(1500);
+  expect(given).toBe(1500);
 });

@@ -119,15 +119,16 @@ export class Batches<State> {
   }
 
   /** Plays a steady run, and returns its length. */
-  playSteady(random: Random, { depth, recoversAt, repeated }: SteadyPlan): number {
+  playSteady(random: Random, { depth, mostWork = Number.POSITIVE_INFINITY, recoversAt, repeated }: SteadyPlan): number {
     const { run, continuations } = this;
     const ration = this.rations.steady;
     const workBefore = run.work + continuations.work;
+    const endOfWork = run.work + mostWork;
     let isStuck = false;
     const suspicion = this.suspicionAbout(() => {
       run.start(random, depth);
       const steady = new Steady(run as InPlaceRun<unknown>);
-      for (let steps = 1; !isStuck && steady.step(); steps++) {
+      for (let steps = 1; !isStuck && run.work < endOfWork && steady.step(); steps++) {
         ration.earn(1);
         if (steps === recoversAt && run.isOpen && random.oneIn(2)) isStuck = this.seemsStuckWithin(ration, random);
       }

@@ -11,12 +11,18 @@ const EARNING = { walk: 4, inPlace: 2 };
 const DEPTH = { first: 2000, most: 32_000 };
 /** A run that stands alone cannot learn its limit. That is doubled once in so many times, again and again. */
 const DOUBLED = 4;
+/**
+ * All states of such a run are stored, which takes quadratic memory if they grow. Counted work reflects their sizes, so
+ * the run ends after this many microseconds of it, unless a depth is given.
+ */
+const MOST_WORK_ALONE = 1_000_000;
 
 /** One run in so many is repeated on the walk, which adds witnesses and liveness. It stores every state. */
 const REPEATED = { oneIn: 16, first: 4, steps: 2000 };
 
 export interface SteadyPlan {
   readonly depth: number;
+  readonly mostWork?: number;
   /** The step after which to try a fault-free run, besides the last one. */
   readonly recoversAt?: number;
   /** So many of the first steps are repeated on the walk in any case. */
@@ -63,5 +69,5 @@ export class SteadyShare {
 export function planAlone(random: Random, given: number | undefined): SteadyPlan {
   let depth = given ?? DEPTH.first;
   while (given === undefined && depth < DEPTH.most && random.oneIn(DOUBLED)) depth *= 2;
-  return { depth, repeated: depth };
+  return { depth, repeated: depth, ...(given === undefined && { mostWork: MOST_WORK_ALONE }) };
 }
