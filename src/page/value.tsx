@@ -68,6 +68,7 @@ function Members({ values, kind, before, after }: Collection) {
   const parts = shown.map((item, at) => (
     <>
       {at > 0 && (kind === "record" ? " · " : ", ")}
+      {kind !== "record" && !isOpen && shown[at - 1] !== all[all.indexOf(item) - 1] && "…, "}
       <Member values={values} kind={kind} item={item} before={old.get(item.key)} isGone={!now.has(item.key)} />
     </>
   ));
