@@ -1,4 +1,4 @@
-/** What reports say about the random runs that take shortcuts: in-place runs, and trial steps. */
+/** What reports say about the random runs that take shortcuts: in-place runs, and probes. */
 
 import { count, plural } from "../base/numbers.ts";
 import { IN_PLACE } from "../simulate/strategies/strategies.ts";

@@ -1,6 +1,17 @@
 // Where the bounds leave room, some runs are long, and fault-free runs do not crowd them out.
 import fc from "fast-check";
-import { actorSystem, always, bag, defineNode, recovers, schedules, simulate, violation } from "synod";
+import {
+  actorSystem,
+  always,
+  bag,
+  defineModel,
+  defineNode,
+  integer,
+  recovers,
+  schedules,
+  simulate,
+  violation,
+} from "synod";
 import { expect, test } from "vitest";
 import { cutText } from "../../src/report/text.ts";
 import { heuristicsWithout } from "../../src/simulate/heuristics.ts";
@@ -44,15 +55,26 @@ test("the default depth does not hide a late violation", async () => {
   expect(failures).toMatchObject([{ strategy: "in-place", counterexample: { property: "low" } }]);
 });
 
+test("a draw of the opening gets steady runs too", async () => {
+  const model = defineModel({
+    name: "rally",
+    about: "two players",
+    parameters: { top: integer({ default: 1, about: "the last count" }) },
+    configurations: [{ name: "drawn", about: "", draw: { top: [5, 500] } }],
+    build: ({ top }) => ({ system: rally(top), properties: [below(500)] }),
+  });
+  expect((await simulate(model.configured("drawn"), { seed: 1, runs: 2 })).verdict).toBe("violated");
+});
+
 test("the limit on steady runs grows when it cuts one off", async () => {
-  const { inPlace } = await simulate(modelOf(rally(2100), below(9999)), { seed: 1, runs: 4 });
+  const { inPlace } = await simulate(modelOf(rally(2100), below(9999)), { seed: 1, runs: 16 });
   expect(inPlace?.steady).toMatchObject({ cut: 1, longest: 2100 });
 });
 
 test("a given depth cuts steady runs off, and the report says so", async () => {
   const result = await simulate(modelOf(rally(500), below(500)), { seed: 1, runs: 2, depth: 300 });
   expect(result.failures).toEqual([]);
-  expect(cutText(result)).toMatch(/, and (\d+) of \1 steady runs of up to 300 steps$/);
+  expect(cutText(result)).toMatch(/, and (\d+) of \1 steady runs? after up to 300 steps; unless a depth is set/);
 });
 
 test.each([

@@ -150,7 +150,7 @@ const LIMITS = {
     "maximum number of steps per run, apart from waiting for timers",
     "check simulate",
     COUNT,
-    "as declared, or 300",
+    "as declared, or 300, but far more for steady runs",
   ),
   maxStates: option("--max-states N", "maximum number of states, such as 5M", STATE_LIMITED, COUNT, STATES),
   maxDepth: option("--max-depth N", "maximum number of steps from an initial state", "check", COUNT),

@@ -73,10 +73,10 @@ function assembled(kind: Kind, keys: readonly Value[], items: Value[]): object {
 /** Returns the snapshot of a mutable copy of an object. Throws if it cannot be part of a state. */
 export function snapshotOfCopy(value: object): Snapshot {
   const kind = kindOf(value);
-  if (kind === RECORD) return imageOfFields({ ...value }, NOTHING);
-  if (kind === ARRAY) return imageOfItems([...(value as Value[])], NOTHING);
-  if (kind === MAP) return imageOfEntries(value as Map<Value, Value>, new Map(), NOTHING);
-  return imageOfMembers(value as Set<Value>, NOTHING);
+  if (kind === RECORD) return snapshotOfFields({ ...value }, NOTHING);
+  if (kind === ARRAY) return snapshotOfItems([...(value as Value[])], NOTHING);
+  if (kind === MAP) return snapshotOfEntries(value as Map<Value, Value>, new Map(), NOTHING);
+  return snapshotOfMembers(value as Set<Value>, NOTHING);
 }
 
 /**
@@ -89,9 +89,9 @@ export function refreshed(snapshot: Snapshot, reached?: ReadonlySet<unknown>): S
   if (!Object.isExtensible(live)) return snapshotOfCopy(live);
   if (kind === RECORD) return withRefreshedFields(snapshot, reached);
   if (isIntact(snapshot)) return snapshot;
-  if (kind === ARRAY) return imageOfItems(live as Value[], parts);
-  if (kind === MAP) return imageOfEntries(live as Map<Value, Value>, live as Map<Value, Value>, parts);
-  return imageOfMembers(live as Set<Value>, parts);
+  if (kind === ARRAY) return snapshotOfItems(live as Value[], parts);
+  if (kind === MAP) return snapshotOfEntries(live as Map<Value, Value>, live as Map<Value, Value>, parts);
+  return snapshotOfMembers(live as Set<Value>, parts);
 }
 
 /** Most objects keep the names of their fields, and then one pass both finds and records the changes. */
@@ -102,7 +102,7 @@ function withRefreshedFields(snapshot: Snapshot, reached: ReadonlySet<unknown> |
   let at = 0;
   for (const name in live) {
     const value = live[name];
-    if (at === keys.length || name !== keys[at] || value === undefined) return imageOfFields(live, changed ?? parts);
+    if (at === keys.length || name !== keys[at] || value === undefined) return snapshotOfFields(live, changed ?? parts);
     const isKept = value === parts[at] || (reached?.has(name) === false && value === liveOf(parts[at]));
     const part = isKept ? parts[at] : partFor(value, parts, at);
     if (part !== parts[at]) {
@@ -112,7 +112,7 @@ function withRefreshedFields(snapshot: Snapshot, reached: ReadonlySet<unknown> |
     }
     at++;
   }
-  if (at < keys.length) return imageOfFields(live, changed ?? parts);
+  if (at < keys.length) return snapshotOfFields(live, changed ?? parts);
   return changed === undefined ? snapshot : new Snapshot(RECORD, live, keys, changed);
 }
 
@@ -155,7 +155,7 @@ function partFor(value: Value, earlier: readonly Part[], at: number): Part {
   return isSnapshot(old) && old.live === value ? refreshed(old) : snapshotOfCopy(value);
 }
 
-function imageOfFields(live: Fields, earlier: readonly Part[]): Snapshot {
+function snapshotOfFields(live: Fields, earlier: readonly Part[]): Snapshot {
   const keys: string[] = [];
   const parts: Part[] = [];
   for (const name in live) {
@@ -173,7 +173,7 @@ function imageOfFields(live: Fields, earlier: readonly Part[]): Snapshot {
   return new Snapshot(RECORD, live, keys, parts);
 }
 
-function imageOfItems(live: Value[], earlier: readonly Part[]): Snapshot {
+function snapshotOfItems(live: Value[], earlier: readonly Part[]): Snapshot {
   const parts: Part[] = [];
   for (let at = 0; at < live.length; at++) {
     parts.push(partFor(live[at], earlier, at));
@@ -182,7 +182,7 @@ function imageOfItems(live: Value[], earlier: readonly Part[]): Snapshot {
   return new Snapshot(ARRAY, live, NOTHING, parts);
 }
 
-function imageOfEntries(source: Map<Value, Value>, live: Map<Value, Value>, earlier: readonly Part[]): Snapshot {
+function snapshotOfEntries(source: Map<Value, Value>, live: Map<Value, Value>, earlier: readonly Part[]): Snapshot {
   const keys: Value[] = [];
   const parts: Part[] = [];
   source.forEach((value, key) => {
@@ -194,7 +194,7 @@ function imageOfEntries(source: Map<Value, Value>, live: Map<Value, Value>, earl
   return new Snapshot(MAP, live, keys, parts);
 }
 
-function imageOfMembers(source: Set<Value>, earlier: readonly Part[]): Snapshot {
+function snapshotOfMembers(source: Set<Value>, earlier: readonly Part[]): Snapshot {
   const live = new Set();
   const parts: Part[] = [];
   for (const member of source) {

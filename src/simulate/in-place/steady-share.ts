@@ -9,13 +9,15 @@ const EARNING = { walk: 4, inPlace: 2 };
  * first run of an endless system take all the time.
  */
 const DEPTH = { first: 2000, most: 32_000 };
+/** A run that is cut off costs this many times as much, because the system may simply have no bounds. */
+const PRICE_IF_CUT = 4;
 /** A run that stands alone cannot learn its limit. That is doubled once in so many times, again and again. */
 const DOUBLED = 4;
 /**
  * All states of such a run are stored, which takes quadratic memory if they grow. Counted work reflects their sizes, so
  * the run ends after this many microseconds of it, unless a depth is given.
  */
-const MOST_WORK_ALONE = 1_000_000;
+const MOST_WORK_ALONE = 400_000;
 
 /** One run in so many is repeated on the walk, which adds witnesses and liveness. It stores every state. */
 const REPEATED = { oneIn: 16, first: 4, steps: 2000 };
@@ -33,6 +35,9 @@ export interface SteadyPlan {
 type Steps = Readonly<typeof EARNING>;
 
 const earnedBy = ({ walk, inPlace }: Steps) => EARNING.walk * walk + EARNING.inPlace * inPlace;
+
+/** A state may grow with every step, so the steps of a very long run cost more. */
+const priceOf = (length: number) => length * Math.max(1, length / DEPTH.first) ** 1.5;
 
 export class SteadyShare {
   private readonly mostDepth: number;
@@ -59,9 +64,11 @@ export class SteadyShare {
 
   /** Accounts for a run, given the steps before and after it. Its own steps earn nothing. */
   noteRun(length: number, before: Steps, after: Steps): void {
-    this.spent += 1 + length + earnedBy(after) - earnedBy(before);
+    const isCut = length >= this.depth;
+    const price = priceOf(length) * (isCut ? PRICE_IF_CUT : 1);
+    this.spent += 1 + price + earnedBy(after) - earnedBy(before);
     this.lastLength = length;
-    if (length >= this.depth) this.depth = Math.min(2 * this.depth, this.mostDepth);
+    if (isCut) this.depth = Math.min(2 * this.depth, this.mostDepth);
   }
 }
 

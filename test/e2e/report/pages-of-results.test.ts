@@ -28,7 +28,9 @@ test.each([
   expect(traces.length).toBeGreaterThan(0);
   for (const name of traces) {
     const path = join(out, "traces", name);
-    const { stdout } = await run(folder, ["explain", path, fixture(file), "--format", "html"]);
+    // Only the run that is reported is drawn, so the original's page is that of its shrunk run.
+    const shown = traces.find((each) => each === name.replace(".json", ".shrunk.json")) ?? name;
+    const { stdout } = await run(folder, ["explain", join(out, "traces", shown), fixture(file), "--format", "html"]);
     expect(drawnOn(readFileSync(join(folder, path.replace(".json", ".html")), "utf8"))).toEqual(drawnOn(stdout));
   }
 });
