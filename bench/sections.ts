@@ -88,7 +88,7 @@ const JOB: readonly Section[] = [
     about:
       "The job was designed with these model-labelled bugs (`test/edits/paxos-bugs.ts`). Each row has the\n" +
       "configuration or command that fails first, the steps of its shrunk trace, and the CPU time until the job ends.",
-    command: "node --import tsx bench/job/main.ts known --runs 3",
+    command: "node --import tsx bench/job/main.ts known --runs 1",
   },
   {
     title: "Bugs written blind",

@@ -8,10 +8,3 @@ export async function seedWhere(isSuitable: (seed: number) => boolean | Promise<
   for (const seed of seeds(most)) if (await isSuitable(seed)) return seed;
   throw new Error(`none of ${most} seeds meets the precondition`);
 }
-
-/** Whether most of `count` seeds pass. It stops as soon as they have. */
-export async function holdsForMostSeeds(count: number, passes: (seed: number) => Promise<boolean>): Promise<boolean> {
-  let passed = 0;
-  for (const seed of seeds(count)) if ((await passes(seed)) && ++passed > count / 2) return true;
-  return false;
-}

@@ -206,7 +206,7 @@ export async function selectionOf(folder: string, options: Options, purpose: Pur
 }
 
 /** Returns whether the options ask for a particular kind of search, which declared runs are not. */
-export const asksForSearch = ({ limits, external }: Options): boolean => (limits.engine ?? external) !== undefined;
+const asksForSearch = ({ limits, external }: Options): boolean => (limits.engine ?? external) !== undefined;
 
 /** A configuration whose draws are all pinned with `--set` is searched, unless an option is about its runs. */
 function runsOf(entry: Entry, { set, limits }: Options): number | undefined {

@@ -37,9 +37,11 @@ test("a client may submit from an action", async () => {
   expect(synod("check", "paxos/burst", "--strict")).toMatchObject({ status: 0 });
 });
 
-test("flexible quorums that intersect pass the check and the tests", async () => {
+test("flexible quorums that intersect pass the searches and the tests, but cannot survive an outage", async () => {
   const { synod, node } = await editedProject(withQuorums("promises: servers, votes: 1"));
-  expect(synod("check", "--strict")).toMatchObject({ status: 0 });
+  const { models, simulations } = JSON.parse(synod("check", "--strict", "--no-statistics", "--reporter=json").stdout);
+  expect(models).toMatchObject(new Array(6).fill({ verdict: "held" }));
+  expect(simulations).toMatchObject([{ failures: [{ property: "termination" }] }]);
   expect(node("vitest/vitest.mjs", "run")).toMatchObject({ status: 0 });
 });
 
