@@ -7,8 +7,8 @@ export const inPlaceFaults: readonly CaughtByTest[] = [
   {
     what: "in place, two fields of a state shared an array",
     file: "src/simulate/in-place/snapshot.ts",
-    right: "imageOfItems([...(value as Value[])], NOTHING)",
-    wrong: "imageOfItems(Object.isFrozen(value) ? [...value] : value, NOTHING)",
+    right: "snapshotOfItems([...(value as Value[])], NOTHING)",
+    wrong: "snapshotOfItems(Object.isFrozen(value) ? [...value] : value, NOTHING)",
     test,
     name: "every step agrees with the walk",
   },
