@@ -57,7 +57,7 @@ async function outcomeOf({ changes }: Bug, seed: number, folder: string): Promis
   for await (const { name, cost, printed, end } of stepsOfJob(await projectWith(changes, folder), seed)) {
     seconds += cost.cpu;
     const [, property = `exit code ${end}`, finder = name, steps = ""] =
-      /✗ (\S+)\s+(\S+)\s+violated\s\D*(\d+)/.exec(printed) ?? [];
+      /✗ (\S+)\s+(paxos\S*)\s+violated\s\D*(\d+)/.exec(printed) ?? [];
     if (end !== 0) return [finder, property, steps, `${digits(seconds)} s`];
   }
   return ["missed", "", "", `${digits(seconds)} s`];
