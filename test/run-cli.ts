@@ -1,6 +1,6 @@
 // Runs the CLI inside the test process, in a given directory.
 import type { Readable } from "node:stream";
-import { main } from "../src/commands/main.ts";
+import { main } from "../src/commands/entry/main.ts";
 
 export interface Ran {
   readonly code: number;

@@ -8,10 +8,10 @@ import { SynodError } from "../errors.ts";
 import { costPage, sheetText } from "../report/costs.ts";
 import { documentText } from "../report/json.ts";
 import { writeWhole } from "../trace/trace-file.ts";
-import { awaitSignal, EXIT, exitBy } from "./cli/exit.ts";
-import type { Options } from "./cli/options.ts";
-import { layoutOf, type Terminal } from "./cli/terminal.ts";
-import { build, type Entry, entriesFor, modelsIn } from "./loading/selection.ts";
+import { awaitSignal, EXIT, exitBy } from "./shared/cli/exit.ts";
+import type { Options } from "./shared/cli/options.ts";
+import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
+import { build, type Entry, entriesFor, modelsIn } from "./shared/loading/selection.ts";
 
 const PAGE = "costs.md";
 

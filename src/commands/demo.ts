@@ -1,8 +1,8 @@
 /** `synod demo`: checks a protocol with a seeded bug, prints the shortest counterexample and writes its HTML page. */
 import { shippedFile } from "../base/site.ts";
 import { checkCommand } from "./check/check.ts";
-import type { Options } from "./cli/options.ts";
-import type { Terminal } from "./cli/terminal.ts";
+import type { Options } from "./shared/cli/options.ts";
+import type { Terminal } from "./shared/cli/terminal.ts";
 
 const BEFORE = `In Raft, each server votes at most once per term. In this variant, a server
 forgets its vote when it crashes. Synod explores every interleaving of messages,

@@ -17,10 +17,10 @@ import { replayLine } from "../report/trace/trace-of.ts";
 import { ModelError, reevaluate } from "../trace/exception.ts";
 import { retimedText } from "../trace/replay.ts";
 import { withoutExceptions } from "../trace/throwing.ts";
-import { EXIT } from "./cli/exit.ts";
-import type { Options } from "./cli/options.ts";
-import { exceptionTrace, layoutOf, type Terminal } from "./cli/terminal.ts";
 import { compared, type NamedTrace, replayedFrom, showIfUndecided, traceNamed } from "./replay.ts";
+import { EXIT } from "./shared/cli/exit.ts";
+import type { Options } from "./shared/cli/options.ts";
+import { exceptionTrace, layoutOf, type Terminal } from "./shared/cli/terminal.ts";
 
 const FORMATS = ["text", "html", "mermaid", "shiviz", "itf"] as const;
 type Format = (typeof FORMATS)[number];

@@ -1,10 +1,10 @@
 /** `synod list`: prints an overview of all models, or the details of the named ones. */
 import { documentText } from "../report/json.ts";
 import { modelData, modelText, overviewText } from "../report/models.ts";
-import { EXIT } from "./cli/exit.ts";
-import type { Options } from "./cli/options.ts";
-import { layoutOf, type Terminal } from "./cli/terminal.ts";
-import { entriesFor, modelsIn } from "./loading/selection.ts";
+import { EXIT } from "./shared/cli/exit.ts";
+import type { Options } from "./shared/cli/options.ts";
+import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
+import { entriesFor, modelsIn } from "./shared/loading/selection.ts";
 
 export async function listCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, stdout } = terminal;

@@ -8,11 +8,11 @@ import { readShard, type ShardOutcome, thrownFrom } from "../report/shard.ts";
 import { merged, withSavedRuns } from "../simulate/results/conclusion.ts";
 import type { SimulationResult } from "../simulate/results/result.ts";
 import type { Retried } from "../trace/saved.ts";
-import type { Options } from "./cli/options.ts";
-import type { Terminal } from "./cli/terminal.ts";
-import type { Chosen } from "./loading/selection.ts";
-import { runSession } from "./session/session.ts";
-import { missingAmong, requireRelated, requireSameModel, requireWhole, type ShardOf } from "./session/shards.ts";
+import type { Options } from "./shared/cli/options.ts";
+import type { Terminal } from "./shared/cli/terminal.ts";
+import type { Chosen } from "./shared/loading/selection.ts";
+import { runSession } from "./shared/session/session.ts";
+import { missingAmong, requireRelated, requireSameModel, requireWhole, type ShardOf } from "./shared/session/shards.ts";
 
 export async function mergeCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder } = terminal;

@@ -19,14 +19,14 @@ import { nearLine } from "../report/trace/trace-of.ts";
 import { type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
 import { isDeparture, KEPT } from "../trace/saved.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
-import { EXIT } from "./cli/exit.ts";
-import type { Options } from "./cli/options.ts";
-import { layoutOf, type Terminal } from "./cli/terminal.ts";
-import { additionsIn, withAdditions } from "./loading/additions.ts";
-import { loadModels, modelNamed } from "./loading/models.ts";
-import { recheckLine } from "./loading/recheck.ts";
-import { requireModelOf, settingsText } from "./loading/selection.ts";
-import { Comparison } from "./revision/comparison.ts";
+import { EXIT } from "./shared/cli/exit.ts";
+import type { Options } from "./shared/cli/options.ts";
+import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
+import { additionsIn, withAdditions } from "./shared/loading/additions.ts";
+import { loadModels, modelNamed } from "./shared/loading/models.ts";
+import { recheckLine } from "./shared/loading/recheck.ts";
+import { requireModelOf, settingsText } from "./shared/loading/selection.ts";
+import { Comparison } from "./shared/revision/comparison.ts";
 
 export async function replayCommand(terminal: Terminal, options: Options): Promise<number> {
   const named = await traceNamed("replay", terminal.folder, options);

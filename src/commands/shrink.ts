@@ -23,13 +23,13 @@ import { reevaluate } from "../trace/exception.ts";
 import { textOfEvents } from "../trace/retrace.ts";
 import { type Trace, writeTrace } from "../trace/trace-file.ts";
 import { sameValue } from "../values/value.ts";
-import { awaitSignal, EXIT, exitBy } from "./cli/exit.ts";
-import type { Options } from "./cli/options.ts";
-import { layoutOf, type Terminal } from "./cli/terminal.ts";
-import { drawingOfTrace } from "./loading/drawn-traces.ts";
 import { compared, type NamedTrace, traceNamed } from "./replay.ts";
-import { hasBetterTrace } from "./session/better-trace.ts";
-import { pictureOfTrace, savePage } from "./session/traces.ts";
+import { awaitSignal, EXIT, exitBy } from "./shared/cli/exit.ts";
+import type { Options } from "./shared/cli/options.ts";
+import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
+import { drawingOfTrace } from "./shared/loading/drawn-traces.ts";
+import { hasBetterTrace } from "./shared/session/better-trace.ts";
+import { pictureOfTrace, savePage } from "./shared/session/traces.ts";
 
 export async function shrinkCommand(terminal: Terminal, options: Options): Promise<number> {
   const { folder, signal, stdout, stderr } = terminal;

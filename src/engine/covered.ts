@@ -7,7 +7,7 @@ import { memoised } from "../base/memo.ts";
 import { roleOf } from "../define/event.ts";
 import type { Effect, System } from "../define/system.ts";
 import type { Domain } from "./interner.ts";
-import { phaseIn, phaseName, sortOf } from "./traits.ts";
+import { eventTypeOf, phaseIn, phaseName } from "./traits.ts";
 
 export interface CoveredStep {
   /** The kind of step, such as `prepare` or `timeout election`. */
@@ -56,7 +56,7 @@ export class Covered {
       if (action === null) continue;
       this.actions.add(action);
       if (event.kind === "action" || !OF_NODES.includes(event.kind)) continue;
-      memoised(this.seen, this.phaseOf(event.node, ids), () => new Set()).add(sortOf(event));
+      memoised(this.seen, this.phaseOf(event.node, ids), () => new Set()).add(eventTypeOf(event));
     }
   }
 

@@ -4,7 +4,7 @@
  */
 import { memoised } from "../base/memo.ts";
 import type { Event } from "../define/event.ts";
-import { sortOf } from "../engine/traits.ts";
+import { eventTypeOf } from "../engine/traits.ts";
 import type { CausedStep, Run, Runs } from "./runs.ts";
 import type { Work } from "./shorter-run.ts";
 import { kindOf } from "./similarity.ts";
@@ -60,7 +60,7 @@ function* unheard(steps: Group): Generator<Group> {
 }
 
 /** Returns the events of each type, or those of each type on each link, starting with the largest group. */
-const types = (steps: Group) => groupsBy(sortOf, steps);
+const types = (steps: Group) => groupsBy(eventTypeOf, steps);
 const links = (steps: Group) => groupsBy(kindOf, steps);
 
 function groupsBy(keyOf: (event: Event) => string, steps: Group): Group[] {

@@ -5,7 +5,7 @@ import { type Address, type Event, type Message, roleOf, withoutAlternative } fr
 import type { Fairness } from "../define/liveness.ts";
 import type { Envelope } from "../define/network.ts";
 import type { System } from "../define/system.ts";
-import { sortOf } from "../engine/traits.ts";
+import { eventTypeOf } from "../engine/traits.ts";
 import { canonicalText, transientText } from "../values/value.ts";
 import type { InternedValue } from "./interned-value.ts";
 import type { ValueInterner } from "./value-interner.ts";
@@ -51,7 +51,7 @@ export class InternedEvent {
     this.hash = interned.hash;
     this.actor = moves.numberOf(actorOf(event));
     this.sender = event.kind === "deliver" ? moves.numberOf(event.from) : -1;
-    this.eventType = sortOf(event);
+    this.eventType = eventTypeOf(event);
     this.typeHash = combined(hashOfText(this.eventType), event.kind === "action" ? 0 : (moves.roles[this.actor] ?? 0));
     this.isSpontaneous = event.kind !== "deliver" && event.kind !== "action";
     this.isOfNetwork = event.kind === "partition" || event.kind === "heal";

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
 import { raft } from "../../models/raft/index.ts";
-import { phaseIn, phaseName, sortOf } from "../../src/engine/traits.ts";
+import { eventTypeOf, phaseIn, phaseName } from "../../src/engine/traits.ts";
 import { enabledIn, roleOf, type Value } from "../steps.ts";
 
 function seenByLooking({ system }: Checkable): string[] {
@@ -20,7 +20,7 @@ function seenByLooking({ system }: Checkable): string[] {
     for (const { event, action } of groups.flatMap(({ reads, expand }) => expand(reads.map((at) => values[at])))) {
       if (action === null || event.kind === "action" || event.kind === "lose" || event.kind === "duplicate") continue;
       const local: Value = values[components.findIndex(({ name }) => name === event.node)];
-      seen.add(`${phaseName(roleOf(event.node), phaseIn(local))}: ${sortOf(event)}`);
+      seen.add(`${phaseName(roleOf(event.node), phaseIn(local))}: ${eventTypeOf(event)}`);
     }
   }
   return [...seen].sort();

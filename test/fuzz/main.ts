@@ -1,7 +1,7 @@
 /** Runs the differential tests on new cases. */
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
-import { COUNT, TIME } from "../../src/commands/cli/quantity.ts";
+import { COUNT, TIME } from "../../src/commands/shared/cli/quantity.ts";
 import { reasonOf } from "../../src/errors.ts";
 import { CASES } from "../differential/fixed-cases.ts";
 import { comparisonOf, kinds } from "../differential/kinds.ts";

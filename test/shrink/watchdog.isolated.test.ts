@@ -1,7 +1,7 @@
 // Synod's own work on a long run is synchronous. Without heartbeats, the watchdog would take it for an endless loop.
 import { afterEach, expect, test, vi } from "vitest";
 import { newMemory } from "../../src/base/running.ts";
-import { watchdogFor } from "../../src/commands/threads/watchdog.ts";
+import { watchdogFor } from "../../src/commands/shared/threads/watchdog.ts";
 import { shrinkWith } from "../../src/shrink/shrink.ts";
 import { blinking, runOf } from "./blinking.ts";
 

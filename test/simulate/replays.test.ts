@@ -1,7 +1,7 @@
 // An audited replay is the slowest way to execute a run, so a failure gets exactly one on its way to the report.
 import { always, simulate, violation } from "synod";
 import { expect, test } from "vitest";
-import { pictureOfTrace } from "../../src/commands/session/traces.ts";
+import { pictureOfTrace } from "../../src/commands/shared/session/traces.ts";
 import { traceOf } from "../../src/report/trace/trace-of.ts";
 import { replay } from "../../src/trace/replay.ts";
 import { blinking, runOf } from "../shrink/blinking.ts";

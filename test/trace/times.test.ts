@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { beforeAll, describe, expect, test } from "vitest";
-import { StatusLine } from "../../src/commands/cli/status-line.ts";
+import { StatusLine } from "../../src/commands/shared/cli/status-line.ts";
 import { temporaryFolder } from "../folder.ts";
 import { run } from "../run-cli.ts";
 

@@ -4,15 +4,15 @@ import { warning } from "../../base/warning.ts";
 import { requireNoWarnings } from "../../define/accepted-warnings.ts";
 import { SynodError } from "../../errors.ts";
 import type { SavedFailure } from "../../trace/saved.ts";
-import type { Options } from "../cli/options.ts";
-import { isContinued, type Terminal } from "../cli/terminal.ts";
-import { hasRuns, selectionOf } from "../loading/selection.ts";
-import { type OnChosen, watchingFiles } from "../loading/watched.ts";
-import type { Previews } from "../session/previews.ts";
-import { tuneForRandomRuns } from "../session/runs.ts";
-import { replaysFor } from "../session/saved-failures.ts";
-import { runSession } from "../session/session.ts";
-import { shareOf, weightsIn } from "../session/shards.ts";
+import type { Options } from "../shared/cli/options.ts";
+import { isContinued, type Terminal } from "../shared/cli/terminal.ts";
+import { hasRuns, selectionOf } from "../shared/loading/selection.ts";
+import { type OnChosen, watchingFiles } from "../shared/loading/watched.ts";
+import type { Previews } from "../shared/session/previews.ts";
+import { tuneForRandomRuns } from "../shared/session/runs.ts";
+import { replaysFor } from "../shared/session/saved-failures.ts";
+import { runSession } from "../shared/session/session.ts";
+import { shareOf, weightsIn } from "../shared/session/shards.ts";
 import { CheckSource } from "./source.ts";
 
 export function checkCommand(terminal: Terminal, options: Options): Promise<number> {

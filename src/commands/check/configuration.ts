@@ -10,15 +10,15 @@ import { SEED } from "../../check/random-runs.ts";
 import type { Answer } from "../../report/run.ts";
 import { OPENING, ROUND } from "../../simulate/runner.ts";
 import type { WorkerOptions } from "../../threads/worker-options.ts";
-import type { Options } from "../cli/options.ts";
-import type { OnProgress } from "../cli/status-line.ts";
-import type { Chosen } from "../loading/selection.ts";
-import { requestedScope, withoutSavedFailure, withSurroundings } from "../session/near.ts";
-import { isPreviewed } from "../session/previews.ts";
-import { needsStatistics } from "../session/reporters.ts";
-import { type Request, simulateOne } from "../session/runs.ts";
-import { replayed, retriedFor } from "../session/saved-failures.ts";
-import { savedOf } from "../session/traces.ts";
+import type { Options } from "../shared/cli/options.ts";
+import type { Chosen } from "../shared/loading/selection.ts";
+import { requestedScope, withoutSavedFailure, withSurroundings } from "../shared/session/near.ts";
+import { isPreviewed } from "../shared/session/previews.ts";
+import { needsStatistics } from "../shared/session/reporters.ts";
+import { type Request, simulateOne } from "../shared/session/runs.ts";
+import { replayed, retriedFor } from "../shared/session/saved-failures.ts";
+import { savedOf } from "../shared/session/traces.ts";
+import type { OnProgress } from "../shared/threads/progress.ts";
 
 export interface CheckRequest extends Request {
   /** The paths of the saved failures that have results of their own. */

@@ -7,14 +7,14 @@ import { SECOND } from "../../engine/costs.ts";
 import { accountOf } from "../../report/account.ts";
 import { type Answer, type ShownResult, statusOf } from "../../report/run.ts";
 import { baseOf } from "../../trace/saved.ts";
-import type { OnProgress } from "../cli/status-line.ts";
-import type { Terminal } from "../cli/terminal.ts";
-import { type Chosen, hasRuns } from "../loading/selection.ts";
-import type { Previews } from "../session/previews.ts";
-import { workersFor } from "../session/runs.ts";
-import type { Source } from "../session/session.ts";
-import { type ShrinkHooks, shrunkFailures } from "../session/shrink-failures.ts";
-import { sideBySide } from "../threads/side-by-side.ts";
+import type { Terminal } from "../shared/cli/terminal.ts";
+import { type Chosen, hasRuns } from "../shared/loading/selection.ts";
+import type { Previews } from "../shared/session/previews.ts";
+import { workersFor } from "../shared/session/runs.ts";
+import type { Source } from "../shared/session/session.ts";
+import { type ShrinkHooks, shrunkFailures } from "../shared/session/shrink-failures.ts";
+import { inParallel } from "../shared/threads/parallel.ts";
+import type { OnProgress } from "../shared/threads/progress.ts";
 import { type CheckRequest, checkBriefly, checkOne, type Hooks } from "./configuration.ts";
 
 /** What a worker thread needs in order to select the same configurations. */
@@ -33,7 +33,7 @@ export class CheckSource implements Source {
   private readonly previews: Previews;
   /** The configurations that the threads share. It no longer changes once they have started. */
   private open: readonly Chosen[];
-  private threads: ReturnType<typeof sideBySide<Answer>> | undefined;
+  private threads: ReturnType<typeof inParallel<Answer>> | undefined;
   /** The failures so far, including those that workers have found ahead of their turn. */
   private readonly failures = new Map<Chosen, Answer>();
   private readonly bail = new AbortController();
@@ -101,7 +101,7 @@ export class CheckSource implements Source {
     const { workers, limits } = request.options;
     const data: CheckInput = { ...request, names: open.map(({ name, file }) => ({ name, file })) };
     // The memory limit applies to the whole process, so concurrent searches would affect each other's results.
-    return sideBySide<Answer>(this.signal, limits.maxMemory === undefined ? workers : 1, {
+    return inParallel<Answer>(this.signal, limits.maxMemory === undefined ? workers : 1, {
       pieces: open.length,
       data,
       isFirstLong: open.some(hasRuns),

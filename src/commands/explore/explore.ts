@@ -11,14 +11,14 @@ import { requireFixed, setToIn } from "../../define/instances.ts";
 import { limitsFrom } from "../../engine/limits.ts";
 import { SynodError } from "../../errors.ts";
 import { briefSettings } from "../../report/parts/trace-text.ts";
-import { EXIT, exitBy } from "../cli/exit.ts";
-import type { Options } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
-import { type Chosen, choose } from "../loading/selection.ts";
 import { traceNamed } from "../replay.ts";
+import { EXIT, exitBy } from "../shared/cli/exit.ts";
+import type { Options } from "../shared/cli/options.ts";
+import type { Terminal } from "../shared/cli/terminal.ts";
+import { type Chosen, choose } from "../shared/loading/selection.ts";
 import { Explorer } from "./explorer.ts";
+import { exploreInTerminal } from "./repl.ts";
 import { serve } from "./serve.ts";
-import { exploreInTerminal } from "./talk.ts";
 
 /** The default limits of the lookahead search. They leave enough memory for a browser. */
 const SEARCH = { maxStates: 3_000_000, time: 120 };

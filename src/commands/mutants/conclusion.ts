@@ -20,11 +20,11 @@ import { TOOL } from "../../report/run.ts";
 import { type MutantsShardFile, mutantsShardText, shardFileName } from "../../report/shard.ts";
 import type { Shard } from "../../simulate/results/result.ts";
 import { sha256 } from "../../trace/encoding.ts";
-import { EXIT, exitBy } from "../cli/exit.ts";
-import type { Options } from "../cli/options.ts";
-import { layoutOf, type Terminal } from "../cli/terminal.ts";
-import { requireKnown, writeReport } from "../session/reporters.ts";
-import type { ShardOf } from "../session/shards.ts";
+import { EXIT, exitBy } from "../shared/cli/exit.ts";
+import type { Options } from "../shared/cli/options.ts";
+import { layoutOf, type Terminal } from "../shared/cli/terminal.ts";
+import { requireKnown, writeReport } from "../shared/session/reporters.ts";
+import type { ShardOf } from "../shared/session/shards.ts";
 import { rowPrinter } from "./seeded.ts";
 
 /** A partial table of seeded bugs has a file of its own, so that it does not replace the full one. */

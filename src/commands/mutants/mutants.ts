@@ -1,10 +1,10 @@
 /** `synod mutants`: tests a model's check against its seeded bugs, and against changes to its source. */
 import { SynodError } from "../../errors.ts";
 import type { MutantsRun } from "../../report/mutants/run.ts";
-import type { Options } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
-import { usesBundledModels } from "../loading/manifest.ts";
-import { type Entry, entriesFor } from "../loading/selection.ts";
+import type { Options } from "../shared/cli/options.ts";
+import type { Terminal } from "../shared/cli/terminal.ts";
+import { usesBundledModels } from "../shared/loading/manifest.ts";
+import { type Entry, entriesFor } from "../shared/loading/selection.ts";
 import { conclude, indicesOfShard, printSeededEnding, removeStaleReports } from "./conclusion.ts";
 import { checkSeeded, mutantsFor } from "./seeded.ts";
 

@@ -5,7 +5,7 @@ import { printable } from "../../base/printable.ts";
 import { isOpen, type MutantResult, type Mutation } from "../../mutants/result.ts";
 import { changeOf, nameOf } from "../../report/mutants/findings.ts";
 import { fitted } from "../../report/parts/layout.ts";
-import type { StatusLine } from "../cli/status-line.ts";
+import type { StatusLine } from "../shared/cli/status-line.ts";
 
 /** A run that is expected to take fewer seconds prints only its report. */
 const LONG = 10;

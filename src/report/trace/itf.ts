@@ -5,7 +5,7 @@
  */
 import type { Event } from "../../define/event.ts";
 import type { System } from "../../define/system.ts";
-import { sortOf } from "../../engine/traits.ts";
+import { eventTypeOf } from "../../engine/traits.ts";
 import { distinctNames } from "../../trace/describe.ts";
 import type { Replay } from "../../trace/replay.ts";
 import { definedKeys, type Value } from "../../values/value.ts";
@@ -46,7 +46,7 @@ export function itfOf({ model, description, components, states, steps, loop }: N
 function labels(event: Event | undefined, picks: readonly string[]): object {
   const fields = (event ?? {}) as Readonly<Record<string, Value>>;
   return {
-    [ACTION]: event === undefined ? "init" : event.kind === "timeout" ? event.timer : sortOf(event),
+    [ACTION]: event === undefined ? "init" : event.kind === "timeout" ? event.timer : eventTypeOf(event),
     [PICKS]: Object.fromEntries(picks.map((name) => [name, option(fields[name])])),
   };
 }

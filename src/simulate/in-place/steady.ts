@@ -4,13 +4,13 @@
  */
 import { sum } from "../../base/numbers.ts";
 import { type Event, roleOf } from "../../define/event.ts";
-import { sortOf } from "../../engine/traits.ts";
+import { eventTypeOf } from "../../engine/traits.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Packet } from "./packets.ts";
 import { groupedBy } from "./quorum.ts";
 import type { InPlaceRun, OwnEvent } from "./run.ts";
 
-/** Each run draws one rate for each sort of event. A link that is not slow delivers at the rate 1. */
+/** Each run draws one rate for each type of event. A link that is not slow delivers at the rate 1. */
 const RATES: Partial<Record<Event["kind"], readonly number[]>> = {
   timeout: [0.001, 0.003, 0.015, 0.06],
   act: [0.02, 0.1, 0.4],
@@ -42,7 +42,7 @@ const SMOOTH: ReturnType<typeof drawSettings> = { slow: 1, unrest: 0.001, change
 export class Steady {
   private readonly run: InPlaceRun<unknown>;
   private readonly settings: typeof SMOOTH;
-  private readonly sorts: readonly (readonly OwnEvent[])[];
+  private readonly eventTypes: readonly (readonly OwnEvent[])[];
   private readonly rates: number[];
   private readonly ownRate: number;
   /** By sender and then receiver. */
@@ -54,10 +54,13 @@ export class Steady {
     const { random, addresses } = run;
     this.run = run;
     this.settings = conditions === "smooth" ? SMOOTH : drawSettings(random);
-    this.sorts = groupedBy(run.ownEvents, ({ actor, event }) => `${roleOf(addresses[actor]!)} ${sortOf(event)}`);
-    this.rates = this.sorts.map((sort) => {
-      const { kind } = sort[0]!.event;
-      return sort.length * random.pick(RATES[kind] ?? FAULT_RATES) * (kind === "act" ? 1 : this.settings.unrest);
+    this.eventTypes = groupedBy(
+      run.ownEvents,
+      ({ actor, event }) => `${roleOf(addresses[actor]!)} ${eventTypeOf(event)}`,
+    );
+    this.rates = this.eventTypes.map((eventType) => {
+      const { kind } = eventType[0]!.event;
+      return eventType.length * random.pick(RATES[kind] ?? FAULT_RATES) * (kind === "act" ? 1 : this.settings.unrest);
     });
     this.ownRate = sum(this.rates);
     this.links = addresses.flatMap(() => addresses.map(() => ({ queue: [], rate: 1 })));
@@ -88,7 +91,7 @@ export class Steady {
   }
 
   private attempt(): boolean {
-    const { run, links, ignored, sorts } = this;
+    const { run, links, ignored, eventTypes } = this;
     const { random } = run;
     let total = this.ownRate;
     for (const { queue, rate } of links) if (queue.length > 0) total += rate;
@@ -98,7 +101,7 @@ export class Steady {
       if (rest < 0) return this.serve(queue);
     }
     if (ignored.length > 0 && random.oneIn(ONE_IN.retry)) return this.retry(this.recentIn(ignored));
-    return sorts.length > 0 && run.fire(random.pick(sorts[random.weighted(this.rates)]!));
+    return eventTypes.length > 0 && run.fire(random.pick(eventTypes[random.weighted(this.rates)]!));
   }
 
   /** Tries to deliver or lose a message of a link. */
@@ -140,15 +143,16 @@ export class Steady {
 
   /** Low rates must not end a run that could go on. */
   private tryEverything(): boolean {
-    const { run, sorts } = this;
+    const { run, eventTypes } = this;
     this.drawSlowLinks();
     for (const { queue } of this.links)
       for (let left = queue.length; left > 0; left--) if (this.serve(queue)) return true;
     const rates = [...this.rates];
-    for (let left = sorts.length; left > 0; left--) {
-      const sort = run.random.weighted(rates);
-      rates[sort] = 0;
-      for (const events = [...sorts[sort]!]; events.length > 0; ) if (run.fire(run.random.remove(events))) return true;
+    for (let left = eventTypes.length; left > 0; left--) {
+      const eventType = run.random.weighted(rates);
+      rates[eventType] = 0;
+      for (const events = [...eventTypes[eventType]!]; events.length > 0; )
+        if (run.fire(run.random.remove(events))) return true;
     }
     for (let at = this.ignored.length - 1; at >= 0; at--) if (this.retry(at)) return true;
     return false;

@@ -3,7 +3,7 @@
  * As in swarm testing, each run draws its own probabilities, since no one setting suits all bugs.
  */
 import { roleOf } from "../../define/event.ts";
-import { sortOf } from "../../engine/traits.ts";
+import { eventTypeOf } from "../../engine/traits.ts";
 import type { Random } from "../../walk/random.ts";
 import type { DeliveryPolicy } from "./delivery-policy.ts";
 import type { Packet } from "./packets.ts";
@@ -41,7 +41,7 @@ export class InPlaceWaves {
     this.quorum = new Quorum(run.addresses);
     this.eventTypes = groupedBy(
       run.ownEvents,
-      ({ actor, event }) => `${roleOf(run.addresses[actor]!)} ${sortOf(event)}`,
+      ({ actor, event }) => `${roleOf(run.addresses[actor]!)} ${eventTypeOf(event)}`,
     );
   }
 

@@ -7,7 +7,7 @@ import { check } from "synod";
 import "synod/vitest";
 import { beforeAll, describe, expect, test } from "vitest";
 import schema from "../../../schemas/report.schema.json" with { type: "json" };
-import { COMMAND_NAMES, optionsOf } from "../../../src/commands/cli/options.ts";
+import { COMMAND_NAMES, optionsOf } from "../../../src/commands/shared/cli/options.ts";
 import * as matchers from "../../../src/testing/matchers.ts";
 import { retries } from "../../fixtures/half-fix.ts";
 import { temporaryFolder } from "../../folder.ts";

@@ -1,8 +1,8 @@
 // The help groups the commands, and its examples work.
 import { describe, expect, test } from "vitest";
-import { COMMAND_NAMES, readOptions } from "../../../src/commands/cli/options.ts";
 import { helpFor } from "../../../src/commands/commands.ts";
-import { build, entriesFor } from "../../../src/commands/loading/selection.ts";
+import { COMMAND_NAMES, readOptions } from "../../../src/commands/shared/cli/options.ts";
+import { build, entriesFor } from "../../../src/commands/shared/loading/selection.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
 

@@ -1,6 +1,6 @@
 // Parsing numbers as users type them. Input is either parsed as intended or rejected with a hint.
 import { expect, test } from "vitest";
-import { COUNT, MEMORY, TIME } from "../../../src/commands/cli/quantity.ts";
+import { COUNT, MEMORY, TIME } from "../../../src/commands/shared/cli/quantity.ts";
 
 const typed: readonly (readonly [text: string, read: typeof COUNT, value: number])[] = [
   ["5000", COUNT, 5000],

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { shareOf } from "../../../src/commands/session/shards.ts";
+import { shareOf } from "../../../src/commands/shared/session/shards.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { type Ran, run } from "../../run-cli.ts";
 import { settled } from "../../settled.ts";

@@ -1,11 +1,11 @@
 // Terminal-dependent output: colours, and progress as either a line that is redrawn or periodic lines in a log.
 import { actorSystem, bag, defineNode, type Faults } from "synod";
 import { expect, test } from "vitest";
-import { COMMAND_NAMES, readOptions } from "../../../src/commands/cli/options.ts";
-import { StatusLine } from "../../../src/commands/cli/status-line.ts";
-import { layoutOf, type Terminal } from "../../../src/commands/cli/terminal.ts";
 import { helpFor } from "../../../src/commands/commands.ts";
-import { printerFor } from "../../../src/commands/session/output.ts";
+import { COMMAND_NAMES, readOptions } from "../../../src/commands/shared/cli/options.ts";
+import { StatusLine } from "../../../src/commands/shared/cli/status-line.ts";
+import { layoutOf, type Terminal } from "../../../src/commands/shared/cli/terminal.ts";
+import { printerFor } from "../../../src/commands/shared/session/output.ts";
 import { columnsOf } from "../../../src/report/parts/layout.ts";
 
 type Env = Readonly<Record<string, string>>;

@@ -1,8 +1,8 @@
 // The reference pages have an entry for every command, exit code, error code, runtime export and deprecated export.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { EXIT } from "../../../src/commands/cli/exit.ts";
-import { COMMAND_NAMES } from "../../../src/commands/cli/options.ts";
+import { EXIT } from "../../../src/commands/shared/cli/exit.ts";
+import { COMMAND_NAMES } from "../../../src/commands/shared/cli/options.ts";
 import { entryPoints, exportsOf } from "../exports/entry-points.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");

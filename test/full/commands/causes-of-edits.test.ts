@@ -3,8 +3,8 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { partsOf } from "../../../src/commands/cli/model-argument.ts";
-import { loadModels } from "../../../src/commands/loading/models.ts";
+import { partsOf } from "../../../src/commands/shared/cli/model-argument.ts";
+import { loadModels } from "../../../src/commands/shared/loading/models.ts";
 import type { Model } from "../../../src/define/model.ts";
 import { stepsWith, type Values } from "../../../src/trace/interpret.ts";
 import { replay } from "../../../src/trace/replay.ts";

@@ -1,0 +1,47 @@
+#!/usr/bin/env node
+/**
+ * The `synod` executable. The command runs in a worker thread so that the main thread can handle signals while model
+ * code is running.
+ */
+import { setTimeout } from "node:timers";
+import { type EndingSignal, EXIT } from "../shared/cli/exit.ts";
+import { startCommand } from "./supervisor.ts";
+
+/**
+ * The milliseconds after which the V8 flags below are worth setting, even though they invalidate Node's code cache.
+ * They count from when the command's thread is ready, so that the loader thread starts with that cache on any machine.
+ */
+const LONG = 400;
+
+function tuneForLongCommand(): void {
+  const { setFlagsFromString } = process.getBuiltinModule("node:v8");
+  // Objects allocated by a search are either very short-lived or permanent. A fixed-size nursery collects them just as
+  // fast and saves tens of megabytes.
+  setFlagsFromString("--semi-space-growth-factor=1");
+  // Parallel scavenger threads wait for each other, which wastes CPU time that the check's other threads could use.
+  setFlagsFromString("--no-parallel-scavenge");
+  // In a search that lasts a few seconds, the optimising compiler accounts for a quarter of the CPU time. Halving the
+  // inlining budget reduces that without slowing down the generated code.
+  setFlagsFromString("--max-inlined-bytecode-size-cumulative=500");
+}
+
+/** Exits with the error code. Node's default exit codes would be mistaken for "held" or "violated". */
+function giveUp({ message }: Error): never {
+  process.stderr.write(`error SYN036: synod cannot continue: ${message}\n`);
+  process.exit(EXIT.error);
+}
+process.on("uncaughtException", giveUp);
+
+const command = startCommand(() => setTimeout(tuneForLongCommand, LONG).unref());
+const endings: readonly EndingSignal[] = ["SIGINT", "SIGTERM"];
+for (const ending of endings) process.on(ending, () => command.signal(ending));
+
+// Treat a closed pipe as an interruption, so that the unfinished check is not mistaken for a success.
+for (const stream of [process.stdout, process.stderr]) {
+  stream.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+    command.stop("SIGINT");
+  });
+}
+
+command.exitCode.then((code) => (process.exitCode = code), giveUp);

@@ -1,0 +1,142 @@
+/** The examples that `synod init` can create, from `starter/` and the bundled models. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { PACKAGE } from "../../base/site.ts";
+import { SynodError } from "../../errors.ts";
+import type { Options } from "../shared/cli/options.ts";
+
+export interface Starter {
+  /** Its directory in `starter/`, and the name of the directory that the project gets. */
+  readonly directory: string;
+  /** The name of the model's file without `.ts`. The test has the same name. */
+  readonly model: string;
+  /** The directory in the package that the paths in `files` start from, if that is not its own. */
+  readonly source?: string;
+  /** The packages that its Vitest test needs, with their versions. */
+  readonly testTools?: Readonly<Record<string, string>>;
+  /** The files other than the test, with their descriptions. The project gets them all in one directory. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The test's description and title, and the command (by default `check`) and options for other test runners. */
+  readonly test: {
+    readonly about: string;
+    readonly title: string;
+    readonly command?: string;
+    readonly options: string;
+  };
+  /** Whether the project gets a script that runs all the steps of its workflow. */
+  readonly hasVerifyScript?: boolean;
+  readonly searched: string;
+  /** What to do next, given the path of the model. */
+  readonly next: (model: string) => string;
+}
+
+const PROTOCOL: Starter = {
+  directory: "protocols",
+  model: "lock",
+  files: {
+    "lock.ts": "a protocol with clients and a server",
+    "mutual-exclusion.ts": "an invariant of the protocol",
+  },
+  test: {
+    about: "the same check",
+    title: "two clients never hold the lock at the same time",
+    options: "--set clients=3 --property mutual-exclusion",
+  },
+  searched: "check every state of the protocol",
+  next: (model) => `Then break the marked line in ${model} and run the check again to see a counterexample.`,
+};
+
+const SERVICE: Starter = {
+  directory: "services",
+  model: "tickets",
+  files: {
+    "shop.ts": "the code of a service, which does not know Synod",
+    "flows.ts": "its dependencies, modelled by a queue and a database",
+    "tickets.ts": "the model: processes, faults and properties",
+  },
+  test: {
+    about: "the same check",
+    title: "there is a seat for each ticket",
+    options: "--property a-seat-for-each-ticket",
+  },
+  searched: "check every state of the service, which has a bug",
+  next: () => "node_modules/synod/docs/extras/services.md explains how to read the trace and fix the bug.",
+};
+
+const REPLICATION: Starter = {
+  directory: "replication",
+  model: "log",
+  files: {
+    "messages.ts": "the messages of a replicated log",
+    "client.ts": "a client that retries",
+    "leader.ts": "a leader that takes over and orders requests",
+    "replica.ts": "a replica that votes, executes and takes snapshots",
+    "log.ts": "the model, with the five guarantees",
+  },
+  test: {
+    about: "a smaller check",
+    title: "a single request is answered, and keeps the five guarantees",
+    options: "--set requests=1",
+  },
+  hasVerifyScript: true,
+  searched: "check the five guarantees in every state",
+  next: () => 'Then change a line that is marked "To break" and run the check again to see a counterexample.',
+};
+
+const PAXOS: Starter = {
+  directory: "paxos",
+  model: "model",
+  source: "models",
+  testTools: { "fast-check": "^4.0.0" },
+  files: {
+    "paxos/messages.ts": "the messages of Multi-Paxos",
+    "paxos/state.ts": "the state of a server",
+    "paxos/replica.ts": "the replica, which votes and executes",
+    "paxos/leader.ts": "the leader, and the sizes of its quorums",
+    "paxos/client.ts": "the client",
+    "paxos/server.ts": "joins a replica and a leader",
+    "paxos/program.ts": "the state machine that is replicated",
+    "paxos/snapshots.ts": "garbage collection",
+    "paxos/catching-up.ts": "asks for missed decisions",
+    "paxos/recovery.ts": "replaces a destroyed server",
+    "basic-paxos/epoch.ts": "epochs and their owners",
+    "basic-paxos/quorum.ts": "the size of a majority",
+    "paxos/facts.ts": "how the checker names a request",
+    "paxos/lemmas.ts": "the steps of the proof",
+    "paxos/efficiency.ts": "no slot or memory is wasted",
+    "paxos/termination.ts": "what termination assumes",
+    "paxos/invariants.ts": "your own invariants",
+    "paxos/bounds.ts": "the sizes and faults of each configuration",
+    "paxos/cluster.ts": "the nodes, their network and its faults",
+    "paxos/synod-dismissals.json": "explains what `synod mutants` cannot catch",
+    "paxos/model.ts": "the model, which joins all of these",
+  },
+  test: {
+    about: "random runs",
+    title: "random runs violate no property",
+    command: "simulate",
+    options: "--seed 1 --runs 50",
+  },
+  hasVerifyScript: true,
+  searched: "check the five guarantees and termination",
+  next: () => "Then run the check with --set quorum=1 to see a counterexample.",
+};
+
+export function starterFor({ services, replication, paxos }: Options): Starter {
+  if ([services, replication, paxos].filter(Boolean).length > 1)
+    throw new SynodError("unknownOption", "init creates one starter at a time", { hint: "Run it once for each." });
+  if (paxos) return PAXOS;
+  if (replication) return REPLICATION;
+  return services ? SERVICE : PROTOCOL;
+}
+
+export const starterText = (path: string): string => readFileSync(join(PACKAGE, "starter", path), "utf8");
+
+/** Points every relative import at `directory`. The extension `.js` works with any TypeScript settings. */
+export const importingFrom = (directory: string, text: string): string =>
+  text.replaceAll(/(?<=from ")\.[^"]*\/([\w-]+)\.[jt]s(?=")/g, (_, name) => `${directory}/${name}.js`);
+
+/** Returns one of a starter's `files` as the project gets it. */
+export function copyOf({ directory, source = `starter/${directory}` }: Starter, path: string): string {
+  return importingFrom(".", readFileSync(join(PACKAGE, source, path), "utf8"));
+}

@@ -1,0 +1,330 @@
+/** The command-line options. Each is declared once, and the declaration drives both parsing and the help text. */
+
+import { isDeepStrictEqual, parseArgs } from "node:util";
+import { warning } from "../../../base/warning.ts";
+import { ENGINES, MOST_EXTERNAL } from "../../../check/options.ts";
+import { suggestion } from "../../../define/names.ts";
+import { SynodError } from "../../../errors.ts";
+import { SEEDS } from "../../../walk/random.ts";
+import { COUNT, MEMORY, TIME, valueReader } from "./quantity.ts";
+import { drawIn, settingsIn } from "./settings.ts";
+
+export const COMMAND_NAMES = [
+  "check",
+  "simulate",
+  "replay",
+  "shrink",
+  "explain",
+  "mutants",
+  "costs",
+  "explore",
+  "follow",
+  "torture",
+  "merge",
+  "list",
+  "demo",
+  "init",
+] as const;
+export type CommandName = (typeof COMMAND_NAMES)[number];
+
+/** The values given for an option, one per occurrence. */
+type Given = readonly string[];
+
+/**
+ * Declares an option. `flag` is its name, followed by a placeholder if it takes a value. `commands` is a
+ * space-separated list. `read` throws SYN004 for an invalid value. `usual` is the default shown in the help.
+ */
+function option<Value>(
+  flag: string,
+  about: string | ((command: CommandName) => string),
+  commands: string,
+  read: (given: Given, name: string) => Value,
+  usual?: string | Readonly<Partial<Record<CommandName, string>>>,
+) {
+  return { flag, name: flag.replace(/^--| .*/g, ""), about, commands: commands.split(" "), read, usual };
+}
+
+export type Option = ReturnType<typeof option<unknown>>;
+
+const isGiven = (given: Given): boolean => given.length > 0;
+const last = (given: Given): string | undefined => given.at(-1)?.trim();
+const lastOr = (usual: string) => (given: Given) => given.at(-1) ?? usual;
+const names = (given: Given): string[] => given.map((name) => name.trim());
+const wholeNumber = (least: number, most: number, expected: string) =>
+  valueReader(expected, (text) => (/^\d+$/.test(text) && +text >= least && +text <= most ? +text : undefined));
+const seed = wholeNumber(0, SEEDS - 1, "a whole number below 2^32");
+const servers = wholeNumber(1, 9, "a number of servers from 1 to 9");
+const clients = wholeNumber(1, 100, "a number of clients from 1 to 100");
+const threads = wholeNumber(1, 64, "a number of threads from 1 to 64");
+
+const externalEvents = wholeNumber(0, MOST_EXTERNAL, `a number of events from 0 to ${MOST_EXTERNAL}`);
+
+const failures = wholeNumber(0, Number.MAX_SAFE_INTEGER, "a number of failures");
+/** As in Vitest, 0 means that there is no limit. */
+const failuresUntilBail = (given: Given, name: string) => failures(given, name) || Number.POSITIVE_INFINITY;
+
+/** `parseArgs` has no optional values. */
+const withValueOfBail = (args: readonly string[]) =>
+  args.map((arg, at) => (arg === "--bail" && !/^-?[\d.]*\d$/.test(args[at + 1] ?? "") ? "--bail=1" : arg));
+
+const engine = valueReader(ENGINES.join(" or "), (text) => ENGINES.find((name) => name === text.trim()));
+
+const MUTANT_KINDS = ["seeded", "source"] as const;
+const mutantKind = valueReader(MUTANT_KINDS.join(" or "), (text) => MUTANT_KINDS.find((name) => name === text.trim()));
+
+const timeOrZero = (given: Given, name: string) => (/^0+s?$/.test(last(given) ?? "") ? 0 : TIME(given, name));
+
+const MOST_SHARDS = 1000;
+const shard = valueReader(
+  `a shard number and a shard count, such as 1/4, with at most ${MOST_SHARDS} shards`,
+  (text) => {
+    const [, part = 0, of = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
+    return part >= 1 && part <= of && of <= MOST_SHARDS ? { part, of } : undefined;
+  },
+);
+
+function onlyTrace(given: Given, name: string): string | undefined {
+  if (given.length > 1) throw new SynodError("badParameter", `--${name} takes one trace, so check each one separately`);
+  return last(given);
+}
+
+const reporters = (given: Given): string[] => names(lastOr("text")(given).split(","));
+
+const EVERY = COMMAND_NAMES.join(" ");
+const SEARCHING = "check simulate shrink explore";
+const TIMED = "check simulate shrink mutants explore follow torture";
+const STATE_LIMITED = "check replay shrink explain mutants explore follow";
+const BUILDING = "check simulate replay shrink explain costs explore";
+const ADDING = "check simulate replay shrink explain mutants costs explore list";
+const EXPLAINING = "check simulate replay shrink explain";
+const EVALUATING = "check simulate explore";
+const WRITING = "check simulate shrink mutants costs follow torture merge";
+const REPORTING = "check simulate replay shrink mutants costs follow torture merge list";
+const TIMES = { shrink: "10s", explore: "2m", torture: "10s" };
+const STATES = {
+  replay: "100k",
+  shrink: "50k",
+  explain: "100k",
+  mutants: "200k for seeded bugs",
+  explore: "3M",
+  follow: "3M more than the number of lines",
+};
+/** The commands that support every reporter, including custom ones. See `knownTo` for the others. */
+export const WITH_REPORTS = ["check", "simulate", "merge"];
+const aboutTime = (command: CommandName) =>
+  `time limit per ${command === "follow" || command === "mutants" ? "run" : "configuration"}, such as 90s, 5m or 2h`;
+function aboutReporters(command: CommandName): string {
+  if (command === "mutants") return "comma-separated list of text, json and github";
+  return WITH_REPORTS.includes(command) ? "comma-separated list, such as text,junit" : "text or json";
+}
+const STRATEGIES =
+  "portfolio (all kinds of runs in turn), guided, in-place, uniform, paced, pct, pct-messages, pos, delays, hold, starve, bursts, few, swarm or novelty";
+
+/**
+ * Options that are passed through, when given, to the `check`, `simulate` and `shrink` functions under the same names.
+ */
+const LIMITS = {
+  reduce: option(
+    "--reduce",
+    "reduce the state space, preserving verdicts",
+    "check",
+    (given) => isGiven(given) || undefined,
+  ),
+  engine: option("--engine NAME", "explicit, or diagrams for billions of states", "check", engine, "automatic"),
+  statistics: option(
+    "--no-statistics",
+    "do not wait for statistics that only JSON, shards and custom reporters wait for",
+    "check",
+    (given) => (isGiven(given) ? false : undefined),
+  ),
+  runs: option("--runs N", "number of runs per configuration", "check simulate", COUNT, {
+    check: "as declared",
+    simulate: "1,000",
+  }),
+  seed: option("--seed N", "random seed, for reproducing an earlier run", "check simulate torture", seed, {
+    check: "1",
+  }),
+  strategy: option("--strategy NAME", STRATEGIES, "simulate", last),
+  depth: option(
+    "--depth N",
+    "maximum number of steps per run, apart from waiting for timers",
+    "check simulate",
+    COUNT,
+    "as declared, or 300, but far more for steady runs",
+  ),
+  maxStates: option("--max-states N", "maximum number of states, such as 5M", STATE_LIMITED, COUNT, STATES),
+  maxDepth: option("--max-depth N", "maximum number of steps from an initial state", "check", COUNT),
+  maxMemory: option(
+    "--max-memory SIZE",
+    "memory limit, such as 500M or 4G",
+    `${SEARCHING} mutants follow`,
+    MEMORY,
+    "¾ of RAM",
+  ),
+  time: option("--time T", aboutTime, TIMED, TIME, TIMES),
+};
+
+/** All options, in the order in which the help lists them. */
+const OPTIONS = {
+  set: option("--set name=value", "override a parameter (repeatable)", BUILDING, settingsIn),
+  draw: option("--draw name=values", "draw a parameter, as in servers=3..5 or 3,5 (repeatable)", "simulate", drawIn),
+  with: option("--with FILE", "add the properties that a file exports (repeatable)", ADDING, names),
+  properties: option("--property NAME", "check only this property, plus witnesses (repeatable)", EVALUATING, names),
+  from: option("--from WITNESS", "start counting at this witness", "costs", last, "the initial state"),
+  to: option("--to WITNESS", "stop counting at this witness; repeatable", "costs", names, "every witness"),
+  full: option("--full", "include the large configurations", "check simulate mutants", isGiven),
+  near: option(
+    "--near TRACE",
+    "confirm a fix: keep the external events of a trace, and try all schedules",
+    "check",
+    onlyTrace,
+  ),
+  external: option(
+    "--external N",
+    "allow at most N timeouts, actions and faults, besides those of --near",
+    "check",
+    externalEvents,
+  ),
+  ...LIMITS,
+  shrinkTime: option(
+    "--shrink-time T",
+    "time for shrinking a failure, or 0 for none",
+    "check simulate",
+    timeOrZero,
+    "10s",
+  ),
+  workers: option("--workers N", "number of threads", "check simulate mutants", threads, "one per core for long jobs"),
+  shard: option(
+    "--shard I/N",
+    "run shard I of N; combine the results with synod merge",
+    "check simulate mutants",
+    shard,
+  ),
+  weightsFile: option("--costs FILE", "balance shards using a file from --reporter costs", "check", last),
+  bail: option("--bail [N]", "stop after the first failure, or after N", "check simulate", failuresUntilBail),
+  watch: option("--watch", "start again when a file changes", "check simulate", isGiven),
+  save: option("--save", "save failures in traces/ as regression tests", "check simulate", isGiven),
+  strict: option("--strict", "fail on any warning", "check simulate merge", isGiven),
+  against: option("--against REV", "git revision to compare a failure with", EXPLAINING, last, "HEAD"),
+  coverage: option("--coverage", "report coverage, and write a plot to --out", "simulate", isGiven),
+  only: option("--only KIND", "seeded (bugs) or source (mutants)", "mutants", mutantKind, "both"),
+  mutate: option("--mutate PATH", "mutate only this file, folder or FILE:LINES (repeatable)", "mutants", names),
+  mutant: option("--mutant NAME", "check one source mutant, and show its trace", "mutants", last),
+  budget: option("--budget T", "CPU time per source mutant", "mutants", TIME, "based on the time of the check"),
+  failOnSurvivors: option("--fail-on-survivors", "fail unless every survivor is dismissed", "mutants merge", isGiven),
+  partial: option(
+    "--partial",
+    "report a failure even if some shards of a simulation were stopped or are missing",
+    "merge",
+    isGiven,
+  ),
+  format: option("--format NAME", "text, html, mermaid, shiviz or itf", "explain", lastOr("text"), "text"),
+  merge: option("--merge", "treat the logs as one run, ordered only within each file", "follow", isGiven),
+  servers: option("--servers N", "number of server processes", "torture", servers, "3"),
+  clients: option("--clients N", "number of client processes", "torture", clients, "4"),
+  text: option("--text", "use the terminal instead of a browser, such as over ssh", "explore", isGiven),
+  paxos: option("--paxos", "create a Multi-Paxos to edit instead", "init", isGiven),
+  replication: option("--replication", "create a replicated state machine instead", "init", isGiven),
+  services: option("--services", "create a service with a queue and a database instead", "init", isGiven),
+  out: option("--out FOLDER", "output folder", WRITING, lastOr("reports"), "reports"),
+  reporters: option("--reporter NAMES", aboutReporters, REPORTING, reporters, "text"),
+  quiet: option("--quiet", "print only failures and warnings", "check simulate mutants costs follow merge", isGiven),
+  verbose: option("--verbose", "print more detail, including stack traces", EVERY, isGiven),
+  noColor: option("--no-color", "disable colours, like NO_COLOR", EVERY, isGiven),
+};
+
+/**
+ * These options affect results, so a command that does not support one must reject it. Other unsupported options are
+ * ignored with a warning.
+ */
+const ESSENTIAL =
+  "set draw with properties near external from to reduce merge shard save strict format reporters".split(" ");
+
+type Values<Table extends Readonly<Record<string, Option>>> = {
+  readonly [Name in keyof Table]: ReturnType<Table[Name]["read"]>;
+};
+type Limits = Values<typeof LIMITS>;
+
+export type Options = Omit<Values<typeof OPTIONS>, keyof Limits> & {
+  /** The positional arguments. */
+  readonly words: readonly string[];
+  /** Whether `text` is among the reporters. */
+  readonly isText: boolean;
+  readonly limits: { readonly [Name in keyof Limits]?: NonNullable<Limits[Name]> };
+};
+
+const ALL: readonly Option[] = Object.values(OPTIONS);
+const TYPES = Object.fromEntries(
+  ALL.map(({ name, flag }) => [name, { type: flag.includes(" ") ? "string" : "boolean" } as const]),
+);
+
+/** Returns the options of a command, in help order. */
+export function optionsOf(command: CommandName): readonly Option[] {
+  return ALL.filter(({ commands }) => commands.includes(command));
+}
+
+/** Parses a command's arguments. Throws SYN003 or SYN004, and calls `warn` if any options are ignored. */
+export function readOptions(args: readonly string[], command: CommandName, warn = (_sentence: string) => {}): Options {
+  // Strict mode would mistake negative numbers for options.
+  const { tokens, positionals } = parseArgs({
+    args: withValueOfBail(args),
+    options: TYPES,
+    strict: false,
+    tokens: true,
+  });
+  const written = tokens.filter((token) => token.kind === "option");
+  for (const token of written) requireWellFormed(command, token);
+  const known = optionsOf(command);
+  const ignored: string[] = [];
+  const read = Object.entries<Option>(OPTIONS).map(([key, each]): [string, unknown] => {
+    const { name } = each;
+    const given = written.filter((token) => token.name === name).map(({ value = "" }) => value);
+    if (known.includes(each)) return [key, each.read(given, name)];
+    const value = each.read([], name);
+    if (given.length > 0) {
+      // A name may be a mistake for a longer one.
+      const isIgnored = !ESSENTIAL.includes(key) && longerName(command, name) === undefined;
+      if (!isIgnored && !isDeepStrictEqual(each.read(given, name), value)) throw unknownOption(command, name);
+      ignored.push(`--${name}`);
+    }
+    return [key, value];
+  });
+  if (ignored.length > 0) warn(warning("ignored-option", [], `synod ${command} ignores ${ignored.join(", ")}`));
+  const limits = Object.fromEntries(read.filter(([key, value]) => key in LIMITS && value !== undefined));
+  const options = Object.fromEntries(read) as Values<typeof OPTIONS>;
+  return { ...options, words: positionals, limits, isText: options.reporters.includes("text") };
+}
+
+type Token = { name: string; rawName: string; value: string | undefined; inlineValue: boolean | undefined };
+
+/** Throws SYN003 if no command has this option, or if its value is missing or unexpected. */
+function requireWellFormed(command: CommandName, { name, rawName, value, inlineValue }: Token): void {
+  const refused = (problem: string) =>
+    new SynodError("unknownOption", problem, { hint: `synod ${command} --help lists the options.` });
+  const type = TYPES[name]?.type;
+  if (!rawName.startsWith("--")) throw refused(`unknown option ${rawName}`);
+  if (type === undefined) throw unknownOption(command, name);
+  if (type === "boolean" && value !== undefined) throw refused(`${rawName} takes no value`);
+  const isMissing = value === undefined || (!inlineValue && /^-\D/.test(value));
+  if (type === "string" && isMissing) throw refused(`${rawName} needs a value`);
+}
+
+function unknownOption(command: CommandName, name: string): SynodError {
+  const longer = longerName(command, name);
+  const owners = ALL.find((each) => each.name === name)?.commands.join(", ");
+  const known = optionsOf(command).map((each) => `--${each.name}`);
+  const similar = owners === undefined ? suggestion(`--${name}`, known) : `It is an option of ${owners}.`;
+  const hint = longer === undefined ? similar : `Did you mean --${longer}?`;
+  return new SynodError("unknownOption", `synod ${command} has no option --${name}`, { hint });
+}
+
+/** Returns the command's option whose name ends in `-name`, if any. */
+function longerName(command: CommandName, name: string): string | undefined {
+  return optionsOf(command).find((each) => each.name.endsWith(`-${name}`))?.name;
+}
+
+/** Whether JSON is the only reporter. This works even if the command line is otherwise invalid. */
+export function wantsOnlyJson(args: readonly string[]): boolean {
+  const [, last] = [...args.join(" ").matchAll(/--reporter[= ](\S*)/g)].at(-1) ?? [];
+  return last === "json";
+}

@@ -1,0 +1,101 @@
+/** A command's environment (streams, working folder and abort signal), which tests can replace, and error printing. */
+import type { Readable } from "node:stream";
+import picocolors from "picocolors";
+import { SynodError } from "../../../errors.ts";
+import { exceptionText } from "../../../report/parts/failure.ts";
+import { type Layout, printable, type Style, wrapped } from "../../../report/parts/layout.ts";
+import type { ModelError } from "../../../trace/exception.ts";
+import type { Trace } from "../../../trace/trace-file.ts";
+import type { Watched } from "../threads/changes.ts";
+import type { PreviousResults } from "../threads/previous-results.ts";
+import type { Options } from "./options.ts";
+
+export type Stream = { write(text: string): unknown; readonly isTTY?: boolean; readonly columns?: number };
+
+/** Connects the rounds of `--watch`, each of which has a new thread. */
+interface Watcher {
+  /** The failures that earlier rounds have kept. Undefined until a round has registered files. */
+  readonly failures: readonly Trace[] | undefined;
+  /** Registers files to watch. When one changes, the next round rechecks the affected configurations. */
+  addFiles(watched: Watched): void;
+  keepFailures(failures: readonly Trace[]): void;
+}
+
+export interface Terminal {
+  readonly stdout: Stream;
+  readonly stderr: Stream;
+  /** The stream for GitHub workflow commands from reporters. Defaults to stdout. */
+  readonly commands?: Stream;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly folder: string;
+  /** Returns what the user types to run a command, such as `npx synod replay`. */
+  readonly invocationOf: (command: "check" | "simulate" | "replay") => string;
+  /** Aborted when the process receives a signal. The abort reason is the signal's name. */
+  readonly signal: AbortSignal;
+  /** Returns the first uncaught asynchronous error since the previous call (see command-thread.ts). */
+  readonly late?: () => SynodError | undefined;
+  readonly previous?: PreviousResults;
+  readonly watch?: Watcher;
+  /** Called once the models have loaded. */
+  readonly onLoaded?: () => void;
+  /** The lines that the user types. Absent if there is no interactive input. */
+  readonly lines?: () => AsyncIterable<string>;
+  /** Standard input, for the argument `-`. */
+  readonly stdin?: () => Readable;
+  /** Redirects the output of models to stderr, for when stdout is machine-readable (see reserved-stdout.ts). */
+  readonly reserveStdout?: () => void;
+}
+
+/** Whether this thread is taking over from one that has already printed output. */
+export const isContinued = ({ previous }: Terminal): boolean => previous !== undefined && previous.lost.size > 0;
+
+export type Loudness = Pick<Options, "verbose" | "noColor">;
+
+const NARROWEST = 40;
+const WIDTH_OF_LOGS = 100;
+
+export function layoutOf({ stdout, env }: Terminal, { noColor, verbose }: Loudness): Layout {
+  return {
+    style: styleOf(stdout, env, noColor),
+    // COLUMNS supplies the width when stdout is a pipe.
+    width: Math.max(NARROWEST, stdout.columns || Number(env.COLUMNS) || WIDTH_OF_LOGS),
+    verbose,
+  };
+}
+
+function styleOf({ isTTY = false }: Stream, env: Terminal["env"], isRefused: boolean): Style {
+  const { NO_COLOR, FORCE_COLOR, TERM } = env;
+  const isOff = isRefused || NO_COLOR || FORCE_COLOR === "0" || FORCE_COLOR === "false";
+  return picocolors.createColors(!isOff && (FORCE_COLOR !== undefined || (isTTY && TERM !== "dumb")));
+}
+
+/** Aligns continuation lines with the text after "error ". */
+const INDENT = "      ";
+
+/** Prints an error's code, message and hint to stderr. `where` is the configuration in which it occurred. */
+export function printError(terminal: Terminal, loudness: Loudness, failure: unknown, where?: string): void {
+  const { stderr, env } = terminal;
+  const { verbose, noColor } = loudness;
+  const { code, message, hint } = failure instanceof SynodError ? failure : unexpected(failure);
+  const place = where === undefined ? "" : ` in ${printable(where)}`;
+  // Wrap only on a terminal, because logs are searched line by line.
+  const width = (stderr.columns || Number.POSITIVE_INFINITY) - INDENT.length;
+  const lines = wrapped(`error ${code}${place}: ${printable(message, 800)}`, width);
+  if (hint !== undefined) lines.push(...wrapped(printable(hint, 800), width));
+  const text = lines.join(`\n${INDENT}`).replace(/^error/, styleOf(stderr, env, noColor).red("error"));
+  const origin = failure instanceof Error && failure.cause instanceof Error ? failure.cause : failure;
+  const stack = verbose && origin instanceof Error ? (origin.stack?.split("\n") ?? []) : [];
+  stderr.write(`${[text, ...stack.map((line) => printable(line))].join("\n")}\n`);
+}
+
+function unexpected(failure: unknown) {
+  return {
+    code: "SYN999",
+    message: failure instanceof Error ? `${failure.name}: ${failure.message}` : String(failure),
+    hint: "Either a model threw this error or Synod has a bug; --verbose shows the stack trace.",
+  };
+}
+
+export function exceptionTrace(terminal: Terminal, loudness: Loudness, { run, message }: ModelError): string {
+  return `${exceptionText({ ...run, folder: terminal.folder }, message, layoutOf(terminal, loudness))}\n`;
+}

@@ -1,0 +1,27 @@
+/** Finds a parameter value that gives a model a property which it otherwise lacks. */
+import type { Checkable } from "../../../define/model.ts";
+import type { Parameters, ParameterValue, Settings } from "../../../define/parameters.ts";
+
+/** Changes one parameter at a time. Returns the first change after which the model has the property. */
+export function settingThatAdds(
+  property: string,
+  parameters: Parameters,
+  buildWith: (change: Settings) => Checkable,
+): Settings | undefined {
+  const current = buildWith({}).parameters;
+  const changes = Object.entries(parameters).flatMap(([name, { accepts }]) =>
+    alternativesTo(current[name], accepts).map((value) => ({ [name]: value })),
+  );
+  return changes.find((change) => {
+    try {
+      return buildWith(change).properties.some(({ name }) => name === property);
+    } catch {
+      // The model rejects this value, or its combination with the others.
+      return false;
+    }
+  });
+}
+
+/** Returns the neighbours of a number, or the values that a choice or a flag lists as accepted. */
+const alternativesTo = (value: ParameterValue | undefined, accepts: string): ParameterValue[] =>
+  typeof value === "number" ? [value + 1, value - 1] : accepts.split(", ");

@@ -1,0 +1,239 @@
+/**
+ * The failures in `traces/` that belong to no selected configuration, because they were found with `--set` or in a
+ * configuration that a check skips. Each is replayed with the parameters that it records, and is a result of its own.
+ */
+
+import { performance } from "node:perf_hooks";
+import { resultOfSaved } from "../../../analysis/conclusion.ts";
+import { withStaleTraces } from "../../../analysis/stale-traces.ts";
+import { Abandoned, pollingWith } from "../../../base/long-work.ts";
+import { isAskedToEnd } from "../../../base/running.ts";
+import type { CheckOptions } from "../../../check/options.ts";
+import { isEvaluating } from "../../../define/evaluate.ts";
+import { setToIn } from "../../../define/instances.ts";
+import type { Checkable, Model } from "../../../define/model.ts";
+import { exceededSince, type Limits, limitsFrom } from "../../../engine/limits.ts";
+import { reasonOf, SynodError } from "../../../errors.ts";
+import type { Answer, Checked } from "../../../report/run.ts";
+import { namesOnlyIn, renamedParameters } from "../../../trace/renamed.ts";
+import { baseOf, isAbout, KEPT, type Retried, retriedOn, type SavedFailure, savedIn } from "../../../trace/saved.ts";
+import { partsOf, type Word } from "../cli/model-argument.ts";
+import type { Options } from "../cli/options.ts";
+import { drawingOfTrace } from "../loading/drawn-traces.ts";
+import { type Chosen, type Entry, narrowed, placeOf } from "../loading/selection.ts";
+import { withSurroundings } from "./near.ts";
+import { savedOf } from "./traces.ts";
+
+/** Returns whether `--property` includes a saved failure by name. */
+function isSelected({ trace }: SavedFailure, { properties }: Options): boolean {
+  return properties.length === 0 || trace.verdict !== "violated" || properties.includes(trace.property);
+}
+
+/** Replays the saved failures of a configuration. One that is not selected counts if it violates a property that is. */
+export function retriedFor(
+  chosen: Chosen,
+  model: Checkable,
+  own: readonly SavedFailure[],
+  options: Options,
+): Retried[] {
+  return selectedAmong(own, options, () => retriedOn(model, own, chosen.whole?.()));
+}
+
+/** Like `retriedFor`, but also replays the failures of the configuration's earlier draws, which it may not make now. */
+export function retriedForRuns(chosen: Chosen, model: Checkable, own: readonly SavedFailure[], options: Options) {
+  const whole = chosen.whole?.();
+  const replay = (saved: SavedFailure) => {
+    const build = isAbout(saved.trace, model) ? undefined : chosen.builderOfOwn?.(saved.trace);
+    return build === undefined ? retriedOn(model, [saved], whole) : retriedWith(build, saved, options);
+  };
+  return selectedAmong(own, options, () => own.flatMap(replay));
+}
+
+function retriedWith(build: () => Checkable, saved: SavedFailure, { properties }: Options): Retried[] {
+  const { path, trace } = saved;
+  let whole: Checkable;
+  try {
+    whole = build();
+  } catch (thrown) {
+    return [{ path, property: trace.property, outcome: "lost", reason: reasonOf(thrown), missing: ACCEPTING_MODEL }];
+  }
+  const model = properties.length === 0 ? whole : narrowed(whole, properties);
+  const retried = retriedOn(model, [{ path, trace: { ...trace, parameters: whole.parameters } }], whole);
+  return retried.map((each) => (each.outcome === "fails" ? { ...each, ...setToIn(whole) } : each));
+}
+
+const ACCEPTING_MODEL = "a model that accepts its parameters";
+
+function selectedAmong(own: readonly SavedFailure[], options: Options, replay: () => Retried[]): Retried[] {
+  const selected = own.filter((each) => isSelected(each, options)).map(({ path }) => path);
+  return withinLimits(options.limits, replay).filter(
+    ({ outcome, path }) => outcome === "fails" || selected.includes(path),
+  );
+}
+
+/** Lets a limit end a long fault-free run of a replay, which leaves that saved failure undecided. */
+function withinLimits(limits: Partial<Limits>, replay: () => Retried[]): Retried[] {
+  const exceeded = exceededSince(performance.now(), limitsFrom(limits));
+  const poll = () => {
+    if (isEvaluating() && (isAskedToEnd() || exceeded())) throw new Abandoned();
+  };
+  return pollingWith(poll, replay);
+}
+
+/** Returns whether one of the configurations replays a saved failure. */
+function isReplayedBy(chosen: readonly Chosen[], saved: SavedFailure, folder: string): boolean {
+  return chosen.some(({ name, file, outline, replays }) => {
+    if (replays !== undefined) return replays.path === saved.path;
+    // A configuration without an outline cannot be built, which is an error in any case.
+    const isOwn = outline === undefined ? baseOf(name) === baseOf(saved.trace.model) : isAbout(saved.trace, outline);
+    return isOwn && savedOf([saved], folder, { file }).length > 0;
+  });
+}
+
+/** Returns the saved failures that the command line includes, but that none of its configurations replays. */
+export function unreplayedAmong(
+  saved: readonly SavedFailure[],
+  chosen: readonly Chosen[],
+  folder: string,
+  options: Options,
+): SavedFailure[] {
+  const { words, set, near } = options;
+  const parts = words.map((word) => partsOf(folder, word));
+  const isOne = ({ file, name }: Word) => name !== undefined && (file !== undefined || name.includes("/"));
+  if (parts.some(isOne) || Object.keys(set).length > 0 || near !== undefined) return [];
+  const models = new Set(chosen.map(({ name }) => baseOf(name)));
+  const isAsked = ({ trace }: SavedFailure) =>
+    words.length === 0 ||
+    models.has(baseOf(trace.model)) ||
+    parts.some(({ file }) => file !== undefined && placeOf(folder, file) === trace.file);
+  return saved.filter((each) => isAsked(each) && isSelected(each, options) && !isReplayedBy(chosen, each, folder));
+}
+
+/** Returns an entry for each saved failure that none of the configurations replays. */
+export function replaysFor(
+  models: readonly Entry[],
+  chosen: readonly Chosen[],
+  folder: string,
+  options: Options,
+): Chosen[] {
+  // The session reports the files that cannot be read.
+  const all = savedIn(folder, KEPT, () => {});
+  const unreplayed = unreplayedAmong(all, chosen, folder, options);
+  return all.flatMap((saved): Chosen | [] => {
+    const { path, trace } = saved;
+    const name = `${baseOf(trace.model)}/${path.replaceAll("\\", "/")}`;
+    const isOwner = ({ model, file }: Entry) =>
+      model.modelName === baseOf(trace.model) && savedOf([saved], folder, { file }).length > 0;
+    const owner = models.find(isOwner);
+    if (owner === undefined) return unreplayed.includes(saved) ? withoutModel(name, saved) : [];
+    const { model, file } = owner;
+    const defaults = defaultsOf(model);
+    const renamed = renamedParameters(trace.parameters, defaults);
+    // A parameter that is newer than the trace has its default, so a seeded bug does not stand in for the real one.
+    const completed = withParameters(saved, defaults);
+    const guessed = withParameters(saved, { ...defaults, ...renamed });
+    // A wrong guess could turn on a bug, so it is used only if a configuration has these values.
+    const isConfirmed = configurationsOf(model, guessed).length > 0;
+    const isInDoubt = !isConfirmed && Object.entries(renamed).some(([each, value]) => defaults[each] !== value);
+    const replays = isInDoubt ? saved : guessed;
+    if (!isInDoubt && isReplayedBy(chosen, guessed, folder)) return [];
+    const about = [model.about, "a saved failure"] as const;
+    const added = options.with.length > 0 && { with: options.with };
+    const build = () => ({ ...builtFor(model, isInDoubt ? completed : guessed), name });
+    const entry = { name, file, ...added, about, replays, build, drawn: trace.drawn };
+    if (isSelected(saved, options)) return { ...entry, ...drawsBehind(model, trace, name) };
+    const narrow = { ...entry, build: () => narrowed(build(), options.properties) };
+    return failsUnderNewName(build, replays, options) ? narrow : [];
+  });
+}
+
+/** Lets the search around a drawn failure go beyond the bounds of its trace. */
+function drawsBehind(model: Model, trace: SavedFailure["trace"], name: string): Partial<Chosen> {
+  return {
+    buildWith: (values) => ({ ...model(values), name }),
+    buildDraws() {
+      const draws = drawingOfTrace(model, trace, {});
+      return draws && { ...draws, name };
+    },
+  };
+}
+
+/** Returns whether the property of a saved failure is gone, and its run violates one that `--property` names. */
+function failsUnderNewName(build: Chosen["build"], saved: SavedFailure, { properties }: Options): boolean {
+  try {
+    const whole = build();
+    if (whole.properties.some(({ name }) => name === saved.trace.property)) return false;
+    return retriedOn(narrowed(whole, properties), [saved]).some(({ outcome }) => outcome === "fails");
+  } catch {
+    // Nothing shows that this trace was asked for. A check without `--property` reports the error.
+    return false;
+  }
+}
+
+/** A failure whose model no longer exists must not be mistaken for fixed. */
+function withoutModel(name: string, replays: SavedFailure): Chosen {
+  const build = () => {
+    throw new SynodError("unknownModel", "no configuration matches its model and parameters");
+  };
+  return { name, file: undefined, about: ["", "a saved failure"], replays, build };
+}
+
+/** Adds the parameters that a trace does not have. */
+function withParameters({ path, trace }: SavedFailure, others: Checkable["parameters"]): SavedFailure {
+  return { path, trace: { ...trace, parameters: { ...others, ...trace.parameters } } };
+}
+
+/** Returns the configurations that have the parameters of a trace. */
+function configurationsOf(model: Model, { trace }: SavedFailure) {
+  return model.configurations.filter(({ set, draw }) => {
+    if (draw !== undefined) return false;
+    const parameters = { ...defaultsOf(model), ...set } as Checkable["parameters"];
+    return isAbout(trace, { name: model.modelName, parameters });
+  });
+}
+
+/** A seeded bug is meant to fail, so a trace with its parameters is expected to. */
+function builtFor(model: Model, saved: SavedFailure): Checkable {
+  const { parameters, property } = saved.trace;
+  const known = Object.entries(parameters).filter(([name]) => Object.hasOwn(model.parameters, name));
+  const built = model(Object.fromEntries(known));
+  const [expect] = configurationsOf(model, saved).flatMap((each) => each.expect ?? []);
+  if (expect === undefined) return built;
+  return { ...built, expect: built.properties.some(({ name }) => name === property) ? { violates: property } : expect };
+}
+
+const defaultsOf = ({ parameters }: Model) =>
+  Object.fromEntries(Object.entries(parameters).map(([name, parameter]) => [name, parameter.default]));
+
+/** Replays the saved failure of an entry, and searches the runs near it. Throws a ModelError for an exception. */
+export async function replayed(chosen: Chosen, saved: SavedFailure, options: CheckOptions): Promise<Answer> {
+  const { name, build } = chosen;
+  const startedAt = performance.now();
+  const { path, trace } = saved;
+  const conclude = (model: Pick<Checkable, "parameters"> & Partial<Checkable>, retried: Retried) => ({
+    result: resultOfSaved({ ...model, name }, retried, (performance.now() - startedAt) / 1000),
+    gone: retried.outcome === "fails" ? [] : [retried],
+  });
+  const warned = ({ result, gone }: Pick<Checked, "result" | "gone">, model?: Checkable) => ({
+    result: withStaleTraces(result, model, gone, [saved]),
+    gone,
+  });
+  const known = { path, property: trace.property };
+  const lost = (reason: string, missing: string): Retried => ({ ...known, outcome: "lost", reason, missing });
+  try {
+    const model = build();
+    const [retried] = withinLimits(options, () => retriedOn(model, [saved]));
+    // `retriedOn` leaves out a failure only if its parameters are in doubt.
+    if (retried === undefined && !trace.wasFine) {
+      const names = namesOnlyIn(trace.parameters, model.parameters).join(" and ");
+      return warned(conclude(model, lost("the parameters of the model have changed", `the parameter ${names}`)), model);
+    }
+    const answer = conclude(model, retried ?? { ...known, outcome: "fixed" });
+    return warned(await withSurroundings(answer, chosen, [saved], options), model);
+  } catch (thrown) {
+    if (!(thrown instanceof SynodError) || !["badParameter", "unknownModel"].includes(thrown.kind)) throw thrown;
+    const model = `the model ${baseOf(trace.model)}${trace.file === undefined ? "" : ` in ${trace.file}`}`;
+    const missing = thrown.kind === "unknownModel" ? model : ACCEPTING_MODEL;
+    return warned(conclude({ parameters: trace.parameters }, lost(reasonOf(thrown), missing)));
+  }
+}

@@ -1,0 +1,171 @@
+/** Divides configurations into shards, and checks that a set of shard files belongs together. */
+import { join, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { plural } from "../../../base/numbers.ts";
+import { jsonIn } from "../../../base/text-in.ts";
+import { SynodError } from "../../../errors.ts";
+import type { CommandRun } from "../../../report/run.ts";
+import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../../../report/shard.ts";
+import type { Shard, SimulationResult } from "../../../simulate/results/result.ts";
+import { canonicalText, isObject } from "../../../values/value.ts";
+import type { Options } from "../cli/options.ts";
+import type { Terminal } from "../cli/terminal.ts";
+import type { Chosen } from "../loading/selection.ts";
+import type { NamedReporter } from "./reporters.ts";
+
+/** Returns the reporter that writes a shard's results for `synod merge`, or an empty array without `--shard`. */
+export function shardReporter(
+  command: ShardFile["command"],
+  { folder }: Terminal,
+  { shard, set, properties, near, external, limits, ...options }: Options,
+  all: readonly Chosen[],
+  chosen: readonly Chosen[],
+): readonly NamedReporter[] {
+  if (shard === undefined) return [];
+  const { part, of } = shard;
+  const file = shardFileName(command, part, of);
+  const names = all.map((each) => ({
+    name: each.name,
+    file: each.file,
+    with: each.with,
+    drawn: each.drawn,
+    runs: each.runs,
+  }));
+  // The file pairs outcomes with configurations by position, so those that were left out go last.
+  const shareIn = ({ left }: CommandRun) =>
+    chosen.toSorted((a, b) => +left.includes(a.name) - +left.includes(b.name)).map((each) => all.indexOf(each));
+  const whole = { part, of, all: names, asked: { set, properties, near, external, ...limits } };
+  const extent = command === "check" ? `: ${chosen.length} of ${plural(all.length, "configuration")}` : "";
+  const print = `shard ${part} of ${of}${extent}, for synod merge in ${join(options.out, file)}\n`;
+  const isPrinted = options.isText && !options.quiet;
+  const report = (run: CommandRun) => ({
+    files: { [file]: shardText(run, { ...whole, share: shareIn(run) }, folder) },
+    ...(isPrinted && { print }),
+  });
+  return [{ name: "shard", report }];
+}
+
+type Weights = ReadonlyMap<string, number>;
+
+/** Reads the weights written by the `costs` reporter, if a file is given. Throws SYN024 if it is invalid. */
+export function weightsIn(folder: string, file: string | undefined): Weights {
+  if (file === undefined) return new Map();
+  const path = resolve(folder, file);
+  const weights = jsonIn(path);
+  const entries = Object.entries(isObject(weights) ? (weights as Readonly<Record<string, number>>) : {});
+  if (entries.length > 0 && entries.every(([, weight]) => Number.isFinite(weight) && weight >= 0))
+    return new Map(entries);
+  throw new SynodError("cannotRead", `cannot read ${path}: it does not contain shard weights`, {
+    hint: "Write it with --reporter costs.",
+  });
+}
+
+/**
+ * Returns the indices of a shard's configurations. Configurations are assigned heaviest first, each to the shard with
+ * the lowest total weight so far, which keeps every shard within 4/3 of the optimum. An unknown weight defaults to the
+ * median of the known weights. The assignment is deterministic, so all machines agree on it.
+ */
+export function shareOf(names: readonly string[], weights: Weights, { part, of }: Shard): number[] {
+  const known = names.flatMap((name) => weights.get(name) ?? []).sort((a, b) => a - b);
+  const median = known[known.length >> 1] ?? 1;
+  const weighted = names.map((name, at) => ({ at, weight: weights.get(name) ?? median }));
+  const loads = Array.from({ length: of }, () => ({ weight: 0, share: [] as number[] }));
+  for (const { at, weight } of weighted.sort((a, b) => b.weight - a.weight || a.at - b.at)) {
+    // Break ties by count, so that zero-weight configurations are spread evenly.
+    const [least] = loads.toSorted((a, b) => a.weight - b.weight || a.share.length - b.share.length) as [
+      (typeof loads)[0],
+    ];
+    least.weight += weight;
+    least.share.push(at);
+  }
+  return (loads[part - 1]?.share ?? []).sort((a, b) => a - b);
+}
+
+export type ShardOf<File = ShardFile> = File & { readonly path: string };
+
+type AnyShard = ShardOf<ShardFile | MutantsShardFile>;
+
+const QUESTIONS = {
+  check: { name: "check", hint: "Models, parameters, seed, limits and the number of shards must be the same." },
+  simulate: {
+    name: "simulation",
+    hint: "Models, parameters, seed, runs, strategy, limits and the number of shards must be the same.",
+  },
+  mutants: { name: "mutation run", hint: "The source files, the options and the number of shards must be the same." },
+} as const;
+
+/** Throws SYN026 unless the files are distinct shards of a single command, written by a single build. */
+export function requireRelated(shards: readonly [AnyShard, ...AnyShard[]]): void {
+  const [first] = shards;
+  const { name, hint } = QUESTIONS[first.command];
+  const other = shards.find(({ command }) => command !== first.command);
+  if (other !== undefined) {
+    const kinds = `${first.path} is a shard of a ${name}, but ${other.path} of a ${QUESTIONS[other.command].name}`;
+    throw new SynodError("badShards", kinds, { hint: "Merge them separately." });
+  }
+  const foreign = shards.find(({ tool, build }) => tool !== first.tool || build !== first.build);
+  if (foreign !== undefined)
+    throw new SynodError("badShards", `${first.path} and ${foreign.path} were written by different builds of Synod`, {
+      hint: "Their runs could differ. Run every shard with the same build.",
+    });
+  const paths = new Map<number, string>();
+  const questionOf = ({ of, all, asked }: AnyShard) =>
+    canonicalText([of, all.map((each) => [each.name, each.file, each.with, each.runs]), asked]);
+  for (const shard of shards) {
+    const { part, of, path } = shard;
+    if (questionOf(shard) !== questionOf(first))
+      throw new SynodError("badShards", `${first.path} and ${path} are not shards of the same ${name}`, { hint });
+    const duplicate = paths.get(part);
+    if (duplicate !== undefined)
+      throw new SynodError("badShards", `${duplicate} and ${path} are both shard ${part}/${of}`);
+    paths.set(part, path);
+  }
+}
+
+/** What a simulation's result contains about its model, regardless of the runs. */
+const DEFINITION: Readonly<Record<string, (result: SimulationResult) => unknown>> = {
+  parameters: ({ parameters }) => parameters,
+  // With drawn parameters, the next three depend on the draws.
+  definitions: ({ rounds }) => rounds.definition,
+  properties: ({ draws, properties }) => !draws && properties.map(({ name, kind }) => [name, kind]),
+  witnesses: ({ draws, witnesses }) => !draws && witnesses.map(({ name }) => name),
+  actions: ({ draws, rounds }) => !draws && rounds.actions.map(({ name, isIdle }) => [name, isIdle]),
+  "expected violations": ({ expected = "" }) => expected,
+};
+
+/**
+ * Throws SYN026 if the shards simulated different versions of a configuration. The merged result would otherwise credit
+ * a property with runs that never evaluated it.
+ */
+export function requireSameModel(shards: readonly ShardOf[], at: number): void {
+  const [first, ...others] = shards.flatMap(({ path, share, found }) => {
+    const outcome = found[share.indexOf(at)];
+    return outcome !== undefined && "retried" in outcome ? [{ path, result: outcome.result }] : [];
+  });
+  if (first === undefined) return;
+  for (const [what, partOf] of Object.entries(DEFINITION)) {
+    const other = others.find(({ result }) => !isDeepStrictEqual(partOf(result), partOf(first.result)));
+    if (other === undefined) continue;
+    const problem = `${first.path} and ${other.path} simulated different versions of ${first.result.name}`;
+    throw new SynodError("badShards", `${problem}: the ${what} differ`, {
+      hint: "Run every shard on the same commit.",
+    });
+  }
+}
+
+/** Returns the shards that have no file, such as `2/4`. */
+export function missingAmong(shards: readonly [AnyShard, ...AnyShard[]]): string[] {
+  const [{ of }] = shards;
+  const given = new Set(shards.map(({ part }) => part));
+  return Array.from({ length: of }, (_, at) => at + 1).flatMap((part) => (given.has(part) ? [] : `${part}/${of}`));
+}
+
+/** Throws SYN026 if a shard has no file. */
+export function requireWhole(shards: readonly [AnyShard, ...AnyShard[]]): void {
+  const missing = missingAmong(shards);
+  if (missing.length === 0) return;
+  const names = missing.join(", ");
+  throw new SynodError("badShards", `${missing.length === 1 ? "a shard is" : "shards are"} missing: ${names}`, {
+    hint: "Merge the files of all shards at once.",
+  });
+}

@@ -1,0 +1,172 @@
+/**
+ * Shrinks the failures of a simulation that its report shows in full. Other runs are only saved, and can be passed to
+ * `synod shrink`: without `--verbose`, those listed as "also violated" and the expected violations of several selected
+ * configurations. Each shard shrinks its own failure, so `synod merge` needs no model.
+ */
+
+import { performance } from "node:perf_hooks";
+import { clearInterval, setInterval } from "node:timers";
+import type { Counterexample } from "../../../analysis/result.ts";
+import { lookingAt } from "../../../base/running.ts";
+import type { Checkable } from "../../../define/model.ts";
+import { failingIfUndecided } from "../../../define/undecided.ts";
+import { reasonOf } from "../../../errors.ts";
+import { accountOf } from "../../../report/account.ts";
+import type { ShownFailure, ShownResult, ShrunkFailure } from "../../../report/run.ts";
+import { shrinkWithParameters } from "../../../shrink/drawn.ts";
+import { shrinkException } from "../../../shrink/exception.ts";
+import {
+  counterexampleIn,
+  type InternalOptions,
+  QUICK_EFFORT,
+  type ShrinkOptions,
+  TIME,
+} from "../../../shrink/shrink.ts";
+import { skip } from "../../../shrink/stages.ts";
+import type { SimulationResult } from "../../../simulate/results/result.ts";
+import { ModelError } from "../../../trace/exception.ts";
+import type { Options } from "../cli/options.ts";
+import type { Chosen } from "../loading/selection.ts";
+
+/** Returns the runs that are to be shrunk. A saved failure is shown as it is. */
+export function shownRuns(result: SimulationResult, { verbose, shrinkTime }: Options): readonly Counterexample[] {
+  if (shrinkTime === 0 || result.verdict !== "violated") return [];
+  const { failures } = accountOf(result);
+  const shown = verbose ? failures : failures.slice(0, 1);
+  return shown.filter(({ random }) => random !== undefined).map(({ counterexample }) => counterexample);
+}
+
+export interface ShrinkHooks extends Pick<InternalOptions, "onDraft"> {
+  readonly onProgress: (seconds: number) => void;
+}
+
+/** Returns the result's failures, with a shrunk counterexample added to those that are shown. They share one budget. */
+export async function shrunkFailures(
+  { name, build }: Chosen,
+  result: SimulationResult,
+  options: Options,
+  signal: AbortSignal,
+  { onProgress, onDraft }: ShrinkHooks,
+): Promise<readonly ShownFailure[]> {
+  const shown = shownRuns(result, options);
+  if (shown.length === 0) return result.failures;
+  const budget = new Budget(options, result.seconds, signal);
+  const { timeOption } = budget;
+
+  async function shrunkOf(original: Counterexample): Promise<ShrunkFailure> {
+    let error: string | undefined;
+    // The violation is established, so an error must not replace it.
+    const note = (thrown: unknown) => {
+      error ??= reasonOf(thrown);
+    };
+    // A simulation does not audit the failures on the way to an expected one.
+    const isAudited = result.expected === undefined || result.expected === original.property;
+    const confirmed = isAudited ? [original] : [];
+    const settings = { ...budget.left, confirmed, onDraft };
+    const shrunk = await shrinkWithParameters(build(), original, settings, note).catch(note);
+    if (shrunk === undefined) return { counterexample: original, isShortest: false, error };
+    const { isShortest, stoppedBy } = shrunk;
+    const counterexample = counterexampleIn(shrunk);
+    return { counterexample, isShortest, stoppedBy, ...(stoppedBy === "time" && { timeOption }), error };
+  }
+
+  const found = new Map<Counterexample, ShrunkFailure>();
+  await budget.spend(name, onProgress, async () => {
+    for (const counterexample of shown) found.set(counterexample, await shrunkOf(counterexample));
+  });
+  return result.failures.map((failure) => {
+    const shrunk = found.get(failure.counterexample);
+    return shrunk === undefined ? failure : { ...failure, shrunk };
+  });
+}
+
+/** Returns the result with its runs as they were found, and with the error that has ended their shrinking. */
+export function withShrinkingError(result: ShownResult, options: Options, error: string): ShownResult {
+  const shown = shownRuns(result, options);
+  const failures = result.failures.map((failure) => {
+    const { counterexample } = failure;
+    if (!shown.includes(counterexample)) return failure;
+    return { ...failure, shrunk: { counterexample, isShortest: false, error } };
+  });
+  return { ...result, failures };
+}
+
+/** Returns the error of a simulation that has taken `elapsed` seconds, with its run shrunk. */
+export async function shrunkError(
+  { name, build }: Chosen,
+  { error, elapsed }: { readonly error: ModelError; readonly elapsed: number },
+  options: Options,
+  signal: AbortSignal,
+  onProgress: (seconds: number) => void,
+): Promise<ModelError> {
+  if (options.shrinkTime === 0) return error;
+  const budget = new Budget(options, elapsed, signal);
+  const shrunk = await budget.spend(name, onProgress, () => shrinkException(build(), error, budget.left));
+  const { shrinking } = shrunk.run;
+  if (shrinking?.stoppedBy !== "time") return shrunk;
+  return new ModelError(shrunk, { ...shrunk.run, shrinking: { ...shrinking, timeOption: budget.timeOption } });
+}
+
+/** The interval between progress reports, in milliseconds. */
+const TICK = 100;
+
+/** The time for shrinking: `--shrink-time`, or what the runs have left of `--time` if that is less. */
+class Budget {
+  readonly timeOption: string;
+  private readonly seconds: number;
+  private readonly otherLimits: ShrinkOptions;
+  private readonly startedAt = performance.now();
+
+  constructor({ shrinkTime = TIME, limits }: Options, secondsOfRuns: number, signal: AbortSignal) {
+    const { time = Number.POSITIVE_INFINITY, maxMemory } = limits;
+    this.seconds = Math.min(shrinkTime, Math.max(0, time - secondsOfRuns));
+    this.timeOption = this.seconds < shrinkTime ? "--time" : "--shrink-time";
+    this.otherLimits = { ...(maxMemory !== undefined && { maxMemory }), signal };
+  }
+
+  /** The limits for shrinking that starts now. */
+  get left(): ShrinkOptions {
+    return { ...this.otherLimits, time: Math.max(0, this.seconds - this.elapsed) };
+  }
+
+  /** Does the work for a configuration, and reports its progress. */
+  async spend<T>(name: string, onProgress: (seconds: number) => void, work: () => Promise<T>): Promise<T> {
+    lookingAt(name, this.seconds);
+    const ticker = setInterval(() => onProgress(this.elapsed), TICK);
+    try {
+      return await work();
+    } finally {
+      clearInterval(ticker);
+    }
+  }
+
+  private get elapsed(): number {
+    return (performance.now() - this.startedAt) / 1000;
+  }
+}
+
+/** The seconds for shrinking an undecided run. Each attempt at it may go on until one of the limits of `recovers`. */
+const FOR_UNDECIDED = 3;
+
+export async function withShortUndecidedRuns<Result extends SimulationResult>(
+  model: Checkable,
+  result: Result,
+  options: Pick<ShrinkOptions, "signal" | "maxMemory">,
+): Promise<Result> {
+  const properties = [...result.properties];
+  for (const [at, property] of properties.entries()) {
+    const { name, undecidedRun } = property;
+    if (undecidedRun === undefined) continue;
+    lookingAt(result.name, FOR_UNDECIDED);
+    const subjectOf = (instance: Checkable) => failingIfUndecided(instance, name);
+    const shrunk = await shrinkWithParameters(
+      model,
+      undecidedRun,
+      { ...options, ...QUICK_EFFORT, time: FOR_UNDECIDED, subjectOf },
+      skip,
+    );
+    if (shrunk !== undefined)
+      properties[at] = { ...property, undecidedRun: { ...undecidedRun, ...counterexampleIn(shrunk) } };
+  }
+  return Object.assign(result, { properties });
+}

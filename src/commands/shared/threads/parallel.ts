@@ -1,0 +1,90 @@
+/**
+ * Runs the tasks of a command, such as its searches, and spreads them across threads if they take long enough. Each
+ * task runs entirely in one thread, so results do not depend on the thread count.
+ */
+import { availableParallelism } from "node:os";
+import { clearTimeout, setTimeout } from "node:timers";
+import type { Counterexample } from "../../../analysis/result.ts";
+import { threadFile } from "../../../threads/thread.ts";
+import { WorkerPool } from "../../../threads/worker-pool.ts";
+import type { OnProgress } from "./progress.ts";
+
+/**
+ * Without `--workers`, threads are started only after this many seconds, since they need almost a second to load the
+ * models.
+ */
+const SECONDS_WORTH_THREADS = 1;
+
+const MOST_THREADS = 8;
+
+/** Returns the requested number of workers, defaulting to one per core up to `MOST_THREADS`. */
+export const workerCount = (workers: number | undefined): number =>
+  workers ?? Math.min(availableParallelism(), MOST_THREADS);
+
+/** What a task reports while it runs: its progress, or a violation whose trace it is still shortening. */
+export type News = Parameters<OnProgress> | Counterexample;
+
+interface Work<Made> {
+  readonly pieces: number;
+  /** What a worker thread needs in order to reconstruct the same tasks. */
+  readonly data: unknown;
+  /** Set if the first task, which this thread runs, is likely to be the longest. It then gets a core to itself. */
+  readonly isFirstLong?: boolean;
+  /** Runs a task in this thread. `isAlone` is true if no other thread is working at the same time. */
+  readonly make: (at: number, onProgress: OnProgress, isAlone: boolean) => Promise<Made>;
+  /** Called when a worker reports a violation, and when it finishes a task before that is requested. */
+  readonly onViolation?: (at: number, counterexample: Counterexample) => void;
+  readonly onEarlyEnd?: (at: number, made: Made) => void;
+}
+
+export function inParallel<Made>(
+  signal: AbortSignal,
+  workers: number | undefined,
+  { pieces, data, isFirstLong, make, onViolation, onEarlyEnd }: Work<Made>,
+  secondsAlone = SECONDS_WORTH_THREADS,
+) {
+  let pool: WorkerPool<Made, News> | undefined;
+  // The task currently being awaited, and its progress listener.
+  let awaited = 0;
+  let listener: OnProgress = () => undefined;
+  // The number of cores that workers leave to this thread.
+  let reserved = 0;
+  const start = (first: number) => {
+    reserved = isFirstLong && awaited === 0 ? 1 : 0;
+    const members = Math.min(workerCount(workers) - reserved, pieces - Math.max(first, reserved));
+    if (members + reserved < 2 || signal.aborted) return;
+    pool = new WorkerPool({ members, entry: threadFile("worker"), data }, pieces, {
+      first,
+      onNews(at, news) {
+        if (!Array.isArray(news)) onViolation?.(at, news);
+        else if (at === awaited) listener(...news);
+      },
+      onEnd(at, made) {
+        if (at > awaited && made !== undefined) onEarlyEnd?.(at, made);
+      },
+    });
+  };
+  const stop = () => pool?.stop();
+  signal.addEventListener("abort", stop);
+  if (workers !== undefined) start(0);
+  const later = () => start(awaited + 1);
+  const timer = workers === undefined ? setTimeout(later, 1000 * secondsAlone) : undefined;
+  return {
+    /** Returns the result of a task. Tasks must be requested in order. */
+    async piece(at: number, onProgress: OnProgress): Promise<Made> {
+      awaited = at;
+      listener = onProgress;
+      if (at === 1 && reserved > 0) pool?.addWorker();
+      return (await pool?.piece(at)) ?? (await make(at, onProgress, pool === undefined && at === pieces - 1));
+    },
+    /** Stops the worker threads and returns whether there were any. Later tasks run in this thread. */
+    async end(): Promise<boolean> {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", stop);
+      const former = pool;
+      pool = undefined;
+      await former?.dismiss();
+      return former !== undefined;
+    },
+  };
+}

@@ -1,0 +1,113 @@
+/**
+ * Detects a thread that is stuck in synchronous code after a limit has passed or a signal has arrived. Limits are
+ * normally checked between steps (engine/limits.ts). The watchdog covers a step that never returns, in any phase of any
+ * command.
+ */
+import { LOADING, memoryLimitIn, type Running, whatRuns } from "../../../base/running.ts";
+
+/** The grace period for a call into user code once its time is up or a signal has arrived, in milliseconds. */
+const GRACE = 2000;
+/** The grace period for a module that is loading, provided the process is not idle. */
+const MODULE_GRACE = 20_000;
+/**
+ * The grace period for all other code. It grows with memory use, because a pass over all states, such as a rehash, does
+ * too. Most of that code is Synod's own, so the time in which a busy machine runs other processes does not count.
+ */
+const OTHER_GRACE = 5000;
+const GRACE_PER_BYTE = 3000 / 2 ** 30;
+/**
+ * If this many milliseconds pass between checks, the process is assumed to have been suspended, for example by Ctrl-Z.
+ */
+const SUSPENDED = 2000;
+/** The process counts as idle if it used fewer than this many microseconds of CPU time between checks. */
+const IDLE = 5000;
+/** An unresponsive thread may exceed the memory limit by this many bytes or by this fraction, whichever is larger. */
+const MARGIN = 2 ** 27;
+const MARGIN_SHARE = 0.1;
+
+export interface Stuck {
+  readonly kind: "endless" | "heapFull";
+  readonly message: string;
+  readonly hint?: string;
+  readonly subject: string;
+}
+
+/** A thread's state at the previous check. Times are Unix timestamps in milliseconds. */
+interface Observed extends Running {
+  readonly callSince: number;
+  /** The time of the thread's last heartbeat, and the process's memory use at that time. */
+  readonly beatAt: number;
+  readonly memoryAtBeat: number;
+  /** The milliseconds that count against the grace period for other code, since the heartbeat and the deadline. */
+  readonly silence: number;
+}
+
+/** Returns a function that detects a stuck thread. Call it regularly, with `isEnding` set once a signal has arrived. */
+export function watchdogFor(memory: SharedArrayBuffer): (isEnding: boolean) => Stuck | undefined {
+  let threads: readonly (Observed | undefined)[] = [];
+  let cpu = process.cpuUsage();
+  let idleSince = 0;
+  let checkedAt = Date.now();
+  let signalledAt = Number.POSITIVE_INFINITY;
+
+  const isLate = ({ until }: Running, now: number) => now >= Math.min(until, signalledAt);
+
+  function overdue(thread: Observed, now: number, used: number): Stuck | undefined {
+    const { subject, what, callSince, beatAt, beats, silence } = thread;
+    if (!isLate(thread, now)) return undefined;
+    const isLoading = what.startsWith(LOADING);
+    const grace = isLoading && now - idleSince < GRACE ? MODULE_GRACE : GRACE;
+    const secondsSince = (time: number) => Math.round((now - time) / 1000);
+    if (what !== "" && now - callSince >= grace)
+      return { kind: "endless", subject, message: `${what} has not returned after ${secondsSince(callSince)} s` };
+    if (isLoading || beats === 0 || silence < OTHER_GRACE + GRACE_PER_BYTE * used) return undefined;
+    return {
+      kind: "endless",
+      subject,
+      message: `the command has not responded for ${secondsSince(beatAt)} s`,
+      hint: "A function of the model may be very slow or loop forever, or a state may be very large.",
+    };
+  }
+
+  function overgrown({ subject, what, beats, memoryAtBeat }: Observed, used: number): Stuck | undefined {
+    const limit = memoryLimitIn(memory);
+    // Memory already in use at the last heartbeat is handled by the checks between steps.
+    const allowed = Math.max(limit, memoryAtBeat) + Math.max(MARGIN, MARGIN_SHARE * limit);
+    if (beats === 0 || used <= allowed) return undefined;
+    return {
+      kind: "heapFull",
+      subject,
+      message: `${what || "a single step"} has exceeded the memory limit`,
+      hint: "Raise --max-memory, or look for a function that allocates without bound.",
+    };
+  }
+
+  return (isEnding) => {
+    const now = Date.now();
+    const used = process.memoryUsage.rss();
+    const { user, system } = process.cpuUsage(cpu);
+    cpu = process.cpuUsage();
+    const isIdle = user + system < IDLE;
+    if (!isIdle) idleSince = now;
+    const spent = isIdle ? now - checkedAt : Math.min(now - checkedAt, (user + system) / 1000);
+    // Do not count the time during which the process was suspended against any thread.
+    if (now - checkedAt > SUSPENDED) threads = [];
+    checkedAt = now;
+    if (isEnding) signalledAt = Math.min(signalledAt, now);
+    threads = whatRuns(memory).map(
+      (running, slot) => running && observed(running, threads[slot], now, used, isLate(running, now) ? spent : 0),
+    );
+    return threads.map((thread) => thread && (overdue(thread, now, used) ?? overgrown(thread, used))).find(Boolean);
+  };
+}
+
+function observed(running: Running, before: Observed | undefined, now: number, used: number, spent: number): Observed {
+  const isSilent = before?.beats === running.beats;
+  return {
+    ...running,
+    callSince: before?.call === running.call ? before.callSince : now,
+    beatAt: isSilent ? before.beatAt : now,
+    memoryAtBeat: isSilent ? before.memoryAtBeat : used,
+    silence: isSilent ? before.silence + spent : 0,
+  };
+}

@@ -1,0 +1,291 @@
+/** The values of `schedules`: a run as a predicate sees it, together with what is needed to shrink and print it. */
+
+import { reproduced } from "../analysis/counterexample.ts";
+import type { Counterexample } from "../analysis/result.ts";
+import { count, plural } from "../base/numbers.ts";
+import { warning } from "../base/warning.ts";
+import type { Address, Event, Message } from "../define/event.ts";
+import { emitWarnings } from "../define/fields.ts";
+import { setToIn } from "../define/instances.ts";
+import type { Checkable } from "../define/model.ts";
+import type { Effect, Read, System } from "../define/system.ts";
+import { IMPURE, reasonOf, SynodError } from "../errors.ts";
+import { PAGE } from "../report/parts/layout.ts";
+import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
+import { traceOf } from "../report/trace/trace-of.ts";
+import { type Candidate, candidatesOf, violable } from "../shrink/candidates.ts";
+import { type InstanceRun, lowerInstances, movedTo, withLowerParameters } from "../shrink/lower-parameters.ts";
+import type { IndependentRun } from "../simulate/independent-runs.ts";
+import { resolved } from "../simulate/runner.ts";
+import { History } from "../trace/history.ts";
+import { effectsWith, type Values } from "../trace/interpret.ts";
+import { type Replay, replay } from "../trace/replay.ts";
+import { messagesSentBy } from "../trace/sent.ts";
+import { freeze } from "../values/purity/freeze.ts";
+import { sameValue } from "../values/value.ts";
+import { type Cells, valuesOf } from "../walk/step.ts";
+import type { Schedule } from "../walk/walk.ts";
+import { followUpOf } from "./follow-up.ts";
+import type { Source } from "./sources.ts";
+
+/** A run of a model. fast-check prints it as a readable trace. */
+export interface Run<State> {
+  /** The values of all parameters in this run, including those that were drawn. */
+  readonly parameters: Checkable["parameters"];
+  readonly events: readonly Event[];
+  /**
+   * The states as properties see them, starting with the initial state. There is one more state than there are events.
+   * Like a property, a predicate must not depend on the order of an object's fields, or of a Map or a Set.
+   */
+  readonly states: readonly State[];
+  /** What each event has sent and recorded. Reading it replays the run, which takes longer than generating it. */
+  readonly outputs: readonly StepOutput[];
+  /** Whether the run satisfies all of the model's properties. A run stops at its first violation. */
+  readonly holds: boolean;
+  /** The counterexample, if any, confirmed by replaying it through the reducers. */
+  readonly failure: Counterexample | undefined;
+}
+
+export interface StepOutput {
+  /** The messages, in the order of sending for each receiver. Those that a partition blocks are included. */
+  readonly sent: readonly { readonly from: Address; readonly to: Address; readonly message: Message }[];
+  /** The events that the step records, if an observer sees them. */
+  readonly recorded: readonly unknown[];
+}
+
+interface Origin<State> {
+  /** The run that this one is a candidate for. */
+  readonly parent?: GeneratedRun<State>;
+  /** The length of the generated run. */
+  readonly lengthAtFirst: number;
+  /** For a generated run whose seed calls for a campaign, the run that came before the campaign. */
+  readonly scheduled?: Schedule | undefined;
+}
+
+const GENERATED = Symbol("generated");
+
+/**
+ * All runs share these getters. V8 keeps an object's own getter closures, and so all states of its run, until a full
+ * garbage collection, which costs more than generating the run.
+ */
+const FIELDS: Record<keyof Run<unknown>, PropertyDescriptor> = {
+  failure: fieldOf((generated) => generated.readFailure()),
+  holds: fieldOf((generated) => generated.readHolds()),
+  events: fieldOf((generated) => generated.readEvents()),
+  states: fieldOf((generated) => generated.readStates()),
+  // Copying or comparing a run must not replay it.
+  outputs: { ...fieldOf((generated) => generated.readOutputs()), enumerable: false },
+  parameters: { ...fieldOf((generated) => ({ ...generated.source.model.parameters })), enumerable: false },
+};
+
+function fieldOf(read: (generated: GeneratedRun<unknown>) => unknown): PropertyDescriptor {
+  return {
+    enumerable: true,
+    configurable: true,
+    get(this: { readonly [GENERATED]: GeneratedRun<unknown> }) {
+      return read(this[GENERATED]);
+    },
+  };
+}
+
+export class GeneratedRun<State> {
+  readonly run: Run<State>;
+  readonly source: Source<State>;
+  private readonly candidate: Candidate<State>;
+  private readonly origin: Origin<State>;
+  private readonly failure: Counterexample | undefined;
+  /** These are computed on first use, but must be the same objects on every read, as plain fields would be. */
+  private events: readonly Event[] | undefined;
+  private states: readonly State[] | undefined;
+  private outputs: readonly StepOutput[] | undefined;
+  /** Whether shrinking has moved on to another run. In verbose mode, fast-check prints such runs too. */
+  private isPassed = false;
+
+  /** Throws SYN023 if the run's violation does not reproduce. */
+  static of<State>(
+    source: Source<State>,
+    { schedule, failure, hasCampaign }: IndependentRun<State>,
+  ): GeneratedRun<State> {
+    const candidate = { ...(failure?.schedule ?? schedule), loop: failure?.loop, violated: failure?.property };
+    const scheduled = hasCampaign ? schedule : undefined;
+    return new GeneratedRun(source, candidate, { lengthAtFirst: candidate.steps.length, scheduled });
+  }
+
+  private constructor(source: Source<State>, candidate: Candidate<State>, origin: Origin<State>) {
+    const { system } = source.model;
+    const { violated, loop } = candidate;
+    this.source = source;
+    this.candidate = candidate;
+    this.origin = origin;
+    const failure = violated && reproduced(system.fresh(), violated, { ...resolved(system.fresh(), candidate), loop });
+    this.failure = failure && source.all.model.draws ? { ...failure, ...setToIn(source.model) } : failure;
+    // fast-check calls this to print the value. A trace is saved only for runs that get printed.
+    const printed = { [Symbol.for("fast-check/toStringMethod")]: () => `\n${this.textOrError()}\n` };
+    Object.defineProperty(printed, GENERATED, { value: this });
+    this.run = Object.defineProperties(printed, FIELDS) as unknown as Run<State>;
+  }
+
+  readFailure(): Counterexample | undefined {
+    this.source.all.demand.noteVerdict();
+    return this.failure;
+  }
+
+  readHolds(): boolean {
+    const { model } = this.source;
+    // Warn only here, because a model needs no properties if the predicate examines the events or states.
+    if (violable(model).length === 0) emitWarnings([warning("vacuous", [], `${model.name}: ${ALWAYS_HOLDS}`)]);
+    return this.readFailure() === undefined;
+  }
+
+  readEvents(): readonly Event[] {
+    this.source.all.demand.noteSteps();
+    this.events ??= this.candidate.steps.map(({ event }) => copyOf(event));
+    return this.events;
+  }
+
+  readStates(): readonly State[] {
+    const { model, runs, all } = this.source;
+    all.demand.noteSteps();
+    this.states ??= runs.statesOf(this.candidate).map((cells) => snapshotOf(model.system, cells));
+    return this.states;
+  }
+
+  readOutputs(): readonly StepOutput[] {
+    const { model, runs, all } = this.source;
+    all.demand.noteSteps();
+    this.outputs ??= outputsOf(
+      model.system.fresh("trusting"),
+      this.candidate,
+      runs.statesOf(this.candidate).map(valuesOf),
+    );
+    return this.outputs;
+  }
+
+  /**
+   * Yields simpler runs. fast-check asks for them once this run has failed, and stops at the first that fails too.
+   * If none does, this is the run that gets reported, so it is confirmed. Throws if the model is impure.
+   */
+  *simpler(): Generator<GeneratedRun<State>> {
+    const { parent } = this.origin;
+    if (parent !== undefined) parent.isPassed = true;
+    for (const generated of this.candidates()) {
+      yield generated;
+      generated.isPassed = true;
+    }
+    if (this.failure === undefined) this.auditedReplay();
+  }
+
+  private *candidates(): Generator<GeneratedRun<State>> {
+    const { source } = this;
+    const { scheduled, lengthAtFirst } = this.origin;
+    // A campaign that was skipped is played when a path is replayed, and may then replace the run that failed. The path
+    // still leads back to that run, because it is the first candidate in either case.
+    if (scheduled !== undefined) {
+      const origin = { parent: this, lengthAtFirst: scheduled.steps.length };
+      yield new GeneratedRun(source, { ...scheduled, violated: undefined }, origin);
+    }
+    for (const candidate of candidatesOf(source.model, this.candidate)) {
+      const generated = this.confirmed(candidate, { parent: this, lengthAtFirst });
+      if (generated !== undefined) yield generated;
+    }
+    for (const { instance, violated, ...run } of this.withLowerValues()) {
+      const lower = source.all.withValues(instance.parameters);
+      const candidate = { ...run, violated: lower.model.properties.find(({ name }) => name === violated?.name) };
+      const generated = this.confirmed(candidate, { parent: this, lengthAtFirst }, lower);
+      if (generated !== undefined) yield generated;
+    }
+  }
+
+  /** Yields the run with lower values of the drawn parameters. */
+  private *withLowerValues(): Generator<InstanceRun<State>> {
+    const { model: instance, all } = this.source;
+    const { initial, steps, violated } = this.candidate;
+    const from = { initial, steps, instance };
+    const checking = (each: Checkable<State>) => ({ system: each.system, properties: violable(each) });
+    // Each candidate that fails starts the passes again, so a violation first tries to lower all values at once.
+    const lowest = violated === undefined ? from : withLowerParameters(all.model, from, checking);
+    if (lowest !== from) yield lowest;
+    for (const name of Object.keys(all.model.draws?.values ?? {}))
+      for (const lower of lowerInstances(all.model, instance.parameters, name)) yield* movedTo(lower, from, checking);
+  }
+
+  /** Rejects a candidate that cannot be replayed, because an error here would hide the failure being shrunk. */
+  private confirmed(
+    candidate: Candidate<State>,
+    origin: Origin<State>,
+    source = this.source,
+  ): GeneratedRun<State> | undefined {
+    try {
+      return new GeneratedRun(source, candidate, origin);
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Confirms the states that a predicate has seen, which came from memoised steps. Throws if the model is impure. */
+  private auditedReplay(): Replay {
+    const { model, runs } = this.source;
+    const { initial, steps } = resolved(model.system.fresh(), this.candidate);
+    const replayed = replay(model.system.fresh(), initial, steps);
+    const seen = runs.statesOf(this.candidate).map(valuesOf);
+    if (sameValue(seen, replayed.states)) return replayed;
+    throw new SynodError("notReproduced", "a random run has other states when it is replayed", IMPURE);
+  }
+
+  /** fast-check would swallow an exception, and print the run's fields as if they were confirmed. */
+  private textOrError(): string {
+    try {
+      return this.text();
+    } catch (thrown) {
+      return `the run cannot be replayed: ${reasonOf(thrown)}`;
+    }
+  }
+
+  private text(): string {
+    const { failure } = this;
+    const { model } = this.source;
+    const { parent, lengthAtFirst } = this.origin;
+    const { start, steps } = failure ?? this.auditedReplay();
+    const isSaved = failure !== undefined && !this.isPassed;
+    const { notes = [], commands = {} } = isSaved ? followUpOf(model, traceOf(model, failure)) : {};
+    const ending = failure === undefined ? `of ${plural(steps.length, "step")}` : `violated ${lengthText(failure)}`;
+    const view: TraceView = {
+      mark: "✗",
+      model: model.name,
+      property: failure?.property ?? "a run",
+      ending: steps.length < lengthAtFirst ? `${ending}, down from ${count(lengthAtFirst)}` : ending,
+      evidence: failure?.evidence,
+      start,
+      steps,
+      loop: failure?.loop,
+      notes: [briefSettings(setToIn(model)), ...notes],
+      commands: parent === undefined ? commands : { replay: commands.replay },
+    };
+    return traceText(view, PAGE);
+  }
+}
+
+function outputsOf(system: System<unknown>, { steps }: Schedule, states: readonly Values[]): StepOutput[] {
+  const history = new History(system, undefined, states);
+  return steps.map(({ event, choice }, at) => {
+    const [before = [], after = []] = states.slice(at, at + 2);
+    const effect = effectsWith(system, before, event)[choice] as Effect;
+    const recorded = history.recordedIn(system, before, { event, after }).map((each) => each.event);
+    return freeze({ sent: messagesSentBy(system.components, effect), recorded }, true);
+  });
+}
+
+/** All runs share a walk's events, so a predicate gets a copy whose parts are frozen. */
+const copyOf = (event: Event): Event => ({ ...freeze(event, true) });
+
+/** All runs share a walk's values too, but those are frozen already. */
+function snapshotOf<State>(system: System<State>, cells: Cells): State {
+  const read: Read = (component, projection) => {
+    const value = cells[component]?.value;
+    return projection === undefined ? value : projection.of(value);
+  };
+  return system.state(read, "snapshot");
+}
+
+const ALWAYS_HOLDS =
+  "`holds` is always true, because there is no property that a run can violate; pass a model with properties to schedules, or test `events` or `states`";
