@@ -55,13 +55,13 @@ test("a seed gives the same runs with each strategy", async () => {
       "bursts": "126 steps, 108 states",
       "delays": "104 steps, 68 states",
       "few": "136 steps, 114 states",
-      "guided": "4307 steps, 3016 states",
+      "guided": "4441 steps, 3006 states",
       "hold": "135 steps, 120 states",
       "novelty": "158 steps, 140 states",
       "paced": "129 steps, 113 states",
       "pct": "115 steps, 93 states",
       "pct-messages": "139 steps, 122 states",
-      "portfolio": "270 steps, 228 states",
+      "portfolio": "293 steps, 248 states",
       "pos": "146 steps, 130 states",
       "starve": "144 steps, 117 states",
       "swarm": "157 steps, 145 states",
@@ -74,18 +74,18 @@ test("a seed gives the same report of a pass", async () => {
   expect(await printed("key.ts", "--set serves=first --runs 20 --coverage")).toMatchInlineSnapshot(`
     "✓ key  no failure in 20 runs  with serves=first returns=true
         seed 1 · strategy portfolio
-        7,412 steps · 157 states · 26 local states
+        7,261 steps · 157 states · 26 local states
         0.00 s · N steps/s · N MB
         12 of 20 runs cut off after 300 steps (--depth)
         · the-first-gets-in
           goal reached after 9 steps (median), 13 (90%), 19 at most; 6 still pending when the run ended
 
-        coverage: 7,850 new states per 1,000 runs at the end, 0.6 % of the states in a run are new,
-        at least 163 states are reachable by such runs
+        coverage: 7,850 new states per 1,000 runs at the end, 0.5 % of the states in a run are new,
+        at least 159 states are reachable by such runs
         states by number of runs: 20: 157
-        ask     guest 1.55k, porter 1.84k
-        return  guest 1.19k, porter 1.29k
-        take    guest 1.55k
+        ask     guest 1.50k, porter 1.80k
+        return  guest 1.19k, porter 1.30k
+        take    guest 1.47k
     "
   `);
 });

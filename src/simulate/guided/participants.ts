@@ -3,6 +3,7 @@
  */
 
 import type { AnyNode } from "../../actors/actors.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import { roleOf } from "../../define/event.ts";
 import { localComponents, type System } from "../../define/system.ts";
 import { addressesIn } from "../../walk/interned-event.ts";
@@ -57,8 +58,7 @@ export function historyOf({ components }: System<unknown>): number[] {
 
 export function nodesByRole(participants: readonly Participant[]): number[][] {
   const nodes = [...participants.keys()].filter((node) => participants[node]!.bit !== 0);
-  const roles = new Set(nodes.map((node) => participants[node]!.role));
-  return [...roles].map((role) => nodes.filter((node) => participants[node]!.role === role));
+  return groupedBy(nodes, (node) => participants[node]!.role);
 }
 
 /** More entries than this are unlikely to be processes. */

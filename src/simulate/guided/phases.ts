@@ -5,7 +5,9 @@
  * Unlike the fault-free runs of `recovers`, a phase assumes nothing about timing and proves nothing by itself. It is a
  * stretch of a real run, which is subject to the model's budgets.
  */
+
 import type { InternedEvent } from "../../walk/interned-event.ts";
+import { drawGroup } from "../majority.ts";
 import type { Propagation } from "./propagation.ts";
 
 /** One majority may decide, another may contradict it, and a third may come first or in between. */
@@ -20,7 +22,7 @@ export function playPhases(propagation: Propagation): void {
 
 function playPhase(propagation: Propagation): void {
   const { random } = propagation;
-  const members = bareMajority(propagation);
+  const members = drawGroup(random, propagation.roles);
   const catchesUp = random.chance(CHANCE.catchUp);
   const settle = () => {
     propagation.settle(members);
@@ -41,13 +43,4 @@ function playPhase(propagation: Propagation): void {
     // An action may need a leader, and a timer may elect one.
     if (!take("act") && take("timeout")) take("act");
   } while (random.chance(CHANCE.action));
-}
-
-function bareMajority({ roles, random }: Propagation): boolean[] {
-  const members = roles.flatMap((nodes) => nodes.map(() => true));
-  for (const nodes of roles) {
-    const rest = [...nodes];
-    for (let outside = (nodes.length - 1) >> 1; outside > 0; outside--) members[random.remove(rest)] = false;
-  }
-  return members;
 }

@@ -5,9 +5,10 @@
  */
 import type { Event } from "../../define/event.ts";
 import type { Random } from "../../walk/random.ts";
+import { majorityOf } from "../majority.ts";
 import type { DeliveryPolicy } from "./delivery-policy.ts";
 import type { Packet } from "./packets.ts";
-import { majorityOf, Quorum } from "./quorum.ts";
+import { Quorum } from "./quorum.ts";
 import type { InPlaceRun, OwnEvent } from "./run.ts";
 
 /** The most held messages that are tried for one late delivery. */
@@ -128,7 +129,8 @@ export class Episodes {
   private drawQuorum(size: number): void {
     const { quorum, run, leader } = this;
     const rival = this.settings.isSplitBrain ? this.rivals.at(-1) : undefined;
-    quorum.draw(run.random, (nodes) => (nodes === quorum.largest ? size : majorityOf(nodes)), leader, rival);
+    const sizeOf = ({ length }: readonly number[]) => (length === quorum.largest ? size : majorityOf(length));
+    quorum.draw(run.random, { sizeOf, centre: leader, rival });
   }
 
   private lead(steps: number): void {

@@ -2,12 +2,13 @@
  * Chooses the steps of an in-place run as a simulator would: events happen at steady rates, and some links are slow for
  * a while. The cluster keeps making progress, so one long run meets many takeovers, each with a history.
  */
+
+import { groupedBy } from "../../base/grouped.ts";
 import { sum } from "../../base/numbers.ts";
 import { type Event, roleOf } from "../../define/event.ts";
 import { eventTypeOf } from "../../engine/traits.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Packet } from "./packets.ts";
-import { groupedBy } from "./quorum.ts";
 import type { InPlaceRun, OwnEvent } from "./run.ts";
 
 /** Each run draws one rate for each type of event. A link that is not slow delivers at the rate 1. */

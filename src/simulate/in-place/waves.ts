@@ -2,12 +2,15 @@
  * Chooses the steps of an in-place run in waves: any timer, action or fault, and then some deliveries within a quorum.
  * As in swarm testing, each run draws its own probabilities, since no one setting suits all bugs.
  */
+
+import { groupedBy } from "../../base/grouped.ts";
 import { roleOf } from "../../define/event.ts";
 import { eventTypeOf } from "../../engine/traits.ts";
 import type { Random } from "../../walk/random.ts";
+import { majorityOf } from "../majority.ts";
 import type { DeliveryPolicy } from "./delivery-policy.ts";
 import type { Packet } from "./packets.ts";
-import { groupedBy, majorityOf, Quorum } from "./quorum.ts";
+import { Quorum } from "./quorum.ts";
 import type { InPlaceRun, OwnEvent } from "./run.ts";
 
 /** A run ends after so many waves in a row without a timeout, an action or a fault. */
@@ -75,8 +78,9 @@ export class InPlaceWaves {
 
   private drawQuorum(centre: number | undefined): void {
     const { random } = this.run;
-    const sizeOf = (nodes: number) => (random.chance(CHANCE.majority) ? majorityOf(nodes) : 1 + random.below(nodes));
-    this.quorum.draw(random, sizeOf, centre);
+    const sizeOf = ({ length }: readonly number[]) =>
+      random.chance(CHANCE.majority) ? majorityOf(length) : 1 + random.below(length);
+    this.quorum.draw(random, { sizeOf, centre });
   }
 
   private spread(steps: number): void {

@@ -1,0 +1,32 @@
+/** Draws the nodes that may reach each other for a while, for guided and in-place runs alike. */
+import type { Random } from "../walk/random.ts";
+
+export const majorityOf = (nodes: number): number => (nodes >> 1) + 1;
+
+export interface GroupShape {
+  /** Returns how many of a role's nodes belong, which is at least one. The default is a bare majority. */
+  readonly sizeOf?: (nodes: readonly number[]) => number;
+  /** A node that always belongs. */
+  readonly centre?: number | undefined;
+  /** The first node to be left out. */
+  readonly rival?: number | undefined;
+}
+
+/** Draws some nodes of each role, and returns for each node whether it was drawn. */
+export function drawGroup(
+  random: Random,
+  roles: readonly (readonly number[])[],
+  { sizeOf = ({ length }) => majorityOf(length), centre, rival }: GroupShape = {},
+): boolean[] {
+  const members = roles.flatMap((nodes) => nodes.map(() => true));
+  for (const nodes of roles) {
+    const others = nodes.filter((node) => node !== centre && node !== rival);
+    let outside = nodes.length - sizeOf(nodes);
+    if (outside > 0 && rival !== undefined && nodes.includes(rival)) {
+      members[rival] = false;
+      outside--;
+    }
+    for (; outside > 0; outside--) members[random.remove(others)] = false;
+  }
+  return members;
+}
