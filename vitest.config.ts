@@ -51,12 +51,12 @@ function suite(name: string, directory: string, { exclude = [], ...settings }: S
 }
 
 const projects: readonly Settings[] = [
-  { ...long, name: "frozen", include: ["test/frozen/**/*.test.ts"] },
+  { ...long, name: "release", include: ["test/release/**/*.test.ts"] },
   { ...long, name: "full", include: ["test/full/**/*.test.ts"] },
   ...suite("e2e", "test/e2e", quick),
   ...suite("core", "test", {
     ...quick,
-    exclude: ["test/e2e/**", "test/full/**", "test/frozen/**"],
+    exclude: ["test/e2e/**", "test/full/**", "test/release/**"],
     // These tests never wait, and each further worker would load and optimize the sources again. Vitest allows another
     // number of workers only in a group of its own.
     maxWorkers: availableParallelism(),

@@ -44,7 +44,7 @@ test("no type is imported with an inline import()", () => {
 
 /** The files of `npm test` and the files that support them. */
 const coreTests = readdirSync(import.meta.dirname, { recursive: true, encoding: "utf8" })
-  .filter((path) => path.endsWith(".ts") && !/^(e2e|full)[\\/]/.test(path))
+  .filter((path) => path.endsWith(".ts") && !/^(e2e|full|release)[\\/]/.test(path))
   .map((path) => ({ path, text: readFileSync(join(import.meta.dirname, path), "utf8") }));
 
 test("`npm test` skips nothing", () => {

@@ -10,12 +10,13 @@ permissions:
 
 jobs:
   # Every test, including the large searches and the deliberate faults.
-  full:
+  tests:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
+        suite: [full, release]
         shard: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v7
@@ -29,20 +30,7 @@ jobs:
       # The runner has Chrome, PostgreSQL and gcc.
       - run: sudo apt-get update && sudo apt-get install -y redis-server spin
       - run: npm ci
-      - run: npm run test:full -- --shard=${{ matrix.shard }}/${{ strategy.job-total }}
-
-  # The searches of multi-paxos, which only a change to the checker can affect.
-  frozen:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 20
-          cache: npm
-      - run: npm ci
-      - run: npm run test:frozen
+      - run: npm run test:${{ matrix.suite }} -- --shard=${{ matrix.shard }}/4
 
   # The differential tests with a new seed. The log ends with the command that repeats a failure.
   fuzz:

@@ -1,4 +1,4 @@
-// The Raft of the guide on replicated state machines. test/frozen/raft-bugs.test.ts runs its whole job.
+// The Raft of the guide on replicated state machines. test/release/raft-bugs.test.ts runs its whole job.
 import { check, simulate } from "synod";
 import { logModel } from "synod/properties";
 import { expect, expectTypeOf, test } from "vitest";

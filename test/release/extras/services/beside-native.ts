@@ -3,7 +3,7 @@
  * Some calls take effect before their answers arrive, so that other answers and timers overtake them.
  * It needs a process of its own, because it observes unhandled rejections.
  *
- * Usage: node --conditions=synod-source --import tsx test/full/extras/services/beside-native.ts PROGRAMS FOLDER
+ * Usage: node --conditions=synod-source --import tsx test/release/extras/services/beside-native.ts PROGRAMS FOLDER
  */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
