@@ -53,7 +53,7 @@ async function* sheetsFor(folder: string, options: Options): AsyncGenerator<Shee
     return yield ownSheet(entry, options);
   if (isOwn)
     throw new SynodError("badParameter", "--set, --from and --to require exactly one model", {
-      hint: "Example: synod costs multi-paxos --set servers=3,5,7",
+      hint: "Example: synod costs paxos --set servers=3,5,7",
     });
   const counted = models.filter(({ costs }) => costs.length > 0);
   if (counted.length === 0)

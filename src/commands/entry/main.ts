@@ -52,7 +52,7 @@ async function run(args: readonly string[], terminal: Terminal): Promise<number>
   }
   if (first.startsWith("-"))
     throw new SynodError("unknownOption", "the command must come before its options", {
-      hint: "Example: synod check two-phase-commit --set rms=5",
+      hint: "Example: synod check paxos --set clients=2",
     });
   const command = commandNamed(first);
   forgetWarnings();

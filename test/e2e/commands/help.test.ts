@@ -29,11 +29,11 @@ describe("the examples", () => {
   const examples = [undefined, ...COMMAND_NAMES].flatMap(
     (name) => helpFor(name).match(/(?<=^ {2}synod )\S+(?: \S+)*/gm) ?? [],
   );
-  const named = [...new Set(examples)].filter((each) => /^\w+ replicated-log/.test(each));
+  const named = [...new Set(examples)].filter((each) => /^\w+ (?:basic-)?paxos/.test(each));
 
   test.each([undefined, "check", "simulate", "mutants", "costs", "explore", "list"])(
-    "in the help for %s use replicated-log",
-    (name) => expect(helpFor(name)).toMatch(/^ {2}synod \w+ replicated-log/m),
+    "in the help for %s use paxos",
+    (name) => expect(helpFor(name)).toMatch(/^ {2}synod \w+ paxos/m),
   );
 
   // Most of these searches are too long to run here.
@@ -51,8 +51,8 @@ describe("the examples", () => {
   });
 
   test("read the trace that the check in the help for replay saves", async () => {
-    const [check = ""] = /(?<=synod )check \S+/.exec(helpFor("replay")) ?? [];
-    expect((await run(folder, [...check.split(" "), "--workers", "1"])).code).toBe(0);
+    const [check = ""] = /(?<=synod )check(?: \S+)+/.exec(helpFor("replay")) ?? [];
+    expect((await run(folder, [...check.split(" "), "--workers", "1"])).code).toBe(1);
     const traces = new Set(examples.flatMap((each) => each.match(/reports\/traces\/\S+/) ?? []));
     expect(traces.size).toBe(1);
     expect((await run(folder, ["replay", ...traces])).code).toBe(1);
