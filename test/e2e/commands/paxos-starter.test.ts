@@ -5,16 +5,13 @@ import { expect, test } from "vitest";
 import { applyEdits } from "../../edits/paxos-edits.ts";
 import { paxosProject } from "./paxos-project.ts";
 
-test("it writes at most 1,450 lines of code, and changes only the import paths", async () => {
+test("it writes at most 1,650 lines, of which 1,450 are code, and changes only the import paths", async () => {
   const { folder } = await paxosProject();
   const read = (name: string) => readFileSync(join(folder, "paxos", name), "utf8");
-  expect(
-    readdirSync(join(folder, "paxos"))
-      .filter((name) => name.endsWith(".ts"))
-      .map(read)
-      .join("")
-      .match(/\n/g)?.length,
-  ).toBeLessThanOrEqual(1450);
+  const names = readdirSync(join(folder, "paxos"));
+  const linesOf = (files: string[]) => files.map(read).join("").match(/\n/g)?.length;
+  expect(linesOf(names)).toBeLessThanOrEqual(1650);
+  expect(linesOf(names.filter((name) => name.endsWith(".ts")))).toBeLessThanOrEqual(1450);
   const original = readFileSync(new URL("../../../models/paxos/leader.ts", import.meta.url), "utf8");
   expect(read("leader.ts")).toBe(original.replaceAll("../basic-paxos/", "./").replaceAll('.ts";', '.js";'));
   expect(JSON.parse(read("../package.json")).devDependencies).toHaveProperty("fast-check");

@@ -42,9 +42,12 @@ test("a quorum of one vote is safe with promises from all, but survives no outag
   expect(node("vitest/vitest.mjs", "run")).toMatchObject({ status: 0 });
 });
 
-test.each(Object.entries(breakingLemmas))("the lemma %s fails for %s", async (lemma, bug) => {
-  const { changes = [] } = [...knownBugs, ...blindBugs, ...aimedBugs].find(({ name }) => name === bug) ?? {};
-  const { synod } = await editedProject(...changes);
-  const { stdout } = synod("simulate", "paxos/drawn", "--seed", "1", "--shrink-time", "0", "--property", lemma);
-  expect(stdout).toContain(`✗ ${lemma} `);
-});
+test.each(Object.entries(breakingLemmas))(
+  "within the runs of the job, the lemma %s fails for %s",
+  async (lemma, bug) => {
+    const { changes = [] } = [...knownBugs, ...blindBugs, ...aimedBugs].find(({ name }) => name === bug) ?? {};
+    const { synod } = await editedProject(...changes);
+    const { stdout } = synod("check", "paxos/drawn", "--shrink-time", "0", "--property", lemma);
+    expect(stdout).toContain(`✗ ${lemma} `);
+  },
+);
