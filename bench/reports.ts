@@ -1,5 +1,5 @@
 /**
- * `npm run reports` regenerates the two reports of a release, or the named ones. `--row` selects sections by title.
+ * `npm run reports` regenerates the reports of a release, or the named ones. `--row` selects sections by title.
  * Each section names its own commit, and is saved as soon as it is finished.
  */
 import { spawnSync } from "node:child_process";

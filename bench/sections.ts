@@ -71,8 +71,10 @@ const BUGS: readonly Section[] = [
   {
     title: "Plain check beside its engines",
     about:
-      "The cost of sharing the time between methods if there is no bug: CPU time and peak memory with one worker,\n" +
-      "in one run each. An engine is stopped once it has lost. The scheduler was not tuned on the rows marked *.",
+      "Plain `synod check` divides its time between two engines and random runs. This table shows what that costs on\n" +
+      "a correct model: a ratio of 1.5 means that it took half as long again as the best engine alone. Each cell has\n" +
+      "the CPU time and peak memory of one run with one worker. An engine is stopped once it is slower than the best\n" +
+      'so far, which the table shows as "none in" that time. The rows marked * were not used to tune the division.',
     command: "node --import tsx bench/bugs/main.ts engines",
   },
 ];
@@ -234,4 +236,4 @@ export const ALL_REPORTS: readonly Report[] = [
 ];
 
 /** The other reports are regenerated when their feature changes. */
-export const OF_A_RELEASE = ["bench", "bugs"];
+export const OF_A_RELEASE = ["bench", "bugs", "job"];

@@ -38,3 +38,7 @@ test.each(OF_A_RELEASE)("every section of reports/%s.md is of the latest release
   const present = JSON.parse(read("package.json")).version.replace("-dev", "");
   for (const section of sectionsOf(name)) expect([release, present]).toContain(ORIGIN.exec(section)?.[1]);
 });
+
+test.each(ALL_REPORTS)("the report $name was made from committed code", ({ name }) => {
+  expect(read(`reports/${name}.md`)).not.toContain("uncommitted changes");
+});
