@@ -65,7 +65,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/check/scheduler.ts",
     right: "diagrams.hasAnswer || diagrams.search.knowsViolation",
     wrong: "diagrams.hasAnswer",
-    test: "test/check/scheduler.test.ts",
+    test: "test/e2e/check/scheduler.test.ts",
     name: "is reported before it is announced",
   },
   {

@@ -1,7 +1,7 @@
 /** Faults in in-place runs. */
 import type { CaughtByTest } from "./fault.ts";
 
-const test = "test/simulate/in-place-runs.test.ts";
+const test = "test/e2e/simulate/in-place-runs.test.ts";
 
 export const inPlaceFaults: readonly CaughtByTest[] = [
   {

@@ -1,10 +1,8 @@
-// The full suite stays short enough to be run on one commit.
+// The suites stay short enough to be run on one commit.
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { nameOf, readDurations, TESTS } from "./durations.ts";
-
-const MOST_SECONDS = 135 * 60;
 
 const durations = readDurations();
 
@@ -12,13 +10,18 @@ const testFiles = readdirSync(TESTS, { recursive: true, encoding: "utf8" })
   .filter((path) => path.endsWith(".test.ts"))
   .map((path) => nameOf(join(TESTS, path)));
 
-test("the recorded durations add up to at most 135 minutes of CPU time", () => {
-  const seconds = testFiles.reduce((sum, name) => sum + (durations[name] ?? 0), 0);
+const isOfRelease = (name: string) => name.startsWith("release/");
+
+test.each([
+  { suite: "full", minutes: 80, files: testFiles.filter((name) => !isOfRelease(name)) },
+  { suite: "release", minutes: 70, files: testFiles.filter(isOfRelease) },
+])("the recorded durations of the $suite suite add up to at most $minutes minutes of CPU", ({ minutes, files }) => {
+  const seconds = files.reduce((sum, name) => sum + (durations[name] ?? 0), 0);
   expect(seconds).toBeGreaterThan(0);
-  expect(seconds).toBeLessThanOrEqual(MOST_SECONDS);
+  expect(seconds).toBeLessThanOrEqual(minutes * 60);
 });
 
-test("every file of the full suite has a recorded duration", () => {
-  const missing = testFiles.filter((name) => name.startsWith("full/") && durations[name] === undefined);
+test("every test file has a recorded duration", () => {
+  const missing = testFiles.filter((name) => !durations[name]);
   expect(missing, "run `npm run durations -- FILE`").toEqual([]);
 });

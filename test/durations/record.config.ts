@@ -10,11 +10,14 @@ const recorder: Reporter = {
   // Writing after each file keeps the results of a run that is interrupted.
   onTestModuleEnd(module) {
     // A file that skips all its tests, for lack of a program, runs no hooks.
-    const { cpuSeconds = 0 } = module.meta();
+    const { cpuSeconds } = module.meta();
     const isComplete = module.state() !== "failed" && module.project.globalConfig.testNamePattern === undefined;
-    if (!isComplete) return;
+    if (!isComplete || cpuSeconds === undefined) return;
     const existing = Object.entries(readDurations()).filter(([name]) => existsSync(join(TESTS, name)));
-    writeDurations({ ...Object.fromEntries(existing), [nameOf(module.moduleId)]: Number(cpuSeconds.toFixed(1)) });
+    writeDurations({
+      ...Object.fromEntries(existing),
+      [nameOf(module.moduleId)]: Math.max(0.1, Number(cpuSeconds.toFixed(1))),
+    });
   },
 };
 

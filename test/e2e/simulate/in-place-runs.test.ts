@@ -2,13 +2,13 @@
 import fc from "fast-check";
 import { actorSystem, always, bag, check, defineNode, fifo, schedules, set, simulate, step, violation } from "synod";
 import { expect, test } from "vitest";
-import { paxos } from "../../models/paxos/index.ts";
-import { inPlaceText } from "../../src/report/in-place.ts";
-import { heuristicsWithout } from "../../src/simulate/heuristics.ts";
-import { merged } from "../../src/simulate/results/conclusion.ts";
-import { ROUND, Runner } from "../../src/simulate/runner.ts";
-import { compareInPlace } from "../differential/in-place-runs.ts";
-import { modelOf } from "../model-of.ts";
+import { paxos } from "../../../models/paxos/index.ts";
+import { inPlaceText } from "../../../src/report/in-place.ts";
+import { heuristicsWithout } from "../../../src/simulate/heuristics.ts";
+import { merged } from "../../../src/simulate/results/conclusion.ts";
+import { ROUND, Runner } from "../../../src/simulate/runner.ts";
+import { compareInPlace } from "../../differential/in-place-runs.ts";
+import { modelOf } from "../../model-of.ts";
 
 type Peer = { log: number[]; copy: number[]; seen: Map<number, { times: number }>; mark?: number | undefined };
 type Log = { type: "log"; log: number[] };

@@ -11,12 +11,20 @@ import {
   violation,
 } from "synod";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { DiagramSearch } from "../../src/engine/diagrams/search.ts";
-import { tickingClock } from "../clock.ts";
-import type { Components } from "../engine/random-systems.ts";
-import { overflow } from "./overflow.ts";
-import { allAtNine, DIGITS, inRange, MODELS, modelOf, neverFull, testStoppingPoints } from "./stopping-points.ts";
-import { times, withTurns } from "./turns.ts";
+import { DiagramSearch } from "../../../src/engine/diagrams/search.ts";
+import { overflow } from "../../check/overflow.ts";
+import {
+  allAtNine,
+  DIGITS,
+  inRange,
+  MODELS,
+  modelOf,
+  neverFull,
+  testStoppingPoints,
+} from "../../check/stopping-points.ts";
+import { times, withTurns } from "../../check/turns.ts";
+import { tickingClock } from "../../clock.ts";
+import type { Components } from "../../engine/random-systems.ts";
 
 const byDiagrams = (model: Checkable<Components>, options: CheckOptions) =>
   withTurns(["explicit", "diagrams"], () => check(model, options));
