@@ -28,7 +28,10 @@ import { WITHIN } from "./synchronous-run.ts";
 
 /** Options for `recovers`. */
 export interface AboutRecovery<View> extends About {
-  /** The deadline, as a multiple of the longest timeout that is started. The default is 20, and the limit 10,000. */
+  /**
+   * The deadline, as a multiple of the longest timeout that is started. The default is 20, and the limit 10,000.
+   * Raise it for nodes that count the ticks of a short timer.
+   */
   readonly within?: number;
   /** A system with the same nodes and observers, but larger bounds, in which the run takes place. */
   readonly system?: System<unknown>;
@@ -58,7 +61,9 @@ const MOST_PERIODS = 10_000;
  * and actions run, and choices are drawn at random. A search does this from every state, and random runs from a sample.
  *
  * A run that misses the goal is repeated with other random numbers if it has drawn any, and in a system with `time`
- * also with the time that its timers had left, since they first start afresh.
+ * also with the time that its timers had left, since they first start afresh. If states keep changing during a
+ * long backoff, it is repeated with that backoff capped. A violation does not rule out a rescue by a message that was
+ * ignored behind 3,000 others.
  *
  * The property is undecided if the run reaches a bound, takes over 100,000 steps in one timeout or a million in all, or
  * floods a node with over 3,000 messages. After the default deadline, that counts as a missed deadline instead. It is
