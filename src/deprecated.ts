@@ -1,9 +1,9 @@
 /** Old names and internal helpers that `synod` has released. They stay exported, but new code should not use them. */
 
 export {
-  /** @deprecated Use `FaultFreeOptions`. */
+  /** @deprecated Use `recovers`. This is an alias of `FaultFreeOptions`. */
   type FaultFreeOptions as Calm,
-  /** @deprecated Use `faultFreeRuns`. */
+  /** @deprecated Use `recovers`. This is an alias of `faultFreeRuns`. */
   faultFreeRuns as calmRuns,
 } from "./recovery/fault-free-runs.ts";
 export {

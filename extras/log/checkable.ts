@@ -50,6 +50,8 @@ interface Seen {
  * adds. It checks that servers which executed the same commands have the same state, and that every call can be
  * answered. A nondeterministic command is reported as an error, as is one that a server would refuse for a mutation, an
  * unknown field or a value that is not plain data.
+ *
+ * It does not check the size limits, and does not report a command that throws.
  */
 export function checkable<State, All extends Commands<State>>(
   log: ReplicatedLog<State, All>,

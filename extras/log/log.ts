@@ -73,6 +73,12 @@ type WellNamed<All> = {
  * collections in a `table` instead. A command that compares a Map or Set deeply, or calls `v8.serialize`, runs a second
  * time on a copy of the whole state. To update a Map or Set with Immer, call `setAutoFreeze(false)`, because freezing
  * gives it fields.
+ *
+ * Keep an unused command until every server has executed 2,000 more slots: 1,000 can be in flight, and a restart
+ * repeats up to 100 since the last snapshot. A crashed server can start with commands whose replies have changed,
+ * because replaying its journal only has to repeat its promises and votes.
+ *
+ * A result with an unknown field is refused if it has no `state`. Otherwise, the field gets a warning.
  */
 export function replicatedLog<
   State,

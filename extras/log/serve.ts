@@ -32,11 +32,29 @@ export interface ServeOptions extends SystemOptions {
   /**
    * The directory for this server's journal. It must not be shared with another server. Only its owner can read the
    * files in it.
+   *
+   * Use an absolute path, since a relative one depends on the working directory. Never use an old copy of the
+   * directory. That is usually detected only if the copy predates the server's first disk loss, and the other servers
+   * then ignore this one.
+   *
+   * A restart discards unsynced data and any partially written line. A running server stops within a second if its
+   * journal is deleted, replaced or truncated. Delete the directory then, and let it recover.
    */
   readonly folder: string;
   /**
    * Set this when a server starts for the first time. Without it, a server with an empty directory is assumed to have
    * lost its disk, and does not participate until the others have reported the promises it may have made.
+   *
+   * The servers that create a log must have the same `initial`. Changing it later affects only new logs. Server 0 gives
+   * the log a random identity, which every server keeps in its journal. A connection from another log is refused with
+   * the line `it belongs to the log …`, and a server whose directory belongs to another log stops once it has met a
+   * majority of the listed servers.
+   *
+   * Never set this after a disk loss, because the server would skip its recovery. Only server 0 is refused in that
+   * case, and not with `restoreFrom`.
+   *
+   * If you forget it when creating the log, all servers wait for each other. In that case only, stop them, delete all
+   * their directories, and start them again with the option set.
    */
   readonly isFirstStart?: boolean;
   /**
@@ -50,11 +68,22 @@ export interface ServeOptions extends SystemOptions {
    * If the journal grows by 12 MB during a compaction, the server blocks until that has finished. At 24 MB it drops
    * incoming messages, which are later retransmitted. A crash during a compaction starts another one, with a new
    * allowance of 24 MB.
+   *
+   * A journal stays below 100 MB, or twice the last snapshot plus 32 MB if that is more. A `compactAfter` above 64 MB
+   * raises this limit by the difference. A large message or a crash during a compaction can exceed the limit until the
+   * compaction ends.
    */
   readonly compactAfter?: number;
   /**
    * A backup, or the folder of a surviving server, from which a new log takes its first state. Every server of the new
    * log needs a copy of the same one, together with `isFirstStart` and an empty folder.
+   *
+   * Each restore gets a new identity once a majority of its servers has met, so a directory from another restore is
+   * refused, as is a server with another backup.
+   *
+   * From a folder, the new log gets every command that this server executed, and the later ones that it voted for, up
+   * to the first gap, which a warning names. A truncated journal is accepted if you name the file instead of its
+   * folder, but a corrupt one is not.
    */
   readonly restoreFrom?: string;
 }
@@ -139,6 +168,12 @@ function measure(self: Server & Recovering) {
  * The leader sends a heartbeat every 0.1 to 0.2 s, and steps down after 1 to 4 s without a majority. A member asks for
  * an election after 0.7 to 1.4 s without a heartbeat. A server that is more than about 100 commands behind gets a
  * snapshot from one peer, and is blocked while it parses and stores it.
+ *
+ * A server has these limits:
+ * - The leader admits 1,000 unexecuted requests, with 25,000,000 characters in their commands. A further request fails
+ *   as `busy`, but one that was retransmitted or forwarded may wait instead.
+ * - Cached replies may have 50,000,000 characters, not counting those of up to 500 characters.
+ * - Beyond 1,024 client connections, the least recently used one is closed, and its client reconnects.
  */
 export function serve<State, All extends Commands<State>>(log: ReplicatedLog<State, All>, options: ServeOptions): Host {
   return serveWith({}, log, options);
@@ -181,7 +216,13 @@ export function serveWith<State, All extends Commands<State>>(
   });
 }
 
-/** Returns the system definition that `synod follow` needs to validate the servers' journals. */
+/**
+ * Returns the system definition that `synod follow` needs to validate the servers' journals.
+ *
+ * The journals can be read in place while the servers run, but a copy taken during a write may have gaps. After a power
+ * failure, restart the server first. If a journal was compacted or the server lost its disk, validation starts from a
+ * snapshot. Set a large `compactAfter` to keep the whole history.
+ */
 export function journalsOf<State, All extends Commands<State>>(log: ReplicatedLog<State, All>): HostedSystem {
   return {
     name: "replicated-log",

@@ -46,6 +46,8 @@ function hasAnyResult<Call, Result>(history: RecordedHistory<Call, Result>): boo
 /**
  * Returns a linearization of the history, or undefined if there is none. Operations without a result are included only
  * where necessary. Throws SYN025 if a limit is reached first (`judgeHistory` returns "unknown" in that case).
+ *
+ * Unlike `judgeHistory`, it accepts a history without results unless you pass `{ minResults: 1 }`.
  */
 export function findOrder<State, Call, Result>(
   history: RecordedHistory<Call, Result>,
@@ -59,6 +61,8 @@ export function findOrder<State, Call, Result>(
 /**
  * Returns the first operation that cannot be linearized, or undefined if the history is linearizable. Throws SYN025 if
  * a limit is reached first.
+ *
+ * Unlike `judgeHistory`, it accepts a history without results unless you pass `{ minResults: 1 }`.
  */
 export function explain<State, Call, Result>(
   history: RecordedHistory<Call, Result>,

@@ -13,6 +13,9 @@ export type { LogLemmaOptions };
  *
  * Together, the lemmas assume fixed members, majorities, and epochs and logs that are durable after each step. Throws
  * SYN006 for wrong options. The properties throw SYN017 if an accessor returns the wrong kind of value.
+ *
+ * The witnesses need two servers, an election and a commit. Entries are compared only by value, so `entries` must keep
+ * what tells them apart.
  */
 export function logLemmas<State, Server>(
   serversIn: (state: State) => readonly Server[],

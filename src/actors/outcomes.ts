@@ -1,6 +1,11 @@
 /**
  * Runs the handler of an event for every sequence of choices, or only for those that a selection needs. The results of
  * a selection are always among the former, and do not depend on what is cached.
+ *
+ * In a random run, a handler that calls `choose` runs until one outcome shows that its event is enabled, and then once
+ * with drawn options. If a bound cuts those off, they are drawn again. It runs for all options only where the answer
+ * depends on all: to show that an event does nothing or that a cycle is fair, in fault-free runs, in a crash with
+ * unsynced writes, and to tell equal objects among the options apart.
  */
 import { type Cache, LastEntry, memoised } from "../base/memo.ts";
 import { drawnIndex, type Selection, type Wanted } from "../define/selection.ts";

@@ -1,6 +1,8 @@
 /**
  * Drives the random runs of `simulate` and `check`. This thread and workers execute rounds in any order, and the caller
  * reads them in the order of the plan. Workers therefore save time, but do not change what the caller reads.
+ *
+ * `simulate` adds the rounds up, whereas `check` accepts a run only once its scheduler has granted the work for it.
  */
 import { once } from "node:events";
 import { performance } from "node:perf_hooks";

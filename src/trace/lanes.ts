@@ -1,4 +1,12 @@
-/** A node that runs several requests concurrently has a lane for each of them, named like `api 0·b`. */
+/**
+ * A node that runs several requests concurrently has a lane for each of them, named like `api 0·b`.
+ *
+ * In a text report, extra dots give each letter its own column. Steps of the whole node, such as a crash, have no
+ * letter. Requests with the same name share a lane, and once a node has six lanes, a new request reuses that of a
+ * finished one. A saved trace stores its lanes but no source locations, which always come from the current code.
+ *
+ * A location such as `:19` is in the same file as the one above it.
+ */
 import { type Address, type Event, senderOf } from "../define/event.ts";
 
 export interface Lane {

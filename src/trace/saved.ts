@@ -1,6 +1,10 @@
 /**
  * Saved failures are traces from earlier runs. They are replayed before the search, since a limit may stop the search
  * before it finds them again.
+ *
+ * A trace that can no longer be replayed counts as fixed only if its property holds in an exhaustive search that has
+ * budgets for its faults. A trace with drawn bounds is also replayed by `simulate` of its configuration, even after an
+ * edit of `draw`.
  */
 
 import { readdirSync } from "node:fs";

@@ -44,6 +44,9 @@ const CHECK_INTERVAL = 500;
  * Services, `unsynced` and timers with `after` are refused at once. A call of `choose`, `sync`, `resetTimer` or
  * `expired` is refused only when it happens, and stops the node, or makes `host` throw if the node is starting. That
  * step is not journaled, so the journal still opens.
+ *
+ * The host persists the durable fields of any `defineNode` node, fires its timers and handles restarts. To validate the
+ * journals with `synod follow`, export a `HostedSystem`, which has the form `{ name, nodeOf }`.
  */
 export function host<Local extends object, M extends Message, Recorded>(
   node: NodeDefinition<Local, M, Recorded>,

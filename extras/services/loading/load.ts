@@ -38,6 +38,11 @@ import { type Origin, Variables, variableText } from "./variables.ts";
  * replacement, a global, or a built-in object that the code names. It warns about what it cannot read: the closures of
  * a replacement, generators, iterators, weak references, native promises, hashes, text decoders, `RegExp.$1`, and
  * whatever a variable reaches beyond its first 100,000 objects.
+ *
+ * A change to such unreadable memory is detected only if it makes the same flow behave differently when it runs again,
+ * which is error SYN013.
+ *
+ * A timer with a delay of at most 1 ms does not count against the timeout budget.
  */
 export function load<Module extends object>(location: URL | string, options: LoadOptions = {}): Module {
   const module = new LoadedModule(pathOf(location, callerOf(load)), validOptions(options));

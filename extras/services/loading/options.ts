@@ -5,6 +5,9 @@ export interface LoadOptions {
   /**
    * The exports to use in place of a package or a file. File paths are relative to the loaded module. Read the exports
    * with another `load` if they include `async` functions, or to have their closures checked.
+   *
+   * To check a route of a web framework, `replace` the framework with an object that collects the handlers, and let the
+   * flow call them with plain objects as the request and the response.
    */
   readonly replace?: Readonly<Record<string, object>>;
   /** The module variables that flows may change. Each flow sees only its own changes. */

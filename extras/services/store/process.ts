@@ -19,7 +19,12 @@ export interface StoreOptions<T extends Tables<T>> {
   readonly rows?: { readonly [K in keyof T]?: readonly T[K][] };
   /** The columns of each table's unique indexes, for example `{ users: [["email"]] }`. */
   readonly unique?: { readonly [K in keyof T]?: readonly (readonly (keyof T[K] & string)[])[] };
-  /** Reduces the state space by leaving out the runs in which a standalone statement pauses before its commit. */
+  /**
+   * Reduces the state space by leaving out the runs in which a standalone statement pauses before its commit.
+   *
+   * That can hide a bug, especially if the model uses `SKIP LOCKED`, a higher isolation level, or statements that
+   * affect several rows.
+   */
   readonly commitsAtOnce?: boolean;
 }
 
@@ -45,6 +50,17 @@ const STATEMENTS = ["select", "update", "insert", "delete", "commit", "rollback"
  *
  * While a standalone statement pauses before its commit, others wait for its row or skip it. A loop of such statements
  * can therefore keep a `SKIP LOCKED` query or a retried transaction from ever getting the row.
+ *
+ * As in PostgreSQL, even serializable transactions may have no serial order if they skip locked rows, if an
+ * `ON CONFLICT` leaves the existing row unchanged, or if they reuse a key that a concurrent transaction has freed.
+ *
+ * The store's locking differs from PostgreSQL's in these ways:
+ * - A statement locks rows until it has to wait, unless another waiting statement can resume. In PostgreSQL, any two
+ *   statements can interleave their row locks.
+ * - A waiting statement is overtaken by at most two standalone statements that pause, so that they cannot starve it.
+ * - Above read committed, a `SELECT … FOR UPDATE` that is certain to fail does so immediately. PostgreSQL may first
+ *   make it wait for a read committed transaction that has since locked or changed the row, and that wait can cause a
+ *   deadlock.
  */
 export function defineStore<T extends Tables<T>>(options: StoreOptions<T> = {}) {
   requireOptions("defineStore", options, ["columns", "rows", "unique", "commitsAtOnce"]);

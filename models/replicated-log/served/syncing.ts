@@ -6,6 +6,9 @@
  * The configurations with `syncs` omit the properties that forbid a server to undo a step, such as `keeps-promises`.
  * Instead, they require that the promises and votes on which a leader relies survive. None has competing requests, lost
  * or duplicated messages, or a membership change on three servers.
+ *
+ * They model this policy, not the code that implements it. Random runs can add competing requests and lost messages:
+ * `synod simulate replicated-log/served-large --set syncs=true`.
  */
 import {
   type Address,
