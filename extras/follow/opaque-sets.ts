@@ -3,7 +3,7 @@
  * tests, adds or deletes specific names behaves the same on every Set that agrees on that size and those names, so a
  * single execution covers them all.
  */
-import { type AnyNode, callUserCode, type Environment, type Event, type Value } from "../../src/internal.ts";
+import { type AnyNode, actsOn, callUserCode, type Environment, type Event, type Value } from "../../src/internal.ts";
 
 type Fields = Readonly<Record<string, Value>>;
 
@@ -46,7 +46,7 @@ export function keepsSetsOpaque(node: AnyNode, local: Value, event: Event, hidde
 
 /** Runs a handler on plain data and discards its effects. One run says nothing about other choices, so it has none. */
 function handle(node: AnyNode, self: object, event: Event, refuse: () => never): void {
-  if (event.kind === "lose" || event.kind === "duplicate") return;
+  if (actsOn(event, "message")) return;
   if (event.kind !== "deliver" && event.kind !== "act" && event.kind !== "timeout") throw new Error("not examined");
   const ignore = () => undefined;
   const index = Number(event.node.split(" ").at(-1));

@@ -1,6 +1,7 @@
 /** Finds the model steps that match a log line, and those that may be unlogged. */
 import {
   type Asked,
+  actsOn,
   applied,
   type Checkable,
   callUserCode,
@@ -131,7 +132,7 @@ function unloggedBy(isUnlogged: (event: Event) => unknown): Wanted {
 
 /** Returns true if the predicate accepts an event that has not been executed yet, or needs its result to decide. */
 function mayBeAccepted(event: Event, accepts: Asked): boolean {
-  if (event.kind === "lose" || event.kind === "duplicate") return accepts(event);
+  if (actsOn(event, "message")) return accepts(event);
   let needsResult = false;
   const watched = new Proxy(event, {
     get(target, name) {

@@ -18,6 +18,8 @@ import {
   enabledIn,
   freeze,
   type Inbox,
+  MESSAGE_FAULTS,
+  NODE_FAULTS,
   roleOf,
   type System,
   sameValue,
@@ -127,8 +129,8 @@ export class Symmetry {
       const stepsOf = (kind: "actions" | "timers") => new Set(peers.flatMap((peer) => Object.keys(peer[kind] ?? {})));
       for (const action of stepsOf("actions")) yield [{ kind: "act", node, action }, local];
       for (const timer of stepsOf("timers")) yield [{ kind: "timeout", node, timer }, local];
-      for (const kind of hasFaults ? (["restart", "destroy"] as const) : []) yield [{ kind, node }, local];
-      for (const kind of hasFaults ? (["deliver", "lose", "duplicate"] as const) : (["deliver"] as const))
+      for (const kind of hasFaults ? NODE_FAULTS : []) yield [{ kind, node }, local];
+      for (const kind of hasFaults ? (["deliver", ...MESSAGE_FAULTS] as const) : (["deliver"] as const))
         for (const envelope of values[at] as Inbox) yield [{ kind, node, ...envelope }, local];
     }
   }

@@ -5,6 +5,7 @@
 
 import { memoised } from "../base/memo.ts";
 import type { Event } from "../define/event.ts";
+import { EVENT_KINDS, type NodeFault } from "../define/event-kinds.ts";
 import type { Inbox } from "../define/network.ts";
 import type { Asked, Effect } from "../define/system.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
@@ -20,18 +21,16 @@ import { dropping } from "./traffic.ts";
 type Updates = Effect["updates"];
 type Restart = Extract<Event, { kind: "restart" }>;
 
+/** The handler with which a node goes on after each fault. */
+const HOOKS = { restart: "restart", destroy: "replace" } as const satisfies Record<NodeFault, string>;
+
 /** Returns the results of replacing a node, or of a crash if its writes are always synced. */
-export function nodeFaults(
-  steps: NodeSteps,
-  kind: "restart" | "destroy",
-  before: Value,
-  asked?: Asked,
-): readonly Result[] {
+export function nodeFaults(steps: NodeSteps, kind: NodeFault, before: Value, asked?: Asked): readonly Result[] {
   const { definition, identity, initial, role } = steps.node;
   const { takesIdleFaults } = steps.shared;
   const event = steps.faults[kind];
   if (asked?.(event) === false) return [];
-  const action = steps.shared.nameOf(role, "fault", kind);
+  const action = steps.shared.nameOf(role, "fault", EVENT_KINDS[kind].budget);
   const first = updatesOfFault(steps, kind, ALL_SYNCED);
   const strike = (response: Response): Result => {
     const { local, sent, recorded, requests } = response.reaction;
@@ -46,7 +45,7 @@ export function nodeFaults(
   const prepare = () => {
     const isCrash = kind === "restart";
     const local = isCrash ? steps.survivorOf(before) : initial;
-    const stimulus = beginningOf(identity.address, definition, isCrash ? "restart" : "replace", before);
+    const stimulus = beginningOf(identity.address, definition, HOOKS[kind], before);
     const run = (way: Way) => {
       const response = steps.responseAtStart(local, stimulus, way);
       return strike(isCrash ? steps.withCrashObserved(before, response) : response);
@@ -57,7 +56,7 @@ export function nodeFaults(
 }
 
 /** Returns what a fault does to the node's disk and connections, before the node runs again. */
-function updatesOfFault({ node, shared, disk }: NodeSteps, kind: "restart" | "destroy", unsynced: Unsynced): Updates {
+function updatesOfFault({ node, shared, disk }: NodeSteps, kind: NodeFault, unsynced: Unsynced): Updates {
   const everybody = shared.nodes.map(({ identity }) => identity.address);
   return [
     ...(disk === undefined ? [] : [[disk, leaving(unsynced)] as const]),

@@ -1,5 +1,6 @@
 /** Tells which timeouts, actions and faults an actor system has, so that a trace of an earlier model can be checked. */
 import type { Event } from "../define/event.ts";
+import { actsOn, type EventKind, isExternal } from "../define/event-kinds.ts";
 import { externalEventsIn } from "../define/external.ts";
 import type { Network } from "../define/network.ts";
 import type { RecordedStep } from "../define/system.ts";
@@ -8,9 +9,9 @@ import { type Budget, mayStrike } from "./faults.ts";
 import { allowsPartition } from "./partitions.ts";
 
 export function hasExternalEvent(nodes: readonly Node[], budgets: readonly Budget[], event: Event): boolean {
-  if (event.kind === "action") return false;
-  const budget = budgets.find(({ fault }) => fault === event.kind);
-  if (event.kind === "partition") return budget !== undefined && allowsPartition(nodes, budget, event);
+  if (event.kind === "action" || !isExternal(event)) return false;
+  const budget = budgets.find(({ kind }) => kind === event.kind);
+  if (actsOn(event, "network")) return budget !== undefined && allowsPartition(nodes, budget, event);
   const node = nodes.find(({ identity }) => identity.address === event.node);
   if (node === undefined) return false;
   if (event.kind !== "timeout" && event.kind !== "act") return budget !== undefined && mayStrike(budget, node);
@@ -24,7 +25,7 @@ export function faultsBeyondBudgets(
   network: Network,
   steps: readonly RecordedStep[],
 ): Event[] {
-  const budgetFor = (kind: string) => budgets.find(({ fault }) => fault === kind);
+  const budgetFor = (kind: EventKind) => budgets.find((budget) => budget.kind === kind);
   const spent = new Map<Budget, number>();
   const spend = (budget: Budget) => {
     const times = (spent.get(budget) ?? 0) + 1;
@@ -39,11 +40,11 @@ export function faultsBeyondBudgets(
     const { event } = step;
     if (endsConnection(step) && !budgetFor("restart")?.disconnects) return false;
     if (event.kind === "heal") return budgetFor("partition")?.heals !== false;
-    if (event.kind !== "lose" && event.kind !== "duplicate") return externalEventsIn(event).every(affordsExternal);
+    if (!actsOn(event, "message")) return externalEventsIn(event).every(affordsExternal);
     const isCall = event.kind === "lose" && event.connection !== undefined;
     // Neither a late call nor a message on a set network needs a budget.
     if (isCall ? !event.isDisconnected : network.kind === "set") return true;
-    const budget = budgetFor(event.kind === "lose" ? "loss" : "duplication");
+    const budget = budgetFor(event.kind);
     if (budget === undefined || (isCall && !budget.calls)) return false;
     return budget.allows(event.node) && budget.messages?.includes(event.message.type) !== false && spend(budget);
   };

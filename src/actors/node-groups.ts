@@ -1,5 +1,6 @@
 /** Arranges the steps of one node, and the faults that strike it or its inbox, into groups. */
 import { causeOf, type Event } from "../define/event.ts";
+import { isNodeFault, type KindWith } from "../define/event-kinds.ts";
 import type { Inbox } from "../define/network.ts";
 import type { Asked, Group } from "../define/system.ts";
 import type { Value } from "../values/value.ts";
@@ -58,13 +59,15 @@ function faultySteps(steps: NodeSteps, budgets: readonly Budget[]): NodeGroup[] 
   return budgets
     .filter((budget) => mayStrike(budget, node))
     .flatMap((budget): NodeGroup[] => {
-      const { fault } = budget;
-      if (fault === "pause" || fault === "partition") return [];
-      if (fault === "loss" || fault === "duplication")
-        return [{ group: withoutExternalEvents(spendingGroup(steps, budget)), steps, kinds: undefined }];
-      const crashes = fault === "restart";
-      const common = { node, steps, kinds: [fault], crashes };
-      if (!crashes || disk === undefined) return [{ ...common, group: spendingGroup(steps, budget) }];
+      const { kind } = budget;
+      // Faults of clocks, links and the network get their steps from a layer (layers.ts).
+      if (kind === "pause" || kind === "partition") return [];
+      const local: LocalBudget = { ...budget, kind };
+      if (budget.target === "message")
+        return [{ group: withoutExternalEvents(spendingGroup(steps, local)), steps, kinds: undefined }];
+      const crashes = kind === "restart";
+      const common = { node, steps, kinds: [kind], crashes };
+      if (!crashes || disk === undefined) return [{ ...common, group: spendingGroup(steps, local) }];
       const timeouts = budgets.find((each) => each.fault === "timeout");
       return [{ ...common, group: unsyncedCrashes(steps, disk, budget, timeouts), firesTimers: steps.timers.areTimed }];
     });
@@ -97,7 +100,10 @@ function crashesIn(event: Event | undefined): number {
   return event?.kind === "restart" ? 1 + crashesIn(event.within) : 0;
 }
 
-function spendingGroup(steps: NodeSteps, budget: Budget): Group {
+/** A budget for what happens to one node or to its inbox. */
+type LocalBudget = Budget & { readonly kind: KindWith<{ target: "node" | "message" }> };
+
+function spendingGroup(steps: NodeSteps, budget: LocalBudget): Group {
   const { node } = steps;
   const { fault, target, component, limit } = budget;
   const name = `${fault} at ${node.identity.address}`;
@@ -121,8 +127,8 @@ function spendingGroup(steps: NodeSteps, budget: Budget): Group {
   return { ...group, cutOffs: (values, asked) => (values[1] === 0 ? silenced : group).cutOffs?.(values, asked) ?? [] };
 }
 
-function struckBy(steps: NodeSteps, { fault, messages }: Budget, value: Value, asked?: Asked): readonly Result[] {
-  if (fault === "timeout") return steps.own([fault], value, asked);
-  if (fault === "restart" || fault === "destroy") return nodeFaults(steps, fault, value, asked);
-  return steps.messageFaults(fault as "loss" | "duplication", value as Inbox, messages, asked);
+function struckBy(steps: NodeSteps, { kind, messages }: LocalBudget, value: Value, asked?: Asked): readonly Result[] {
+  if (kind === "timeout") return steps.own([kind], value, asked);
+  if (isNodeFault(kind)) return nodeFaults(steps, kind, value, asked);
+  return steps.messageFaults(kind, value as Inbox, messages, asked);
 }

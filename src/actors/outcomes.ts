@@ -8,6 +8,7 @@
  * unsynced writes, and to tell equal objects among the options apart.
  */
 import { type Cache, LastEntry, memoised } from "../base/memo.ts";
+import { isFault } from "../define/event-kinds.ts";
 import { drawnIndex, type Selection, type Wanted } from "../define/selection.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
 import { type Choice, forAllChoices, type Way } from "./environment.ts";
@@ -111,7 +112,7 @@ export class Outcomes {
    */
   private asStep(local: Value, result: Result): Result {
     const { event } = result;
-    if (!isIdle(result) || event.kind === "restart" || event.kind === "destroy") return result;
+    if (!isIdle(result) || isFault(event.kind)) return result;
     return { ...result, effect: { event, action: null, writes: [[this.component, local]], updates: [] } };
   }
 }

@@ -56,7 +56,11 @@ export function withPartitions(
 }
 
 /** Returns whether a budget allows a partition with these sides. */
-export function allowsPartition(nodes: readonly Node[], budget: Budget, event: Event): boolean {
+export function allowsPartition(
+  nodes: readonly Node[],
+  budget: Budget,
+  event: Extract<Event, { kind: "partition" }>,
+): boolean {
   const isOneWay = budget.shape === "one-way";
   return sidesOf(nodes, budget).some((sides) => sameEvent(partitionOf(sides, isOneWay).event, event));
 }

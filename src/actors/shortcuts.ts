@@ -1,5 +1,6 @@
 /** What an actor system declares about its groups, so that searches and random runs can take shortcuts. */
 
+import { actsOn, isNodeFault } from "../define/event-kinds.ts";
 import type { Network } from "../define/network.ts";
 import type { Group, InPlace, MessageFaults, Splitting, WiredGroup, Wiring } from "../define/system.ts";
 import type { Node } from "./actors.ts";
@@ -28,9 +29,9 @@ export function inboxesOf(
   const groupReading = (first: number, second: number) =>
     groups.findIndex(({ reads }) => reads[0] === first && reads[1] === second);
   const faultsIn = (inbox: number) =>
-    budgets.flatMap(({ fault, component, messages }): MessageFaults[] => {
-      const group = groupReading(inbox, component);
-      return group < 0 ? [] : [{ group, kind: fault === "loss" ? "lose" : "duplicate", types: messages }];
+    budgets.flatMap((budget): MessageFaults[] => {
+      const group = groupReading(inbox, budget.component);
+      return group < 0 || !actsOn(budget, "message") ? [] : [{ group, kind: budget.kind, types: budget.messages }];
     });
   return nodes.map(({ local, inbox }) => ({
     component: inbox,
@@ -48,8 +49,7 @@ export function wiringOf(ofNodes: readonly NodeGroup[], groups: readonly Group[]
     if (!isOfHandlers(each)) return { layers };
     const events = eventsOf(each);
     if (!each.crashes || each.steps.disk === undefined) return { layers, events };
-    const mayBeInterrupted = ({ node, kinds = [] }: NodeGroup) =>
-      node === each.node && !kinds.includes("restart") && !kinds.includes("destroy");
+    const mayBeInterrupted = ({ node, kinds = [] }: NodeGroup) => node === each.node && !kinds.some(isNodeFault);
     return { layers, events, interrupts: ofNodes.flatMap((other, group) => (mayBeInterrupted(other) ? [group] : [])) };
   });
   return { groups: groups.map(({ expand }) => expand), inboxes, ofNodes: wired };

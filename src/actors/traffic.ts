@@ -1,5 +1,6 @@
 /** What a step does to the messages in flight. Clocks and connections keep track of single messages with this. */
 import type { Address } from "../define/event.ts";
+import { actsOn } from "../define/event-kinds.ts";
 import { type Envelope, type Inbox, type Network, orderOf } from "../define/network.ts";
 import type { Effect, Update } from "../define/system.ts";
 import { sameValue, type Value } from "../values/value.ts";
@@ -35,7 +36,7 @@ export function trafficOf(
   for (const [component, after] of writes) {
     const to = ownerOf(component);
     if (to !== undefined)
-      traffic.push({ to, ...struck(read(component) as Inbox, after as Inbox, network, event.kind === "lose") });
+      traffic.push({ to, ...struck(read(component) as Inbox, after as Inbox, network, removesMessage(event)) });
   }
   for (const [component, { takes, drops, sends = [] }] of updates) {
     const to = ownerOf(component);
@@ -45,6 +46,16 @@ export function trafficOf(
     for (const envelope of sends) traffic.push({ to, kind: "send", envelope });
   }
   return traffic;
+}
+
+function removesMessage(event: Effect["event"]): boolean {
+  if (!actsOn(event, "message")) return false;
+  switch (event.kind) {
+    case "lose":
+      return true;
+    case "duplicate":
+      return false;
+  }
 }
 
 /**

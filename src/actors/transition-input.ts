@@ -1,5 +1,6 @@
 /** The state, event and options that `transition` takes, and their validation. */
 import { type Address, type Message, numberOf, roleOf } from "../define/event.ts";
+import type { KindWith, NodeFault } from "../define/event-kinds.ts";
 import { emitWarnings, type Fields, validateFields } from "../define/fields.ts";
 import { requireKnown } from "../define/names.ts";
 import { SynodError } from "../errors.ts";
@@ -11,8 +12,7 @@ export type NodeEvent<M extends Message = Message> = (
   | { readonly kind: "deliver"; readonly from: Address; readonly message: M }
   | { readonly kind: "timeout"; readonly timer: string }
   | { readonly kind: "act"; readonly action: string }
-  | { readonly kind: "restart" }
-  | { readonly kind: "destroy" }
+  | { [Kind in NodeFault]: { readonly kind: Kind } }[NodeFault]
 ) & {
   readonly node?: Address;
   /** What each call of `choose` returns, in order. It is required if the handler has more than one outcome. */
@@ -32,7 +32,7 @@ export interface TransitionOptions {
   readonly expired?: readonly string[];
 }
 
-const REQUIRED_FIELDS: Readonly<Record<NodeEvent["kind"], Fields["required"]>> = {
+const REQUIRED_FIELDS: Readonly<Record<KindWith<{ target: "node" }>, Fields["required"]>> = {
   deliver: { from: "a string", message: "an object" },
   timeout: { timer: "a string" },
   act: { action: "a string" },

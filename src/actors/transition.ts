@@ -149,6 +149,8 @@ function reactionTo(
       const initial = initialStateOf(definition, address, index);
       return chosenReaction(node, initial, beginningOf(address, definition, "replace", before), event.chose);
     }
+    default:
+      return event satisfies never;
   }
 }
 

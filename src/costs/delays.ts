@@ -9,6 +9,7 @@
 
 import type { InFlight } from "../actors/actors.ts";
 import { type Address, type Event, type Message, sameEvent, withoutAlternative } from "../define/event.ts";
+import type { NodeFault } from "../define/event-kinds.ts";
 import type { System } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
 import type { StepSource } from "../recovery/ordered-schedule.ts";
@@ -68,7 +69,7 @@ export class DelayCounter<State> implements StepSource<Step> {
   }
 
   /** Injects a fault, which loses no writes. Throws SYN006 if the fault is not enabled. */
-  strike(fault: "restart" | "destroy", node: Address): void {
+  strike(fault: NodeFault, node: Address): void {
     const struck = this.stepsOf(fault).find(isOutcomeOf({ kind: fault, node }));
     if (struck === undefined)
       throw new SynodError("badDefinition", `${fault} of ${node} is not enabled in the state where counting starts`, {

@@ -1,6 +1,7 @@
 /** Cost definitions. A cost is the number of messages and message delays between two witnesses of a protocol. */
 import { SynodError } from "../errors.ts";
 import type { Address } from "./event.ts";
+import type { NodeFault } from "./event-kinds.ts";
 import { nameGivenTwice } from "./names.ts";
 import type { Parameters, Values } from "./parameters.ts";
 
@@ -34,7 +35,7 @@ export interface CostRun<P extends Parameters = Parameters> {
   /** The witness at which counting starts, including the messages of that step. Defaults to the start of the run. */
   readonly from?: string;
   /** A fault to inject right after `from`. Counting then starts at the fault. */
-  readonly strikes?: { readonly fault: "restart" | "destroy"; readonly node: Address };
+  readonly strikes?: { readonly fault: NodeFault; readonly node: Address };
   /** Witnesses or landmarks to reach. Delays are counted up to each of them, and messages up to the first. */
   readonly to: readonly [string, ...string[]];
 }

@@ -3,12 +3,14 @@
  * fault is not one, and neither is anything that happens to a single message.
  */
 import { type Event, NETWORK } from "./event.ts";
+import { isExternal } from "./event-kinds.ts";
 
 /**
  * Returns the external events of a step, without their outcomes. A crash within a timeout or an action comes after that
  * timeout or action.
  */
 export function externalEventsIn(event: Event): Event[] {
+  if (!isExternal(event)) return [];
   switch (event.kind) {
     case "timeout":
       return [{ kind: "timeout", node: event.node, timer: event.timer }];
@@ -23,13 +25,5 @@ export function externalEventsIn(event: Event): Event[] {
       return [{ kind: event.kind, node: event.node }];
     case "partition":
       return [{ kind: "partition", node: NETWORK, sides: event.sides, ...(event.isOneWay && { isOneWay: true }) }];
-    case "deliver":
-    case "lose":
-    case "duplicate":
-    case "reset":
-    case "resume":
-    case "expire":
-    case "heal":
-      return [];
   }
 }

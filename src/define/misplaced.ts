@@ -1,5 +1,6 @@
 /** Recognises an unknown field that is an option of another part of a model, so that its warning can name the place. */
 import { isKind, isObject, type Kind } from "../values/value.ts";
+import { EVENT_KINDS } from "./event-kinds.ts";
 import { nearest } from "./names.ts";
 
 /** For each option, the kind of its value and the line in which it belongs. Required fields cannot go missing. */
@@ -44,7 +45,7 @@ const PLACES: Readonly<Record<string, readonly [Kind, string]>> = {
 };
 
 /** The faults, whose budgets are numbers or have `times`. */
-const BUDGETS = ["loss", "duplication", "restart", "destroy", "timeout", "pause", "partition"];
+const BUDGETS: readonly string[] = Object.values(EVENT_KINDS).flatMap(({ budget }) => budget ?? []);
 
 const OPTION_NAMES = [...Object.keys(PLACES), ...BUDGETS];
 

@@ -5,6 +5,7 @@
 
 import { memoised } from "../base/memo.ts";
 import { roleOf } from "../define/event.ts";
+import { actsOn } from "../define/event-kinds.ts";
 import type { Effect, System } from "../define/system.ts";
 import type { Domain } from "./interner.ts";
 import { eventTypeOf, phaseIn, phaseName } from "./traits.ts";
@@ -30,9 +31,6 @@ function phasesIn({ components }: Pick<System<unknown>, "components">, domains: 
   };
 }
 
-/** The kinds of events in which a node runs a handler. */
-const OF_NODES = ["deliver", "timeout", "act", "restart", "destroy"];
-
 export class Covered {
   /** The names of all actions that are enabled in at least one reachable state. */
   readonly actions = new Set<string>();
@@ -55,7 +53,7 @@ export class Covered {
     for (const { event, action } of effects) {
       if (action === null) continue;
       this.actions.add(action);
-      if (event.kind === "action" || !OF_NODES.includes(event.kind)) continue;
+      if (!actsOn(event, "node")) continue;
       memoised(this.seen, this.phaseOf(event.node, ids), () => new Set()).add(eventTypeOf(event));
     }
   }

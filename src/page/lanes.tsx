@@ -4,6 +4,7 @@
  */
 import { useMemo } from "preact/hooks";
 import { printable } from "../base/printable.ts";
+import { actsOn } from "../define/event-kinds.ts";
 import type { Picture } from "../report/page/picture.ts";
 import type { Band } from "./bands.ts";
 import { BAR } from "./columns.ts";
@@ -108,9 +109,8 @@ function still({ picture, places, bands, tracks, arrows, window }: Drawn) {
     const step = steps[row - 1];
     if (step === undefined) return [];
     const flight = step.flight === undefined ? undefined : flights[step.flight];
-    if (flight !== undefined && ["lose", "duplicate"].includes(step.kind)) return [places.between(flight, row)];
-    if (step.kind === "partition" || step.kind === "heal")
-      return [{ x: (places.x(0) + places.x(lanes.length - 1)) / 2, y: places.y(row) }];
+    if (flight !== undefined && actsOn(step, "message")) return [places.between(flight, row)];
+    if (actsOn(step, "network")) return [{ x: (places.x(0) + places.x(lanes.length - 1)) / 2, y: places.y(row) }];
     const struck = step.lane === undefined ? step.touches : [step.lane];
     return struck.map((lane) => ({ x: places.x(lane), y: places.y(row) }));
   }

@@ -2,11 +2,15 @@
  * Lays out the sequence diagram, with a row for the initial state, a row per step and a column per lane. Row heights
  * are estimated from the text rather than measured, because most rows of a long run are never rendered.
  */
+
+import { actsOn, type MessageFault } from "../define/event-kinds.ts";
 import type { Flight, Picture, PictureStep } from "../report/page/picture.ts";
 import type { Column, Widths } from "./columns.ts";
 
 /** Runs with at most this many states have no overview. */
 export const FEW = 30;
+
+const FATES: Readonly<Record<MessageFault, Arrow["kind"]>> = { lose: "is lost", duplicate: "is duplicated" };
 
 /** The padding and line height of a row. */
 const PADDING = 10;
@@ -135,7 +139,7 @@ export class Places {
       const flight = step.flight === undefined ? undefined : flights[step.flight];
       if (flight === undefined || step.flight === undefined) return [];
       const row = at + 1;
-      const kind = step.kind === "lose" ? "is lost" : step.kind === "duplicate" ? "is duplicated" : "arrives";
+      const kind = actsOn(step, "message") ? FATES[step.kind] : "arrives";
       const to = kind === "arrives" ? { x: this.x(step.lane ?? flight.to), y: this.y(row) } : this.between(flight, row);
       return [{ from: this.origin(flight), to, kind, first: flight.sentIn, last: row, flight: step.flight }];
     });

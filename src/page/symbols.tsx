@@ -8,23 +8,24 @@ import { Brief } from "./value.tsx";
 export type Sign = PictureStep["kind"] | "violation";
 
 /** The symbols and their labels, in legend order. */
-const SIGNS: readonly (readonly [sign: Sign, about: string])[] = [
-  ["deliver", "a message arrives"],
-  ["act", "a node acts"],
-  ["timeout", "a timer fires"],
-  ["restart", "crashes and restarts"],
-  ["pause", "pauses (hatched until it resumes)"],
-  ["expire", "a timer runs out in a pause"],
-  ["resume", "resumes"],
-  ["partition", "links are cut (shaded between their ends)"],
-  ["heal", "the network heals"],
-  ["reset", "a connection is reset"],
-  ["destroy", "destroyed and replaced"],
-  ["lose", "a message is lost"],
-  ["duplicate", "a message is duplicated"],
-  ["action", "a global action"],
-  ["violation", "violates the property"],
-];
+const LABELS: Readonly<Record<Sign, string>> = {
+  deliver: "a message arrives",
+  act: "a node acts",
+  timeout: "a timer fires",
+  restart: "crashes and restarts",
+  pause: "pauses (hatched until it resumes)",
+  expire: "a timer runs out in a pause",
+  resume: "resumes",
+  partition: "links are cut (shaded between their ends)",
+  heal: "the network heals",
+  reset: "a connection is reset",
+  destroy: "destroyed and replaced",
+  lose: "a message is lost",
+  duplicate: "a message is duplicated",
+  action: "a global action",
+  violation: "violates the property",
+};
+const SIGNS = Object.entries(LABELS) as [sign: Sign, about: string][];
 
 export function Mark({ sign, at: { x, y } }: { readonly sign: Sign; readonly at: Point }) {
   return (

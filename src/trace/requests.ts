@@ -6,6 +6,7 @@
 import { memoised } from "../base/memo.ts";
 import { authorIn, type Site } from "../base/site.ts";
 import { type Address, callIn, type Event, senderOf } from "../define/event.ts";
+import { isCrash } from "../define/event-kinds.ts";
 import type { Pending } from "../define/node.ts";
 import type { System } from "../define/system.ts";
 import { sameValue } from "../values/value.ts";
@@ -106,8 +107,7 @@ class Requests {
   /** Advances by one step. */
   step({ event, choice }: Step, before: Values, after: Values): Followed {
     if (event.kind === "action") return {};
-    if (event.kind === "restart" || event.kind === "destroy")
-      this.open = this.open.filter(({ caller }) => caller.node !== event.node);
+    if (isCrash(event.kind)) this.open = this.open.filter(({ caller }) => caller.node !== event.node);
     const turnOf = (node: Address, request: string | undefined) =>
       request === undefined ? undefined : { node, request, running: this.runningIn(before, node) };
     const sender = senderOf(event);

@@ -5,6 +5,7 @@
 
 import { printable } from "../base/printable.ts";
 import { type Address, causeOf, type Event, type Message } from "../define/event.ts";
+import { actsOn } from "../define/event-kinds.ts";
 import { addedTo, type Inbox } from "../define/network.ts";
 import { shownEvent } from "../define/shown.ts";
 import type { Component, Effect, System } from "../define/system.ts";
@@ -95,9 +96,9 @@ export class Flights {
 
   /** Returns the copies that may disappear in a step without being its subject. */
   private exposedTo(event: Event): readonly Copy[] {
-    if (event.kind === "partition") return [...this.inFlight.values()].flat();
+    if (actsOn(event, "network") && event.kind !== "heal") return [...this.inFlight.values()].flat();
     const isCrash = event.kind === "restart" && this.components.some(({ internal }) => internal === "connections");
-    return isCrash || event.kind === "reset" ? (this.inFlight.get(event.node) ?? []) : [];
+    return isCrash || actsOn(event, "link") ? (this.inFlight.get(event.node) ?? []) : [];
   }
 
   private follow(state: Values, isTick: boolean): void {
@@ -144,7 +145,7 @@ export function sendingTexts(
   sent: readonly Copy[],
   hasFields = event.kind !== "deliver",
 ): string[] {
-  if (event.kind === "lose" || event.kind === "duplicate" || event.kind === "action") return [];
+  if (actsOn(event, "message") || event.kind === "action") return [];
   const own = sent.filter(({ from }) => from === event.node);
   return grouped(own, (copy) => {
     const { what, details } = messageWords(system, copy);

@@ -4,6 +4,7 @@ import { memoised } from "../base/memo.ts";
 import type { Clock } from "../define/clocks.ts";
 import { canRunOut, type Zone } from "../define/clocks.ts";
 import type { Event } from "../define/event.ts";
+import { EVENT_KINDS, type MessageFault } from "../define/event-kinds.ts";
 import type { MessageFaults } from "../define/system.ts";
 import { AnyGroup } from "./any-group.ts";
 import { Crashes } from "./crashes.ts";
@@ -140,9 +141,9 @@ class NetworkFaults implements GroupSteps {
     const mailbox = cells[this.inbox] as Mailbox;
     const { arrivals } = mailbox;
     const place = [...arrivals.keys()].filter((each) => this.mayStrike(arrivals, each))[index]!;
-    const isLoss = this.faults.kind === "lose";
-    const after = isLoss ? mailbox.withoutAt(place) : mailbox.withAt(place, arrivals[place]!);
-    this.tables.exercised.add(isLoss ? "loss" : "duplication");
+    const { kind } = this.faults;
+    const after = mailboxAfter(kind, mailbox, place);
+    this.tables.exercised.add(EVENT_KINDS[kind].budget);
     return { changes: [new Write(this.inbox, after), this.spend], sent: NOTHING };
   }
 
@@ -162,5 +163,14 @@ class NetworkFaults implements GroupSteps {
   private newMove(arrival: InternedEvent): InternedEvent {
     const event = { ...arrival.event, kind: this.faults.kind } as Event;
     return memoised(this.moves, arrival, () => this.tables.moves.of(event));
+  }
+}
+
+function mailboxAfter(fault: MessageFault, mailbox: Mailbox, place: number): Mailbox {
+  switch (fault) {
+    case "lose":
+      return mailbox.withoutAt(place);
+    case "duplicate":
+      return mailbox.withAt(place, mailbox.arrivals[place]!);
   }
 }

@@ -2,6 +2,7 @@
 import { combined, hashOfText } from "../base/hash.ts";
 import { memoised } from "../base/memo.ts";
 import { type Address, type Event, type Message, roleOf, withoutAlternative } from "../define/event.ts";
+import { EVENT_KINDS, type KindTraits } from "../define/event-kinds.ts";
 import type { Fairness } from "../define/liveness.ts";
 import type { Envelope } from "../define/network.ts";
 import type { System } from "../define/system.ts";
@@ -27,6 +28,7 @@ export class InternedEvent {
    */
   readonly actor: number;
   readonly sender: number;
+  readonly traits: KindTraits;
   readonly eventType: string;
   /** A hash of the type and of the acting node's role. */
   readonly typeHash: number;
@@ -46,6 +48,7 @@ export class InternedEvent {
     const plain = withoutAlternative(event);
     this.moves = moves;
     this.event = event;
+    this.traits = EVENT_KINDS[event.kind];
     this.plain = plain === event ? this : moves.of(plain);
     this.number = moves.count++;
     this.hash = interned.hash;
@@ -54,7 +57,7 @@ export class InternedEvent {
     this.eventType = eventTypeOf(event);
     this.typeHash = combined(hashOfText(this.eventType), event.kind === "action" ? 0 : (moves.roles[this.actor] ?? 0));
     this.isSpontaneous = event.kind !== "deliver" && event.kind !== "action";
-    this.isOfNetwork = event.kind === "partition" || event.kind === "heal";
+    this.isOfNetwork = this.traits.target === "network";
     this.message = interned.field("message");
   }
 

@@ -17,6 +17,7 @@
 
 import { memoised } from "../base/memo.ts";
 import type { Event } from "../define/event.ts";
+import { actsOn } from "../define/event-kinds.ts";
 import type { Fairness } from "../define/liveness.ts";
 import { cutOffsIn, type System } from "../define/system.ts";
 import { IMPURE, SynodError } from "../errors.ts";
@@ -254,10 +255,12 @@ export class Walk<State> implements Position {
   /** Returns the groups in which an event may be pending. Listing the others would take most of the time of a step. */
   private groupsFor(event: Event): readonly number[] {
     const inbox = event.kind === "action" ? undefined : this.tables.mailboxes.get(event.node);
-    if (inbox === undefined || this.system.pendingIn !== undefined || OF_LAYERS.has(event.kind)) return this.allGroups;
+    if (inbox === undefined || this.system.pendingIn !== undefined) return this.allGroups;
     const { deliveries } = this.tables.wiring!.inboxes.find(({ component }) => component === inbox)!;
     if (event.kind === "deliver") return [deliveries];
-    return this.readers["message" in event ? inbox : this.system.groups[deliveries]!.reads[0]!]!;
+    if (actsOn(event, "node")) return this.readers[this.system.groups[deliveries]!.reads[0]!]!;
+    // The events of layers come from groups that need not read the node's state or its inbox.
+    return actsOn(event, "message") ? this.readers[inbox]! : this.allGroups;
   }
 
   /**
@@ -312,9 +315,6 @@ export class Walk<State> implements Position {
     return new Map(fair.map(({ plain, fairness }) => [plain, fairness]));
   }
 }
-
-/** The events at a node that come from groups which read neither its state nor its inbox, and so may be in any. */
-const OF_LAYERS: ReadonlySet<Event["kind"]> = new Set(["pause", "resume", "expire", "reset"]);
 
 const any = () => true;
 const isChange = (outcome: Step, cells: Cells) => applied(outcome, cells).some((cell, at) => cell !== cells[at]);

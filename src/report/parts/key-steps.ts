@@ -1,4 +1,6 @@
 /** Selects the steps that the text of a long trace shows. The others are folded. */
+
+import { type EventKind, isNodeFault, isOfLastingFault } from "../../define/event-kinds.ts";
 import type { ReplayedStep } from "../../trace/replay.ts";
 
 /** The number of lines on a screen. A trace with more steps is always folded. */
@@ -11,10 +13,9 @@ const LAST = 6;
 const LONGEST_END = 12;
 /** The number of timeouts and crashes that are shown wherever they are, counting from the end. */
 const TURNS = 4;
-const TURNING = ["timeout", "restart", "destroy"];
+const isTurn = (kind: EventKind) => kind === "timeout" || isNodeFault(kind);
 /** The number of lasting faults and lost writes that are shown too, since the steps after them depend on them. */
 const FAULTS = 6;
-const LASTING = ["pause", "resume", "partition", "heal"];
 
 /** The numbers of steps that the rest of a report mentions. */
 export interface Mentions {
@@ -28,8 +29,8 @@ export function keySteps(steps: readonly ReplayedStep[], { marked, cited }: Ment
   const { length } = steps;
   const beginning = steps.findIndex(({ event }) => event.kind !== "deliver");
   if (length <= SCREEN && beginning < UNEVENTFUL) return undefined;
-  const faults = steps.filter(({ event }) => LASTING.includes(event.kind) || "lost" in event).slice(0, FAULTS);
-  const turns = steps.flatMap(({ event }, at) => (TURNING.includes(event.kind) ? at : [])).slice(-TURNS);
+  const faults = steps.filter(({ event }) => isOfLastingFault(event) || "lost" in event).slice(0, FAULTS);
+  const turns = steps.flatMap(({ event }, at) => (isTurn(event.kind) ? at : [])).slice(-TURNS);
   const end = Math.min(length - LAST, ...[beginning, ...turns].filter((at) => at >= length - LONGEST_END));
   return steps.map(
     (step, at) =>

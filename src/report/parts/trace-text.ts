@@ -6,6 +6,7 @@
 import { memoised } from "../../base/memo.ts";
 import { plural } from "../../base/numbers.ts";
 import { quoted } from "../../base/shell.ts";
+import { actsOn } from "../../define/event-kinds.ts";
 import { afterwardsIn, type Evidence, type Section } from "../../define/evidence.ts";
 import type { ParameterValue } from "../../define/parameters.ts";
 import { outcomeTexts, sentText } from "../../trace/change-text.ts";
@@ -375,7 +376,7 @@ function rowMakerFor(steps: readonly ReplayedStep[], layout: Layout): (step: Rep
 function actorsOf(steps: readonly ReplayedStep[]): string[] {
   const actors = steps.map(({ shown, lanes = {} }) => {
     const { who } = eventWords(shown);
-    const from = shown.kind === "reset" ? shown.peer : "from" in shown ? shown.from : undefined;
+    const from = actsOn(shown, "link") ? shown.peer : "from" in shown ? shown.from : undefined;
     if (from === undefined) return { sender: "", rest: printable(who, NAME) + laneMark(lanes.node) };
     const rest = laneName(printable(who.slice(from.length), NAME), lanes.node);
     return { sender: printable(from, NAME) + laneMark(lanes.from), rest };

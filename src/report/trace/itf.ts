@@ -15,9 +15,35 @@ type Named = Replay & Pick<System<unknown>, "components"> & { readonly model: st
 const ACTION = "mbt::actionTaken";
 const PICKS = "mbt::nondetPicks";
 
-/** The fields of events that every export has, and those that it has only if some step does. */
-const USUAL_PICKS = ["node", "from", "message", "args"];
-const RARE_PICKS = ["chose", "within", "sync", "lost", "sides", "isOneWay", "peer"];
+type FieldOf<Union> = Union extends unknown ? keyof Union : never;
+
+/** Whether a field of events is a pick in every export, or only if some step has it. An expiry adds `timer`. */
+const FIELDS: Readonly<Record<FieldOf<Event>, "usual" | "rare" | "omitted">> = {
+  node: "usual",
+  from: "usual",
+  message: "usual",
+  args: "usual",
+  chose: "rare",
+  within: "rare",
+  sync: "rare",
+  lost: "rare",
+  sides: "rare",
+  isOneWay: "rare",
+  peer: "rare",
+  kind: "omitted",
+  action: "omitted",
+  alternative: "omitted",
+  timer: "omitted",
+  turn: "omitted",
+  connection: "omitted",
+  answer: "omitted",
+  during: "omitted",
+  isLate: "omitted",
+  isDelayed: "omitted",
+  isDisconnected: "omitted",
+};
+const USUAL_PICKS = Object.entries(FIELDS).flatMap(([name, use]) => (use === "usual" ? name : []));
+const RARE_PICKS = Object.entries(FIELDS).flatMap(([name, use]) => (use === "rare" ? name : []));
 
 export function itfOf({ model, description, components, states, steps, loop }: Named): object {
   const shown = components.flatMap(({ name, internal }, at) => (internal ? [] : { name, at }));

@@ -5,6 +5,7 @@
 
 import { printable } from "../../base/printable.ts";
 import { causeOf, type Event, numberOf, roleOf } from "../../define/event.ts";
+import { actsOn } from "../../define/event-kinds.ts";
 import { eventWords } from "../../trace/describe.ts";
 import { inLanes, lanesIn, type StepInLanes } from "../../trace/lanes.ts";
 import type { Replay, ReplayedStep } from "../../trace/replay.ts";
@@ -63,9 +64,9 @@ const OTHERS = "others";
 function lanesOf(steps: readonly StepInLanes[]): ReadonlyMap<string, string> {
   const namesIn = (event: Event) => {
     if (event.kind === "action") return [SYSTEM];
-    if (event.kind === "partition") return event.sides.flat();
     if (event.kind === "heal") return [];
-    if (event.kind === "reset") return [event.peer, event.node];
+    if (actsOn(event, "network")) return event.sides.flat();
+    if (actsOn(event, "link")) return [event.peer, event.node];
     const cause = causeOf(event);
     return "from" in cause ? [cause.from, event.node] : [event.node];
   };
@@ -81,7 +82,7 @@ function lanesOf(steps: readonly StepInLanes[]): ReadonlyMap<string, string> {
   return new Map((shown.length === 0 ? [SYSTEM] : shown).map((name, index) => [name, `p${index}`]));
 }
 
-const ARROW = { deliver: "->>", lose: "-x", duplicate: "-->>" } as const;
+const ARROW = { deliver: "->>", lose: "-x", duplicate: "-->>", reset: "-x" } as const;
 
 /** `everybody` is the range of all participants. A crash that interrupts a delivery takes two lines. */
 function lineOf(number: number, step: Step, lanes: ReadonlyMap<string, string>, everybody: string): string {
@@ -94,10 +95,9 @@ function lineOf(number: number, step: Step, lanes: ReadonlyMap<string, string>, 
   };
   const { who, what, details } = eventWords(event);
   if ("from" in event) return `  ${lane(event.from)}${ARROW[event.kind]}${lane(event.node)}: ${text(what, details)}`;
-  if (event.kind === "reset") return `  ${lane(event.peer)}${ARROW.lose}${lane(event.node)}: ${text(what)}`;
+  if (actsOn(event, "link")) return `  ${lane(event.peer)}${ARROW[event.kind]}${lane(event.node)}: ${text(what)}`;
   if (event.kind === "action") return `  Note over ${lane(SYSTEM)}: ${text(who, what, details)}`;
-  if (event.kind === "partition" || event.kind === "heal")
-    return `  Note over ${everybody}: ${text(who, what, details)}`;
+  if (actsOn(event, "network")) return `  Note over ${everybody}: ${text(who, what, details)}`;
   const note = `  Note over ${lane(event.node)}: ${text(what, "during" in event ? "" : details)}`;
   const cause = causeOf(event);
   return "from" in cause ? `${lineOf(number, { event: cause }, lanes, everybody)}\n${note}` : note;

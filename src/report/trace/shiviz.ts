@@ -5,6 +5,7 @@
 
 import { printable } from "../../base/printable.ts";
 import { callIn, type Event } from "../../define/event.ts";
+import { isBetweenNodes } from "../../define/event-kinds.ts";
 import type { System } from "../../define/system.ts";
 import { DELAYED, describeEvent, distinctNames, timeText } from "../../trace/describe.ts";
 import { inLanes, laneName, lanesIn } from "../../trace/lanes.ts";
@@ -98,5 +99,5 @@ function isAwaited(event: Event): boolean {
 
 function hostOf(event: Event): string {
   if (event.kind === "action") return SYSTEM;
-  return ["lose", "duplicate", "partition", "heal", "reset"].includes(event.kind) ? NETWORK : event.node;
+  return isBetweenNodes(event) ? NETWORK : event.node;
 }

@@ -3,7 +3,8 @@
  * messages that are left over come late, in a later episode of their sender or their receiver. As in swarm testing,
  * each run draws its own probabilities.
  */
-import type { Event } from "../../define/event.ts";
+
+import { type EventKind, isNodeFault } from "../../define/event-kinds.ts";
 import type { Random } from "../../walk/random.ts";
 import { majorityOf } from "../majority.ts";
 import type { DeliveryPolicy } from "./delivery-policy.ts";
@@ -67,7 +68,7 @@ export class Episodes {
 
   constructor(run: InPlaceRun<unknown>, deliveries: DeliveryPolicy) {
     const quorum = new Quorum(run.addresses);
-    const ofKind = (...kinds: Event["kind"][]) => run.ownEvents.filter(({ event }) => kinds.includes(event.kind));
+    const ofKind = (kind: EventKind) => run.ownEvents.filter(({ event }) => event.kind === kind);
     const weighted = (events: readonly OwnEvent[]) =>
       events.flatMap((own) => quorum.roles.find((nodes) => nodes.includes(own.actor))!.map(() => own));
     this.run = run;
@@ -75,7 +76,7 @@ export class Episodes {
     this.quorum = quorum;
     this.timers = ofKind("timeout");
     this.actions = ofKind("act");
-    this.crashes = weighted(ofKind("restart", "destroy"));
+    this.crashes = weighted(run.ownEvents.filter(({ event }) => isNodeFault(event.kind)));
     this.openings = weighted(this.timers.length > 0 ? this.timers : this.actions);
   }
 

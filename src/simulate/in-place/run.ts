@@ -4,6 +4,7 @@
  */
 
 import type { Address, Event, Message } from "../../define/event.ts";
+import type { MessageFault, NodeFault } from "../../define/event-kinds.ts";
 import type { Inbox, Network } from "../../define/network.ts";
 import type { Evaluable } from "../../define/property.ts";
 import type { Selection } from "../../define/selection.ts";
@@ -33,13 +34,38 @@ import { type Snapshot, valueOfPart } from "./snapshot.ts";
 
 /** A timer, an action or a fault of a node. */
 export interface OwnEvent {
-  readonly event: Event;
+  readonly event: Extract<Event, { kind: "timeout" | "act" | NodeFault }>;
   readonly actor: number;
   readonly group: number;
   /** The component with the budget that it spends, if any. */
   readonly budget: number | undefined;
   /** As for a packet. */
   ignoredIn: number;
+}
+
+/** Returns whether `fire` takes the event. */
+function isOwn(event: Event): event is OwnEvent["event"] {
+  switch (event.kind) {
+    case "timeout":
+    case "act":
+    case "restart":
+    case "destroy":
+      return true;
+    // Each of these has a method that takes a packet.
+    case "deliver":
+    case "lose":
+    case "duplicate":
+      return false;
+    // These runs never take the rest: see `canRunInPlace`.
+    case "pause":
+    case "expire":
+    case "resume":
+    case "partition":
+    case "heal":
+    case "reset":
+    case "action":
+      return false;
+  }
 }
 
 export interface RunOptions {
@@ -120,7 +146,9 @@ export class InPlaceRun<State> {
     this.ownEvents = ofNodes.flatMap(({ events = [] }, group) => {
       const { reads } = system.groups[group]!;
       const budget = reads.find((component) => system.components[component]!.isBudget);
-      return events.map(({ event }) => ({ event, actor: reads[0]!, group, budget, ignoredIn: 0 }));
+      return events.flatMap(({ event }) =>
+        isOwn(event) ? { event, actor: reads[0]!, group, budget, ignoredIn: 0 } : [],
+      );
     });
   }
 
@@ -237,7 +265,7 @@ export class InPlaceRun<State> {
   }
 
   /** Returns the component of the budget, if it allows the fault. */
-  private budgetAgainst({ actor, event }: Packet, kind: "lose" | "duplicate"): number | undefined {
+  private budgetAgainst({ actor, event }: Packet, kind: MessageFault): number | undefined {
     const fault = this.inboxes[actor]!.faults.find((each) => each.kind === kind);
     if (fault === undefined || fault.types?.includes(event.message.type) === false) return undefined;
     const budget = this.system.groups[fault.group]!.reads[1]!;

@@ -5,18 +5,21 @@
 
 import { groupedBy } from "../../base/grouped.ts";
 import { sum } from "../../base/numbers.ts";
-import { type Event, roleOf } from "../../define/event.ts";
+import { roleOf } from "../../define/event.ts";
+import type { MessageFault } from "../../define/event-kinds.ts";
 import { eventTypeOf } from "../../engine/traits.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Packet } from "./packets.ts";
 import type { InPlaceRun, OwnEvent } from "./run.ts";
 
+const CRASH_RATES = [0.0003, 0.002, 0.01];
 /** Each run draws one rate for each type of event. A link that is not slow delivers at the rate 1. */
-const RATES: Partial<Record<Event["kind"], readonly number[]>> = {
+const RATES: Readonly<Record<OwnEvent["event"]["kind"], readonly number[]>> = {
   timeout: [0.001, 0.003, 0.015, 0.06],
   act: [0.02, 0.1, 0.4],
+  restart: CRASH_RATES,
+  destroy: CRASH_RATES,
 };
-const FAULT_RATES = [0.0003, 0.002, 0.01];
 
 /** Once in so many times, a message overtakes others, an ignored one is retried, or a link is slow by itself. */
 const ONE_IN = { overtaking: 4, retry: 3, slowLink: 3 };
@@ -25,24 +28,26 @@ const RECENT = 16;
 /** After so many attempts without a step, everything is tried in turn. */
 const PATIENCE = 50;
 
-const drawSettings = (random: Random) => ({
+type Settings = Readonly<Record<"slow" | "unrest" | "change" | MessageFault, number>>;
+
+const drawSettings = (random: Random): Settings => ({
   /** The rate of a slow link. */
   slow: random.pick([0.001, 0.02]),
   /** A factor on the rates of timers and faults. */
   unrest: 1,
   // The chances, in each step, that other links become slow, and that a message is lost or duplicated.
   change: 1 / random.pick([12, 30, 80, 400]),
-  loss: 1 / random.pick([10, 40, 1000]),
+  lose: 1 / random.pick([10, 40, 1000]),
   duplicate: 1 / random.pick([20, 200, 1000]),
 });
 
 /** These keep the budgets until nothing else can happen. */
-const SMOOTH: ReturnType<typeof drawSettings> = { slow: 1, unrest: 0.001, change: 0, loss: 0, duplicate: 0 };
+const SMOOTH: Settings = { slow: 1, unrest: 0.001, change: 0, lose: 0, duplicate: 0 };
 
 /** The scheduler of one run, which has just started. */
 export class Steady {
   private readonly run: InPlaceRun<unknown>;
-  private readonly settings: typeof SMOOTH;
+  private readonly settings: Settings;
   private readonly eventTypes: readonly (readonly OwnEvent[])[];
   private readonly rates: number[];
   private readonly ownRate: number;
@@ -61,7 +66,7 @@ export class Steady {
     );
     this.rates = this.eventTypes.map((eventType) => {
       const { kind } = eventType[0]!.event;
-      return eventType.length * random.pick(RATES[kind] ?? FAULT_RATES) * (kind === "act" ? 1 : this.settings.unrest);
+      return eventType.length * random.pick(RATES[kind]) * (kind === "act" ? 1 : this.settings.unrest);
     });
     this.ownRate = sum(this.rates);
     this.links = addresses.flatMap(() => addresses.map(() => ({ queue: [], rate: 1 })));
@@ -112,7 +117,7 @@ export class Steady {
     const isOrdered = run.network === "fifo";
     const at = !isOrdered && random.oneIn(ONE_IN.overtaking) ? random.below(queue.length) : 0;
     const packet = queue[at]!;
-    const isStep = (random.chance(this.settings.loss) && run.lose(packet)) || this.deliver(packet);
+    const isStep = (random.chance(this.settings.lose) && run.lose(packet)) || this.deliver(packet);
     if (isStep || !isOrdered) queue.splice(at, 1);
     if (!isStep && !isOrdered) this.ignored.push(packet);
     return isStep;

@@ -4,6 +4,7 @@
  * of heartbeats in that timeout.
  */
 import type { Pause } from "../../actors/time/pauses.ts";
+import type { KindWith } from "../../define/event-kinds.ts";
 import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Walk } from "../../walk/walk.ts";
@@ -19,21 +20,26 @@ const OVERLAPPED = 4;
 /** An action that has changed nothing rests for up to so many steps. Otherwise it could use up the run in no time. */
 const REST = 8;
 
-const beginsFault = ({ event: { kind } }: InternedEvent) => kind === "partition" || kind === "pause";
-const endsFault = ({ event: { kind } }: InternedEvent) => kind === "heal" || kind === "resume";
+/** The internal components that record each lasting fault. */
+const HELD_IN = { partition: "cut links", pause: "pause" } as const satisfies Record<LastingFault, string>;
+type LastingFault = KindWith<{ fault: "begins" }>;
+
+const beginsFault = ({ traits }: InternedEvent) => traits.fault === "begins";
+const endsFault = ({ traits }: InternedEvent) => traits.fault === "ends";
 
 /** Returns whether a link is cut or a node is paused. */
 export function isInFault({ system, cells }: Walk<unknown>): boolean {
   return system.components.some(({ internal }, component) => {
-    if (internal === "cut links") return (cells[component]!.value as readonly string[]).length > 0;
-    return internal === "pause" && (cells[component]!.value as Pause).isPaused;
+    if (internal === HELD_IN.partition) return (cells[component]!.value as readonly string[]).length > 0;
+    return internal === HELD_IN.pause && (cells[component]!.value as Pause).isPaused;
   });
 }
 
 /** Returns a function that holds back the starts and ends of faults, and otherwise chooses as the given one does. */
 export function withLastingFaults<State>(choose: Choose, { walk, time }: CheckedWalk<State>, random: Random): Choose {
   const { components, assumptions } = walk.system;
-  const canLast = components.some(({ internal }) => internal === "cut links" || internal === "pause");
+  const holders: readonly unknown[] = Object.values(HELD_IN);
+  const canLast = components.some(({ internal }) => holders.includes(internal));
   if (!canLast || assumptions === undefined || random.oneIn(UNPLANNED)) return choose;
   /** The depth at which the next fault begins, and the time that the last one has left. */
   let start = random.magnitude(GAP);

@@ -61,8 +61,8 @@ export function novelty(): Scheduler {
 }
 
 /** Returns the local state that an event changes, unless it is a network fault or an action of a transition system. */
-function componentOf({ event }: InternedEvent, locals: SchedulerView["locals"]): number | undefined {
-  if (event.kind === "action" || event.kind === "lose" || event.kind === "duplicate") return undefined;
+function componentOf({ event, traits }: InternedEvent, locals: SchedulerView["locals"]): number | undefined {
+  if (event.kind === "action" || traits.target === "message") return undefined;
   return locals.get(event.node);
 }
 

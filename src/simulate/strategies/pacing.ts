@@ -39,7 +39,7 @@ export function withPacing(strategy: Strategy): Strategy {
 
 type Test = (move: InternedEvent) => boolean;
 
-const isCrash: Test = ({ event }) => event.kind === "restart" || event.kind === "destroy";
+const isCrash: Test = ({ traits }) => traits.fault === "crash";
 const isLoss: Test = ({ event }) => event.kind === "lose";
 /** Returns whether two events are of one type. All losses count as one, whatever the message. */
 const isAlike = (one: InternedEvent, other: InternedEvent) =>

@@ -2,7 +2,7 @@
 import { isIdle } from "../../analysis/idle.ts";
 import { memoised } from "../../base/memo.ts";
 import { count, plural } from "../../base/numbers.ts";
-import type { Event } from "../../define/event.ts";
+import { actsOn, EVENT_KINDS, type EventKind, NODE_FAULTS } from "../../define/event-kinds.ts";
 import { isRecord } from "../../define/views.ts";
 import type { Value } from "../../values/value.ts";
 import type { Schedule } from "../../walk/walk.ts";
@@ -10,15 +10,8 @@ import type { Input } from "./host.ts";
 import type { Conformance } from "./implementation.ts";
 import type { Expectation, Role } from "./role.ts";
 
-const FAULTS: Partial<Record<Event["kind"], string>> = {
-  restart: "restart",
-  destroy: "destroy",
-  lose: "loss",
-  duplicate: "duplication",
-  reset: "reset",
-  pause: "pause",
-  partition: "partition",
-};
+/** A fault is counted under the name of its budget, if it has one. */
+const nameOfFault = (kind: EventKind) => EVENT_KINDS[kind].budget ?? kind;
 
 const add = (counts: Map<string, number>, name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
 
@@ -50,8 +43,9 @@ export class Exercised {
     this.runs++;
     this.steps += steps.length;
     for (const { event } of steps) {
-      const fault = FAULTS[event.kind];
-      if (fault !== undefined && (fault === "partition" || this.role.nodeOf(event))) add(this.faults, fault);
+      const { fault } = EVENT_KINDS[event.kind];
+      if (fault === "none" || fault === "ends") continue;
+      if (actsOn(event, "network") || this.role.nodeOf(event)) add(this.faults, nameOfFault(event.kind));
     }
   }
 
@@ -94,7 +88,7 @@ export class Exercised {
       ...[...this.handlers].map(([name, { handled }]) => ({ name, kind: "message", times: handled })),
       ...[...this.timers].map(([name, times]) => ({ name, kind: "timer", times })),
       ...[...this.actions].map(([name, times]) => ({ name, kind: "action", times })),
-      ...["restart", "destroy"].map((name) => ({ name, kind: "fault", times: this.faults.get(name) ?? 0 })),
+      ...NODE_FAULTS.map(nameOfFault).map((name) => ({ name, kind: "fault", times: this.faults.get(name) ?? 0 })),
     ];
     const { actions } = model.system;
     const actionOf = ({ name, kind }: (typeof counts)[number]) =>

@@ -2,6 +2,7 @@
 import { handlesAtOnce, MOST_AT_ONCE } from "../../actors/reaction.ts";
 import { memoised } from "../../base/memo.ts";
 import type { Address, Event } from "../../define/event.ts";
+import { actsOn } from "../../define/event-kinds.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { freeze } from "../../values/purity/freeze.ts";
 import { pathFrom, requireValue, type Value } from "../../values/value.ts";
@@ -109,6 +110,7 @@ export class Player {
 
   /** Returns undefined for an event that a node does not notice, such as a loss or a pause. */
   private inputOf(node: RoleNode, event: Event): Input | undefined {
+    if (!actsOn(event, "node")) return undefined;
     const { chose } = event;
     switch (event.kind) {
       case "deliver":
@@ -123,7 +125,7 @@ export class Player {
         this.disks.delete(node.address);
         return this.startOf(node, "replace", chose);
       default:
-        return undefined;
+        return event satisfies never;
     }
   }
 

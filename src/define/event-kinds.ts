@@ -1,0 +1,91 @@
+/**
+ * The traits of each kind of event. Code that treats a class of events alike asks this table. Code that tells the kinds
+ * of a class apart does so exhaustively, so that a new kind is a type error there. After a chain of tests,
+ * `kind satisfies …` names the kinds that are left.
+ */
+import type { AnyEvent } from "./event.ts";
+
+export type EventKind = AnyEvent["kind"];
+
+export interface KindTraits {
+  /**
+   * What the event acts on:
+   *
+   * - `node`: the state of a node, which runs a handler.
+   * - `message`: one message in flight.
+   * - `clock`: the passing of time at a node, but not its state.
+   * - `link`: the link from `peer` to `node`.
+   * - `network`: any number of links. The event's node is `NETWORK`.
+   * - `system`: the state of a transition system.
+   */
+  readonly target: "node" | "message" | "clock" | "link" | "network" | "system";
+  /**
+   * A fault is `instant` if it takes one step, and a `crash` if that step also ends the node's requests and unsynced
+   * writes. A lasting fault `begins` with one event and `ends` with another.
+   */
+  readonly fault: "none" | "instant" | "crash" | "begins" | "ends";
+  /** Whether neither a message nor an earlier fault gives rise to it (external.ts). */
+  readonly isExternal: boolean;
+  /** The field of `faults` that limits how often it happens. */
+  readonly budget: string | undefined;
+}
+
+export const EVENT_KINDS = {
+  deliver: { target: "node", fault: "none", isExternal: false, budget: undefined },
+  lose: { target: "message", fault: "instant", isExternal: false, budget: "loss" },
+  duplicate: { target: "message", fault: "instant", isExternal: false, budget: "duplication" },
+  restart: { target: "node", fault: "crash", isExternal: true, budget: "restart" },
+  destroy: { target: "node", fault: "crash", isExternal: true, budget: "destroy" },
+  timeout: { target: "node", fault: "none", isExternal: true, budget: "timeout" },
+  act: { target: "node", fault: "none", isExternal: true, budget: undefined },
+  pause: { target: "clock", fault: "begins", isExternal: true, budget: "pause" },
+  expire: { target: "clock", fault: "none", isExternal: false, budget: undefined },
+  resume: { target: "clock", fault: "ends", isExternal: false, budget: undefined },
+  partition: { target: "network", fault: "begins", isExternal: true, budget: "partition" },
+  heal: { target: "network", fault: "ends", isExternal: false, budget: undefined },
+  reset: { target: "link", fault: "instant", isExternal: false, budget: undefined },
+  action: { target: "system", fault: "none", isExternal: true, budget: undefined },
+} as const satisfies Record<EventKind, KindTraits>;
+
+/** The kinds that have the given traits. */
+export type KindWith<Traits extends Partial<KindTraits>> = {
+  [Kind in EventKind]: (typeof EVENT_KINDS)[Kind] extends Traits ? Kind : never;
+}[EventKind];
+
+export type NodeFault = Exclude<KindWith<{ target: "node" }>, KindWith<{ fault: "none" }>>;
+export type MessageFault = KindWith<{ target: "message" }>;
+
+/** An event, or anything else that names its kind, such as a budget or a step of a picture. */
+interface OfKind<Kind = EventKind> {
+  readonly kind: Kind;
+}
+
+export function actsOn<Target extends KindTraits["target"]>(
+  event: OfKind,
+  target: Target,
+): event is OfKind<KindWith<{ target: Target }>> {
+  return EVENT_KINDS[event.kind].target === target;
+}
+
+export const isFault = (kind: EventKind): boolean => EVENT_KINDS[kind].fault !== "none";
+export const isCrash = (kind: EventKind): boolean => EVENT_KINDS[kind].fault === "crash";
+export const isNodeFault = (kind: EventKind): kind is NodeFault => actsOn({ kind }, "node") && isFault(kind);
+
+export function isExternal(event: OfKind): event is OfKind<KindWith<{ isExternal: true }>> {
+  return EVENT_KINDS[event.kind].isExternal;
+}
+
+/** Returns whether a lasting fault begins or ends with the event. */
+export function isOfLastingFault(event: OfKind): event is OfKind<KindWith<{ fault: "begins" | "ends" }>> {
+  const { fault } = EVENT_KINDS[event.kind];
+  return fault === "begins" || fault === "ends";
+}
+
+/** Returns whether the event happens between the nodes instead of at one. */
+export function isBetweenNodes(event: OfKind): boolean {
+  return actsOn(event, "message") || actsOn(event, "link") || actsOn(event, "network");
+}
+
+const ALL_KINDS = Object.keys(EVENT_KINDS) as readonly EventKind[];
+export const NODE_FAULTS = ALL_KINDS.filter(isNodeFault);
+export const MESSAGE_FAULTS = ALL_KINDS.filter((kind): kind is MessageFault => actsOn({ kind }, "message"));
