@@ -5,7 +5,8 @@ import { boundImports } from "./test/bound-imports.ts";
 import { LongestFirst } from "./test/durations/longest-first.ts";
 
 /**
- * Outside test/full/, most code runs too briefly for optimization to pay off. Later Node versions lack the second flag.
+ * In the quick suites, most code runs too briefly for optimization to pay off. Later Node
+ * versions lack the second flag.
  */
 const briefRuns = [
   "--no-turbo-inlining",

@@ -56,7 +56,7 @@ function orphansAfter(before: Orphans, effect: Effect, read: ReadLayer, system: 
     if (counts.length === 0) orphans.delete(link);
     else orphans.set(link, counts);
   };
-  const isCrash = effect.event.kind === "restart";
+  const isRestart = effect.event.kind === "restart";
   /** The number of messages from the crashing node to each node. */
   const sent = new Map<Address, number>();
   if (effect.event.kind === "restart") {
@@ -68,7 +68,7 @@ function orphansAfter(before: Orphans, effect: Effect, read: ReadLayer, system: 
     const { to } = traffic;
     if (traffic.kind === "send") sent.set(to, (sent.get(to) ?? 0) + 1);
     else if (traffic.kind === "drop") {
-      if (isCrash) for (const [peer, count] of sent) change(to, peer, (counts) => [...counts, count - sum(counts)]);
+      if (isRestart) for (const [peer, count] of sent) change(to, peer, (counts) => [...counts, count - sum(counts)]);
       // A reset drops only the messages of the oldest connection.
       for (const from of traffic.senders)
         change(from, to, (counts) => (traffic.count === undefined ? [] : counts.slice(1)));

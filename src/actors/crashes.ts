@@ -21,14 +21,15 @@ import { dropping } from "./traffic.ts";
 type Updates = Effect["updates"];
 type Restart = Extract<Event, { kind: "restart" }>;
 
-/** The handler with which a node goes on after each fault. */
-const HOOKS = { restart: "restart", destroy: "replace" } as const satisfies Record<NodeFault, string>;
+/** The handler with which a node goes on after each fault. Its durable fields survive only for `restart`. */
+const HOOKS = { restart: "restart", destroy: "replace" } as const satisfies Record<NodeFault, "restart" | "replace">;
 
 /** Returns the results of replacing a node, or of a crash if its writes are always synced. */
 export function nodeFaults(steps: NodeSteps, kind: NodeFault, before: Value, asked?: Asked): readonly Result[] {
   const { definition, identity, initial, role } = steps.node;
   const { takesIdleFaults } = steps.shared;
   const event = steps.faults[kind];
+  const isRestart = HOOKS[kind] === "restart";
   if (asked?.(event) === false) return [];
   const action = steps.shared.nameOf(role, "fault", EVENT_KINDS[kind].budget);
   const first = updatesOfFault(steps, kind, ALL_SYNCED);
@@ -39,16 +40,15 @@ export function nodeFaults(steps: NodeSteps, kind: NodeFault, before: Value, ask
     const whole = { reaction: response.reaction, updates: [...first, ...response.updates], timers };
     const result = steps.resultOf(withChoices(event, requests?.choices), action, whole, hasChanged || takesIdleFaults);
     // If the replacement is identical to the old node, no step is needed, but the fault still counts as enabled.
-    const isReplaced = kind === "destroy" && result.effect === undefined && result.bounds.length === 0;
+    const isReplaced = !isRestart && result.effect === undefined && result.bounds.length === 0;
     return isReplaced ? { ...result, alsoEnabled: [action, ...steps.handlersWithin(response)] } : result;
   };
   const prepare = () => {
-    const isCrash = kind === "restart";
-    const local = isCrash ? steps.survivorOf(before) : initial;
+    const local = isRestart ? steps.survivorOf(before) : initial;
     const stimulus = beginningOf(identity.address, definition, HOOKS[kind], before);
     const run = (way: Way) => {
       const response = steps.responseAtStart(local, stimulus, way);
-      return strike(isCrash ? steps.withCrashObserved(before, response) : response);
+      return strike(isRestart ? steps.withCrashObserved(before, response) : response);
     };
     return { what: stimulus.what, run };
   };
@@ -60,7 +60,7 @@ function updatesOfFault({ node, shared, disk }: NodeSteps, kind: NodeFault, unsy
   const everybody = shared.nodes.map(({ identity }) => identity.address);
   return [
     ...(disk === undefined ? [] : [[disk, leaving(unsynced)] as const]),
-    ...(kind === "restart" && shared.disconnects ? [[node.inbox, dropping(everybody)] as const] : []),
+    ...(HOOKS[kind] === "restart" && shared.disconnects ? [[node.inbox, dropping(everybody)] as const] : []),
   ];
 }
 

@@ -1,6 +1,6 @@
 /** Tells which timeouts, actions and faults an actor system has, so that a trace of an earlier model can be checked. */
 import type { Event } from "../define/event.ts";
-import { actsOn, type EventKind, isExternal } from "../define/event-kinds.ts";
+import { actsOn, type EventKind, isExternal, type KindWith } from "../define/event-kinds.ts";
 import { externalEventsIn } from "../define/external.ts";
 import type { Network } from "../define/network.ts";
 import type { RecordedStep } from "../define/system.ts";
@@ -40,7 +40,11 @@ export function faultsBeyondBudgets(
     const { event } = step;
     if (endsConnection(step) && !budgetFor("restart")?.disconnects) return false;
     if (event.kind === "heal") return budgetFor("partition")?.heals !== false;
-    if (!actsOn(event, "message")) return externalEventsIn(event).every(affordsExternal);
+    if (isExternal(event)) return externalEventsIn(event).every(affordsExternal);
+    if (!actsOn(event, "message")) {
+      event.kind satisfies KindWith<{ budget: undefined }>;
+      return true;
+    }
     const isCall = event.kind === "lose" && event.connection !== undefined;
     // Neither a late call nor a message on a set network needs a budget.
     if (isCall ? !event.isDisconnected : network.kind === "set") return true;

@@ -1,5 +1,7 @@
 /** Decides which enabled event stands in for one that a change to the schedule has made impossible. */
+
 import { type Event, linksCutBy, withoutAlternative } from "../define/event.ts";
+import { actsOn, isExternal } from "../define/event-kinds.ts";
 import { isRecord } from "../define/views.ts";
 import { canonicalText, type Value } from "../values/value.ts";
 
@@ -14,7 +16,7 @@ export function kindOf(event: Event): string {
   }
   if ("message" in event) return `${event.kind} ${event.node} ${event.from} ${event.message.type}`;
   if (event.kind === "timeout") return `timeout ${event.node} ${event.timer}`;
-  if (event.kind === "partition") return event.kind;
+  if (actsOn(event, "network") && isExternal(event)) return event.kind;
   return canonicalText(event.kind === "action" ? event : withoutAlternative(event));
 }
 

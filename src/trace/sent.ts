@@ -97,8 +97,8 @@ export class Flights {
   /** Returns the copies that may disappear in a step without being its subject. */
   private exposedTo(event: Event): readonly Copy[] {
     if (actsOn(event, "network") && event.kind !== "heal") return [...this.inFlight.values()].flat();
-    const isCrash = event.kind === "restart" && this.components.some(({ internal }) => internal === "connections");
-    return isCrash || actsOn(event, "link") ? (this.inFlight.get(event.node) ?? []) : [];
+    const isRestart = event.kind === "restart" && this.components.some(({ internal }) => internal === "connections");
+    return isRestart || actsOn(event, "link") ? (this.inFlight.get(event.node) ?? []) : [];
   }
 
   private follow(state: Values, isTick: boolean): void {

@@ -161,7 +161,8 @@ class NetworkFaults implements GroupSteps {
   }
 
   private newMove(arrival: InternedEvent): InternedEvent {
-    const event = { ...arrival.event, kind: this.faults.kind } as Event;
+    const delivery = arrival.event as Extract<Event, { kind: "deliver" }>;
+    const event: Event = { ...delivery, kind: this.faults.kind };
     return memoised(this.moves, arrival, () => this.tables.moves.of(event));
   }
 }

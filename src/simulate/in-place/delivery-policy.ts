@@ -1,6 +1,5 @@
 /** Delivers any packet of an in-place run, if its network allows, and learns which ignored ones deserve a retry. */
 import { memoised } from "../../base/memo.ts";
-import type { MessageFault } from "../../define/event-kinds.ts";
 import type { Heuristics } from "../heuristics.ts";
 import type { Packet } from "./packets.ts";
 import type { InPlaceRun } from "./run.ts";
@@ -9,8 +8,8 @@ import type { InPlaceRun } from "./run.ts";
 const OBSOLETE = 32;
 /** One obsolete message in so many is retried all the same. */
 const RETRIED = 12;
-/** On an ordered network, a fault strikes one in so many of the messages in the way. Callers choose the duplicates. */
-const ONE_IN: Readonly<Record<Exclude<MessageFault, "duplicate">, number>> = { lose: 5 };
+/** On an ordered network, one in so many of the messages in the way is lost. */
+const LOST = 5;
 
 /** A follower that ignores one request ignores them all. Until its state changes, only one in so many is tried. */
 const THROTTLED = 6;
@@ -68,7 +67,7 @@ export class DeliveryPolicy {
     for (;;) {
       const oldest = run.packetsTo(packet.actor).find(({ sender }) => sender === packet.sender)!;
       if (oldest === packet) return true;
-      if (!(run.random.oneIn(ONE_IN.lose) && run.lose(oldest)) && !run.deliver(oldest)) return false;
+      if (!(run.random.oneIn(LOST) && run.lose(oldest)) && !run.deliver(oldest)) return false;
     }
   }
 }

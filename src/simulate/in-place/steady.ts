@@ -28,6 +28,7 @@ const RECENT = 16;
 /** After so many attempts without a step, everything is tried in turn. */
 const PATIENCE = 50;
 
+/** Each fault of a message has a chance here, and strikes in `step` or in `serve`. */
 type Settings = Readonly<Record<"slow" | "unrest" | "change" | MessageFault, number>>;
 
 const drawSettings = (random: Random): Settings => ({

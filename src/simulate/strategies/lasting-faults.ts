@@ -20,26 +20,26 @@ const OVERLAPPED = 4;
 /** An action that has changed nothing rests for up to so many steps. Otherwise it could use up the run in no time. */
 const REST = 8;
 
-/** The internal components that record each lasting fault. */
-const HELD_IN = { partition: "cut links", pause: "pause" } as const satisfies Record<LastingFault, string>;
-type LastingFault = KindWith<{ fault: "begins" }>;
+/** For each lasting fault, the internal components that record it, and whether such a component shows it. */
+const RECORDS = Object.values({
+  partition: { internal: "cut links", isActive: (value) => (value as readonly string[]).length > 0 },
+  pause: { internal: "pause", isActive: (value) => (value as Pause).isPaused },
+} satisfies Record<KindWith<{ fault: "begins" }>, { internal: string; isActive: (value: unknown) => boolean }>);
+
+const recordIn = (internal: string | undefined) => RECORDS.find((record) => record.internal === internal);
 
 const beginsFault = ({ traits }: InternedEvent) => traits.fault === "begins";
 const endsFault = ({ traits }: InternedEvent) => traits.fault === "ends";
 
 /** Returns whether a link is cut or a node is paused. */
 export function isInFault({ system, cells }: Walk<unknown>): boolean {
-  return system.components.some(({ internal }, component) => {
-    if (internal === HELD_IN.partition) return (cells[component]!.value as readonly string[]).length > 0;
-    return internal === HELD_IN.pause && (cells[component]!.value as Pause).isPaused;
-  });
+  return system.components.some(({ internal }, component) => recordIn(internal)?.isActive(cells[component]!.value));
 }
 
 /** Returns a function that holds back the starts and ends of faults, and otherwise chooses as the given one does. */
 export function withLastingFaults<State>(choose: Choose, { walk, time }: CheckedWalk<State>, random: Random): Choose {
   const { components, assumptions } = walk.system;
-  const holders: readonly unknown[] = Object.values(HELD_IN);
-  const canLast = components.some(({ internal }) => holders.includes(internal));
+  const canLast = components.some(({ internal }) => recordIn(internal) !== undefined);
   if (!canLast || assumptions === undefined || random.oneIn(UNPLANNED)) return choose;
   /** The depth at which the next fault begins, and the time that the last one has left. */
   let start = random.magnitude(GAP);

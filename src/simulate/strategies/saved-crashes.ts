@@ -13,7 +13,7 @@ const SAVING = 3;
 /** It waits for a step with at least two syncs, or with up to so many more. */
 const MORE_SYNCS = 2;
 
-const isCrash = ({ event }: InternedEvent) => event.kind === "restart";
+const isRestart = ({ event }: InternedEvent) => event.kind === "restart";
 
 export function withSavedCrashes(choose: Choose, walk: Walk<unknown>, random: Random): Choose {
   if (walk.system.components.every(({ internal }) => internal !== "disk") || !random.oneIn(SAVING)) return choose;
@@ -21,11 +21,11 @@ export function withSavedCrashes(choose: Choose, walk: Walk<unknown>, random: Ra
   const canTear = ({ actor }: InternedEvent) =>
     walk.someMove(
       (move, group, index) =>
-        move.actor === actor && !isCrash(move) && (walk.stepAt(group, index)?.syncs ?? 0) >= wanted,
+        move.actor === actor && !isRestart(move) && (walk.stepAt(group, index)?.syncs ?? 0) >= wanted,
     );
   return (view) => {
-    const tearing = view.events.filter((event) => isCrash(event) && canTear(event));
+    const tearing = view.events.filter((event) => isRestart(event) && canTear(event));
     if (tearing.length > 0 && random.oneIn(2)) return view.events.indexOf(random.pick(tearing));
-    return chosenAmong(view, choose, (event) => !isCrash(event));
+    return chosenAmong(view, choose, (event) => !isRestart(event));
   };
 }
