@@ -134,13 +134,13 @@ test("GitHub: the nightly job shards random runs, merges them and keeps the fail
   const reports = server.artifacts.get("reports") ?? "";
   expect(readFileSync(join(reports, "simulate.junit.xml"), "utf8")).toContain(FAILURE);
   expect(readdirSync(join(reports, "traces"))).toEqual(
-    expect.arrayContaining(["lock.mutual-exclusion.random.json", "lock.mutual-exclusion.random.html"]),
+    expect.arrayContaining(["lock.mutual-exclusion.shard-1.random.json", "lock.mutual-exclusion.shard-2.random.html"]),
   );
   fix();
   const shards = [1, 2].map((shard) => run(simulate, "2", shard));
   expect(shards.map(({ hasFailed }) => hasFailed)).toEqual([false, false]);
   // The trace of the first night was restored and tried again.
-  expect(shards[0]?.stdout).toMatch(/traces\/lock\.mutual-exclusion\.\w+\.json/);
+  expect(shards[0]?.stdout).toMatch(/traces\/lock\.mutual-exclusion\.[\w.-]+\.json/);
   expect(run(report, "2").hasFailed).toBe(false);
 });
 
