@@ -1,4 +1,4 @@
-// One check that the explicit search cannot finish. The full suite tries random ones, with every reporter.
+// One check that the explicit search cannot finish. The full suite tries more, and every reporter.
 import { test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
 import { expectSameExitCode } from "./same-exit-code.ts";

@@ -1,8 +1,8 @@
-// Random checks under memory limits, in processes of their own.
+// The exit code of a check is the same with every reporter and with one or two workers, even under a memory limit.
 import { join } from "node:path";
-import fc from "fast-check";
 import { expect, test } from "vitest";
-import { checks, expectSameExitCode, REPORTS } from "../../e2e/commands/same-exit-code.ts";
+import { expectSameExitCode } from "../../e2e/commands/same-exit-code.ts";
+import { FLAWS } from "../../fixtures/flawed-counters.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { synod } from "../../started.ts";
 
@@ -14,15 +14,30 @@ const GROUPS = [
   ["--reporter", "json,costs", "--shard", "1/1"],
 ];
 
-test("the exit code is the same with every reporter, and with one or two workers", async () => {
-  const agree = fc.asyncProperty(checks, fc.integer({ min: 0, max: 1 }), (check, parity) => {
-    // A small search is repeated for each reporter.
-    const reports = check.counters === 4 ? REPORTS : GROUPS;
-    const variants = reports.map((report, at) => [...report, "--workers", String(1 + ((at + parity) % 2))]);
-    return expectSameExitCode(check, variants, out);
-  });
-  await fc.assert(agree, { seed: 1, numRuns: 10, endOnFailure: true });
+const REPORTS = [
+  ...["text", "json", "junit", "github", "html", "costs"].map((reporter) => ["--reporter", reporter]),
+  ["--shard", "1/1"],
+];
+
+/** Alternates between one and two workers. */
+const withWorkers = (reports: readonly string[][], first: 1 | 2) =>
+  reports.map((report, at) => [...report, "--workers", String(at % 2 === 0 ? first : 3 - first)]);
+
+test.each(FLAWS)("a small check with the flaw %s has the same exit code with every reporter", async (flaw) => {
+  const check = { counters: 4, top: 4, flaw, at: 9 };
+  await expectSameExitCode({ ...check, isStrict: false }, withWorkers(REPORTS, 1), out);
+  await expectSameExitCode({ ...check, isStrict: true }, withWorkers(REPORTS, 2), out);
 });
+
+// The end-to-end suite has the misspelt field.
+test.each([
+  { flaw: "none", top: 8, at: 10, memory: "220M", workers: 1 },
+  { flaw: "overflow", top: 8, at: 14, memory: "300M", workers: 2 },
+  { flaw: "discarded", top: 7, at: 10, memory: "220M", workers: 2 },
+  { flaw: "excused", top: 7, at: 5, memory: "260M", workers: 1 },
+] as const)("so does a large check with the flaw $flaw in $memory", ({ workers, ...check }) =>
+  expectSameExitCode({ ...check, counters: 8, isStrict: true }, withWorkers(GROUPS, workers), out),
+);
 
 test("the explicit search holds 16.8 million states in 400 MB", async () => {
   const model = join(import.meta.dirname, "../../fixtures/flawed-counters.ts");

@@ -8,6 +8,7 @@ import { lineOf, projectIn, TALLY, timeout } from "../../e2e/mutants/project.ts"
 import { textWith } from "../../fixtures/mutant-text.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { root } from "../../started.ts";
+import { inProcess } from "./in-process.ts";
 
 const parent = temporaryFolder("source-mutants");
 
@@ -52,12 +53,11 @@ describe("a model with holes", { timeout }, () => {
     expect(sound.synod("check tally.ts")).toMatchObject({ code: 1, stdout: expect.stringContaining("from 1 to 0") });
   });
 
-  test("a mutant is caught exactly if the check fails after editing the file", () => {
+  test("a mutant is caught exactly if the check fails after editing the file", async () => {
     const decided = report.source.mutants.filter(({ status }) => status !== "undecided");
-    const changed = projectIn(parent, {});
     for (const mutant of decided) {
-      changed.write("tally.ts", textWith(TALLY, mutant));
-      expect(changed.synod("check tally.ts").code !== 0, summary(mutant)).toBe(mutant.status === "caught");
+      const { code } = await inProcess(parent, { "tally.ts": textWith(TALLY, mutant) }).synod("check tally.ts");
+      expect(code !== 0, summary(mutant)).toBe(mutant.status === "caught");
     }
   });
 
@@ -77,13 +77,13 @@ describe("a model with holes", { timeout }, () => {
 describe("--fail-on-survivors", { timeout }, () => {
   const commented = (part: string, comment: string, budget = 60) => {
     const text = TALLY.replace(part, `// ${comment}\n${part}`);
-    const { synod } = projectIn(parent, { "tally.ts": text });
+    const { synod } = inProcess(parent, { "tally.ts": text });
     return synod(`mutants tally.ts ${at(part, text)} --budget ${budget} --fail-on-survivors`);
   };
 
-  test("passes once the survivor is dismissed", () => {
-    expect(commented("self.received++", "an ordinary comment").code).toBe(1);
-    const dismissed = commented("self.received++", "synod-dismiss: only a statistic");
+  test("passes once the survivor is dismissed", async () => {
+    expect((await commented("self.received++", "an ordinary comment")).code).toBe(1);
+    const dismissed = await commented("self.received++", "synod-dismiss: only a statistic");
     expect(dismissed).toMatchObject({ code: 0, stdout: expect.stringContaining("1 mutant: 0 caught, 1 dismissed") });
   });
 
@@ -91,25 +91,25 @@ describe("--fail-on-survivors", { timeout }, () => {
     ["has no reason", "self.received++", "synod-dismiss", 1, "gives no reason"],
     ["covers a proven hole", "self.highest = ", "synod-dismiss: harmless", 1, "cannot dismiss a proven hole"],
     ["covers no survivor", "record(value)", "synod-dismiss: harmless", 0, "applies to no surviving"],
-  ])("warns about a comment that %s", (_, part, comment, code, warning) => {
-    const ran = commented(part, comment);
+  ])("warns about a comment that %s", async (_, part, comment, code, warning) => {
+    const ran = await commented(part, comment);
     expect(ran.code).toBe(code);
     expect(ran.stdout.replaceAll("\n", " ")).toContain(warning);
   });
 
-  test("reads dismissals from a file beside the model, and warns about a stale entry", () => {
+  test("reads dismissals from a file beside the model, and warns about a stale entry", async () => {
     const entry = (code: string) => JSON.stringify({ file: "tally.ts", code, reason: "only a statistic" });
     const dismissals = `[\n${entry("self.received++")},\n${entry("self.gone++")}\n]`;
-    const { synod } = projectIn(parent, { "tally.ts": TALLY, "synod-dismissals.json": dismissals });
-    const ran = synod(`mutants tally.ts ${at("self.received++")} --budget 60 --fail-on-survivors`);
+    const { synod } = inProcess(parent, { "tally.ts": TALLY, "synod-dismissals.json": dismissals });
+    const ran = await synod(`mutants tally.ts ${at("self.received++")} --budget 60 --fail-on-survivors`);
     expect(ran).toMatchObject({ code: 0, stdout: expect.stringContaining("1 mutant: 0 caught, 1 dismissed") });
     expect(ran.stdout.replaceAll(/\s+/g, " ")).toMatch(
       /synod-dismissals\.json:3\W+this entry is ignored, because no line of tally\.ts begins with `self\.gone\+\+`/,
     );
   });
 
-  test("is inconclusive if a mutant is undecided", () => {
-    const ran = commented("self.hasSent = true", "without it, the client submits forever", 0.3);
+  test("is inconclusive if a mutant is undecided", async () => {
+    const ran = await commented("self.hasSent = true", "without it, the client submits forever", 0.3);
     expect(ran).toMatchObject({ code: 3, stdout: expect.stringContaining("1 undecided") });
   });
 });
@@ -192,7 +192,7 @@ export default defineModel({ name: "bank", about: "pays", build: () => ({
     `);
   });
 
-  test("an undecided mutant that fails in a larger configuration cannot be dismissed", () => {
+  test("an undecided mutant that fails in a larger configuration cannot be dismissed", async () => {
     const model = `
 import { action, always, defineModel, integer, transitionSystem, violation } from "synod";
 // synod-dismiss: it only counts.
@@ -209,8 +209,8 @@ export default defineModel({
     properties: [always("small", ({ n }) => (size === 2 && n > 2 ? violation("too large") : undefined))],
   }),
 });`;
-    const { synod } = projectIn(parent, { "counter.ts": model });
-    const { code, stdout } = synod("mutants counter.ts --budget 1 --fail-on-survivors");
+    const { synod } = inProcess(parent, { "counter.ts": model });
+    const { code, stdout } = await synod("mutants counter.ts --budget 1 --fail-on-survivors");
     expect(stdout).toContain("synod check counter.ts --set size=2");
     expect(stdout.replaceAll(/\s+/g, " ")).toContain("did not finish, but the change violates small in counter");
     expect(code).toBe(1);
@@ -234,21 +234,21 @@ export const counter = defineModel({
     properties: [always("fine", ({ n, total }) => (${invariant} ? undefined : violation("not fine")))],
   }),
 });`;
-  const resultsIn = (model: string, part: string) => {
-    const { mutate } = projectIn(parent, { "tally.ts": model });
-    return mutate(`tally.ts --budget 20 ${at(part, model)}`).mutants.map(summary);
+  const resultsIn = async (model: string, part: string) => {
+    const { mutants } = inProcess(parent, { "tally.ts": model });
+    return (await mutants(`tally.ts --budget 20 ${at(part, model)}`)).map(summary);
   };
 
-  test("from a failure that the unchanged model has too, only deeper", () => {
+  test("from a failure that the unchanged model has too, only deeper", async () => {
     const head = "const skip = (n) => (n === 5 ? 9000 : 6);";
     const next = "n < (size === 1 ? 3 : 20000) && { n: n === 4 ? skip(n) : n + 1 }";
-    const results = resultsIn(counter(head, next, "n < 9000"), head);
+    const results = await resultsIn(counter(head, next, "n < 9000"), head);
     expect(results).toContain("unexercised: n === 5 → true");
   });
 
-  test("from equal steps, if the same helper computes a constant for a property", () => {
+  test("from equal steps, if the same helper computes a constant for a property", async () => {
     const head = "const capped = (n) => Math.min(n, 5);\nconst CAP = capped(100);";
-    expect(resultsIn(counter(head, "n < 3 && { n: capped(n + 1) }", "CAP === 5"), head)).toContain(
+    expect(await resultsIn(counter(head, "n < 3 && { n: capped(n + 1) }", "CAP === 5"), head)).toContain(
       "caught: Math.min(n, 5) → n",
     );
   });
@@ -261,10 +261,10 @@ export const counter = defineModel({
     expect(results).toContain("undecided: n > 5 → true");
   });
 
-  test("from equal keys, if an update computes something else", () => {
+  test("from equal keys, if an update computes something else", async () => {
     const head = "const more = (old) => old + 5;";
     const model = counter(head, 'n < 3 && { n: n + 1, total: update(["add"], more) }', "n < 9");
-    expect(resultsIn(model, head)).toEqual(["unnoticed: old + 5 → old - 5"]);
+    expect(await resultsIn(model, head)).toEqual(["unnoticed: old + 5 → old - 5"]);
   });
 
   test("from shards that had different properties", () => {
@@ -295,9 +295,9 @@ describe("refuses to report on nothing", { timeout }, () => {
       "no handler code",
     ],
     ["contradictory options", TALLY, " --only seeded --fail-on-survivors", 2, "do not apply to seeded bugs"],
-  ])("%s", (_, model, args, code, message) => {
-    const { synod } = projectIn(parent, { "tally.ts": model });
-    const ran = synod(`mutants tally.ts${args}`);
+  ])("%s", async (_, model, args, code, message) => {
+    const { synod } = inProcess(parent, { "tally.ts": model });
+    const ran = await synod(`mutants tally.ts${args}`);
     expect(ran).toMatchObject({ code, stderr: expect.stringContaining(message) });
   });
 });
