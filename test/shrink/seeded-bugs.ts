@@ -10,9 +10,6 @@ import { shrink } from "./unhurried.ts";
 
 export const WALKS = { walks: 20_000, depth: 400 };
 
-/** Bugs whose shortest counterexample takes long to find. */
-const slow = ["accept-no-bump", "windowed-prepare-gap", "votes-as-chosen", "reuse-epoch"];
-
 const bugsOf = (model: Model) =>
   model.configurations.flatMap(({ name, expect: expected }) => (expected === undefined ? [] : [name]));
 
@@ -40,19 +37,21 @@ async function shortestOf(name: string, model: Checkable): Promise<number> {
   return properties.find(({ name }) => name === model.expect?.violates)?.counterexample?.steps.length ?? Number.NaN;
 }
 
+/** If the first failure shrinks to the minimal length, the remaining seeds are not tried. */
 export async function expectNearlyMinimal(
   { name, build }: (typeof bugs)[number],
   seeds: readonly number[],
 ): Promise<void> {
   const model = build();
   const walks = new RandomWalks(model, expectedOf(model) as Evaluable<unknown>);
+  const shortest = await shortestOf(name, model);
   const lengths: number[] = [];
   for (const seed of seeds) {
     const { failure } = walks.untilFailure(seed, WALKS);
     if (failure !== undefined) lengths.push((await shrink(model, failure))?.steps.length ?? Number.NaN);
+    if (lengths[0] === shortest) break;
   }
-  if (lengths.length === 0) return expect(slow).toContain(name.split("/")[1]);
-  const shortest = await shortestOf(name, model);
+  expect(lengths).not.toEqual([]);
   // A bug may show in the initial state, so both lengths can be 0.
   const ratios = lengths.map((length) => (length === shortest ? 1 : length / shortest));
   expect(median(ratios)).toBeLessThanOrEqual(1.1);

@@ -5,9 +5,12 @@ import { expect } from "vitest";
 import { replicatedLog } from "../../models/replicated-log/index.ts";
 
 export function expectSchedulesToFind(bug: string, seeds: readonly number[]): void {
-  const found = seeds.filter((seed) => {
+  let found = 0;
+  for (const seed of seeds) {
     const holding = fc.property(schedules(replicatedLog.configured(bug)), ({ holds }) => holds);
-    return fc.check(holding, { seed, endOnFailure: true }).counterexample?.[0].failure !== undefined;
-  });
-  expect(2 * found.length).toBeGreaterThan(seeds.length);
+    if (fc.check(holding, { seed, endOnFailure: true }).counterexample?.[0].failure !== undefined) found++;
+    // The remaining seeds cannot undo a majority.
+    if (2 * found > seeds.length) break;
+  }
+  expect(2 * found).toBeGreaterThan(seeds.length);
 }

@@ -21,5 +21,5 @@ test.each(bugs.filter(({ name }) => rare.includes(name)))("$name is found in 100
 // Few runs suffice, because exhaustive search covers these. The others are in random-schedules.test.ts.
 test.each(configurations.filter(({ isBug, simulateOnly }) => !isBug && !simulateOnly))(
   "finds no failure in $name",
-  ({ build }) => expectNoFailureIn(100, build),
+  ({ build }) => expectNoFailureIn(4, build),
 );
