@@ -52,6 +52,13 @@ export const engineFaults: readonly CaughtByTest[] = [
     name: "need not reach the goal",
   },
   {
+    what: "a stopped search always blamed the limit on states",
+    file: "src/analysis/conclusion.ts",
+    right: "limit: stoppedBy }",
+    wrong: 'limit: "states" }',
+    test: "test/e2e/engine/stopped-anywhere.test.ts",
+  },
+  {
     what: "diagrams forgot a violation if a limit stopped their search for a shortest run",
     file: "src/engine/diagrams/search.ts",
     right:
@@ -83,6 +90,22 @@ export const engineFaults: readonly CaughtByTest[] = [
     wrong: "",
     test: "test/simulate/in-place.test.ts",
     name: "a guard that compares equal objects",
+  },
+  {
+    what: "a mutant kept the last character of the code that it replaced",
+    file: "src/mutants/source/mutators.ts",
+    right: "codeOf(edit), edit.syntax.end]",
+    wrong: "codeOf(edit), edit.syntax.end - 1]",
+    test: "test/e2e/mutants/mutators.test.ts",
+    name: "stays valid with probes",
+  },
+  {
+    what: "--strict failed on a warning only with the text reporter",
+    file: "src/commands/shared/session/session.ts",
+    right: "options.strict && answer.result.asExpected",
+    wrong: "options.strict && options.isText && answer.result.asExpected",
+    test: "test/full/commands/same-exit-code.test.ts",
+    name: "a small check with the flaw",
   },
   {
     what: "a restart that ran no code was not recorded, so the loss of a durable field was called unexercised",
