@@ -25,7 +25,7 @@ function statesBySpin(job: Job): number | undefined {
   return spin.countsIn(output(program, args, folder))?.distinct;
 }
 
-describe.runIf(canRun)("SPIN", { timeout: 120_000 }, () => {
+describe.runIf(canRun)("SPIN", () => {
   test.each(JOBS)("finds as many states as Synod in $model", async (job) => {
     const model = models.find(({ modelName }) => modelName === job.model) as Model;
     expect(await check(model.configured("", job.size))).toMatchObject({ verdict: "held", distinct: job.distinct });

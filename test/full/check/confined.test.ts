@@ -9,7 +9,7 @@ const KINDS: readonly Kind[] = [
   "confined searches with faults and time",
 ];
 
-test.each(KINDS)("%s", { timeout: 600_000 }, async (kind) => {
+test.each(KINDS)("%s", async (kind) => {
   // Shrinking takes minutes, so it is left to `npm run fuzz -- --seed 2 KIND`.
   await fc.assert(comparisonOf(kind), { numRuns: 30, seed: 2, endOnFailure: true });
 });

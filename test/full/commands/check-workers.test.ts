@@ -17,7 +17,7 @@ async function traceWith(workers: number, target: string): Promise<string> {
 }
 
 // Workers start only in a long check.
-test.each(["lwt-serial-read", "zab-epoch-before-history"])("%s", { timeout: 600_000 }, async (name) => {
+test.each(["lwt-serial-read", "zab-epoch-before-history"])("%s", async (name) => {
   const target = `models/published/${name}.ts/natural`;
   expect(await traceWith(3, target)).toBe(await traceWith(1, target));
 });

@@ -10,6 +10,6 @@ test.each([
   ["register-paxos", { clients: 2, network: "set" }, { distinct: 42_805, generated: 133_965 }],
   ["two-phase-commit", { rms: 8 }, { distinct: 1_745_408, generated: 18_507_778, depth: 26 }],
   ["register-paxos", { clients: 4 }, { distinct: 2_372_188, generated: 4_807_983, depth: 28 }],
-])("%s with %o", { timeout: 600_000 }, async (model, set, counts) => {
+])("%s with %o", async (model, set, counts) => {
   expect(await counted(model, set)).toMatchObject({ name: model, verdict: "held", ...counts });
 });

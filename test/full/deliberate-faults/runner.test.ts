@@ -21,7 +21,7 @@ const cases: readonly Case[] = [
   ["a name that matches no test", "return 3 * n;", "no such test", /0 passed/],
 ];
 
-describe("an edit that a test must catch", { timeout: 600_000 }, () => {
+describe("an edit that a test must catch", () => {
   const copy = new Copy();
   beforeAll(() => {
     copy.write("test/double.ts", SUBJECT);

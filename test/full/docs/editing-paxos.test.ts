@@ -10,7 +10,7 @@ import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
 const page = join(import.meta.dirname, "../../../docs/guides/editing-paxos.md");
 const folder = installedIn(temporaryFolder("editing-paxos", IN_REPOSITORY), "my-paxos");
 
-test("the guide shows what its commands print, and has no type errors", { timeout: 600_000 }, async () => {
+test("the guide shows what its commands print, and has no type errors", async () => {
   await expectAsShown(page, { folder, programOf: programOfNpx });
   expect(typeErrorsIn(folder, { module: "nodenext" }, ["paxos"])).toBe("");
 });
@@ -38,7 +38,7 @@ test.for([
     search: "paxos/two-reads",
     violates: "answers-follow-a-round-trip",
   },
-])("a read that $what fails the check", { timeout: 120_000 }, ({ right, wrong, search, violates }) => {
+])("a read that $what fails the check", ({ right, wrong, search, violates }) => {
   const file = join(folder, "paxos/reads.ts");
   const correct = readFileSync(file, "utf8");
   onTestFinished(() => writeFileSync(file, correct));

@@ -9,7 +9,7 @@ import {
 } from "../../../models/published/index.ts";
 import { shrink } from "../../shrink/unhurried.ts";
 
-describe("guided runs find", { timeout: 120_000 }, () => {
+describe("guided runs find", () => {
   test.each([
     [kafkaEpochTruncation.modelName, kafkaEpochTruncation, 16],
     [raftSingleServerChange.modelName, raftSingleServerChange, 24],
