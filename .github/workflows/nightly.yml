@@ -51,10 +51,24 @@ jobs:
           name: fixed-cases
           path: test/differential/cases/
 
-  # Random runs of the protocols, with drawn bounds and a new seed.
+  # Random runs of the protocols, with a new seed. The tests make only a few. `--time` applies to each configuration.
   simulate:
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        arguments:
+          - paxos/drawn paxos/long raft/drawn replicated-log/drawn --time 20m
+          - paxos/duel paxos/large multi-paxos/large raft/large --time 5m
+          - replicated-log/large replicated-log/served-large --time 5m
+          - replicated-log/large-progress replicated-log/large-minority-down --time 5m
+          - replicated-log/large --set extension=all --time 5m
+          # Five servers rarely leave a timeout for the new member, which would make the runs vacuous.
+          - replicated-log/large-progress --set extension=members --set window=2 --draw servers=2,5 --time 20m
+          - replicated-log/served-large --set "progress=all up" --time 5m
+          - replicated-log/large --set refinement=true --set clients=2 --set outstanding=2 --time 5m
+          - replicated-log/served-large --set refinement=true --set diskLosses=0 --time 5m
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -62,9 +76,9 @@ jobs:
           node-version: 20
           cache: npm
       - run: npm ci
-      - run: npm run simulate -- paxos/drawn paxos/long raft/drawn replicated-log/drawn --time 20m
+      - run: npm run simulate -- ${{ matrix.arguments }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
-          name: traces
+          name: traces-${{ strategy.job-index }}
           path: reports/traces/

@@ -14,7 +14,8 @@ export const alone = (model: Checkable): Checkable => ({
 });
 
 export async function expectToHoldIn(name: string): Promise<void> {
-  expect(await check(alone(replicatedLog.configured(name, { refinement: true })))).toMatchObject({ verdict: "held" });
+  const model = alone(replicatedLog.configured(name, { refinement: true }));
+  expect(await check(model, { engine: "explicit" })).toMatchObject({ verdict: "held" });
 }
 
 export async function expectToHoldInRuns(name: string, set: object, runs: number): Promise<void> {

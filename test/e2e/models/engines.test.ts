@@ -1,4 +1,4 @@
-// Both engines must give the same answer on one configuration of each model. test/full/models/ compares all of them.
+// Both engines must give the same answer on one configuration of each model. test/full/models/ compares some more.
 import { test } from "vitest";
 import { models } from "../../../models/index.ts";
 import { expectSameAnswer } from "../../models/same-answer.ts";

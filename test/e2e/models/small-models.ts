@@ -42,32 +42,36 @@ export async function testSmallConfigurations(model: Model, sizes: Sizes): Promi
 
   test.each(small.filter(([, distinct]) => distinct <= sizes.naive))(
     `${model.modelName}/%s: the fast search matches the naive explorer`,
-    (name) => {
-      const { system, properties } = model.configured(name);
-      // Liveness properties have their own reference explorer (test/oracle/liveness.ts).
-      const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
-      const expected = naive(system.fresh(), claims);
-      expect(fast(system.fresh(), claims, { keepsAllZones: true })).toEqual(expected);
-      if (expected.zones === undefined) return;
-      // Skipping the zones that a larger one covers saves steps, but loses no state and changes no verdict.
-      const { distinct, verdicts } = fast(system.fresh(), claims);
-      expect({ distinct, verdicts }).toEqual({ distinct: expected.distinct, verdicts: expected.verdicts });
-    },
+    (name) => expectFastToMatchNaive(model, name),
   );
 
   test.each(small.filter(([, distinct]) => distinct <= sizes.reduced))(
     `${model.modelName}/%s: the reduced search matches the full search`,
-    async (name) => {
-      const { system, properties } = model.configured(name);
-      if (system.components.some(({ internal }) => internal !== undefined)) {
-        const { notReduced, reduction } = await check(model.configured(name), { reduce: true, maxStates: 1 });
-        return expect([typeof notReduced, reduction]).toEqual(["string", undefined]);
-      }
-      // Liveness and terminal-state properties need the full search.
-      const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
-      const subject = { system: () => system.fresh(), properties: () => claims };
-      const { full, reduced } = await standsForAll(subject, { maxStates: sizes.small });
-      expect(reduced).toBeLessThanOrEqual(full);
-    },
+    (name) => expectReducedToMatchFull(model, name, sizes.small),
   );
+}
+
+export function expectFastToMatchNaive(model: Model, name: string): void {
+  const { system, properties } = model.configured(name);
+  // Liveness properties have their own reference explorer (test/oracle/liveness.ts).
+  const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
+  const expected = naive(system.fresh(), claims);
+  expect(fast(system.fresh(), claims, { keepsAllZones: true })).toEqual(expected);
+  if (expected.zones === undefined) return;
+  // Skipping the zones that a larger one covers saves steps, but loses no state and changes no verdict.
+  const { distinct, verdicts } = fast(system.fresh(), claims);
+  expect({ distinct, verdicts }).toEqual({ distinct: expected.distinct, verdicts: expected.verdicts });
+}
+
+export async function expectReducedToMatchFull(model: Model, name: string, maxStates: number): Promise<void> {
+  const { system, properties } = model.configured(name);
+  if (system.components.some(({ internal }) => internal !== undefined)) {
+    const { notReduced, reduction } = await check(model.configured(name), { reduce: true, maxStates: 1 });
+    return expect([typeof notReduced, reduction]).toEqual(["string", undefined]);
+  }
+  // Liveness and terminal-state properties need the full search.
+  const claims = properties.filter((each) => !isLiveness(each) && !isEnding(each));
+  const subject = { system: () => system.fresh(), properties: () => claims };
+  const { full, reduced } = await standsForAll(subject, { maxStates });
+  expect(reduced).toBeLessThanOrEqual(full);
 }

@@ -1,35 +1,38 @@
-/** Searches each configuration once with each engine, and compares the results with each other and with the pins. */
+/** Searches each configuration with one engine, and compares the result with its pin. A sample gets both engines. */
 import { check, type Model } from "synod";
 import { expect, test } from "vitest";
 import { expectPicturesOfViolations } from "../../e2e/report/pictures.ts";
 import type { Pinned } from "../../models/pinned.ts";
 import { expectSameAnswer } from "../../models/same-answer.ts";
 
-interface Exceptions {
-  /** Configurations that have a test of their own, mostly because the explicit search cannot finish them. */
+/** The other configurations get only the explicit search, which is cheaper on small spaces and knows every figure. */
+export interface Exceptions {
+  /** The sample on which the engines are compared. */
+  readonly withBoth?: readonly string[];
+  /** Large spaces, on which diagrams are cheaper. Their pins can have neither a depth nor a number of steps. */
+  readonly withDiagrams?: readonly string[];
+  /** Configurations that have a test of their own. */
   readonly elsewhere?: readonly string[];
-  /** Configurations on which a search with diagrams is not worth its time. */
-  readonly withoutDiagrams?: readonly string[];
 }
 
 export function testEveryConfiguration(
   { modelName, configurations, configured }: Pick<Model, "modelName" | "configurations" | "configured">,
   pinned: readonly Pinned[],
-  { elsewhere = [], withoutDiagrams = [] }: Exceptions = {},
+  { withBoth = [], withDiagrams = [], elsewhere = [] }: Exceptions = {},
 ): void {
   const names = configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name);
 
   test(`${modelName} has every configuration that is pinned or excepted`, () => {
-    const named = [...pinned.map(({ configuration }) => configuration), ...elsewhere, ...withoutDiagrams];
+    const named = [...pinned.map(({ configuration }) => configuration), ...withBoth, ...withDiagrams, ...elsewhere];
     expect(names).toEqual(expect.arrayContaining(named));
   });
 
   for (const name of names.filter((each) => !elsewhere.includes(each)))
     test(`${modelName}/${name}`, async () => {
-      const result = await check(configured(name), { engine: "explicit" });
+      const result = await check(configured(name), { engine: withDiagrams.includes(name) ? "diagrams" : "explicit" });
       expect(result.asExpected).toBe(true);
       for (const { verify } of pinned.filter(({ configuration }) => configuration === name)) verify(result);
       if (result.verdict === "violated") expectPicturesOfViolations(configured(name), result);
-      if (!withoutDiagrams.includes(name)) await expectSameAnswer(() => configured(name), result);
+      if (withBoth.includes(name)) await expectSameAnswer(() => configured(name), result);
     });
 }

@@ -2,10 +2,13 @@
 import { check } from "synod";
 import { expect, test } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
-import { searches } from "../../models/replicated-log/five-guarantees.ts";
+import { mainSearch, searches } from "../../models/replicated-log/five-guarantees.ts";
+
+/** The main search takes longer than all of these, and is in test/release/replicated-log.test.ts. */
+const smaller = searches.filter((each) => each !== mainSearch);
 
 // "held" implies that every witness was reached.
-test.each(searches)("$configuration holds in $states states", async ({ configuration, states }) => {
+test.each(smaller)("$configuration holds in $states states", async ({ configuration, states }) => {
   const result = await check(replicatedLog.configured(configuration), { engine: "diagrams" });
   expect(result).toMatchObject({ verdict: "held", notIdle: [], warnings: [], distinct: states });
 });

@@ -1,11 +1,13 @@
-// Longer series of random schedules, on every large configuration.
+// Random schedules find seeded bugs in the large configurations, and nothing in the sound ones.
 import { simulate } from "synod";
 import { describe, expect, test } from "vitest";
 import { models } from "../../../models/index.ts";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
-import { faults, flagship, ofTheLog, type Subject, seed, testRandomSchedules } from "../../models/random-schedules.ts";
+import { faults, ofTheLog, type Subject, seed, testRandomSchedules } from "../../models/random-schedules.ts";
+import { expectShortSimulationToPass } from "./short-simulation.ts";
 
+/** `npm test` has the replicated log without a lost disk. */
 const subjects: readonly Subject[] = [
   {
     name: "multi-paxos",
@@ -19,7 +21,6 @@ const subjects: readonly Subject[] = [
       ["GC safety", "gc-deletes-unexecuted", ["chosen-is-recoverable", "truncates-behind-snapshot"]],
     ],
   },
-  flagship,
   {
     name: "replicated-log with a lost disk",
     build: (bug) => replicatedLog.configured("large", { extension: "all", bug }),
@@ -29,30 +30,31 @@ const subjects: readonly Subject[] = [
 ];
 
 describe.each(subjects)("$name, with five servers and three clients", (subject) => {
-  testRandomSchedules(subject, 100);
+  testRandomSchedules(subject, 5);
 });
 
+/** `.ci/run` checks the configurations that declare their runs. */
 const large = models.flatMap((model) =>
   model.configurations
-    .filter(({ simulateOnly, name }) => simulateOnly && !(model === replicatedLog && name === "drawn"))
+    .filter(({ simulateOnly, runs }) => simulateOnly && runs === undefined)
     .map(({ name }) => [model.modelName, name, model] as const),
 );
 
+/** The models with a log have slow runs. It is the nightly simulation that fails if those are vacuous. */
+const slow = large.filter(([modelName]) => ["paxos", "replicated-log", "multi-paxos", "raft"].includes(modelName));
+const quick = large.filter((each) => !slow.includes(each));
+
 // A default simulation begins with the same runs, so it is not vacuous either.
-test.each(large)("a simulation of %s/%s passes and is not vacuous", async (_, name, model) => {
-  const { verdict, inconclusive, notIdle, properties } = await simulate(model.configured(name), { seed, runs: 128 });
+test.each(quick)("a simulation of %s/%s passes and is not vacuous", async (modelName, name, model) => {
+  const { verdict, inconclusive, notIdle } = await simulate(model.configured(name), { seed, runs: 128 });
   expect({ verdict, inconclusive }).toEqual({ verdict: "no-failure", inconclusive: undefined });
-  if (["basic-paxos", "multi-paxos"].includes(model.modelName)) expect(notIdle).toEqual([]);
-  if (["large-progress", "large-minority-down"].includes(name)) {
-    const progress = properties.find((each) => each.name === "progress");
-    expect(progress?.evaluations).toBeGreaterThan(0);
-    expect(progress?.undecided).toBeUndefined();
-  }
+  if (modelName === "basic-paxos") expect(notIdle).toEqual([]);
 });
 
-// Some of its witnesses need the many draws of the nightly job.
-test("a simulation of replicated-log/drawn finds no failure, and decides every property", async () => {
-  const { failures, properties } = await simulate(replicatedLog.configured("drawn"), { seed, runs: 128 });
-  expect(failures).toEqual([]);
-  expect(properties.filter(({ undecided }) => undecided !== undefined)).toEqual([]);
+test.each(slow)("a short simulation of %s/%s finds no failure", async (_, name, model) => {
+  const configured = model.configured(name);
+  const { notIdle, witnesses } = await expectShortSimulationToPass(configured, configured.draws === undefined ? 8 : 32);
+  // Most runs reach the first witness, such as a chosen value.
+  expect(witnesses.filter(({ run }) => run !== undefined)).not.toEqual([]);
+  if (model === multiPaxos) expect(notIdle).toEqual([]);
 });

@@ -3,6 +3,7 @@ import { simulate } from "synod";
 import { expect, test } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import { stalls } from "../../models/replicated-log/spaces.ts";
+import { expectShortSimulationToPass } from "./short-simulation.ts";
 
 const withMembers = { extension: "members", window: 2 };
 
@@ -11,11 +12,7 @@ test.each([
   ["large-progress", withMembers],
   ["served-large", { progress: "all up" }],
 ])("replicated-log/%s recovers with %j", async (name, set) => {
-  const { failures, properties } = await simulate(replicatedLog.configured(name, set), { seed: 1, runs: 40 });
-  expect(failures).toEqual([]);
-  const progress = properties.find(({ name }) => name === "progress");
-  expect(progress?.evaluations).toBeGreaterThan(0);
-  expect(progress?.undecided).toBeUndefined();
+  await expectShortSimulationToPass(replicatedLog.configured(name, set), 8);
 });
 
 test.each(stalls)("random runs find %s", async (bug) => {

@@ -21,10 +21,11 @@ const large = [
 
 test.each(large)("the refinement holds in replicated-log/%s", expectToHoldIn);
 
+// The nightly simulation makes more of these runs.
 test.each([
   ["large", { clients: 2, outstanding: 2 }],
   ["served-large", { diskLosses: 0, outstanding: 2 }],
-])("the refinement holds in pipelined runs of replicated-log/%s", (name, set) => expectToHoldInRuns(name, set, 100));
+])("the refinement holds in pipelined runs of replicated-log/%s", (name, set) => expectToHoldInRuns(name, set, 8));
 
 test("lost disks are refused because the mapping would blame the sound protocol", async () => {
   const unaware = replicatedLog.withProperties((values) => refinesStateMachine({ ...values, diskLosses: 0 }));

@@ -48,7 +48,7 @@ test("learns-only-chosen sees a decision that a snapshot replaces at once", asyn
 });
 
 test("every configuration has an expected result, and every bug but one breaks a single rule", () => {
-  // test/full/models/five-guarantees.test.ts covers these.
+  // test/full/models/five-guarantees.test.ts and test/release/replicated-log.test.ts cover these.
   const ofGuarantees = searches.map(({ configuration }) => configuration);
   const searched = replicatedLog.configurations.filter(({ simulateOnly }) => !simulateOnly).map(({ name }) => name);
   expect([...Object.keys(spaces), "served-three", ...Object.keys(WITH_FACTS), ...Object.keys(lengths)]).toEqual(

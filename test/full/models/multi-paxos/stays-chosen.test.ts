@@ -7,7 +7,11 @@ import { begun, modelWith } from "../../../e2e/models/multi-paxos/until-chosen.t
 /** Explores all states reachable from the end of a scenario. */
 async function searchFrom(model: Checkable<MultiPaxosState>, { onwards }: Scenario<MultiPaxosState>) {
   const properties = model.properties.filter(({ kind }) => kind !== "sometimes");
-  const { distinct, frontier, properties: judged } = await check({ ...model, system: onwards, properties });
+  const {
+    distinct,
+    frontier,
+    properties: judged,
+  } = await check({ ...model, system: onwards, properties }, { engine: "explicit" });
   return { distinct, frontier, broken: judged.filter(({ status }) => status !== "held").map(({ name }) => name) };
 }
 
@@ -32,5 +36,5 @@ describe("once chosen, a1 stays chosen", () => {
   test("in every run with one more leader", async () => {
     const model = modelWith({ epochs: 7 });
     expect(await searchFrom(model, begun(model))).toEqual({ distinct: 2_590_640, frontier: 0, broken: [] });
-  }, 300_000);
+  });
 });
