@@ -1,4 +1,5 @@
 /** The tables of deliberate faults, by what must catch their entries. */
+import { builtInModelFaults } from "./built-in-models.ts";
 import { claimFaults } from "./claims.ts";
 import { confinementFaults } from "./confined.ts";
 import { conformanceFaults } from "./conformance.ts";
@@ -20,6 +21,7 @@ import { stateMachineFaults } from "./state-machine.ts";
 export const checkerFaults = [
   ...regressions,
   ...engineFaults,
+  ...builtInModelFaults,
   ...confinementFaults,
   ...livenessFaults,
   ...recoveryFaults,
