@@ -33,7 +33,7 @@ describe.each(subjects)("$name, with five servers and three clients", (subject) 
   testRandomSchedules(subject, 5);
 });
 
-/** `.ci/run` checks the configurations that declare their runs. */
+/** CI checks the configurations that declare their runs. */
 const large = models.flatMap((model) =>
   model.configurations
     .filter(({ simulateOnly, runs }) => simulateOnly && runs === undefined)
