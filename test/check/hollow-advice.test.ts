@@ -54,6 +54,24 @@ describe.each([
     ]);
   });
 
+  test("a crash that loses nothing gets an explanation before the offer", async () => {
+    const server = defineNode<{ leads: boolean; hasBeaten: boolean }, never>({
+      name: "server",
+      initial: () => ({ leads: false, hasBeaten: false }),
+      durable: ["leads", "hasBeaten"],
+      on: {},
+      actions: { lead: { run: (self) => ({ ...self, leads: true }) } },
+    });
+    const system = actorSystem({
+      nodes: { server: [server] },
+      network: bag({ noop: "leave" }),
+      faults: { restart: 1 },
+    });
+    expect(gapsIn(await examine({ ...electing(1), system }))).toEqual([
+      { message: expect.stringContaining("`durable` lists only"), code: ['idle: ["server: restart"]'] },
+    ]);
+  });
+
   test.each([0, { times: 2, only: [] }])("a budget of %j is named, and may be meant", async (budget) => {
     const message = /^the timeout budget stops server: election .* if you mean to check without timers/;
     expect(gapsIn(await examine(electing(budget)))).toEqual([

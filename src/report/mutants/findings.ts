@@ -185,6 +185,7 @@ export function commentWarnings({ plan, outcomes }: SourceRun): CommentWarning[]
     if (problem !== undefined) return warning(`is ignored, because ${problem}`);
     if (!hasReason) return warning("gives no reason, so it is ignored");
     if (covered.some((each) => each && proofOf(each))) return warning("cannot dismiss a proven hole");
-    return covered.every((each) => each?.status === "caught") ? warning("applies to no surviving mutant") : [];
+    const isUnused = covered.every((each) => each?.status === "caught");
+    return isUnused ? warning("applies to no surviving mutant in the selected configurations") : [];
   });
 }

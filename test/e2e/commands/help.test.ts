@@ -29,7 +29,7 @@ describe("the examples", () => {
   const examples = [undefined, ...COMMAND_NAMES].flatMap(
     (name) => helpFor(name).match(/(?<=^ {2}synod )\S+(?: \S+)*/gm) ?? [],
   );
-  const named = [...new Set(examples)].filter((each) => /^\w+ (?:basic-)?paxos/.test(each));
+  const named = [...new Set(examples)].filter((each) => /^\w+ paxos/.test(each));
 
   test.each([undefined, "check", "simulate", "mutants", "costs", "explore", "list"])(
     "in the help for %s use paxos",

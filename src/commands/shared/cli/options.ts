@@ -181,7 +181,7 @@ const OPTIONS = {
   ),
   external: option(
     "--external N",
-    "allow at most N timeouts, actions and faults, besides those of --near",
+    "allow at most N timeouts, actions, crashes, pauses and partitions, besides those of --near",
     "check",
     externalEvents,
   ),
