@@ -105,7 +105,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "random runs tried no recovery from their last state",
     file: "src/simulate/runner.ts",
-    right: "this.checked.sample(",
+    right: "this.checked.sampleIfAffordable(",
     wrong: "void (",
     test: METHODS,
     name: "always try their last state",
