@@ -28,7 +28,7 @@ const SEARCH: readonly Section[] = [
     title: "Multi-Paxos",
     about:
       "Plain `synod check` with one worker, in one run each. No other checker has confirmed these numbers of\n" +
-      "states.",
+      "states. The time of `paxos` includes its random runs.",
     command: "node --import tsx bench/search/main.ts paxos",
   },
 ];
