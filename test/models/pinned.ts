@@ -10,8 +10,6 @@ export interface Pinned {
   /** Completes the name of the test. */
   readonly what: string;
   readonly isSmall: boolean;
-  /** The number of distinct states, unless a violation ends the search. */
-  readonly distinct?: number;
   verify(result: CheckResult): void;
 }
 
@@ -25,7 +23,6 @@ export function holdsIn<Figures extends { readonly distinct: number }>(
     configuration,
     what: `holds in ${figures.distinct} states`,
     isSmall: figures.distinct < smallBelow,
-    distinct: figures.distinct,
     verify: (result) => expect(result).toMatchObject({ verdict: "held", ...figures }),
   };
 }

@@ -27,6 +27,12 @@ export function testEveryConfiguration(
     expect(names).toEqual(expect.arrayContaining(named));
   });
 
+  // Otherwise, a search that loses states would pass.
+  test(`every sound configuration of ${modelName} has a pin or a second engine`, () => {
+    const covered = [...pinned.map(({ configuration }) => configuration), ...withBoth, ...elsewhere];
+    expect(names.filter((name) => !covered.includes(name) && !configured(name).expect?.violates)).toEqual([]);
+  });
+
   for (const name of names.filter((each) => !elsewhere.includes(each)))
     test(`${modelName}/${name}`, async () => {
       const result = await check(configured(name), { engine: withDiagrams.includes(name) ? "diagrams" : "explicit" });

@@ -1,4 +1,4 @@
-// Every configuration of the smaller models has its pinned result.
+// Every configuration of the smaller models has the expected verdict, and a sound one has the known size.
 import { models } from "../../../models/index.ts";
 import { pinned as basicPaxos } from "../../e2e/models/basic-paxos/spaces.ts";
 import { pinned as leaderElection } from "../../e2e/models/leader-election/spaces.ts";
@@ -22,6 +22,39 @@ const largeBasicPaxos = {
   "three-epochs-restart": 2_086_721,
   duplication: 1_554_696,
   "five-acceptors": 4_809_249,
+};
+
+/** The distinct states of spaces without another pin. Diagrams counted them, and the explicit search must agree. */
+const counts: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  "basic-paxos": {
+    nacks: 354_310,
+    restart: 225_162,
+    "three-epochs": 524_961,
+    "loss-and-duplication": 442_073,
+    "set-network": 248_033,
+    "four-acceptors": 54_289,
+    "promise-only-once": 4_761,
+  },
+  paxos: { crash: 212_927, burst: 1_173 },
+  "leader-election": { "slower-messages": 2_247_677, timers: 8_493 },
+  "leader-lease": {
+    "": 10_536,
+    "one-leader": 189,
+    "first-election": 265_994,
+    pause: 84_349,
+    "pause-in-elections": 2_141_719,
+    "two-clients": 1_313_136,
+    "three-leaders": 673_077,
+  },
+  "primary-backup": { "one-primary": 27 },
+  "two-phase-commit": { "": 288, seven: 296_448 },
+  "lamport-paxos": { "": 3_921, "three-ballots": 185_369 },
+  "register-paxos": { "": 16_668, "one-client": 265, "two-clients-set": 42_805 },
+  consensus: { "": 4 },
+  voting: { "": 6_752, "two-ballots": 599 },
+  "paxos-refinement": { "": 3_921, "three-ballots": 185_369 },
+  "transaction-commit": { "": 34 },
+  "commit-refinement": { "": 288, six: 50_816 },
 };
 
 const pinsOf = (spaces: Readonly<Record<string, number>>, figures = {}) =>
@@ -54,5 +87,8 @@ const exceptions: Readonly<Record<string, Exceptions>> = {
   "register-paxos": { withBoth: ["fifo", "set"] },
 };
 
-for (const model of models.filter(({ modelName }) => !IN_OTHER_FILES.includes(modelName)))
-  testEveryConfiguration(model, pinned[model.modelName] ?? [], exceptions[model.modelName]);
+for (const model of models.filter(({ modelName }) => !IN_OTHER_FILES.includes(modelName))) {
+  const { modelName } = model;
+  const pins = [...(pinned[modelName] ?? []), ...pinsOf(counts[modelName] ?? {})];
+  testEveryConfiguration(model, pins, exceptions[modelName]);
+}

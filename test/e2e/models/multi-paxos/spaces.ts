@@ -107,6 +107,20 @@ const memorySpaces: readonly [configuration: string, distinct: number][] = [
   ["members-join-two-at-once", 261_503],
 ];
 
+/** The distinct states of the remaining large configurations. */
+const largeSpaces = {
+  "snapshots-announced": 6_843_424,
+  "snapshots-election": 1_928_549,
+  "snapshots-cache-announced": 3_588_266,
+  "snapshots-quorum": 360_841,
+  "snapshots-all": 209_481,
+  "destroyed-restart": 496_866,
+  "destroyed-twice": 4_642_788,
+  "members-change-two-at-once": 1_008_687,
+  "members-change-announced": 20_364_269,
+  "gap-takes-request": 2_392_060,
+};
+
 const stagedSpaces = {
   "destroyed-broadcast-vectors": {
     distinct: 57_869,
@@ -230,6 +244,7 @@ export const pinned: readonly Pinned[] = [
     holdsIn(name === "happy-path" ? "" : name, { distinct, generated: steps + 1, depth, notIdle: [] }, 300),
   ),
   ...memorySpaces.map(([name, distinct]) => holdsIn(name, { distinct, notIdle: [] }, 2_000)),
+  ...Object.entries(largeSpaces).map(([name, distinct]) => holdsIn(name, { distinct }, 0)),
   ...Object.entries(stagedSpaces).map(([name, figures]) => holdsIn(name, figures, 2_000)),
   ...Object.entries(lengths).map(([name, steps]) => caughtAfter(name, steps, 2)),
   ...Object.entries(unsafe).map(([name, steps]) => losesAgreement(name, steps)),
