@@ -37,7 +37,6 @@ async function shortestOf(name: string, model: Checkable): Promise<number> {
   return properties.find(({ name }) => name === model.expect?.violates)?.counterexample?.steps.length ?? Number.NaN;
 }
 
-/** If the first failure shrinks to the minimal length, the remaining seeds are not tried. */
 export async function expectNearlyMinimal(
   { name, build }: (typeof bugs)[number],
   seeds: readonly number[],
@@ -49,7 +48,6 @@ export async function expectNearlyMinimal(
   for (const seed of seeds) {
     const { failure } = walks.untilFailure(seed, WALKS);
     if (failure !== undefined) lengths.push((await shrink(model, failure))?.steps.length ?? Number.NaN);
-    if (lengths[0] === shortest) break;
   }
   expect(lengths).not.toEqual([]);
   // A bug may show in the initial state, so both lengths can be 0.
