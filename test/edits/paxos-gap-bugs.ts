@@ -114,7 +114,7 @@ export const lectureBugs: readonly Bug[] = [
   },
 ];
 
-/** These were written last, by a reader who had seen the job and aimed at its gaps. */
+/** These were written last, by a language model that had seen the job and aimed at its gaps. */
 export const aimedBugs: readonly Bug[] = [
   {
     name: "vote-compared-by-command",

@@ -4,11 +4,7 @@ import { expect, test } from "vitest";
 import { overflow } from "../../check/overflow.ts";
 import { textOf } from "../../check/result-text.ts";
 
-const timeout = 120_000;
-
-test("reports a violation that is too deep to search for, and says how to get a shortest trace", {
-  timeout,
-}, async () => {
+test("reports a violation that is too deep to search for, and says how to get a shortest trace", async () => {
   const result = await check(overflow());
   expect(result).toMatchObject({ verdict: "violated", guided: { seed: 1 } });
   expect(result.properties).toMatchObject([{ status: "violated", isShortest: false }]);

@@ -46,34 +46,30 @@ describe("in a project", () => {
     return version === "5" ? join(modules, NODE, "bin/node") : process.execPath;
   }
 
-  test.each(["4", "5"])(
-    "with fast-check %s, each example passes, and fails with a seeded bug",
-    { timeout: 600_000 },
-    (version) => {
-      const cwd = join(temp, version);
-      const node = install(cwd, version);
-      const write = (path: string, text: string) => {
-        mkdirSync(dirname(join(cwd, path)), { recursive: true });
-        writeFileSync(join(cwd, path), text);
-      };
-      write("package.json", '{ "type": "module" }');
-      for (const { page, code, files } of examples) {
-        const [right = "", wrong = ""] = BUGS[page] ?? [];
-        for (const [name, text] of Object.entries(files)) if (!name.includes(".test.")) write(join(page, name), text);
-        write(join(page, "sound.test.ts"), code);
-        write(join(page, "seeded.test.ts"), code.replace(right, wrong));
-      }
-      const vitest = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--testTimeout=600000", "--maxWorkers=1"];
-      spawnSync(node, [...vitest, "--reporter=json", "--outputFile=results.json"], { cwd });
-      const { testResults } = JSON.parse(readFileSync(join(cwd, "results.json"), "utf8")) as {
-        testResults: { name: string; status: string; assertionResults: { failureMessages: string[] }[] }[];
-      };
-      const resultOf = (page: string, file: string) => testResults.find(({ name }) => name.endsWith(`${page}/${file}`));
-      for (const { page } of examples) {
-        expect(resultOf(page, "sound.test.ts"), page).toMatchObject({ status: "passed" });
-        const failures = resultOf(page, "seeded.test.ts")?.assertionResults.flatMap((each) => each.failureMessages);
-        expect(failures, page).toEqual([expect.stringMatching(/Property failed after.* violated /s)]);
-      }
-    },
-  );
+  test.each(["4", "5"])("with fast-check %s, each example passes, and fails with a seeded bug", (version) => {
+    const cwd = join(temp, version);
+    const node = install(cwd, version);
+    const write = (path: string, text: string) => {
+      mkdirSync(dirname(join(cwd, path)), { recursive: true });
+      writeFileSync(join(cwd, path), text);
+    };
+    write("package.json", '{ "type": "module" }');
+    for (const { page, code, files } of examples) {
+      const [right = "", wrong = ""] = BUGS[page] ?? [];
+      for (const [name, text] of Object.entries(files)) if (!name.includes(".test.")) write(join(page, name), text);
+      write(join(page, "sound.test.ts"), code);
+      write(join(page, "seeded.test.ts"), code.replace(right, wrong));
+    }
+    const vitest = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--testTimeout=600000", "--maxWorkers=1"];
+    spawnSync(node, [...vitest, "--reporter=json", "--outputFile=results.json"], { cwd });
+    const { testResults } = JSON.parse(readFileSync(join(cwd, "results.json"), "utf8")) as {
+      testResults: { name: string; status: string; assertionResults: { failureMessages: string[] }[] }[];
+    };
+    const resultOf = (page: string, file: string) => testResults.find(({ name }) => name.endsWith(`${page}/${file}`));
+    for (const { page } of examples) {
+      expect(resultOf(page, "sound.test.ts"), page).toMatchObject({ status: "passed" });
+      const failures = resultOf(page, "seeded.test.ts")?.assertionResults.flatMap((each) => each.failureMessages);
+      expect(failures, page).toEqual([expect.stringMatching(/Property failed after.* violated /s)]);
+    }
+  });
 });

@@ -54,7 +54,7 @@ test.each(quick)("a simulation of %s/%s passes and is not vacuous", async (model
 test.each(slow)("a short simulation of %s/%s finds no failure", async (_, name, model) => {
   const configured = model.configured(name);
   const { notIdle, witnesses } = await expectShortSimulationToPass(configured, configured.draws === undefined ? 8 : 32);
-  // Most runs reach the first witness, such as a chosen value.
+  // Most runs reach some witness, such as a chosen value.
   expect(witnesses.filter(({ run }) => run !== undefined)).not.toEqual([]);
   if (model === multiPaxos) expect(notIdle).toEqual([]);
 });

@@ -7,7 +7,6 @@ import { expectSchedulesToFind } from "../../simulate/default-schedules.ts";
 
 test.for([jraftLeaseRead, raftVoteInTwoWrites, ccfMatchOnNack])(
   "random runs find the bug of $modelName",
-  { timeout: 300_000 },
   async (model) => {
     expect((await simulate(model.configured("natural") as Checkable, { seed: 1, runs: 2000 })).verdict).toBe(
       "violated",
