@@ -137,6 +137,16 @@ const commands: Readonly<Record<string, string>> = {
     simulate paxos/duel --set quorum=1 --strategy in-place --property agreement --seed 7 --shrink-time 0 --workers 1
     init --paxos
   `,
+  "182baf4b": `
+    list paxos --reporter json
+    check paxos/burst --strict --no-statistics --workers 1 --reporter json
+    check paxos/burst --set losses=3 --workers 1 --reporter json
+    check paxos --set quorum=1 --property agreement --engine explicit --bail --workers 1
+    replay reports/traces/paxos.agreement.json --reporter json
+    check paxos/drawn --set quorum=1 --property agreement --seed 7 --runs 200 --depth 300 --shrink-time 0 --workers 1
+    simulate paxos/burst --draw requests=2..3,5 --runs 20 --seed 7 --bail --workers 1
+    init --paxos
+  `,
 };
 
 const PROJECT = /^(?:paxos\/.*|package\.json|tsconfig\.json|reports\/traces\/.*\.json)$/;
@@ -145,6 +155,7 @@ const PROJECT = /^(?:paxos\/.*|package\.json|tsconfig\.json|reports\/traces\/.*\
 const kept: Readonly<Record<string, RegExp>> = {
   "8647db45": PROJECT,
   "106f809a": PROJECT,
+  "182baf4b": PROJECT,
 };
 
 const [commit = ""] = process.argv.slice(2);

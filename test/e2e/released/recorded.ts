@@ -13,6 +13,7 @@ export const RELEASES = [
   "870fd77b",
   "8647db45",
   "106f809a",
+  "182baf4b",
 ];
 
 interface Recorded {
