@@ -2,10 +2,10 @@
 import fc from "fast-check";
 import { always, type Checkable, canonicalText, type Run, schedules, violation } from "synod";
 import { afterEach, expect, test, vi } from "vitest";
-import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { leaderElection } from "../../models/leader-election/index.ts";
-import { type Tally, tally } from "../fixtures/tally.ts";
-import { evidenceAtEnd, replay } from "../steps.ts";
+import { basicPaxos } from "../../../models/basic-paxos/index.ts";
+import { leaderElection } from "../../../models/leader-election/index.ts";
+import { type Tally, tally } from "../../fixtures/tally.ts";
+import { evidenceAtEnd, replay } from "../../steps.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 

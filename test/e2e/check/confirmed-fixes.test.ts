@@ -15,14 +15,14 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test, vi } from "vitest";
-import { Allowance } from "../../src/check/allowance.ts";
-import { checkWithin } from "../../src/check/check.ts";
-import { scopeOf } from "../../src/check/confined/scope.ts";
-import { SECOND } from "../../src/engine/costs.ts";
-import { accountOf } from "../../src/report/account.ts";
-import { searchForTest } from "../../src/testing/search-for-test.ts";
-import { savedSteps } from "../../src/trace/trace-file.ts";
-import { votes } from "../fixtures/votes.ts";
+import { Allowance } from "../../../src/check/allowance.ts";
+import { checkWithin } from "../../../src/check/check.ts";
+import { scopeOf } from "../../../src/check/confined/scope.ts";
+import { SECOND } from "../../../src/engine/costs.ts";
+import { accountOf } from "../../../src/report/account.ts";
+import { searchForTest } from "../../../src/testing/search-for-test.ts";
+import { savedSteps } from "../../../src/trace/trace-file.ts";
+import { votes } from "../../fixtures/votes.ts";
 
 type Counts = { sent: number; got: number };
 type State = { readonly nodes: { readonly node: readonly Counts[] } };

@@ -1,15 +1,15 @@
 // Guided runs notice when a node forgets something, by trying its old messages again outside the run.
 import { actorSystem, bag, type Checkable, type Delivery, defineNode, type Environment, simulate } from "synod";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { vrDisklessRecovery } from "../../models/published/vr-diskless-recovery.ts";
-import { watched } from "../../src/mutants/recording.ts";
-import { Comparisons } from "../../src/simulate/guided/comparisons.ts";
-import { Focus } from "../../src/simulate/guided/focus.ts";
-import { ForgottenStates } from "../../src/simulate/guided/forgotten-state.ts";
-import { trimmed } from "../../src/simulate/guided/trimming.ts";
-import { ROUND, Runner } from "../../src/simulate/runner.ts";
-import { scheduleOf } from "../../src/walk/walk.ts";
-import { guidedRunOf } from "./guided-run.ts";
+import { vrDisklessRecovery } from "../../../models/published/vr-diskless-recovery.ts";
+import { watched } from "../../../src/mutants/recording.ts";
+import { Comparisons } from "../../../src/simulate/guided/comparisons.ts";
+import { Focus } from "../../../src/simulate/guided/focus.ts";
+import { ForgottenStates } from "../../../src/simulate/guided/forgotten-state.ts";
+import { trimmed } from "../../../src/simulate/guided/trimming.ts";
+import { ROUND, Runner } from "../../../src/simulate/runner.ts";
+import { scheduleOf } from "../../../src/walk/walk.ts";
+import { guidedRunOf } from "../../simulate/guided-run.ts";
 
 type Store = { value: number; isCleared: boolean; ticks: number };
 type Put = { type: "put" };

@@ -14,10 +14,10 @@ import {
   violation,
 } from "synod";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { grown, largestGrowth } from "../../src/engine/memory.ts";
-import { counters } from "../engine/counters.ts";
-import type { Components } from "../engine/random-systems.ts";
-import { limitsFrom, Search } from "../search.ts";
+import { grown, largestGrowth } from "../../../src/engine/memory.ts";
+import { counters } from "../../engine/counters.ts";
+import type { Components } from "../../engine/random-systems.ts";
+import { limitsFrom, Search } from "../../search.ts";
 
 /** 10,000 states, 37 deep. */
 const system = counters([9, 9, 9, 9]);
